@@ -3,7 +3,7 @@ import { request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { readAgentFile } from '@hedgerow/core/claims';
-import { nodeFiles, stoppedReason } from '../rundir/index.ts';
+import { nodeFiles, ordinaryReasons } from '../rundir/index.ts';
 import { apiSocketPath } from './handle.ts';
 
 const timeoutMs = 10_000;
@@ -75,8 +75,8 @@ const howToStart =
 function adviceFrom(runDir: string): string {
   const read = readAgentFile(nodeFiles, runDir);
   const { ready = false, reasons = [] } = typeof read !== 'string' && read.ok ? read.value : {};
-  const [reason = stoppedReason] = reasons;
-  if (ready || reason === stoppedReason) return howToStart;
+  const [reason] = reasons;
+  if (ready || reason === undefined || ordinaryReasons.includes(reason)) return howToStart;
   return `The last one said: ${reason.replace(/\.?$/, '.')} When that is settled, start it with "hedgerow agent"; or name another run directory with --run.`;
 }
 

@@ -43,7 +43,10 @@ export interface Heartbeat {
 export type HeartbeatIdentity = Pick<AgentFile, 'member' | 'name' | 'bootId' | 'forgetRestMs'>;
 
 /** What plugins are told after an ordinary stop. */
-export const stoppedReason = 'the agent is stopped';
+const stoppedReason = 'the agent is stopped';
+const startingReason = 'the agent is starting';
+/** What every agent says, and what tells nobody why there is none. */
+export const ordinaryReasons: readonly string[] = [stoppedReason, startingReason];
 
 const beatSeconds = 10;
 /** Plugins stop at half the rest without a heartbeat: so many fit into that. */
@@ -60,7 +63,7 @@ export function createHeartbeat(
   let readiness: Readiness = {
     ready: false,
     confirmed: false,
-    reasons: ['the agent is starting'],
+    reasons: [startingReason],
     pools: {},
   };
   let { wasReady, confirmedSeconds } = before(files, root, identity);
