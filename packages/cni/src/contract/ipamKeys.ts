@@ -26,47 +26,16 @@ const requestInstead = 'ask for an address by the `ips` of the runtime, or by `a
 
 /**
  * Keys of host-local, whereabouts, static, Calico and Spiderpool, as `plain` has them; what to write instead. Plugins in Go take
- * keys in any case.
+ * keys in any case. The first that fits counts; slips in our own keys that begin like `pools` or `allowedPools` are told as such.
  */
-const others: ReadonlyMap<string, string> = new Map([
-  ...[
-    'subnet',
-    'subnets',
-    'range',
-    'ranges',
-    'rangestart',
-    'rangeend',
-    'iprange',
-    'ipranges',
-    'cidr',
-    'cidrs',
-    'pool',
-    'poolname',
-    'poolnames',
-    'ippool',
-    'ippools',
-    'ipv4pools',
-    'ipv6pools',
-    'defaultipv4ippool',
-    'defaultipv6ippool',
-  ].map((key): [string, string] => [key, poolsInstead]),
-  ...['address', 'addresses', 'ip', 'ips', 'ipaddress', 'ipaddresses'].map(
-    (key): [string, string] => [key, requestInstead],
-  ),
-  ...[
-    'excludes',
-    'excluded',
-    'excludeips',
-    'excludeip',
-    'excluderange',
-    'excluderanges',
-    'excludecidrs',
-    'omitranges',
-  ].map((key): [string, string] => [key, 'write `exclude`']),
-]);
+const others: readonly (readonly [RegExp, string])[] = [
+  [/^(exclud|omit)/, 'write `exclude`'],
+  [/^((ip)?address(es)?|ips?)$/, requestInstead],
+  [/^(?!pools|allowed).*(range|subnet|cidr|pool)/, poolsInstead],
+];
 
 /** Of our keys those that no main plugin has: beside `ipam` nobody reads them. */
-const onlyInside = ['pools', 'poolsByNamespace', 'allowedPools', 'exclude', 'stickyName'] as const;
+const onlyInside = ['pools', 'poolsByNamespace', 'allowedPools', 'exclude'] as const;
 
 /** Refuses the first key that would be ignored to the harm of whoever wrote it. */
 export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
@@ -85,7 +54,8 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   for (const key of Object.keys(ipam.value)) {
     if (ours.some((known) => known === key)) continue;
     const near = ours.find((known) => isSlip(plain(key), plain(known)));
-    const instead = others.get(plain(key)) ?? (near && `write \`${near}\``);
+    const other = others.find(([keys]) => keys.test(plain(key)));
+    const instead = other?.[1] ?? (near && `write \`${near}\``);
     if (instead !== undefined)
       return cniError('config', `ipam.${key} is no key of hedgerow-ipam`, instead);
   }

@@ -148,7 +148,7 @@ describe('ADD', () => {
     const exclude = ['10.244.0.0/17', '10.244.128.0/17'];
     const details =
       'all addresses of pool default are excluded here: exclude fewer, or name another pool';
-    expect(add(node, 'c1', { exclude, waitMs: 0 }).answer).toMatchObject({ code: 7, details });
+    expect(add(node, 'c1', { exclude, waitMs: 0 }).answer).toMatchObject({ code: 11, details });
   });
 
   test('says when the agent is not running', () => {

@@ -156,7 +156,7 @@ describe('STATUS', () => {
     expect(call(node, 'STATUS', {}, { notReadyWhenFull: 1 }).answer?.code).toBe(7);
     // Nothing that happens on this node could help.
     const none = call(node, 'STATUS', {}, { exclude: ['10.244.0.0/16'] });
-    expect(none.answer).toMatchObject({ code: 7, details: expect.stringContaining('excluded') });
+    expect(none.answer).toMatchObject({ code: 7, msg: expect.stringContaining('ipam.exclude') });
   });
 
   test.each([

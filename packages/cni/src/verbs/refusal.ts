@@ -9,7 +9,6 @@ import {
   podOf,
   type RunPlace,
   rebootAdvice,
-  whyExcluded,
   whyNoSpace,
 } from '@hedgerow/core/claims';
 import { type CniError, cniError } from '../contract/errors.ts';
@@ -47,14 +46,10 @@ export function refusalOf(
 ): Refused {
   switch (refused.code) {
     case 'no-space': {
-      // To try again would change nothing.
-      const never = whyExcluded(port, place, refused.pool ?? '', excluded);
-      if (never !== undefined) return cniError('config', refused.message, never);
       const why = whyNoSpace(port, place, refused.pool ?? '', excluded);
       return cniError('tryAgain', refused.message, why);
     }
     case 'cancelled':
-    case 'overtaken':
       return cniError('tryAgain', refused.message, 'nothing is held; add it again');
     case 'tidied':
       return cniError('tryAgain', refused.message, `nothing is held; ${rebootAdvice}`);

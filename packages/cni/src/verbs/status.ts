@@ -9,6 +9,7 @@ import {
   attachmentsPath,
   blockUsage,
   checkPlain,
+  isAllExcluded,
   isFull,
   type OpenPool,
   poolsPath,
@@ -16,7 +17,6 @@ import {
   tryWriting,
   unmarkedText,
   unwritableText,
-  whyExcluded,
 } from '@hedgerow/core/claims';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { badField, type JsonObject, readObject } from '../contract/fields.ts';
@@ -102,8 +102,9 @@ function checkPool(
   agent: AgentFile | undefined,
   options: CheckOptions,
 ): CniResult<undefined> {
-  const never = whyExcluded({ files }, place, pool.name, options.excluded);
-  if (never !== undefined) return cniError('config', 'no ADD can work', never);
+  // What the pool itself excludes an operator may be changing: that evicts nobody.
+  if (isAllExcluded(pool, options.excluded) && !isAllExcluded(pool, []))
+    return badField('ipam.exclude', `less than all of pool ${pool.name}`);
   const blocks = blockUsage(files, place, pool.name);
   if (typeof blocks === 'string') return ioError(`read pool ${pool.name}`, blocks);
   const open = blocks.filter(({ area, isMarked }) => area === 'blocks' && isMarked);

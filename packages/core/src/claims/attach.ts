@@ -10,21 +10,14 @@
 import { ok, type Result, refuse } from '../result.ts';
 import { stillHolds } from './claim.ts';
 import { claimAny, claimThis, type PoolWish, type WishContext } from './claimWish.ts';
-import { claimId, endAdd, removeAttachment, succeed } from './ending.ts';
+import { beAnswered, claimId, endAdd, removeAttachment } from './ending.ts';
 import { type HeldAddress, isAbsent } from './entry.ts';
 import { answeredBefore } from './former.ts';
 import { keepFor, nameKey } from './kept.ts';
 import { isMarked, unmarkedText } from './marks.ts';
 import { namePod } from './podName.ts';
 import { sightOf } from './record.ts';
-import {
-  type AttachRefusal,
-  cancelled,
-  heldAlready,
-  ioRefused,
-  overtaken,
-  type Refused,
-} from './refused.ts';
+import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
 import { claimsOf, undoAll, undoClaim } from './undo.ts';
 
 /** What an ADD needs from the world. */
@@ -50,15 +43,17 @@ export function attach(
   context: AttachContext,
   wishes: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
-  const first = attachOnce(context, wishes);
-  // Another ADD of the container was answered at the same time: this one gets what comes to a later one.
-  return !first.ok && first.error.code === 'overtaken' ? attachOnce(context, wishes) : first;
+  return tryOnce(context, wishes) ?? tryOnce(context, wishes) ?? cancelled();
 }
 
-function attachOnce(
+/**
+ * Undefined: another ADD of the container was answered meanwhile, and this one gets what comes to a later one. Or the link that says so was left by a killed
+ * DEL: then it is gone with what this ADD had.
+ */
+function tryOnce(
   context: AttachContext,
   wishes: readonly PoolWish[],
-): Result<readonly HeldAddress[], AttachRefusal> {
+): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const { files, place, attachment } = context;
   const claims = claimsOf(files, place, attachment);
   if (typeof claims === 'string') return ioRefused(claims, 'read the attachment');
@@ -95,7 +90,7 @@ function answerAgain(
 function claimAll(
   context: Claiming,
   wishes: readonly PoolWish[],
-): Result<readonly HeldAddress[], AttachRefusal> {
+): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const held: HeldAddress[] = [];
   for (const wish of wishes) {
     const { requested } = wish;
@@ -113,11 +108,9 @@ function claimAll(
   }
   noteNames(context, wishes, held);
   const { files, place, attachment, add } = context;
-  const ending = endAdd(files, place, attachment, add, 'answered');
-  const other = ending === 'answered' ? succeed(files, place, attachment, add) : undefined;
-  if (other === 'EEXIST') return giveBack(context, held, overtaken());
-  if (other !== undefined && !isAbsent(other))
-    return giveBack(context, held, ioRefused(other, 'answer the ADD'));
+  const ended = endAdd(files, place, attachment, add, 'answered');
+  const ending = (ended === 'answered' && beAnswered(files, place, attachment)) || ended;
+  if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
   if (ending === 'answered' && held.every((one) => stillHolds(context, one))) return ok(held);
   const isEnded = ending === 'answered' || ending === 'undone' || isAbsent(ending);
   return giveBack(context, held, isEnded ? cancelled() : ioRefused(ending, 'end the ADD'));

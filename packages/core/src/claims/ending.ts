@@ -51,39 +51,15 @@ export function endAdd(
   return read.target === 'answered' ? 'answered' : 'undone';
 }
 
-/** Follows the id of an ADD in the name of the link that says which one was answered after it. None has so many claims. */
-const successor = 'fffe';
-/** In the place of an ADD before the first. */
-const nobody = 'f'.repeat(16);
-/** A container whose ADDs were all killed half-way for so often has other troubles. */
-const mostSuccessors = 1000;
+/** In the place of an ADD: all of an attachment make this ending, and only the first can. */
+const anyAdd = 'e'.repeat(16);
 
 /**
- * Of ADDs of one attachment that come at once only one is answered: each wants to be the successor of the last that was. `EEXIST`: another one is,
- * and has its addresses. Example: a runtime sends an ADD twice, with ptp. Were both answered, the second would find the interface
- * of the first there and take its answer back by a DEL, which frees the addresses of both.
+ * Of ADDs of one attachment that come at once only one is answered: the others get `EEXIST`. Example: a runtime sends an ADD twice, with ptp. Were
+ * both answered, the second would find the interface of the first there and take its answer back by a DEL, which frees the addresses of both.
  */
-export function succeed(
-  files: Files,
-  place: RunPlace,
-  attachment: Attachment,
-  add: string,
-): FileError {
-  let last = nobody;
-  for (let round = 0; round < mostSuccessors; round++) {
-    const path = endingPath(place, attachment, last + successor);
-    const error = files.symlink(add, path);
-    if (error !== 'EEXIST') return error;
-    const read = files.readlink(path);
-    if (typeof read === 'string') return read;
-    if (read.target === add) return undefined;
-    const names = files.readdir(attachmentPath(place, attachment));
-    if (typeof names === 'string') return names;
-    if (names.some((name) => isClaimId(name) && addOf(name) === read.target)) return error;
-    // What it was answered was freed, and somebody was killed before the links were gone.
-    last = read.target;
-  }
-  return 'EEXIST';
+export function beAnswered(files: Files, place: RunPlace, attachment: Attachment): FileError {
+  return files.symlink('answered', endingPath(place, attachment, anyAdd));
 }
 
 /** Removes these endings, of the names that stand in the directory of an attachment. */

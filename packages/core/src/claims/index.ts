@@ -120,5 +120,5 @@ export {
   renewWishMs,
   type SpaceWish,
 } from './wanted.ts';
-export { rebootAdvice, whyExcluded, whyNoSpace } from './whyNoSpace.ts';
+export { isAllExcluded, rebootAdvice, whyNoSpace } from './whyNoSpace.ts';
 export { giverOf, takenBy, whyNotGiven } from './whyNot.ts';

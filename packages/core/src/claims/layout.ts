@@ -10,7 +10,6 @@
  */
 import { formatAddress, parseAddress, parsePrefix } from '../address/index.ts';
 import type { Address, Prefix } from '../address/types.ts';
-import { hashOf } from './hashOf.ts';
 
 /** Version of everything here. A program refuses a run directory with another one. */
 export const layoutVersion = 3;
@@ -164,9 +163,9 @@ export function recordsMarkPath(place: RunPlace): string {
   return `${attachmentsPath(place)}/_complete`;
 }
 
-/** A link in the same place, made with the directory of a network; its target is the network's name. */
+/** A link in the same place, made with the directory of a network. One of the longest names has none. */
 export function knownNetworkPath(place: RunPlace, network: string): string {
-  return `${attachmentsPath(place)}/_${hashOf(network)}`;
+  return `${attachmentsPath(place)}/_.${network}`;
 }
 
 /** Where plugins note how long their ADDs took, a line each, while the agent wants to know: see `AddNote`. */

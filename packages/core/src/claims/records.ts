@@ -5,7 +5,6 @@
  * says that a network has had a directory: nothing removes one, so where it is missing somebody did, and the first link goes too.
  */
 import { networkPath } from './attachment.ts';
-import { isAbsent } from './entry.ts';
 import { knownNetworkPath, type RunPlace, recordsMarkPath } from './layout.ts';
 import { listEntries, ownerOf } from './list.ts';
 import type { FileError, Files } from './types.ts';
@@ -25,8 +24,7 @@ export function areRecordsComplete(files: Files, place: RunPlace): boolean {
 
 /** The same as far as one network goes, and for all from now on where that is not so. */
 export function hasAllRecords(files: Files, place: RunPlace, network: string): boolean {
-  const directory = files.lstat(networkPath(place, network));
-  if (typeof directory === 'string' && isAbsent(directory)) missRecords(files, place);
+  if (files.lstat(networkPath(place, network)) === 'ENOENT') missRecords(files, place);
   // Looked for last: who removes the records removes the mark with them.
   return areRecordsComplete(files, place);
 }
@@ -35,11 +33,8 @@ export function hasAllRecords(files: Files, place: RunPlace, network: string): b
 export function openNetwork(files: Files, place: RunPlace, network: string): FileError {
   const error = files.mkdir(networkPath(place, network));
   if (error !== undefined) return made(error);
-  const path = knownNetworkPath(place, network);
-  if (files.symlink(network, path) !== 'EEXIST') return undefined;
-  const known = files.readlink(path);
-  // Another network may have a link of that name.
-  if (typeof known !== 'string' && known.target === network) missRecords(files, place);
+  const marked = files.symlink('published', knownNetworkPath(place, network));
+  if (marked === 'EEXIST') missRecords(files, place);
   return undefined;
 }
 

@@ -19,11 +19,11 @@ export interface Shortage {
 /**
  * - `no-space`: nothing free in a pool. - `not-here`: the requested address is in no open block of this node.
  * - `taken`: the requested address is somebody's. - `held`: the attachment has its addresses already.
- * - `cancelled`: a DEL came in between. - `overtaken`: another ADD of the attachment was answered first. - `tidied`: links were removed from the run directory. - `io`: the files did not work.
+ * - `cancelled`: a DEL came in between. - `tidied`: links were removed from the run directory. - `io`: the files did not work.
  * After each of them nothing of this ADD is held; what a former ADD holds stays in case of `held`.
  */
 export type AttachRefusal = Refusal<
-  'no-space' | 'not-here' | 'taken' | 'held' | 'cancelled' | 'overtaken' | 'tidied' | 'io'
+  'no-space' | 'not-here' | 'taken' | 'held' | 'cancelled' | 'tidied' | 'io'
 > & {
   readonly pool?: string;
   readonly shortage?: Shortage;
@@ -62,11 +62,6 @@ export function heldAlready(
 /** A DEL came in between. */
 export function cancelled(): Refused {
   return refuse('cancelled', 'the attachment was deleted while it was being added');
-}
-
-/** Two ADDs of the attachment came at once. */
-export function overtaken(): Refused {
-  return refuse('overtaken', 'another ADD of the same container and interface was answered first');
 }
 
 /** A file operation failed. */

@@ -12,7 +12,7 @@ import type { OpenPool } from './poolFile.ts';
 
 /** What mends a block whose links were removed. The agent finds it too, and says so until then. */
 export const rebootAdvice: string =
-  'stop all containers of this node, then run `hedgerow run-dir accept-loss`, or reboot it';
+  'stop all containers of this node, then run `hedgerow run-dir accept-loss` or reboot';
 
 /** In half sentences. `pool`: where nothing was found. `excluded`: what the caller would not take. */
 export function whyNoSpace(
@@ -52,20 +52,22 @@ function hasUsable(pool: OpenPool, prefix: Prefix): boolean {
   );
 }
 
-/** Why a caller that would not take `excluded` never gets an address of this pool. Undefined while some address is left for it. */
-export function whyExcluded(
-  { files }: Pick<Host, 'files'>,
+/** True for a pool in which nothing is left for who would not take `excluded`: no block that comes would help. */
+export function isAllExcluded(pool: OpenPool, excluded: readonly Prefix[]): boolean {
+  const left = subtract(pool.prefix, [...(pool.excluded ?? []), ...excluded]);
+  return !left.some((each) => hasUsable(pool, each));
+}
+
+function whyExcluded(
+  { files }: Host,
   place: RunPlace,
   name: string,
   excluded: readonly Prefix[],
 ): string | undefined {
   const read = readPools(files, place, [name], undefined);
   const pool = read.ok ? read.value[0] : undefined;
-  if (pool === undefined) return undefined;
-  const left = subtract(pool.prefix, pool.excluded ?? []).filter((each) => hasUsable(pool, each));
-  if (left.length === 0) return `pool ${name} excludes all of its addresses: change its exclude`;
-  const isLeft = (prefix: Prefix): boolean =>
-    subtract(prefix, excluded).some((each) => hasUsable(pool, each));
-  if (left.some(isLeft)) return undefined;
-  return `all addresses of pool ${name} are excluded here: exclude fewer, or name another pool`;
+  if (pool === undefined || !isAllExcluded(pool, excluded)) return undefined;
+  return isAllExcluded(pool, [])
+    ? `pool ${name} excludes all of its addresses: change its exclude`
+    : `all addresses of pool ${name} are excluded here: exclude fewer, or name another pool`;
 }
