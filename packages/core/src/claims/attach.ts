@@ -43,7 +43,9 @@ export function attach(
   context: AttachContext,
   wishes: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
-  return tryOnce(context, wishes) ?? tryOnce(context, wishes) ?? cancelled();
+  const once = () => tryOnce(context, wishes);
+  // The second may undo an ADD that was about to be answered, and still meet its link.
+  return once() ?? once() ?? once() ?? cancelled();
 }
 
 /**
@@ -108,8 +110,9 @@ function claimAll(
   }
   noteNames(context, wishes, held);
   const { files, place, attachment, add } = context;
-  const ended = endAdd(files, place, attachment, add, 'answered');
-  const ending = (ended === 'answered' && beAnswered(files, place, attachment)) || ended;
+  // In this order: what counts as answered may be shown to a repeated ADD, and must not be given back.
+  const ending =
+    beAnswered(files, place, attachment) ?? endAdd(files, place, attachment, add, 'answered');
   if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
   if (ending === 'answered' && held.every((one) => stillHolds(context, one))) return ok(held);
   const isEnded = ending === 'answered' || ending === 'undone' || isAbsent(ending);

@@ -15,6 +15,7 @@ import {
 } from './crash.fixture.ts';
 import { isHeld } from './entry.ts';
 import type { AddResult } from './testbed.ts';
+import { claimsOf, undoAll } from './undo.ts';
 
 /** A DEL and an ADD of one attachment at once: what the specification forbids and no order can mend. */
 function isForbidden(outer: Verb, inner: Verb): boolean {
@@ -55,6 +56,24 @@ test('an ADD frozen while its container is added once more: one of them is answe
     expect(bed.del(pod('a'))).toBeUndefined();
     bed.sweep();
     expect(bed.remains()).toEqual([]);
+    if (count <= index) break;
+  }
+});
+
+test('what a repeated ADD is shown stays, also where a killed DEL left the link of an earlier answer', () => {
+  for (let index = 0; ; index++) {
+    const { bed } = small(['add a']);
+    const claims = claimsOf(bed.files, bed.place, pod('a')) as readonly string[];
+    undoAll(bed.files, bed.place, pod('a'), claims);
+    const answers: AddResult[] = [];
+    let count = 0;
+    const files = bed.hooked(() => {
+      if (count++ === index) answers.push(bed.add(pod('a'), { repeat: 'answer' }));
+    });
+    answers.push(bed.add(pod('a'), { files }));
+    const given = answers.flatMap((answer) => (answer.ok ? answer.value : []));
+    const areHeld = given.map((held) => isHeld(bed.files, bed.place, held));
+    expect([...new Set(areHeld)], `frozen before operation ${index}`).toEqual([true]);
     if (count <= index) break;
   }
 });
