@@ -53,16 +53,19 @@ export class Bodies implements Shelf {
   /** This update was stored under a number: what the doc has of it leaves memory. `placeAt`: the places that were accepted. */
   shelve(
     update: Uint8Array,
-    stored: number,
+    { stored, isMoved }: { readonly stored: number; readonly isMoved: boolean },
     placeAt: (client: number, clock: number) => DocPlace | undefined,
   ): void {
     const structs = this.#readAgain === undefined ? undefined : decodeUpdate(update);
     if (!structs?.ok) return;
+    // Numbers are given anew.
+    if (isMoved) this.#recent.clear();
     /** Structs of one log, one after the other, that are in the map no more. */
     let run = { client: 0, clock: 0, length: 0 };
     for (const { client, clock, key, value } of structs.value) {
       const place = placeAt(client, clock);
       const held = this.#root.get(key);
+      if (isMoved && place !== undefined && held === undefined) place.stored = stored;
       // Whatever is not the same there is not what this update would give back.
       if (place === undefined || held === undefined || !equalBytes(held, value)) continue;
       place.stored = stored;

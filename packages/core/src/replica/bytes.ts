@@ -56,8 +56,9 @@ export class ByteReader {
   /** A length and that many printable ASCII characters, at most `max`. */
   ascii(max: number): string {
     const bytes = this.bytes(max);
-    if (bytes.some((byte) => byte < 0x20 || byte > 0x7e)) this.#fail('a name is not plain ASCII');
-    return this.problem === undefined ? String.fromCharCode(...bytes) : '';
+    const text: string = Reflect.apply(String.fromCharCode, undefined, bytes);
+    if (/[^ -~]/.test(text)) this.#fail('a name is not plain ASCII');
+    return this.problem === undefined ? text : '';
   }
 
   #fail(problem: string): 0 {

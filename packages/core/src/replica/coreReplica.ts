@@ -47,7 +47,15 @@ export abstract class CoreReplica implements Replica {
   }
 
   get members(): ReadonlyMap<MemberId, MemberBody> {
-    return this.core.set.members;
+    return this.core.set.roster.lists.members;
+  }
+
+  get present(): ReadonlyMap<MemberId, MemberBody> {
+    return this.core.set.roster.lists.present;
+  }
+
+  get zones(): ReadonlyMap<string, number> {
+    return this.core.set.roster.lists.zones;
   }
 
   get size(): number {

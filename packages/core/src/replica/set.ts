@@ -1,11 +1,10 @@
 // The grow-only set of entries: join is union, nothing ever leaves. What is derived from it (hash,
 // members, view, registers) depends only on which entries it has, never on who published them or in what order.
 import { type Digest, toHex } from '../crypto/index.ts';
-import type { MemberId } from '../crypto/types.ts';
-import { memberEntryId } from '../entries/names.ts';
-import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
+import type { RecordId, SignedEntry } from '../entries/types.ts';
 import type { ViewChange } from '../ownership/types.ts';
 import { enter, type Ledger } from './ledger.ts';
+import { Roster } from './roster.ts';
 import {
   emptyTrie,
   type Trie,
@@ -20,10 +19,7 @@ import type { Place } from './types.ts';
 /** Verified entries by entry id, with the ledger over the records and proofs among them. */
 export class EntrySet {
   readonly ledger: Ledger;
-  /** The latest word of everybody, members or not. */
-  readonly #announced = new Map<MemberId, MemberBody>();
-  /** Of members alone; undefined when it must be worked out. */
-  #members: Map<MemberId, MemberBody> | undefined;
+  readonly roster: Roster;
   /** Each entry at one of its places: the first that came. */
   #trie: Trie<Place> = emptyTrie();
   #size = 0;
@@ -33,7 +29,8 @@ export class EntrySet {
   readonly #digest: Digest | undefined;
 
   /** `ledger` must be empty, as the set is: it belongs to this set from now on. */
-  constructor(ledger: Ledger, digest?: Digest) {
+  constructor(ledger: Ledger, digest?: Digest, roster: Roster = new Roster(ledger)) {
+    this.roster = roster;
     this.ledger = ledger;
     this.#digest = digest;
   }
@@ -46,21 +43,11 @@ export class EntrySet {
 
   /** A set with the same entries, that `ledger` has already. O(members). */
   static sharing(other: EntrySet, ledger: Ledger): EntrySet {
-    const set = new EntrySet(ledger, other.#digest);
-    for (const [member, body] of other.#announced) set.#announced.set(member, body);
+    const set = new EntrySet(ledger, other.#digest, new Roster(ledger, other.roster));
     set.#trie = other.#trie;
     set.#size = other.#size;
     set.#hash = other.#hash;
     return set;
-  }
-
-  /** What members say of themselves. Anybody can make keys and speak for them: those that nobody admitted do not count. */
-  get members(): ReadonlyMap<MemberId, MemberBody> {
-    const { admissions } = this.ledger;
-    this.#members ??= new Map(
-      [...this.#announced].filter(([member]) => admissions.wasAdmitted(member)),
-    );
-    return this.#members;
   }
 
   get size(): number {
@@ -96,10 +83,8 @@ export class EntrySet {
     this.#size += 1;
     this.#hash = undefined;
     this.#ids = undefined;
-    if (entry.type === 'member') this.#announce(id, entry.body);
     const change = enter(this.ledger, entry, place);
-    if (entry.type === 'authorities') this.#members = undefined;
-    else if (entry.type === 'admission') this.#judgeAgain(entry.body.member);
+    this.roster.add(id, entry);
     return change;
   }
 
@@ -128,25 +113,5 @@ export class EntrySet {
   /** All entries in the order of ids. */
   *entries(): Generator<SignedEntry> {
     for (const place of trieEntries(this.#trie)) yield place.entry;
-  }
-
-  /** Somebody was admitted. Who admitted nobody changes nobody's standing but its own: members join all the time, and are many. */
-  #judgeAgain(member: MemberId): void {
-    const { admissions } = this.ledger;
-    if (admissions.hasAdmitted(member)) this.#members = undefined;
-    const body = this.#announced.get(member);
-    if (body === undefined) return;
-    if (admissions.wasAdmitted(member)) this.#members?.set(member, body);
-    else this.#members?.delete(member);
-  }
-
-  /** The highest sequence wins. Two with one sequence mean a restored member: the lower id wins everywhere. */
-  #announce(id: RecordId, body: MemberBody): void {
-    const { member } = body;
-    const known = this.#announced.get(member);
-    if (known !== undefined && known.sequence > body.sequence) return;
-    if (known?.sequence === body.sequence && memberEntryId(known) < id) return;
-    this.#announced.set(member, body);
-    if (this.ledger.admissions.wasAdmitted(member)) this.#members?.set(member, body);
   }
 }

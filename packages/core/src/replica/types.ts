@@ -95,6 +95,10 @@ export interface Replica {
   readonly view: OwnershipView;
   /** Latest announcement of each member. */
   readonly members: ReadonlyMap<MemberId, MemberBody>;
+  /** The same without those that left or were forgotten. */
+  readonly present: ReadonlyMap<MemberId, MemberBody>;
+  /** How many of these stand in each zone that has a name. */
+  readonly zones: ReadonlyMap<string, number>;
   /** What the proofs in the set say about registers. */
   readonly registers: RegisterBook;
   /** Who is a member. */

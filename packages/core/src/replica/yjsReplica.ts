@@ -14,6 +14,7 @@ import { clientIdOf, keyOf } from './envelope.ts';
 import { type GateRules, openStructs, openTrusted } from './gate.ts';
 import type { Ledger } from './ledger.ts';
 import { defaultDiffBytes, maxKeyBytes, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
+import { inParts, Loading, loadedAtOnce, sound } from './loading.ts';
 import type { Place, Portion, Received, Sender, Update, Vector } from './types.ts';
 import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type Struct } from './wire.ts';
 import { structOverhead, yjsPacker } from './yjsPacker.ts';
@@ -111,23 +112,26 @@ export class YjsReplica extends CoreReplica {
    * Takes what was stored: updates that `prepare`, `receive` or `snapshot` of this replica's earlier lives
    * gave, in any order. Decoded strictly, but signatures and ids are not computed again: they were
    * checked before they were stored, and whoever can change the database has the key beside it.
+   * `onTaken` hears of each once it may be shelved.
    */
-  load(updates: Iterable<Uint8Array>): Loaded {
-    const problems: string[] = [];
-    const structs = structsOfAll(updates, problems);
-    const opened: Place[] = [];
-    for (const struct of structs) {
-      const place = openTrusted(struct);
-      if (place.ok) opened.push(place.value);
-      else problems.push(place.error.message);
+  load(updates: Iterable<Uint8Array>, onTaken?: (update: Uint8Array) => void): Loaded {
+    const problems = new Set<string>();
+    const loading = new Loading(this.core.log);
+    let places = 0;
+    const place = (structs: readonly Struct[]): void => {
+      const opened = sound(structs.map(openTrusted), problems);
+      const fresh = structsAt(structs, this.core.accept(opened, false, false).places);
+      for (let at = 0; at < fresh.length; at += maxUpdateEntries) {
+        applyUpdate(this.doc, encodeUpdate(fresh.slice(at, at + maxUpdateEntries)), this);
+      }
+      places += fresh.length;
+    };
+    for (const part of inParts(updates, ({ length }) => length, loadedAtOnce)) {
+      loading.add(sound(part.map(decodeUpdate), problems).flat(), place);
+      for (const update of part) onTaken?.(update);
     }
-    const accepted = this.core.accept(opened, false, false);
-    if (accepted.refused !== undefined) problems.push(accepted.refused.message);
-    const fresh = structsAt(structs, accepted.places);
-    for (let at = 0; at < fresh.length; at += maxUpdateEntries) {
-      applyUpdate(this.doc, encodeUpdate(fresh.slice(at, at + maxUpdateEntries)), this);
-    }
-    return { places: accepted.places.length, problems };
+    if (loading.left > 0) problems.add(`${loading.left} entries lack what comes before them`);
+    return { places, problems: [...problems] };
   }
 
   override get(id: RecordId): SignedEntry | undefined {
@@ -154,19 +158,18 @@ export class YjsReplica extends CoreReplica {
 
   /**
    * An update that was received here is stored under a number: the bytes of its entries leave memory, and are read again where somebody
-   * wants one of them. Whoever watches `doc` does not find them there any more.
+   * wants one of them. Whoever watches `doc` does not find them there any more. `isMoved`: it is of a `snapshot` that has replaced what was stored.
    */
-  shelve(update: Uint8Array, stored: number): void {
-    this.#bodies.shelve(update, stored, (client, clock) => this.#placeAt(client, clock));
+  shelve(update: Uint8Array, stored: number, isMoved = false): void {
+    this.#bodies.shelve(update, { stored, isMoved }, (client, clock) =>
+      this.#placeAt(client, clock),
+    );
   }
 
   /** Everything, as updates of at most so many bytes: what a database may keep instead of all it stored before. */
   *snapshot(maxBytes: number = maxUpdateBytes): Generator<Uint8Array> {
-    const next = new Map<number, number>();
-    for (;;) {
-      const places = this.firstWithin(this.core.log.missing(next), maxBytes);
-      if (places.length === 0) return;
-      for (const { client, clock } of places) next.set(client, clock + 1);
+    const most = { size: Math.min(maxBytes, maxUpdateBytes), count: maxUpdateEntries };
+    for (const places of inParts(this.core.log.missing(new Map()), this.sizeOf, most)) {
       yield encodeUpdate(places.map((place) => structOf(place, keyOf(place))));
     }
   }
@@ -225,20 +228,4 @@ function placeName({ client, clock }: Pick<Struct, 'client' | 'clock'>): string 
 function structOf(place: Place, key: string): Struct {
   const { client, clock, value } = place as DocPlace;
   return { client, clock, key, value };
-}
-
-/** All structs of stored updates, each place once, in the order of an update. */
-function structsOfAll(updates: Iterable<Uint8Array>, problems: string[]): Struct[] {
-  const found = new Map<string, Struct>();
-  for (const update of updates) {
-    const structs = decodeUpdate(update);
-    if (!structs.ok) problems.push(structs.error.message);
-    for (const struct of structs.ok ? structs.value : []) {
-      const place = placeName(struct);
-      if (!found.has(place)) found.set(place, struct);
-    }
-  }
-  return [...found.values()].sort(
-    (one, other) => other.client - one.client || one.clock - other.clock,
-  );
 }

@@ -56,8 +56,8 @@ export interface Store {
   persistAcceptor(record: AcceptorRecord<Estate>): Stored<void>;
   /** One of them is kept here no more. What says that its epoch is over must be stored before. */
   dropAcceptor(owner: MemberId, epoch: number): Stored<void>;
-  /** All updates of the replicated set, oldest first. */
-  loadUpdates(): Stored<readonly Uint8Array[]>;
+  /** Updates of the replicated set, oldest first: all, or `most` of those after a number. */
+  loadUpdates(after?: number, most?: number): Stored<readonly Uint8Array[]>;
   /** The number of an update that this store loaded or stored, until the log is compacted. */
   numberOf(update: Uint8Array): number | undefined;
   /** The update of this number, if there is one. */

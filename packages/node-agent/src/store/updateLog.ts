@@ -16,7 +16,7 @@ interface LogSize {
 
 /** The table of updates. */
 interface UpdateLog {
-  load(): Stored<readonly Uint8Array[]>;
+  load(after?: number, most?: number): Stored<readonly Uint8Array[]>;
   numberOf(update: Uint8Array): number | undefined;
   read(number: number): Stored<Uint8Array | undefined>;
   /** Inside a transaction; `grown` follows once it is durable. */
@@ -40,11 +40,11 @@ export function updateLog(database: DatabaseSync, path: string): Stored<UpdateLo
   const select = database.prepare('SELECT bytes FROM updates WHERE id = ?');
   return ok({
     append,
-    load: () =>
+    load: (after = 0, most = -1) =>
       guarded(path, () =>
         database
-          .prepare('SELECT id, bytes FROM updates ORDER BY id')
-          .all()
+          .prepare('SELECT id, bytes FROM updates WHERE id > ? ORDER BY id LIMIT ?')
+          .all(after, most)
           .map((row) => {
             const update = row['bytes'] as Uint8Array;
             numbers.set(update, Number(row['id']));

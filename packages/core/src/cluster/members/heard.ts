@@ -138,10 +138,8 @@ export function isOwnSealed({ state }: Turn): boolean {
 
 /** Members that count: admitted, announced, and neither left nor forgotten. This one included. */
 export function livingMembers({ state, env }: Knowledge): readonly MemberId[] {
-  const { members, registers, admissions } = env.replica;
-  const known = [...members.keys()].filter(
-    (member) => admissions.isAdmitted(member) && !registers.isGone(member),
-  );
+  const { present, admissions } = env.replica;
+  const known = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   return known.includes(state.member) ? known : [...known, state.member];
 }
 

@@ -145,16 +145,12 @@ function areInOffice(turn: Turn, set: GuardianSet): boolean {
 
 /** True for a set that is from before its cluster had three zones: then six keep a register, two in each. */
 function mayGrow({ state, env }: Turn, { members }: GuardianSet): boolean {
-  const all = env.replica.members;
+  const own = env.replica.members.get(state.member)?.zone;
   // Who names no zone is among others that name none: they need not be counted.
-  if (members.length >= manyZones * 2 || !all.get(state.member)?.zone) return false;
-  const zones = new Map<string, number>();
+  if (members.length >= manyZones * 2 || !own) return false;
   let large = 0;
-  for (const [member, { zone }] of all) {
-    if (member === state.member || zone === '') continue;
-    const count = (zones.get(zone) ?? 0) + 1;
-    zones.set(zone, count);
-    if (count === 2) large += 1;
+  for (const [zone, count] of env.replica.zones) {
+    if (count - (zone === own ? 1 : 0) >= 2) large += 1;
     if (large === manyZones) return true;
   }
   return false;

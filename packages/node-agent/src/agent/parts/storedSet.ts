@@ -1,5 +1,5 @@
 /** The replicated set of this node. Its store has all entries: their bytes are most of the set, and stay there. */
-import { ok, type Result } from '@hedgerow/core';
+import { must, ok, type Result } from '@hedgerow/core';
 import { type Genesis, genesisRecords } from '@hedgerow/core/membership';
 import { createLedger, createYjsReplica, type YjsReplica } from '@hedgerow/core/replica';
 import { signerOf, verify } from '../../keys/index.ts';
@@ -16,6 +16,7 @@ export interface StoredSet {
 
 /** Who wants one entry reads the whole update that it is stored in. */
 const storedBytes = 32_768;
+const readAtOnce = 32;
 
 /** The set as the store has it. */
 export function openSet(
@@ -44,22 +45,36 @@ export function openSet(
     const number = store.numberOf(update);
     if (number !== undefined) replica.shelve(update, number);
   };
-  const updates = store.loadUpdates();
-  if (!updates.ok) return updates;
-  for (const problem of replica.load(updates.value).problems) {
-    log.warn({ problem }, 'a stored update could not be used; the others will send it again');
-  }
+  const loaded = load(store, { replica, shelve }, log);
+  if (!loaded.ok) return loaded;
   votes.loaded();
-  for (const update of compacted(store, replica, log) ?? updates.value) shelve(update);
+  if (store.worthCompacting()) compact(store, replica, log);
   return ok({ replica, shelve });
 }
 
-/** Few large updates in place of many small ones; undefined where they stay as they are. */
-function compacted(store: Store, replica: YjsReplica, log: Log): readonly Uint8Array[] | undefined {
-  if (!store.worthCompacting()) return undefined;
-  const whole = [...replica.snapshot(storedBytes)];
-  const done = store.compact(whole);
-  if (done.ok) return whole;
-  log.warn({ problem: done.error.message }, 'could not compact');
-  return undefined;
+/** Reads some updates at a time, whose bytes leave memory before the next ones come. */
+function load(store: Store, { replica, shelve }: StoredSet, log: Log): Result<unknown> {
+  let read = store.loadUpdates(0, readAtOnce);
+  function* updates(): Generator<Uint8Array> {
+    while (read.ok && read.value.length > 0) {
+      yield* read.value;
+      read = store.loadUpdates(store.numberOf(read.value.at(-1) as Uint8Array), readAtOnce);
+    }
+  }
+  for (const problem of replica.load(updates(), shelve).problems) {
+    log.warn({ problem }, 'a stored update could not be used; the others will send it again');
+  }
+  return read;
+}
+
+/** Few large updates in place of many small ones. Where that fails they stay as they are. */
+function compact(store: Store, replica: YjsReplica, log: Log): void {
+  let whole: readonly Uint8Array[];
+  try {
+    whole = [...replica.snapshot(storedBytes)];
+    must(store.compact(whole));
+  } catch (error) {
+    return log.warn({ problem: (error as Error).message }, 'could not compact');
+  }
+  for (const update of whole) replica.shelve(update, store.numberOf(update) as number, true);
 }

@@ -1,0 +1,76 @@
+// What was stored comes back a part at a time: all at once, decoded, would take several times the memory of the set itself.
+// Updates are mostly stored in the order of their logs; what comes too early waits here.
+import type { Result } from '../result.ts';
+import type { Log } from './log.ts';
+import type { Struct } from './wire.ts';
+
+/** Bytes and updates of a part. Not one by one: each transaction of Yjs goes through all publishers. */
+export const loadedAtOnce = { size: 131_072, count: 512 } as const;
+
+/** Stored structs that are not in the log yet. Of two for one place the first counts. */
+export class Loading {
+  readonly #log: Pick<Log, 'next'>;
+  /** By client and clock. */
+  readonly #waiting = new Map<number, Map<number, Struct>>();
+
+  constructor(log: Pick<Log, 'next'>) {
+    this.#log = log;
+  }
+
+  /** Takes some more; `place` gets all that follow in their logs now, in the order of an update. */
+  add(structs: readonly Struct[], place: (next: readonly Struct[]) => void): void {
+    const clients = new Set<number>();
+    for (const struct of structs) {
+      const { client, clock } = struct;
+      const ofClient = this.#waiting.get(client) ?? new Map<number, Struct>();
+      if (clock < this.#log.next(client) || ofClient.has(clock)) continue;
+      this.#waiting.set(client, ofClient.set(clock, struct));
+      clients.add(client);
+    }
+    const next = [...clients]
+      .sort((one, other) => other - one)
+      .flatMap((client) => [...this.#following(client)]);
+    place(next);
+    for (const { client, clock } of next) {
+      if (clock < this.#log.next(client)) this.#waiting.get(client)?.delete(clock);
+      if (this.#waiting.get(client)?.size === 0) this.#waiting.delete(client);
+    }
+  }
+
+  /** How many found no place. */
+  get left(): number {
+    return [...this.#waiting.values()].reduce((sum, { size }) => sum + size, 0);
+  }
+
+  *#following(client: number): Generator<Struct> {
+    const ofClient = this.#waiting.get(client);
+    for (let clock = this.#log.next(client); ofClient?.has(clock); clock += 1) {
+      yield ofClient.get(clock) as Struct;
+    }
+  }
+}
+
+/** Runs of these, each as long as `sizeOf` and `count` allow; one at least in each. */
+export function* inParts<T>(
+  all: Iterable<T>,
+  sizeOf: (each: T) => number,
+  most: { readonly size: number; readonly count: number },
+): Generator<readonly T[]> {
+  let part: T[] = [];
+  let size = 0;
+  for (const each of all) {
+    size += sizeOf(each);
+    if (part.length > 0 && (size > most.size || part.length === most.count)) {
+      yield part;
+      [part, size] = [[], sizeOf(each)];
+    }
+    part.push(each);
+  }
+  if (part.length > 0) yield part;
+}
+
+/** What could be read; why the rest could not goes into `problems`. */
+export function sound<T>(all: readonly Result<T>[], problems: Set<string>): T[] {
+  for (const each of all) if (!each.ok) problems.add(each.error.message);
+  return all.flatMap((each) => (each.ok ? [each.value] : []));
+}

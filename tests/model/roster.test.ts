@@ -1,0 +1,45 @@
+// Who is present, and in which zone, is kept up entry by entry: it is what a walk over all members finds.
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { ended, givenUp, network } from '../../packages/core/src/cluster/reducer/testEntries.ts';
+import { emptySet } from '../../packages/core/src/cluster/reducer/testSets.ts';
+import { fakeSigner } from '../../packages/core/src/crypto/index.ts';
+import { signMember } from '../../packages/core/src/entries/names.ts';
+
+const member = fc.constantFrom('b', 'c', 'd', 'e', 'stranger');
+const announcement = fc
+  .record({ member, sequence: fc.integer({ min: 1, max: 3 }), zone: fc.constantFrom('', 'x', 'y') })
+  .map((said) =>
+    signMember(fakeSigner(said.member), {
+      network,
+      name: '',
+      store: 's',
+      nodeAddresses: [],
+      dial: [],
+      ...said,
+    }),
+  );
+const entry = fc.oneof(
+  announcement,
+  announcement,
+  member.map(ended),
+  member.map((each) => givenUp(each, 'a')),
+);
+
+it('present members and their zones follow from the entries, in whatever order these come', () => {
+  fc.assert(
+    fc.property(fc.array(entry, { maxLength: 16 }), (entries) => {
+      const set = emptySet('a');
+      for (const each of entries) {
+        const update = set.prepare([each]);
+        if (update !== undefined) set.receive(update);
+        const present = [...set.members].filter(([id]) => !set.registers.isGone(id));
+        expect([...set.present]).toEqual(present);
+        const zones = present.map(([, { zone }]) => zone).filter((zone) => zone !== '');
+        expect([...set.zones].flatMap(([zone, count]) => Array(count).fill(zone)).sort()).toEqual(
+          zones.sort(),
+        );
+      }
+    }),
+  );
+});
