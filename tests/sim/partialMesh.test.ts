@@ -1,7 +1,16 @@
 // Partial meshes under all faults. The rule that a cluster follows from 13 members on holds here from five on: so small clusters
 // meet it too, with everything that goes wrong, and every checker on.
-import { mixFaults, type Outcome, Random, simulate } from '@hedgerow/core/testing';
+import {
+  allFaultEvents,
+  Cluster,
+  mixFaults,
+  type Outcome,
+  Random,
+  type SimNode,
+  simulate,
+} from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
+import { meshFrom, meshRun } from './report/meshMix.ts';
 
 function run(seed: number): Outcome {
   const faults = mixFaults(new Random(seed, 9), seed % 2 === 0 ? ['leave'] : []);
@@ -14,5 +23,39 @@ describe('in a partial mesh no promise is broken', () => {
     const { violation, cluster } = run(seed);
     expect(violation).toBeUndefined();
     expect(cluster.nodes.some(({ state }) => state?.stayConnectedTo !== undefined)).toBe(true);
+  });
+});
+
+describe('nodes that refuse dials, or are full', () => {
+  it.each([meshFrom + 1, meshFrom + 2])('break no promise, seed %i', (seed) => {
+    const { script, options } = meshRun(seed);
+    const { violation, cluster } = simulate(script, options);
+    expect(violation).toBeUndefined();
+    expect([...cluster.tried]).toEqual(expect.arrayContaining(['refuseDials', 'connectionLimit']));
+  });
+
+  it.each([
+    ['refuseDials', false],
+    ['connectionLimit', true],
+  ])('%s turns a visitor away while it lasts; a guardian comes in: %s', (fault, isTaken) => {
+    const cluster = new Cluster(1, 20, { tokenPlaces: 4 });
+    cluster.runUntil(300_000);
+    const { links, nodes } = cluster;
+    const node = nodes.at(-1) as SimNode;
+    const reaches = (from: SimNode): boolean => {
+      links.send(from, node.member, { type: 'resend', after: 0 });
+      cluster.runUntil(cluster.nowMs + 100);
+      return links.areLinked(from, node);
+    };
+    const visitor = nodes.find((each) => !links.areLinked(each, node)) as SimNode;
+    const [{ member } = node] = node.replica?.registers.latest(node.member)?.members ?? [];
+    const [guardian] = cluster.nodesOf(member) as [SimNode];
+    allFaultEvents.find(({ name }) => name === fault)?.play(cluster, [node.index, 1_000, 0]);
+    links.disconnect(guardian, node);
+    links.connect(guardian, node);
+    expect(links.areLinked(guardian, node)).toBe(isTaken);
+    expect(reaches(visitor)).toBe(false);
+    cluster.runUntil(cluster.nowMs + 1_000);
+    expect(reaches(visitor)).toBe(true);
   });
 });

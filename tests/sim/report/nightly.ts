@@ -5,6 +5,7 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { Coverage, type FaultName, type Script, simulate } from '@hedgerow/core/testing';
 import { addTo } from './measure.ts';
+import { meshFrom } from './meshMix.ts';
 import { nightlyRun } from './nightlyMix.ts';
 import type { Partial } from './partials.ts';
 import { smallFrom } from './smallMix.ts';
@@ -59,7 +60,7 @@ for (let seed = first; totals.simulatedMs < mostMs && Date.now() < untilMs; seed
   coverage.merge(cluster.coverage);
   addTo(excused, cluster.excused);
   totals.seeds += 1;
-  if (seed >= smallFrom) totals.small += 1;
+  if (seed >= smallFrom && seed < meshFrom) totals.small += 1;
   totals.steps += outcome.steps;
   totals.simulatedMs += outcome.simulatedMs;
   totals.equivocations += cluster.equivocations.length / 2;

@@ -10,6 +10,7 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 
+import { meshFrom, meshRun } from './meshMix.ts';
 import { smallFrom, smallRun } from './smallMix.ts';
 
 /** Two hours of trouble, and what it takes to be quiet again. */
@@ -96,6 +97,7 @@ export function nightlyRun(seed: number): {
   readonly script: Script;
   readonly options: ClusterOptions;
 } {
+  if (seed >= meshFrom) return meshRun(seed);
   if (seed >= smallFrom) return smallRun(seed);
   const random = new Random(seed, 9);
   const faults: Partial<Record<FaultName, number>> = { ...mixFaults(random) };

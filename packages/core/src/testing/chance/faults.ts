@@ -137,6 +137,15 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
   seek: special(
     hourly(60, 'a container wants a certain address, whichever node has the block that it lies in'),
   ),
+  refuseDials: special(
+    hourly(10, 'a node takes no new connection for a while; those that stand go on'),
+  ),
+  connectionLimit: special(
+    hourly(
+      10,
+      'a node has room for few connections for a while, beyond which it takes only whom it stays connected to',
+    ),
+  ),
 };
 
 /** All names. */

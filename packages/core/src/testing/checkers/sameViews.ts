@@ -8,6 +8,8 @@ import type { Checker } from '../contract/index.ts';
 export function sameViews(): Checker {
   let steps = 0;
   const differs = (one: Replica, other: Replica): boolean =>
+    // Replicas that are read together have one view: `unionLaws` compares that with a new one.
+    one.view !== other.view &&
     one.hash() === other.hash() &&
     (membersOf(one) !== membersOf(other) ||
       poolsOf(one) !== poolsOf(other) ||

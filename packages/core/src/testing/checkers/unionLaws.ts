@@ -24,7 +24,8 @@ export function unionLaws(): Checker {
       return brokenLaw(node, other);
     },
     settled({ nodes }) {
-      for (const node of nodes) {
+      // Replicas that are read together are looked at once.
+      for (const node of new Map(nodes.map((each) => [each.replica?.view, each])).values()) {
         const holes = node.replica && holesIn(updatesOf(node.cluster, node.replica).updates);
         if (holes !== undefined) return `${node.name} ${holes}`;
       }

@@ -61,7 +61,9 @@ export type FaultName =
   | 'addPool'
   | 'rule'
   | 'stranger'
-  | 'seek';
+  | 'seek'
+  | 'refuseDials'
+  | 'connectionLimit';
 
 /** What happens on a normal day. */
 export type DailyEvent = 'add' | 'del' | 'addAgain' | 'delAgain' | 'retry' | 'announce';

@@ -42,6 +42,8 @@ export interface ClusterOptions {
    * `replica`, nor where disks go back in time. Default: each has its own.
    */
   readonly areReplicasShared?: boolean;
+  /** Two updates go around at a time, and others wait 15 travels for each: so shared replicas stay few. Default: none waits. */
+  readonly isGossipPaced?: boolean;
   /** How liars encode what they send; must be that of `replica`. Default: that of the plain replica. */
   readonly encoding?: Encoding;
   /** Default: a model of the run directory. */

@@ -172,7 +172,11 @@ export interface Links {
   cut(from: Machine, to: Machine): void;
   /** Takes one `cut` back; the two connect again. */
   mend(from: Machine, to: Machine): void;
-  /** Takes all cuts back. */
+  /** Cuts and disconnects these from all others until `mendAll`, in place of the last such side. It costs nothing for each pair. */
+  divide(side: ReadonlySet<Machine>): void;
+  /** `node` takes no new connection that one of these dials, until what is returned is called. */
+  refuseDials(node: Machine, isRefused: (from: Machine) => boolean): () => void;
+  /** Takes all cuts and refusals back. */
   mendAll(): void;
   /** Sends a direct message. It is lost when the two are not connected, unless `from` stays connected to some members only: then it connects them. */
   send(from: Machine, member: string, message: Message): void;

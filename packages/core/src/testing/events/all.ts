@@ -17,7 +17,7 @@ import { die, dieBeyond, forget, forgetUnsafe, leave, leaveLive, wrongForget } f
 import { initTwice, lie } from './lies.ts';
 import { equivocate, forge, greedy, oversize, replayRecord } from './malice.ts';
 import { join, revoke } from './membership.ts';
-import { disconnect, flood, oneWay, partition } from './networks.ts';
+import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
 import { announce, tidyRun, wipeRun } from './operators.ts';
 import { addPool, exclude } from './pools.ts';
 import { rule } from './rulings.ts';
@@ -87,4 +87,6 @@ export const allFaultEvents: readonly FaultEvent[] = [
   stranger,
   rule,
   seek,
+  refuseDials,
+  connectionLimit,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

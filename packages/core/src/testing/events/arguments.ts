@@ -140,6 +140,12 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     arg('owner', 0, 1023, 'whose block its address lies in'),
     arg('holding', 0, 1023, 'which of them'),
   ],
+  refuseDials: [node, lasts(1_000, hour)],
+  connectionLimit: [
+    node,
+    lasts(1_000, hour),
+    arg('most', 0, 15, 'how many connections it has room for'),
+  ],
   rule: [
     arg('node', 0, 1023, 'who hears it first'),
     arg('against', 0, 1, 'which of two that have the same gives way'),

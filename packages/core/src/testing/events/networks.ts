@@ -1,6 +1,6 @@
 /** Partitions, broken connections, floods, and members that come. */
 import { Random } from '../chance/index.ts';
-import type { FaultEvent } from '../contract/index.ts';
+import type { FaultEvent, Machine } from '../contract/index.ts';
 import { isListed } from './listed.ts';
 import { nodeAt, rateOf } from './pick.ts';
 
@@ -81,4 +81,38 @@ export const flood: FaultEvent = {
   hourly: rateOf('flood'),
   draw: (random) => [random.below(1024)],
   play: (cluster, [pick = 0]) => `a flood of ${cluster.links.flood(pick, 100)}`,
+};
+
+/** A node takes no new connection. */
+export const refuseDials: FaultEvent = {
+  name: 'refuseDials',
+  hourly: rateOf('refuseDials'),
+  draw: (random) => [random.below(1024), Math.round(random.scaled(1_000, 3_600_000))],
+  play(cluster, [pick, lastsMs = 0]) {
+    const node = nodeAt(cluster, pick);
+    cluster.after(
+      lastsMs,
+      cluster.links.refuseDials(node, () => true),
+    );
+    return `${node.name} refuses dials for ${lastsMs} ms`;
+  },
+};
+
+/** A node is full, as an agent is: whom it stays connected to comes in all the same. */
+export const connectionLimit: FaultEvent = {
+  name: 'connectionLimit',
+  hourly: rateOf('connectionLimit'),
+  draw: (random) => [
+    random.below(1024),
+    Math.round(random.scaled(1_000, 3_600_000)),
+    random.below(16),
+  ],
+  play(cluster, [pick, lastsMs = 0, most = 0]) {
+    const { links } = cluster;
+    const node = nodeAt(cluster, pick);
+    const isRefused = ({ member }: Machine): boolean =>
+      links.peersOf(node).length >= most && node.state?.stayConnectedTo?.has(member) === false;
+    cluster.after(lastsMs, links.refuseDials(node, isRefused));
+    return `${node.name} has room for ${most} connections for ${lastsMs} ms`;
+  },
 };

@@ -33,6 +33,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   faultEvents: undefined,
   replica: undefined,
   areReplicasShared: undefined,
+  isGossipPaced: undefined,
   encoding: undefined,
   runDir: undefined,
   isTraced: undefined,

@@ -14,14 +14,16 @@ import type {
   Parcel,
   World,
 } from '../contract/index.ts';
+import { Floods } from './floods.ts';
 import { textOf } from './inputText.ts';
 import { Peering } from './peering.ts';
 import { Relay } from './relay.ts';
 import { Travel } from './travel.ts';
 import { isTurnedAway } from './turnedAway.ts';
+import { Waves } from './waves.ts';
 import { pairOf, Wires } from './wires.ts';
 
-type Options = Pick<ClusterOptions, 'tokenPlaces' | 'linkMs' | 'counts'>;
+type Options = Pick<ClusterOptions, 'tokenPlaces' | 'linkMs' | 'counts' | 'isGossipPaced'>;
 
 /** All connections of a cluster. */
 export class SimLinks implements Links {
@@ -36,8 +38,8 @@ export class SimLinks implements Links {
   /** Who stays connected to whom. */
   private readonly peering: Peering;
   private readonly relay: Relay;
-  /** The last messages, for floods: sender, receiver, input. */
-  private readonly recent: { to: Machine; input: Input }[] = [];
+  private readonly waves: Waves | undefined;
+  private readonly floods = new Floods();
 
   /** @internal */
   constructor(cluster: World, fates: Fates, options: Options) {
@@ -46,6 +48,7 @@ export class SimLinks implements Links {
     this.options = options;
     this.travel = new Travel(cluster, options.linkMs);
     this.peering = new Peering(this, options.tokenPlaces);
+    if (options.isGossipPaced) this.waves = new Waves(cluster, options.linkMs ?? 1);
     this.relay = new Relay({
       peersOf: (node) => this.peersOf(node),
       travelMs: (from, to) => this.travel.messageMs(pairOf(from, to)),
@@ -70,9 +73,7 @@ export class SimLinks implements Links {
 
   /** @internal Connects two nodes though neither stays connected to the other. */
   dial(one: Machine, other: Machine): void {
-    if (one === other || this.areLinked(one, other) || !one.isUp || !other.isUp) return;
-    if (!this.isOpen(one, other) || !this.isOpen(other, one)) return;
-    if (one.member === other.member) return;
+    if (!this.wires.mayDial(one, other)) return;
     this.wires.link(one, other);
     one.take({ type: 'connected', peer: other.member });
     other.take({ type: 'connected', peer: one.member });
@@ -130,6 +131,22 @@ export class SimLinks implements Links {
     this.cluster.after(1 + this.travel.draw(from, to, 13) * 3_000, () => this.connect(from, to));
   }
 
+  divide(side: ReadonlySet<Machine>): void {
+    this.wires.side = side;
+    for (const one of side) {
+      for (const other of this.peersOf(one)) if (!side.has(other)) this.disconnect(one, other);
+    }
+  }
+
+  refuseDials(node: Machine, isRefused: (from: Machine) => boolean): () => void {
+    const refusal = (from: Machine, to: Machine): boolean => to === node && isRefused(from);
+    this.wires.refusals.add(refusal);
+    return () => {
+      if (!this.wires.refusals.delete(refusal)) return;
+      for (const other of this.cluster.nodes) this.connect(other, node);
+    };
+  }
+
   mendAll(): void {
     this.wires.mendAll();
     const { nodes } = this.cluster;
@@ -164,6 +181,11 @@ export class SimLinks implements Links {
   }
 
   gossip(from: Machine, update: Update): void {
+    if (this.waves === undefined) this.spread(from, update);
+    else this.waves.add(() => this.spread(from, update));
+  }
+
+  private spread(from: Machine, update: Update): void {
     const { isRelayed } = this.peering;
     const peers = isRelayed ? this.relay.begins(from, update) : this.peersOf(from);
     for (const to of peers) this.carry(from, to, { update });
@@ -174,12 +196,7 @@ export class SimLinks implements Links {
   }
 
   flood(pick: number, copies: number): string {
-    const parcel = this.recent[pick % Math.max(1, this.recent.length)];
-    if (parcel === undefined) return 'nothing';
-    for (let copy = 0; copy < copies; copy += 1) {
-      this.cluster.after(1 + copy / 10, () => parcel.to.take(parcel.input));
-    }
-    return parcel.input.type;
+    return this.floods.send(pick, copies);
   }
 
   private carry(from: Machine, to: Machine, parcel: Exclude<Parcel, { ids: number }>): void {
@@ -200,7 +217,7 @@ export class SimLinks implements Links {
       'message' in parcel
         ? { type: 'message', from: from.member, message: parcel.message }
         : { type: 'gossip', from: from.member, update: parcel.update };
-    this.remember(to, input, n);
+    this.floods.remember(to, input, n);
     let arrivesMs = cluster.nowMs + this.travel.messageMs(pairOf(from, to), n);
     if (fault === undefined || isCopied(fault)) {
       arrivesMs = Math.max(arrivesMs, wire.lastMs);
@@ -221,11 +238,6 @@ export class SimLinks implements Links {
       this.disconnect(from, to);
       cluster.after(1 + this.travel.draw(from, to, 17) * 3_000, () => this.connect(from, to));
     }
-  }
-
-  private remember(to: Machine, input: Input, n: number): void {
-    if (this.recent.length < 64) this.recent.push({ to, input });
-    else if ((n & 15) === 0) this.recent[(n >> 4) & 63] = { to, input };
   }
 }
 

@@ -27,6 +27,8 @@ export class Peering {
   private readonly places: number;
   /** Whom nodes stay connected to, where that is not everybody. */
   private readonly chosen = new Map<Machine, ReadonlySet<string>>();
+  /** The connections that a node had when none of those was missing: while both stay, there is nobody to dial. */
+  private readonly complete = new WeakMap<ReadonlySet<string>, readonly Machine[]>();
 
   /** `places`: members that a newcomer can dial at first. */
   constructor(wires: Wires, places: number | undefined) {
@@ -111,8 +113,11 @@ export class Peering {
     const { cluster } = this.wires;
     const chosen = this.chosen.get(node);
     if (chosen === undefined || node.life !== life || !node.isUp) return;
-    for (const member of chosen) {
-      for (const other of cluster.nodesOf(member)) this.dialSoon(node, other);
+    const peers = this.wires.peersOf(node);
+    if (this.complete.get(chosen) !== peers) {
+      const wanted = [...chosen].flatMap((member) => cluster.nodesOf(member));
+      for (const other of wanted) this.dialSoon(node, other);
+      if (wanted.every((other) => peers.includes(other))) this.complete.set(chosen, peers);
     }
     if (goesOn) cluster.after(redialMs, () => this.redial(node, life, true));
   }

@@ -40,6 +40,7 @@ interface Carrier {
 /** A node as gossipsub has it there. */
 interface Gossiper {
   readonly mesh: Set<Machine>;
+  readonly phaseMs: number;
   beats: number;
   draws: number;
   /** Updates that it took, by the seconds since. */
@@ -53,7 +54,7 @@ export class Relay {
   private readonly carrier: Carrier;
   /** When machines took an update, by their numbers. */
   private readonly taken = new WeakMap<object, number[]>();
-  private readonly gossipers = new Map<Machine, Gossiper>();
+  private readonly gossipers: Gossiper[] = [];
   private isRefused = false;
   private looks = -1;
 
@@ -104,15 +105,23 @@ export class Relay {
     gossiper.latest.push(update);
     if (gossiper.isTelling) return;
     gossiper.isTelling = true;
-    const passedMs = (this.carrier.cluster.nowMs + phaseMs(node)) % beatMs;
+    const passedMs = (this.carrier.cluster.nowMs + gossiper.phaseMs) % beatMs;
     this.carrier.cluster.after(beatMs - passedMs, () => this.tell(node, gossiper));
   }
 
   private gossiperOf(node: Machine): Gossiper {
-    let gossiper = this.gossipers.get(node);
+    let gossiper = this.gossipers[node.index];
     if (gossiper === undefined) {
-      gossiper = { mesh: new Set(), beats: -1, draws: 0, taken: [], latest: [], isTelling: false };
-      this.gossipers.set(node, gossiper);
+      gossiper = {
+        mesh: new Set(),
+        phaseMs: phaseMs(node),
+        beats: -1,
+        draws: 0,
+        taken: [],
+        latest: [],
+        isTelling: false,
+      };
+      this.gossipers[node.index] = gossiper;
     }
     return gossiper;
   }
@@ -124,14 +133,14 @@ export class Relay {
     if (look !== this.looks) for (const each of cluster.nodes) this.fill(each);
     this.looks = look;
     this.fill(node);
-    const peers = new Set(this.carrier.peersOf(node));
-    return [...this.gossiperOf(node).mesh].filter((each) => peers.has(each));
+    const peers = this.carrier.peersOf(node);
+    return [...this.gossiperOf(node).mesh].filter((each) => peers.includes(each));
   }
 
   /** Fills up a mesh, once a second. */
   private fill(node: Machine): void {
     const gossiper = this.gossiperOf(node);
-    const beats = Math.floor((this.carrier.cluster.nowMs + phaseMs(node)) / beatMs);
+    const beats = Math.floor((this.carrier.cluster.nowMs + gossiper.phaseMs) / beatMs);
     if (beats === gossiper.beats) return;
     gossiper.beats = beats;
     const peers = this.carrier.peersOf(node);
@@ -156,8 +165,8 @@ export class Relay {
     gossiper.isTelling = updates.length > 0 && node.isUp;
     if (!gossiper.isTelling) return;
     carrier.cluster.after(beatMs, () => this.tell(node, gossiper));
-    const inMesh = new Set(this.meshOf(node));
-    const others = carrier.peersOf(node).filter((each) => !inMesh.has(each));
+    const inMesh = this.meshOf(node);
+    const others = carrier.peersOf(node).filter((each) => !inMesh.includes(each));
     const count = Math.max(told.fewest, Math.floor(others.length * told.share));
     for (const to of this.draw(node, others, count)) {
       carrier.tellIds(updates.length);
@@ -183,7 +192,12 @@ export class Relay {
     gossiper.draws += 1;
     const { cluster, index } = node;
     const rank = (each: Machine): number => mixed(cluster.seed, index, each.index, gossiper.draws);
-    return from.toSorted((one, other) => rank(one) - rank(other)).slice(0, count);
+    const ranks = from.map(rank);
+    return Array.from({ length: count }, () => {
+      const at = ranks.indexOf(Math.min(...ranks));
+      ranks[at] = Number.POSITIVE_INFINITY;
+      return from[at] as Machine;
+    });
   }
 }
 

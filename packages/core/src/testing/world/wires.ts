@@ -15,6 +15,10 @@ const unused: Readonly<Wire> = { sent: 0, lastMs: 0, cuts: 0 };
 
 /** All pairs of machines that have to do with each other: of thousands each has to do with some dozens. */
 export class Wires {
+  /** Nothing gets through between these and all others. */
+  side: ReadonlySet<Machine> | undefined;
+  /** Each says of a dial whether it is refused. */
+  readonly refusals: Set<(from: Machine, to: Machine) => boolean> = new Set();
   private readonly wires: Map<number, Wire>[] = [];
   private readonly peers: Machine[][] = [];
 
@@ -52,7 +56,15 @@ export class Wires {
   }
 
   isOpen(from: Machine, to: Machine): boolean {
-    return this.of(from, to).cuts === 0;
+    return this.of(from, to).cuts === 0 && this.side?.has(from) === this.side?.has(to);
+  }
+
+  /** True where a dial would connect the two. */
+  mayDial(from: Machine, to: Machine): boolean {
+    if (from.member === to.member || this.areLinked(from, to) || !from.isUp || !to.isUp)
+      return false;
+    for (const isRefused of this.refusals) if (isRefused(from, to)) return false;
+    return this.isOpen(from, to) && this.isOpen(to, from);
   }
 
   cut(from: Machine, to: Machine): void {
@@ -65,6 +77,8 @@ export class Wires {
   }
 
   mendAll(): void {
+    this.side = undefined;
+    this.refusals.clear();
     for (const wires of this.wires) for (const wire of wires?.values() ?? []) wire.cuts = 0;
   }
 }
