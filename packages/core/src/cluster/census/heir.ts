@@ -29,13 +29,11 @@ import { contradiction } from './contradiction.ts';
 import { inheritFrom } from './inheritance.ts';
 import { countedMembers, isLast, unsafeProblem } from './mayTake.ts';
 import { orderFor } from './orders.ts';
+import { patienceMs } from './patience.ts';
 import { onCensus, ownedHash } from './witness.ts';
 import { writable } from './writable.ts';
 
 type GiveUp = Extract<Input, { type: 'giveUp' }>;
-
-/** Living members that have not answered after this long end the census. Milliseconds. */
-const patienceMs = 45_000;
 
 /** Members that are asked at a time in a large cluster: each must be connected to first. */
 const mostAsked = 64;
@@ -43,6 +41,9 @@ const mostAsked = 64;
 /** An operator gives members up whose registers have no quorum left. */
 export function onGiveUp(turn: Turn, { orders, now }: GiveUp): void {
   const named = [...new Set(orders.map(({ member }) => member))].sort();
+  // An operator whose command did not wait long enough types it again.
+  const { taken } = turn.state.censuses;
+  if (taken?.named.join() === named.join() && taken.now === now) return;
   const problem = unsafeProblem(turn, named, orders);
   if (problem !== undefined) {
     for (const each of named) reportEnd(turn, each, 'refused', `${problem}; nothing was changed`);
@@ -58,12 +59,13 @@ export function onGiveUp(turn: Turn, { orders, now }: GiveUp): void {
 
 /** Begins to ask. `named`: whose end is told. */
 export function startCensus(
-  { state, env }: Turn,
+  turn: Turn,
   begun: Pick<Census, 'named' | 'owners' | 'orders' | 'now'>,
 ): void {
+  const { state, env } = turn;
   writable(state).censuses.taken = {
     ...begun,
-    deadlineMs: env.nowMs + patienceMs,
+    deadlineMs: env.nowMs + patienceMs(turn),
     nextAtMs: env.nowMs,
     stuck: [],
     answers: new Map(),
@@ -105,6 +107,8 @@ export function censusDue(turn: Turn): void {
   if (census.inherits !== undefined) return finish(turn, census, census.inherits);
   // Each round ends in a write, and the disk refuses these until then.
   if (state.retryAtMs !== undefined && env.nowMs < census.deadlineMs) return;
+  // A thousand answers are counted together, and not anew with each of them.
+  if (isLargeCluster(state) && env.nowMs < censusWakeMs(state)) return;
   const counted = countedMembers(turn, census.owners);
   if (env.nowMs >= census.deadlineMs) {
     const silent = counted.filter((member) => !census.answers.has(member));

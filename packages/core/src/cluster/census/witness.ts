@@ -25,15 +25,13 @@ import { type Counting, estateOf, type NodeState, send, type Turn } from '../sta
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { keptAdditions } from './additions.ts';
 import { areOrdered } from './orders.ts';
+import { apartMs } from './patience.ts';
 import { writable } from './writable.ts';
 
 type Question = Extract<Message, { type: 'census' }>;
 
 /** Why an acceptor abstains. */
 const reason = 'census';
-
-/** A census of another heir is refused for so long after one was answered: two would cross. Milliseconds. */
-const apartMs = 60_000;
 
 /**
  * An heir asks, and repeats that until it has an answer. Without the order of an authority it gets none, and nothing is
@@ -61,7 +59,7 @@ export function onCensus(
   }
   const counting = state.censuses.answered;
   const isOther = counting !== undefined && counting.from !== from;
-  if (isOther && env.nowMs - counting.sinceMs < apartMs) {
+  if (isOther && env.nowMs - counting.sinceMs < apartMs(turn)) {
     return answer(turn, from, {
       ...refusal(of),
       problem: `${counting.from} is at a census as well`,
