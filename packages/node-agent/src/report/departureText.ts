@@ -30,7 +30,7 @@ function heardText({ lastHeardMs, triedMs, isRevoked }: ForgetReport): string {
     return `IT RUNS: ${timeText(triedMs)} ago it tried to connect here, and was turned away, as it was revoked.`;
   if (isRevoked === true)
     return 'It was revoked, so nobody listens to it: that it is not heard does not say that it is off.';
-  if (lastHeardMs === null) return 'This node has not heard it since its own start.';
+  if (lastHeardMs === null) return 'This node remembers no word from it.';
   return `This node heard it ${timeText(lastHeardMs)} ago.`;
 }
 

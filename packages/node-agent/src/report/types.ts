@@ -73,7 +73,7 @@ export interface GuardianStatus {
   readonly connections: readonly Pick<PeerStatus, 'member' | 'name' | 'connected'>[];
 }
 
-/** Another member. `lastHeardMs`: this long ago, or null when never since the start. */
+/** Another member. `lastHeardMs`: this long ago, or null when never since the start or, in a large cluster, too long ago to remember. */
 export interface PeerStatus {
   readonly member: MemberId;
   readonly name: string;

@@ -17,6 +17,7 @@ export {
 export { askForThis } from './certain.ts';
 export { onRequest, refuseGrant } from './donor.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
+export { dropPastPartners } from './partners.ts';
 export { pruneDue } from './prune.ts';
 export { isScarce } from './scarce.ts';
 export { acknowledge, dropPassedOn, isTakeable, onGrant, retryWaiting } from './taker.ts';

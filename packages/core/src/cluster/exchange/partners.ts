@@ -1,7 +1,7 @@
 /** What this node remembers of members that it gives space to, or gets some from. */
 import type { MemberId } from '../../crypto/types.ts';
 import { meet } from '../members/index.ts';
-import type { Partner, Turn } from '../state/index.ts';
+import { estateOf, type Partner, type Turn } from '../state/index.ts';
 import { writable } from './writable.ts';
 
 /** The partner of this name; a new one has all its tokens. */
@@ -22,4 +22,13 @@ export function partnerOf(turn: Turn, member: MemberId): Partner {
   };
   partners.set(member, partner);
   return partner;
+}
+
+/** Drops partners that are gone for good, once nothing is on its way between the two. */
+export function dropPastPartners({ state, env }: Turn): void {
+  for (const [member, { waitingGrants }] of state.partners) {
+    if (state.peers.has(member) || !env.replica.registers.isGone(member)) continue;
+    const isOwed = estateOf(state).outbox.some(({ to }) => to === member);
+    if (!isOwed && waitingGrants.size === 0) writable(state).partners.delete(member);
+  }
 }

@@ -148,7 +148,7 @@ function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   const guardian = { member: state.member, store: state.store };
   if (!isGuardian(set, guardian) || set.epoch !== ask.epoch) return false;
   if (set.epoch !== previous.epoch + 1) return false;
-  if ((env.replica.registers.latest(owner)?.epoch ?? 0) > set.epoch) return false;
+  if (mayBeDropped(turn, owner, set.epoch)) return false;
   const known = env.replica.registers.setOf(owner, previous.epoch);
   const kept = state.acceptors.get(keptKey(owner, previous.epoch))?.record.set;
   const isKnown = [known, kept].some((each) => each !== undefined && sameSet(each, previous));
@@ -159,6 +159,13 @@ function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
   if (!takeAllowance({ state, env }, owner)) return false;
   takeUp(state, enlistedRecord(owner, guardian, set, previous));
   return true;
+}
+
+/** True for an epoch that this store may have kept and dropped, with all its votes there. */
+function mayBeDropped({ env }: Turn, owner: MemberId, epoch: number): boolean {
+  const { registers } = env.replica;
+  const proven = registers.latest(owner)?.epoch ?? 0;
+  return registers.isGone(owner) ? proven >= epoch : proven > epoch;
 }
 
 /** A proof about a register came: its owner may have asked too early. */

@@ -21,3 +21,11 @@ export function takeAllowance(
   begun.set(owner, { left: now - 1, atMs: env.nowMs });
   return true;
 }
+
+/** Drops the counts of owners that have their whole allowance again. */
+export function dropRefilled({ state, env }: Pick<Turn, 'state' | 'env'>): void {
+  for (const [owner, { left, atMs }] of state.begun) {
+    const isWhole = env.nowMs - atMs >= (mostBegun - left) * state.tuning.reclaimMs;
+    if (isWhole) writable(state).begun.delete(owner);
+  }
+}

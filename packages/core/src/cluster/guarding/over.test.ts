@@ -4,6 +4,7 @@ import type { GuardianSet } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { announced, givenBack, network } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
+import { endedDelays, mostEnded } from './over.ts';
 
 const [own, second, third, fourth] = [
   setOf(1, 'x'),
@@ -76,5 +77,35 @@ describe('a register whose epoch is over', () => {
     expect(enlist(second, own)).toEqual([]);
     expect(enlist(third, second)).toEqual([]);
     expect(kept()).toEqual([]);
+  });
+});
+
+describe('registers of members that are gone', () => {
+  const owners = Array.from({ length: mostEnded + 2 }, (_, at) => `m${at}`);
+  const hourMs = 3_600_000;
+  const setsOf = (owner: string) => ({ previous: setOf(1, owner), set: setOf(2, 'g', 'h', 'i') });
+  const enlist = (node: TestNode, owner: string): readonly string[] =>
+    node.hears(owner, {
+      type: 'register',
+      ask: { type: 'enlist', owner, epoch: 2, ...setsOf(owner) },
+    });
+
+  it('stay for a day, the last ones for good, and those that went never begin again', () => {
+    const node = running({ member: 'g' });
+    for (const owner of owners) {
+      const { previous, set } = setsOf(owner);
+      expect(enlist(node, owner)).toContain(`${owner}: ready`);
+      node.learns(
+        proofOf(network, certificateOf({ network, owner, set: previous, next: set })),
+        proofOf(network, certificateOf({ network, owner, set, sealed: true })),
+      );
+    }
+    const kept = (): readonly string[] => [...node.turn().state.keptEpochs.keys()];
+    for (let hour = 0; hour < endedDelays; hour += 1) node.waits(hourMs);
+    expect(kept()).toEqual(owners);
+    for (let hour = 0; hour < 3 * endedDelays; hour += 1) node.waits(hourMs);
+    expect(kept()).toEqual(owners.slice(2));
+    expect(node.turn().state.begun.size).toBe(0);
+    expect(enlist(node, 'm0')).toEqual([]);
   });
 });

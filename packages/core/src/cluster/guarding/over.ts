@@ -1,27 +1,36 @@
 /**
- * Registers of epochs that are over for good: this store keeps them no more, so that what it has follows from who lives, and not
+ * Registers of epochs that are over for good, and of members long gone: this store keeps them no more, so that what it has follows from who lives, and not
  * from who ever did.
  *
  * Guarantee: it never begins one again. What a guardian voted for it must not forget, unless it votes there for nothing any more; so the
- * proof that an epoch is over is on disk before its register goes from there, and `enlist` refuses what is over.
+ * proof that an epoch is over, or its owner gone, is on disk before its register goes from there, and `enlist` refuses what is over.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { RegisterBook } from '../../register/index.ts';
 import type { Turn } from '../state/index.ts';
+import { keptNow } from './acceptors.ts';
+import { dropRefilled } from './allowance.ts';
 import { writable } from './writable.ts';
 
 /** So many go at a time, as each is a write of its own. */
 const atOnce = 16;
+/** Registers of so many members that are gone stay however long ago that was. */
+export const mostEnded = 16;
+/** The others stay for so many reclaim delays: a day by default. */
+export const endedDelays = 24;
 
 /** Looks through all registers that are kept here. */
-export function dropOver({ state, env, effects }: Turn): void {
+export function dropOver(turn: Turn): void {
+  const { state, env, effects } = turn;
+  const past = pastOwners(turn);
+  dropRefilled(turn);
   const { acceptors, keptEpochs } = writable(state);
   let left = atOnce;
   for (const [key, { record, flight }] of acceptors) {
     const { owner, set } = record;
     // The own first epoch stays: where guardians forgot who they are, it is the only one that tells.
     if (owner === state.member || flight !== undefined) continue;
-    if (!isOver(env.replica.registers, owner, set.epoch)) continue;
+    if (!past.has(owner) && !isOver(env.replica.registers, owner, set.epoch)) continue;
     acceptors.delete(key);
     const epochs = (keptEpochs.get(owner) ?? []).filter((epoch) => epoch !== set.epoch);
     if (epochs.length > 0) keptEpochs.set(owner, epochs);
@@ -38,4 +47,35 @@ export function dropOver({ state, env, effects }: Turn): void {
  */
 function isOver(registers: RegisterBook, owner: MemberId, epoch: number): boolean {
   return (registers.latest(owner)?.epoch ?? 0) > epoch + 1;
+}
+
+/**
+ * Members that have been gone for long, with others after them. Such a register tells only how far its owner had accepted grants. A giver
+ * asks that within a heartbeat, and the guardians of one that is silent within a reclaim delay.
+ */
+function pastOwners(turn: Turn): ReadonlySet<MemberId> {
+  const { state, env } = turn;
+  const { endedAtMs } = writable(state);
+  for (const owner of endedAtMs.keys()) if (!state.keptEpochs.has(owner)) endedAtMs.delete(owner);
+  for (const owner of state.keptEpochs.keys()) {
+    if (!hasEnded(turn, owner)) endedAtMs.delete(owner);
+    else if (!endedAtMs.has(owner)) endedAtMs.set(owner, env.nowMs);
+  }
+  const sinceMs = env.nowMs - endedDelays * state.tuning.reclaimMs;
+  const old = [...endedAtMs].slice(0, -mostEnded).filter(([, atMs]) => atMs <= sinceMs);
+  return new Set(old.map(([owner]) => owner));
+}
+
+/** True for a member that is gone, and for whose register this store has nothing left to do. */
+function hasEnded(turn: Turn, owner: MemberId): boolean {
+  const { registers, view } = turn.env.replica;
+  if (!registers.isGone(owner) || turn.state.recoveries.has(owner)) return false;
+  const { accepted, set } = keptNow(turn, owner)?.record ?? {};
+  // Who has no copy of the last epoch goes by the view: until all is handed on, somebody may have to be seeded from here.
+  if (accepted === undefined) return [...view.ownedBy(owner)].length === 0;
+  // An epoch that no proof tells of could be begun here again.
+  if (set?.epoch !== registers.latest(owner)?.epoch) return false;
+  const { sealed, outbox, unpublished } = accepted.cell.value;
+  const isSettled = sealed === true && outbox.length === 0 && unpublished === undefined;
+  return isSettled || registers.isOverridden(owner);
 }

@@ -27,6 +27,7 @@ export {
   connected,
   connectedPeers,
   disconnected,
+  dropPastPeers,
   estranged,
   heard,
   inCompanySinceMs,

@@ -1,6 +1,6 @@
 /** Members that this node meets: who is connected, and who was heard when. */
 import type { MemberId } from '../../crypto/types.ts';
-import { answeredCall, type NodeState, type Turn } from '../state/index.ts';
+import { endCall, longestPause, type NodeState, type Turn } from '../state/index.ts';
 import { type Moment, redialMs } from './heard.ts';
 import { writable } from './writable.ts';
 
@@ -48,7 +48,7 @@ export function connected(turn: Turn, member: MemberId): void {
   peer.connected = true;
   peer.connectedAtMs = turn.env.nowMs;
   peer.metAtMs ??= turn.env.nowMs;
-  answeredCall(turn, member);
+  endCall(turn, member);
   heard(turn, member);
 }
 
@@ -83,4 +83,24 @@ function peerOf({ state }: Turn, member: MemberId) {
     peers.set(member, peer);
   }
   return peer;
+}
+
+/**
+ * Drops those that this node has had nothing to do with for the reclaim delay: of a longer silence nobody asks how long it is. Example: a node
+ * of a large cluster meets a dozen new neighbours an hour. After some weeks it would go through all members with each entry that comes.
+ */
+export function dropPastPeers(turn: Turn): void {
+  const { state, env } = turn;
+  const { reclaimMs, heartbeatMs } = state.tuning;
+  const sinceMs = env.nowMs - Math.max(reclaimMs, longestPause * heartbeatMs);
+  for (const [member, { lastMs }] of state.called) {
+    if (lastMs < sinceMs) endCall(turn, member);
+  }
+  if (state.peers.size <= state.tuning.meshUpTo) return;
+  for (const [member, { connected: isUp, lastHeardMs, lostAtMs }] of state.peers) {
+    if (isUp || Math.max(lastHeardMs ?? 0, lostAtMs ?? 0) >= sinceMs) continue;
+    const isWanted = state.stayConnectedTo?.has(member) ?? !env.replica.registers.isGone(member);
+    if (isWanted || state.keptEpochs.has(member) || state.called.has(member)) continue;
+    writable(state).peers.delete(member);
+  }
 }

@@ -2,8 +2,9 @@
 
 import { restsDue } from '../blocks/index.ts';
 import { censusWakeMs, takeLeftovers } from '../census/index.ts';
-import { pruneDue } from '../exchange/index.ts';
+import { dropPastPartners, pruneDue } from '../exchange/index.ts';
 import { dropOver, seedsDue, tellStillHeard, tellStillUsed } from '../guarding/index.ts';
+import { dropPastPeers } from '../members/index.ts';
 import { peersChanged } from '../peering/index.ts';
 import { errandsDue, recoveriesDue, watchKept } from '../recovery/index.ts';
 import {
@@ -15,6 +16,7 @@ import {
   relieve,
   seedAll,
 } from '../register/index.ts';
+import { dropPastDiffs } from '../replication/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
 import { askForGreetings } from './connections.ts';
 
@@ -34,6 +36,9 @@ export function registersDue(turn: Turn): void {
     watchKept(turn);
     takeLeftovers(turn);
     pruneDue(turn);
+    dropPastPeers(turn);
+    dropPastDiffs(turn);
+    dropPastPartners(turn);
     tellStillHeard(turn);
     tellStillUsed(turn);
   }

@@ -31,3 +31,11 @@ export function sendVector(turn: Turn, to: MemberId, reply: boolean): void {
 export function noteShared({ state, env }: Turn, peer: MemberId): void {
   writable(state).shared.set(peer, env.replica.ownPlaces);
 }
+
+/** Drops what was noted of those that are no peers any more. */
+export function dropPastDiffs({ state }: Turn): void {
+  const { diffsAskedAtMs, shared } = writable(state);
+  for (const notes of [diffsAskedAtMs, shared]) {
+    for (const member of notes.keys()) if (!state.peers.has(member)) notes.delete(member);
+  }
+}

@@ -4,7 +4,7 @@
  * Tells by: the happenings `proof`, `members`, `records`, `joined`.
  * Never: judge an entry by what this node happens to know.
  */
-export { askForDiff } from './askForDiff.ts';
+export { askForDiff, dropPastDiffs } from './askForDiff.ts';
 export { compareDue, compareWith, endNew, firstLookEndsMs } from './compare.ts';
 export { isInSet, isPublished, isSigned, isWhole } from './published.ts';
 export { absorb, receiveUpdate } from './receive.ts';

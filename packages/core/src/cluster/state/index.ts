@@ -44,12 +44,13 @@ export {
 } from './state.ts';
 export {
   alarmOf,
-  answeredCall,
   broken,
   deliver,
+  endCall,
   type Happening,
   isCallDue,
   type Local,
+  longestPause,
   lower,
   lowerAll,
   raise,

@@ -31,7 +31,7 @@ import type {
 
 /** The slices by their rooms, as those may write them. */
 export interface Slices {
-  /** Written by `raise`, `lower`, `send` and `answeredCall`. */
+  /** Written by `raise`, `lower`, `send` and `endCall`. */
   readonly state: {
     /** By `code subject`. */
     readonly alarms: Map<string, Alarm>;
@@ -103,6 +103,8 @@ export interface Slices {
     readonly acceptors: Map<string, AcceptorState<Estate, Change>>;
     /** The epochs of each owner that are kept here, the latest first. An owner that lies may choose any numbers. */
     readonly keptEpochs: Map<MemberId, readonly number[]>;
+    /** Since when nothing is left to do for registers of members that are gone, the oldest first. */
+    readonly endedAtMs: Map<MemberId, number>;
     /** How many more registers of each owner may begin here, as of when. */
     readonly begun: Map<MemberId, { readonly left: number; readonly atMs: number }>;
     /** With what registers began here lately, by `owner epoch`: until when somebody else may publish the proof. */

@@ -126,6 +126,7 @@ function nothingKept(rules: Rules<Estate, Change> | undefined): Slices['guarding
   return {
     acceptors: new Map(),
     keptEpochs: new Map(),
+    endedAtMs: new Map(),
     begun: new Map(),
     seeds: new Map(),
     early: new Map(),

@@ -45,7 +45,7 @@ export function deliver(turn: Turn, to: string, message: Local): void {
 }
 
 /** A call that was not repeated for so many heartbeats is over: the next one begins anew. */
-const longestPause = 10;
+export const longestPause = 10;
 /** After such a pause a member that did not come is called once more: it may be back. Milliseconds. */
 const callAgainMs = 30_000;
 
@@ -72,8 +72,8 @@ export function isCallDue({ state, env }: Turn, member: MemberId): boolean {
   return env.nowMs - lastMs >= callAgainMs;
 }
 
-/** A member is connected: it was not called in vain. */
-export function answeredCall({ state }: Turn, member: MemberId): void {
+/** A member is connected, or was called long ago: nobody waits for it any more. */
+export function endCall({ state }: Turn, member: MemberId): void {
   sliceOf(state, 'state').called.delete(member);
 }
 
