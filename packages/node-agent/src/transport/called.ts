@@ -15,6 +15,11 @@ export class Called {
     this.#called.set(member, { target, untilMs: performance.now() + calledMs });
   }
 
+  /** It has come. When the two part it is not dialled again, unless there is more to say. */
+  end(member: MemberId): void {
+    this.#called.delete(member);
+  }
+
   of(member: MemberId): Target | undefined {
     return this.#called.get(member)?.target;
   }

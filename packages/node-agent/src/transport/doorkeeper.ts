@@ -19,6 +19,8 @@ export class Doorkeeper {
   readonly #limits: Pick<Limits, 'maxPending' | 'maxConnections'>;
   readonly #standing = new Standing();
   readonly gate: Gate;
+  /** Members that this node stays connected to, guardians and guarded among them: for these there is always room. */
+  kept: ReadonlySet<MemberId> = new Set();
   /** Handshakes under way by host, the oldest first. */
   readonly #pending = new Map<string, Set<MultiaddrConnection>>();
   /** Connections that stand, by `host ADDRESS` and `member ID`. */
@@ -84,6 +86,7 @@ export class Doorkeeper {
     const [ofHost = 0, ofMember = 0] = keys.map((key) => this.#open.get(key) ?? 0);
     const half = this.#limits.maxConnections / 2;
     if (ofMember >= maxPerMember) return true;
+    if (this.#openCount >= this.#limits.maxConnections && !this.kept.has(member)) return true;
     if (!this.gate.admits(member) && (this.#openCount >= half || ofHost >= half / 2)) return true;
     this.#count(keys, 1);
     connection.addEventListener('close', () => this.#count(keys, -1));

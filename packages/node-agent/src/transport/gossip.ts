@@ -61,6 +61,7 @@ export function gossipService(gate: Gate): (components: GossipSubComponents) => 
     fallbackToFloodsub: false,
     emitSelf: false,
     doPX: false,
+    tagMeshPeers: false,
     ...spread,
     // Members behind one address are no attack: with the default weight they stop hearing each other.
     scoreParams: { IPColocationFactorWeight: 0 },

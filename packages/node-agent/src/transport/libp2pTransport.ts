@@ -57,7 +57,7 @@ export class Libp2pTransport implements Transport {
     this.#node = node;
     this.#log = log;
     const { network } = options;
-    const { maxQueuedBytes, idleMs } = limits;
+    const { maxQueuedBytes, idleMs, maxVisits } = limits;
     const [squeezer, traffic] = [new Squeezer(network), this.#traffic];
     this.#squeezer = squeezer;
     this.#sessions = new Sessions(
@@ -86,12 +86,12 @@ export class Libp2pTransport implements Transport {
       self: options.key.member,
       random: options.random ?? Math.random,
       isConnected: (member) => this.#sessions.isOpen(member),
-      hasRoom: () => this.#sessions.open().length < limits.maxPeers,
+      makeRoom: () => this.#visits.makeRoom(),
       onFault: (where, { code, message }) => log(levelOf(code), message, { where, code }),
       dial: (addresses) => this.#dialPeer(addresses),
     });
     const { placesOf } = options;
-    const parts = { node, redialer: this.#redialer, traffic: this.#traffic, idleMs };
+    const parts = { node, redialer: this.#redialer, traffic, idleMs, maxVisits };
     const disconnect = (peer: MemberId): Promise<void> => this.disconnect(peer);
     this.#visits = new Visits({ ...parts, disconnect, ...(placesOf ? { placesOf } : {}) });
   }
@@ -130,11 +130,8 @@ export class Libp2pTransport implements Transport {
     if (pushed === 'queued' || (pushed === 'absent' && this.#visits.begin(to, message))) return;
     this.#traffic.dropped();
     if (pushed === 'absent') this.#redialer.hurry(to);
-    const why = whyDropped[pushed];
-    this.#log(
-      pushed === 'long' ? 'error' : 'debug',
-      `dropped a ${message.type} message to ${to}: ${why}`,
-    );
+    const level = pushed === 'long' ? 'error' : 'debug';
+    this.#log(level, `dropped a ${message.type} message to ${to}: ${whyDropped[pushed]}`);
   }
 
   gossip(update: Uint8Array): void {
@@ -182,6 +179,7 @@ export class Libp2pTransport implements Transport {
 
   setPeers(peers: readonly PeerAddresses[], gone?: ReadonlySet<MemberId>): void {
     const members = peers.map(({ member, dial }) => [member, addressesOf(member, dial)] as const);
+    this.#doorkeeper.kept = new Set(peers.map(({ member }) => member));
     this.#redialer.setMembers(new Map(members), gone);
   }
 

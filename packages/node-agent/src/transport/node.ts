@@ -31,7 +31,7 @@ interface NodeOptions {
 /** Room for a cluster of some hundred members that restarts at once, or sits behind one address. */
 export const defaultLimits: Limits = {
   maxConnections: 512,
-  maxPeers: 128,
+  maxVisits: 64,
   maxPending: 64,
   maxInboundPerSecond: 64,
   maxQueuedBytes: 4 * 1024 * 1024,
@@ -59,20 +59,24 @@ export function createVisitor(options: NodeOptions): Promise<Libp2p> {
 
 function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { start: false } {
   const { key, keys, listen, advertise, limits, onWrongKey, gater = {} } = options;
+  // libp2p would refuse and close guardians like anybody else: the doorkeeper sees to it that it never comes to that.
+  const maxConnections = 2 * limits.maxConnections + limits.maxVisits;
   return {
     start: false,
     privateKey: key.privateKey,
     nodeInfo: { name: 'hedgerow', version: '1', userAgent: 'hedgerow/1' },
     addresses: { listen: [...listen], announce: [...advertise] },
-    transports: [tcp({ maxConnections: limits.maxConnections + 2 * limits.maxPending })],
+    transports: [tcp({ maxConnections: maxConnections + 2 * limits.maxPending })],
     connectionEncrypters: [noise()],
     streamMuxers: [watchedMuxer()],
     connectionProtector: provenKey(keys, onWrongKey),
     connectionGater: gater,
+    // It would drop a connected peer after six hours, and then not tell gossip when that one ends. `Visits` drops who is not connected.
+    peerStore: { maxPeerAge: Number.POSITIVE_INFINITY },
     // The muxer sees to that.
     connectionMonitor: { enabled: false },
     connectionManager: {
-      maxConnections: limits.maxConnections,
+      maxConnections,
       // The doorkeeper makes room before libp2p refuses somebody.
       maxIncomingPendingConnections: 16 * limits.maxPending,
       inboundConnectionThreshold: limits.maxInboundPerSecond,

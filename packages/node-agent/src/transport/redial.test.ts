@@ -33,7 +33,7 @@ function world(
     self: 'member-m',
     dial,
     isConnected: (member) => connected.has(member),
-    hasRoom: () => true,
+    makeRoom: () => true,
     onFault: (_where, { code }) => faults.push(code),
     random: () => 0.5,
     ...given,
@@ -109,7 +109,7 @@ describe('the redialer', () => {
     second.redialer.stop();
   });
 
-  it('dials few at a time, all in the end, and none without room', async () => {
+  it('dials few at a time, all in the end, and without room only those to stay connected with', async () => {
     const members = new Map<string, readonly string[]>();
     for (let i = 0; i < 100; i += 1) members.set(`member-x${i}`, [`/ip4/192.0.2.1/tcp/${i + 1}`]);
     const nameOf = (address: string): string => `member-x${Number(address.split('/').at(-1)) - 1}`;
@@ -121,12 +121,38 @@ describe('the redialer', () => {
     expect(many.mostAtOnce()).toBe(8);
     expect(many.attempts.length).toBe(100);
     many.redialer.stop();
-    const full = world(nameOf, { hasRoom: () => false });
+    const full = world(nameOf, { makeRoom: () => false });
     full.redialer.setMembers(members);
+    full.redialer.call('member-x100', ['/ip4/192.0.2.1/tcp/101']);
     full.redialer.start();
     await vi.advanceTimersByTimeAsync(minute);
-    expect(full.attempts.length).toBe(0);
+    expect([...full.connected].sort()).toEqual([...members.keys()].sort());
     full.redialer.stop();
+  });
+
+  it.each([
+    ['answer', 200, (address: string) => `member-${address}`],
+    ['do not answer', 64, () => 'refused'],
+  ])('calls members that it never met, and that %s: %i in five seconds', async (_, count, end) => {
+    const { attempts, redialer } = world(end);
+    redialer.start();
+    for (let at = 0; at < 200; at += 1) redialer.call(`member-${at}`, [`${at}`]);
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect(attempts).toHaveLength(count);
+    redialer.stop();
+  });
+
+  it('calls somebody at once while twenty others that are off are tried again and again', async () => {
+    const { connected, redialer } = world((address) =>
+      address === 'on' ? 'member-on' : 'refused',
+    );
+    redialer.start();
+    for (let at = 0; at < 20; at += 1) redialer.call(`member-${at}`, ['off']);
+    await vi.advanceTimersByTimeAsync(9_000);
+    redialer.call('member-on', ['on']);
+    await vi.advanceTimersByTimeAsync(500);
+    expect([...connected]).toEqual(['member-on']);
+    redialer.stop();
   });
 
   it('dials nobody who is gone, at a place from a token either', async () => {

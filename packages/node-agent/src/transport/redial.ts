@@ -5,7 +5,6 @@
 import type { Refusal } from '@hedgerow/core';
 import { redialMs } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { RateLimiter } from '@libp2p/utils';
 import { Called } from './called.ts';
 import type { RedialOptions } from './redialOptions.ts';
 import {
@@ -18,6 +17,7 @@ import {
   type Target,
 } from './target.ts';
 import type { DialFault, DialState } from './types.ts';
+import { Unmet } from './unmet.ts';
 
 /** Pause after the first failure; doubles up to `redialMs`. */
 const firstPauseMs = 250;
@@ -26,11 +26,8 @@ const againPauseMs = 200;
 const secondPauseMs = 1500;
 /** Dials under way at one time. */
 const maxDials = 8;
-/**
- * Attempts at those who were never connected, in so many seconds. Anybody can be announced, with sixteen places each, and
- * a dial costs more than an announcement. Whoever does exist dials as well.
- */
-const unmetDials = { points: 64, duration: 30 };
+/** Who is called while there is no room is looked at again so soon. */
+const roomPauseMs = 250;
 
 /** Faults that do not pass quickly: pause at once as long as after many failures. */
 const lasting: ReadonlySet<DialFault> = new Set([
@@ -48,7 +45,7 @@ export class Redialer {
   /** Members that nobody stays connected to, and that somebody has a message for. */
   readonly #called = new Called();
   #gone: ReadonlySet<MemberId> = new Set();
-  readonly #unmet = new RateLimiter(unmetDials);
+  readonly #unmet = new Unmet();
   #timer: NodeJS.Timeout | undefined;
   #running = false;
 
@@ -103,6 +100,7 @@ export class Redialer {
       target.isReal = true;
       settle(target);
     }
+    this.#called.end(member);
   }
 
   /** The peer is gone: try again soon. */
@@ -199,24 +197,24 @@ export class Redialer {
     for (const target of open.sort((one, other) => one.dueMs - other.dueMs)) {
       if (target.refusal?.code === 'self') continue;
       if (target.dueMs > nowMs) later.push(target.dueMs);
-      else if (room > 0 && this.#options.hasRoom()) {
-        const waitMs = this.#waitMs(target);
-        if (waitMs > 0) {
-          later.push(nowMs + waitMs);
-          continue;
-        }
-        room -= 1;
-        void this.#dial(target).finally(() => this.#plan());
+      else if (room > 0) {
+        const waitMs = this.#begin(target);
+        if (waitMs > 0) later.push(nowMs + waitMs);
+        else room -= 1;
       }
     }
     if (later.length === 0) return;
     this.#timer = setTimeout(() => this.#plan(), Math.max(1, Math.min(...later) - nowMs));
   }
 
-  /** For how long there are no more attempts at such a target. */
-  #waitMs({ isReal }: Target): number {
-    const spent = isReal ? undefined : this.#unmet.penalty('all');
-    return spent !== undefined && spent.consumedPoints > unmetDials.points ? spent.msBeforeNext : 0;
+  /** Dials, or says for how long this target has to wait. Who is one to stay connected with never waits for room. */
+  #begin(target: Target): number {
+    const waitMs = this.#unmet.waitMs(target);
+    if (waitMs > 0) return waitMs;
+    const isVisit = this.#called.of(target.member ?? '') === target;
+    if (isVisit && !this.#options.makeRoom()) return roomPauseMs;
+    void this.#unmet.attempt(target, () => this.#dial(target)).finally(() => this.#plan());
+    return 0;
   }
 
   #dial(target: Target): Promise<Dialled> {

@@ -8,8 +8,8 @@ export interface RedialOptions {
   readonly self: MemberId;
   readonly dial: (addresses: readonly string[]) => Promise<Dialled>;
   readonly isConnected: (member: MemberId) => boolean;
-  /** True while there is room for one more connection. */
-  readonly hasRoom: () => boolean;
+  /** True where there is room for one more visit, or is now. */
+  readonly makeRoom: () => boolean;
   readonly onFault: (where: string, refusal: Refusal<DialFault>) => void;
   readonly random: () => number;
 }

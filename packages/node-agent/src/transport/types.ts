@@ -95,10 +95,10 @@ interface TransportHandlers {
 
 /** Bounds of a transport, all with defaults in `defaultLimits`. */
 export interface Limits {
-  /** Connections in all; more are closed, the least useful first. */
+  /** Connections that others dialled; beyond it only members to stay connected with are taken. */
   readonly maxConnections: number;
-  /** Stop dialling members when this many are connected. */
-  readonly maxPeers: number;
+  /** Connections dialled for a message; for one more, that which has been quiet for longest ends. */
+  readonly maxVisits: number;
   /** Inbound connections whose handshake has not ended. */
   readonly maxPending: number;
   /** Inbound connections that one host may open in a second. */

@@ -9,12 +9,16 @@ import type { Redialer } from './redial.ts';
 import type { Traffic } from './traffic.ts';
 import type { TransportOptions } from './types.ts';
 
+/** An answer comes within this time, or over a connection of its own. Milliseconds. */
+const answerMs = 1_000;
+
 /** What they are made of. */
 interface VisitOptions extends Pick<TransportOptions, 'placesOf'> {
-  readonly node: Pick<Libp2p, 'getConnections'>;
+  readonly node: Pick<Libp2p, 'getConnections' | 'peerStore'>;
   readonly redialer: Pick<Redialer, 'call' | 'keeps'>;
   readonly traffic: Traffic;
   readonly idleMs: number;
+  readonly maxVisits: number;
   readonly disconnect: (peer: MemberId) => Promise<void>;
 }
 
@@ -22,18 +26,24 @@ interface VisitOptions extends Pick<TransportOptions, 'placesOf'> {
 export class Visits {
   readonly #options: VisitOptions;
   readonly #calls = new Calls();
-  #timer: NodeJS.Timeout | undefined;
+  readonly #ending = new Set<MemberId>();
+  #timers: readonly NodeJS.Timeout[] = [];
 
   constructor(options: VisitOptions) {
     this.#options = options;
   }
 
   start(): void {
-    this.#timer = setInterval(() => this.#closeIdle(), this.#options.idleMs / 4).unref();
+    const { idleMs } = this.#options;
+    this.#timers = [
+      setInterval(() => this.#closeIdle(), idleMs / 4).unref(),
+      // What fails is done the next time.
+      setInterval(() => this.#dropPast().catch(() => {}), 10 * idleMs).unref(),
+    ];
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    for (const timer of this.#timers) clearInterval(timer);
   }
 
   /** True where a message waits for the connection that it leads to. */
@@ -49,12 +59,43 @@ export class Visits {
     return this.#calls.take(member);
   }
 
+  /** True where one more may begin. Example: a census asks a thousand members, and each that has answered makes way for the next. */
+  makeRoom(): boolean {
+    const { traffic, maxVisits } = this.#options;
+    const visited = this.#visited();
+    if (visited.length < maxVisits) return true;
+    // Where nothing was said yet the visit is just beginning.
+    const quiet = visited
+      .map((peer) => traffic.idleMs(peer))
+      .map((ms) => (Number.isFinite(ms) ? ms : 0));
+    const longest = Math.max(...quiet);
+    if (longest >= answerMs) this.#end(visited[quiet.indexOf(longest)] as MemberId);
+    return longest >= answerMs;
+  }
+
   /** Whoever dialled a connection closes it. */
+  #visited(): readonly MemberId[] {
+    const { node, redialer, placesOf } = this.#options;
+    return [...dialledHere(node.getConnections())].filter(
+      (peer) => !this.#ending.has(peer) && !redialer.keeps(peer) && placesOf?.(peer) !== undefined,
+    );
+  }
+
   #closeIdle(): void {
-    const { node, redialer, placesOf, traffic, idleMs, disconnect } = this.#options;
-    for (const peer of dialledHere(node.getConnections())) {
-      const isKept = redialer.keeps(peer) || placesOf?.(peer) === undefined;
-      if (!isKept && traffic.idleMs(peer) >= idleMs) void disconnect(peer);
+    const { traffic, idleMs } = this.#options;
+    for (const peer of this.#visited()) if (traffic.idleMs(peer) >= idleMs) this.#end(peer);
+  }
+
+  #end(peer: MemberId): void {
+    this.#ending.add(peer);
+    void this.#options.disconnect(peer).finally(() => this.#ending.delete(peer));
+  }
+
+  /** libp2p notes everybody who was ever connected or dialled. Where members are, the set says. */
+  async #dropPast(): Promise<void> {
+    const { node } = this.#options;
+    for (const { id } of await node.peerStore.all()) {
+      if (node.getConnections(id).length === 0) await node.peerStore.delete(id);
     }
   }
 }

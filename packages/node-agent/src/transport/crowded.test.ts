@@ -1,0 +1,56 @@
+// A node among more members than it may be connected to, and one that runs for long.
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { bytes, closeAll, connect, type Peer, resend, started, until } from './testPeers.ts';
+
+afterEach(async () => {
+  vi.useRealTimers();
+  await closeAll();
+});
+
+const some = (count: number, first: number): Promise<Peer[]> =>
+  Promise.all(Array.from({ length: count }, (_, at) => started(first + at)));
+const placesAmong = (all: readonly Peer[]) => (member: string) =>
+  all.find((each) => each.member === member)?.transport.addresses();
+
+describe('a node that has as many connections as it may', () => {
+  it('says something to many more, as a census does: who has been quiet for longest makes way', async () => {
+    const others = await some(6, 2);
+    const limits = { maxVisits: 2, idleMs: 3_600_000 };
+    const heir = await started(1, { placesOf: placesAmong(others), limits });
+    for (const { member, messages } of others) {
+      await expect
+        .poll(() => {
+          heir.transport.send(member, resend(1));
+          return messages.length;
+        })
+        .toBeGreaterThan(0);
+    }
+    await expect.poll(() => heir.transport.connected().length).toBeLessThanOrEqual(2);
+  });
+
+  it('takes whom it stays connected to all the same, and nobody else', async () => {
+    const full = await started(1, { limits: { maxConnections: 2 } });
+    const [one, other, late, guardian] = (await some(4, 2)) as [Peer, Peer, Peer, Peer];
+    full.transport.setPeers([{ member: guardian.member, dial: [] }]);
+    for (const each of [one, other]) await connect(full, each);
+    expect((await late.transport.dial(full.transport.addresses())).ok).toBe(false);
+    await connect(full, guardian);
+    expect(full.transport.connected()).toEqual([one.member, other.member, guardian.member]);
+  });
+});
+
+// libp2p forgot a peer after six hours, connected or not, and then told gossip nothing of its end.
+it('gossip goes no more to a peer that ends after many hours', async () => {
+  const [stays, ends] = (await some(2, 1)) as [Peer, Peer];
+  await connect(stays, ends);
+  let count = 0;
+  const reached = (): string | undefined => {
+    stays.transport.gossip(bytes(`news ${count++}`));
+    return stays.log.findLast((line) => line.includes('gossiped'));
+  };
+  await expect.poll(reached, { interval: 500 }).toMatch(/to 1 peers/);
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 7 * 3_600_000, shouldAdvanceTime: true });
+  await ends.transport.stop();
+  await until(() => stays.transport.connected().length === 0);
+  await expect.poll(reached, { interval: 500 }).toMatch(/to 0 peers/);
+});
