@@ -148,3 +148,14 @@ test('a pool that an authority changed is told with all that it says now', () =>
     'info pool: pool lan has now: gateway=none exclude=192.0.2.0/28 exclude=192.0.2.77/32 routes=none rest=0s quota=50%',
   ]);
 });
+
+test('a look at some peers leaves the others as they were', () => {
+  const { journal, lines } = opened();
+  const cedar = { ...birch, member: '12D3c', name: 'cedar' };
+  journal.look({ ...calm, peers: [cedar] }, 1000, new Set([cedar.member]));
+  journal.look(calm, 2000, new Set([birch.member]));
+  expect(lines).toEqual(['info member: cedar joined']);
+  journal.look({ ...calm, peers: [] }, 3000, new Set([cedar.member]));
+  journal.look(calm, 4000);
+  expect(lines.slice(1)).toEqual(['info member: cedar is a member no more']);
+});

@@ -1,9 +1,10 @@
 /** Writes down what happened, once, in few lines, and keeps the last ones for whoever asks later. */
 
+import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
 import type { Pool } from '@hedgerow/core/pool';
 import { RateLimiter } from '@libp2p/utils';
-import type { EntryCode, JournalEntry, News, Status } from '../report/index.ts';
+import type { EntryCode, JournalEntry, News, PeerStatus, Status } from '../report/index.ts';
 import { changesBetween, type NameOf, poolNews, spaceNews } from './changes.ts';
 import { type Condition, conditionsOf } from './conditions.ts';
 import { Introductions } from './introductions.ts';
@@ -24,6 +25,7 @@ export class Journal {
   readonly #introductions = new Introductions();
   /** To be told at the next look that knows their owner by name. */
   #untold: readonly { readonly record: SignedRecord; readonly nameOf: NameOf }[] = [];
+  readonly #peers = new Map<MemberId, PeerStatus>();
   #number = 0;
   #before: Status | undefined;
 
@@ -37,10 +39,12 @@ export class Journal {
     return this.#entries.filter((entry) => entry.number > number);
   }
 
-  /** Looks at the node; `nowMs` is of a clock that never goes back. */
-  look(status: Status, nowMs: number): void {
+  /** Looks at the node; `nowMs` is of a clock that never goes back. `among`: `status` tells of these peers only, and others are as they were. */
+  look(status: Status, nowMs: number, among?: ReadonlySet<MemberId>): void {
     const introduced = this.#introductions.introduced(status, nowMs);
-    for (const news of changesBetween(this.#before, introduced)) this.#write(news);
+    const peers = this.#swapPeers(introduced, among);
+    const before = this.#before && { ...this.#before, peers };
+    for (const news of changesBetween(before, introduced)) this.#write(news);
     this.#before = introduced;
     this.#tellRecords(status);
     const conditions = conditionsOf(status);
@@ -67,6 +71,14 @@ export class Journal {
   /** Pools that an authority changed, as they are now. */
   pools(pools: readonly Pool[]): void {
     for (const pool of pools) this.#write(poolNews(pool));
+  }
+
+  /** Notes peers as they are, and returns them as they were. */
+  #swapPeers({ peers }: Status, among?: ReadonlySet<MemberId>): Status['peers'] {
+    const were = [...(among ?? this.#peers.keys())].flatMap((each) => this.#peers.get(each) ?? []);
+    for (const { member } of were) this.#peers.delete(member);
+    for (const peer of peers) this.#peers.set(peer.member, peer);
+    return were;
   }
 
   #tellRecords({ peers }: Status): void {

@@ -26,7 +26,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { type HostNetwork, hostPlaces, hostRouters } from './networks.ts';
 
 /** Most prefixes that a pool keeps back beside its own exclusions: plugins read them at each ADD. */
-const maxHeldBack = 512;
+export const maxHeldBack = 512;
 
 /** What other members tell of their hosts. */
 export type HostsOfMembers = ReadonlyMap<MemberId, Pick<MemberBody, 'nodeAddresses' | 'inPools'>>;
@@ -66,20 +66,22 @@ export function ownInPools(pools: readonly Pool[], { addresses }: Neighbourhood)
   return hostPrefixes(addresses.filter((address) => pools.some((pool) => isGiven(pool, address))));
 }
 
-/** The pools as plugins of this host may use them: without the addresses of hosts and routers. */
+/** The pools as plugins of this host may use them: without the addresses of hosts and routers. Of very many those in `blocks`, which are this node's, come first. */
 export function withoutHosts(
   pools: readonly Pool[],
   { addresses, routers }: Neighbourhood,
   members: HostsOfMembers,
+  blocks: readonly Prefix[] = [],
 ): readonly Pool[] {
   const near = [...addresses, ...routers].map(prefixOfOne);
   return pools.map((pool) => {
     const told = [...members.values()].flatMap((member) => toldIn(pool, member));
     const found = mergePrefixes([...near, ...told].filter((each) => isNews(pool, each)));
     if (found.length === 0) return pool;
-    const isNear = (prefix: Prefix) => near.some((each) => overlaps(prefix, each));
-    const nearFirst = [...found.filter(isNear), ...found.filter((each) => !isNear(each))];
-    const kept = found.length > maxHeldBack ? nearFirst.slice(0, maxHeldBack) : found;
+    const kept =
+      found.length > maxHeldBack
+        ? firstIn(near, firstIn(blocks, found)).slice(0, maxHeldBack)
+        : found;
     return { ...pool, exclude: [...(pool.exclude ?? []), ...kept.map(formatPrefix)] };
   });
 }
@@ -134,4 +136,10 @@ export function routerProblem(pool: Pool, router: Address): readonly string[] {
   return [
     `has ${text}, a router of this host: no container gets that address, but none has it as its gateway either: run hedgerow pool set ${pool.name} gateway=${text}`,
   ];
+}
+
+/** All of them, those first that meet one of these places. */
+function firstIn(places: readonly Prefix[], all: readonly Prefix[]): readonly Prefix[] {
+  const isIn = (prefix: Prefix): boolean => places.some((each) => overlaps(prefix, each));
+  return [...all.filter(isIn), ...all.filter((each) => !isIn(each))];
 }

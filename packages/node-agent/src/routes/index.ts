@@ -1,5 +1,6 @@
 export { desiredRoutes } from './desired.ts';
 export {
+  maxHeldBack,
   type Neighbourhood,
   neighbourhood,
   ownInPools,

@@ -1,6 +1,8 @@
 /** How operators change the pre-shared key. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { KeyChangeReport } from '../../report/index.ts';
+import { calledEachSecond } from '../entrance/index.ts';
 import type { Parts } from '../parts/index.ts';
 
 /** See `Agent.changeKey`. */
@@ -15,7 +17,7 @@ export function changeKey(
   if (isEnd && lacking.length > 0 && !isForced && canEnd) {
     return refuse(
       'lacking',
-      `${lackingText(lacking)} With \`force\` it ends all the same; then they need a new token, by "hedgerow key renew". ` +
+      `${lackingText(lacking)}${callLacking(parts, lacking)} With \`force\` it ends all the same; then they need a new token, by "hedgerow key renew". ` +
         'Nothing was changed.',
     );
   }
@@ -23,7 +25,16 @@ export function changeKey(
   if (!changed.ok) return changed;
   if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told);
   const report = reportOf(parts);
+  if (!isEnd) callLacking(parts, report.lacking);
   return ok(isEnd ? { ...report, lacking } : report);
+}
+
+/** In a large cluster they must be called to say it. Returns what an operator is told of that. */
+function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacking']): string {
+  if (!isLargeCluster(shell.state)) return '';
+  void rollCall(lacking.map(({ member }) => member));
+  const seconds = Math.ceil(lacking.length / calledEachSecond) + 5;
+  return ` This node is asking them one after the other, so first try again in ${seconds} s.`;
 }
 
 /** Who would be shut out, and what to do about it. */

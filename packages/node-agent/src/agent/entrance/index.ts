@@ -10,3 +10,4 @@ export { createAllowance } from './allowance.ts';
 export { answerJoin, type Entrance, whyNot } from './answerJoin.ts';
 export { tellRevoked } from './parting.ts';
 export { PreSharedKeys, renewKey } from './preSharedKeys.ts';
+export { calledEachSecond, createRollCall, type RollCall } from './rollCall.ts';

@@ -18,7 +18,7 @@ import type { State } from '../../store/index.ts';
 import { storedGenesis } from '../birth/index.ts';
 import type { AgentEvents, AgentOptions } from '../contract/index.ts';
 import { type Log, silent } from '../contract/index.ts';
-import { PreSharedKeys } from '../entrance/index.ts';
+import { createRollCall, PreSharedKeys } from '../entrance/index.ts';
 import { nodeName } from '../machine/index.ts';
 import { createLateStore, Shell } from '../shell/index.ts';
 import { CheckedVotes } from './checkedVotes.ts';
@@ -43,7 +43,8 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   const bootId = options.bootId ?? readBootId();
   // Before any plugin may ask: a pool that is the LAN would give away this host's own address.
   const near = await neighbourhood().catch(() => ({ networks: [], addresses: [], routers: [] }));
-  const pools = poolsHere({ pools: [...replica.pools.current.values()], near, env });
+  const { holdings } = register.value.estate;
+  const pools = poolsHere({ pools: [...replica.pools.current.values()], near, env }, holdings);
   const runDirectory = openRunDirectory({ options, log, name, pools, state, shell, bootId });
   if (!runDirectory.ok) return runDirectory;
   const entrance = { state, env, shell, log };
@@ -69,6 +70,7 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
     shell,
     transport,
     preSharedKeys: preSharedKeys.value,
+    rollCall: createRollCall(transport, replica),
     runDirectory: runDirectory.value,
     routes: openRoutes(options, state, env, transport, heard),
     lateStore: createLateStore(store, log, shelve),

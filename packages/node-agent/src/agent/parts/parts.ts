@@ -12,7 +12,7 @@ import type { RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { AgentEvents, AgentOptions, Log } from '../contract/index.ts';
-import type { PreSharedKeys } from '../entrance/index.ts';
+import type { PreSharedKeys, RollCall } from '../entrance/index.ts';
 import type { LateStore, Shell } from '../shell/index.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
 import type { StoredSet } from './storedSet.ts';
@@ -34,6 +34,7 @@ export interface Parts {
   readonly transport: Transport;
   /** The pre-shared keys of now. */
   readonly preSharedKeys: PreSharedKeys;
+  readonly rollCall: RollCall;
   readonly runDirectory: RunDirectory;
   readonly routes: Routes | undefined;
   readonly lateStore: LateStore;
@@ -59,6 +60,8 @@ export interface Parts {
   near: Neighbourhood;
   /** Where pools meet networks and hosts; replaced after each look. */
   hostWarnings: readonly string[];
+  /** False where more hosts lie in a pool than plugins are told of: which ones they need then depends on the blocks. */
+  areAllHostsTold: boolean;
 }
 
 /** How a `forget` ended. */
@@ -82,6 +85,7 @@ export function nothingYet(): Pick<
   | 'registerWrites'
   | 'routeProblems'
   | 'hostWarnings'
+  | 'areAllHostsTold'
 > {
   return {
     startedMs: performance.now(),
@@ -92,5 +96,6 @@ export function nothingYet(): Pick<
     registerWrites: 0,
     routeProblems: [],
     hostWarnings: [],
+    areAllHostsTold: false,
   };
 }

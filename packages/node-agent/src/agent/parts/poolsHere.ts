@@ -1,4 +1,6 @@
 /** Pools as containers of this host may use them. */
+import { prefixOf } from '@hedgerow/core/address';
+import type { Holding } from '@hedgerow/core/estate';
 import type { Pool } from '@hedgerow/core/pool';
 import { withNewest, withoutHosts } from '../../routes/index.ts';
 import type { Parts } from './parts.ts';
@@ -7,12 +9,14 @@ import type { Parts } from './parts.ts';
  * As they are now, without the addresses of hosts and routers that this node knows of. Hosts that left the cluster may still be
  * on their LAN; what a revoked member says of its own counts no more.
  */
-export function poolsHere({
-  pools,
-  near,
-  env,
-}: Pick<Parts, 'pools' | 'near' | 'env'>): readonly Pool[] {
+export function poolsHere(
+  { pools, near, env }: Pick<Parts, 'pools' | 'near' | 'env'>,
+  holdings: readonly Pick<Holding, 'prefix' | 'use'>[],
+): readonly Pool[] {
   const { members, admissions } = env.replica;
   const believed = [...members].filter(([member]) => admissions.isAdmitted(member));
-  return withoutHosts(pools, withNewest(near), new Map(believed));
+  const blocks = holdings
+    .filter(({ use }) => use === 'committed')
+    .map(({ prefix }) => prefixOf(prefix));
+  return withoutHosts(pools, withNewest(near), new Map(believed), blocks);
 }

@@ -142,7 +142,10 @@ function portsOf(parts: Parts, telling: Telling): ShellPorts {
       parts.shelve(bytesOf(update));
     },
     peers: () => learnPeers(parts),
-    block: (effect) => runBlock(runDirectory, effect),
+    block: (effect) => {
+      if (!parts.areAllHostsTold) tellPools(parts);
+      runBlock(runDirectory, effect);
+    },
     event: (event) => {
       // Its blocks are closed by now: whoever finds nothing free is told why from the first moment on.
       if (event.type === 'alarm') telling.now();

@@ -2,10 +2,11 @@
 import type { Parts } from '../parts/index.ts';
 import { readinessOf, statusOf } from '../status/index.ts';
 import { createStatusEvents } from './statusEvents.ts';
+import { watchedMembers } from './watched.ts';
 
 /** Plugins learn of a change in what the agent waits for within this time. Milliseconds. */
 const tellDelayMs = 50;
-/** With many members that takes longer, and is done less often: at most this share of the time goes into it. */
+/** Where that takes long it is done less often: at most this share of the time goes into it. */
 const tellingShare = 0.05;
 
 /** Keeps agent.json true: plugins read there why nothing is free. */
@@ -23,14 +24,16 @@ export function createTelling(parts: Parts): Telling {
   let isStopped = false;
   let delayMs = tellDelayMs;
   const emit = createStatusEvents(parts.events);
+  const watched = watchedMembers(parts);
   function tell(): void {
     clearTimeout(timer);
     timer = undefined;
     const startMs = performance.now();
-    const status = statusOf(parts);
+    const among = watched();
+    const status = statusOf(parts, among);
     parts.runDirectory.setReadiness(readinessOf(parts, status));
     emit(status);
-    parts.journal.look(status, parts.env.nowMs);
+    parts.journal.look(status, parts.env.nowMs, among);
     delayMs = Math.max(tellDelayMs, (performance.now() - startMs) / tellingShare);
   }
   return {

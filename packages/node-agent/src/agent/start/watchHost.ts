@@ -1,13 +1,17 @@
 /** What the agent sees to on its host: old routes go, pools that meet other networks are told, and plugins know pools as they are. */
 import { existsSync } from 'node:fs';
+import { isLargeCluster } from '@hedgerow/core/cluster';
+import type { MemberBody } from '@hedgerow/core/entries';
 import {
   createPresence,
   hostRoutes,
   isPodBridge,
+  maxHeldBack,
   neighbourhood,
   overlapWarnings,
   removeLeftRoutes,
   strayWarnings,
+  toldIn,
 } from '../../routes/index.ts';
 import { databasePath } from '../../store/index.ts';
 import { type Parts, poolsHere } from '../parts/index.ts';
@@ -21,7 +25,9 @@ const soonMs = 100;
 
 /** Plugins of this host know pools as they are from now on. */
 export function tellPools(parts: Parts): void {
-  parts.runDirectory.setPools(poolsHere(parts));
+  const pools = poolsHere(parts, parts.shell.state.register.value.estate.holdings);
+  parts.areAllHostsTold = pools.every(({ exclude = [] }) => exclude.length < maxHeldBack);
+  parts.runDirectory.setPools(pools);
 }
 
 /**
@@ -51,8 +57,8 @@ export function watchHost(parts: Parts): { readonly stop: () => void } {
   parts.lookAtHost = lookNow;
   parts.events.on('pools', lookNow);
   // Many join at once, and one that lies could announce itself all the time.
-  const tellSoon = (): void => {
-    soon ??= setTimeout(tellMembers, soonMs).unref();
+  const tellSoon = (members: readonly MemberBody[]): void => {
+    if (mayKeepBack(parts, members)) soon ??= setTimeout(tellMembers, soonMs).unref();
   };
   parts.events.on('members', tellSoon);
   const timer = setInterval(lookNow, lookEveryMs);
@@ -67,6 +73,15 @@ export function watchHost(parts: Parts): { readonly stop: () => void } {
       presence.stop();
     },
   };
+}
+
+/**
+ * True where news of these members may keep addresses from containers. In a large cluster other news are no reason to go through all
+ * members: what a host has no more is given again after the next look.
+ */
+function mayKeepBack({ shell, pools }: Parts, members: readonly MemberBody[]): boolean {
+  if (!isLargeCluster(shell.state)) return true;
+  return members.some((body) => pools.some((pool) => toldIn(pool, body).length > 0));
 }
 
 /** An open database works on without its name, and the next start finds nothing. */

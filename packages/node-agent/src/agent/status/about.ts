@@ -60,7 +60,7 @@ export function encodeAbout({ version: own, upMs, wallMs, pools }: Heard): Uint8
 
 /** The same of this node itself. */
 export function toldOf(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
-  const { upMs, pools } = statusOf(parts);
+  const { upMs, pools } = statusOf(parts, new Set());
   return {
     version,
     upMs,

@@ -32,14 +32,12 @@ import { dialsOf } from './dials.ts';
 import { givesAddresses } from './givesAddresses.ts';
 import { silentFor } from './silence.ts';
 
-/** What `hedgerow status` shows. */
-export function statusOf(parts: Parts): Status {
+/** What `hedgerow status` shows. `among`: of its peers only these are wanted. */
+export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const { shell, env, genesis, pools, state, name, routeProblems } = parts;
-  const { members, registers } = env.replica;
+  const { present } = env.replica;
   const node = shell.state;
-  const others = [...members.keys()].filter(
-    (member) => member !== node.member && !registers.isGone(member),
-  ).length;
+  const others = present.size - (present.has(node.member) ? 1 : 0);
   const routes = routeProblems.map(({ prefix, reason, isRefused }) => ({
     code: isRefused ? 'route-refused' : 'route',
     ...(prefix === ''
@@ -69,7 +67,7 @@ export function statusOf(parts: Parts): Status {
     state: phaseOf(node, others + 1),
     pools: pools.map((pool) => poolStatus(parts, pool)),
     guardians: guardianStatus(parts),
-    peers: peersOf(parts),
+    peers: peersOf(parts, among),
     waiting: withCounts(waiting).map((each) => ({
       ...each,
       message: withNames(parts, each.message),
@@ -118,14 +116,16 @@ function guardianStatus({ shell, env }: Parts): GuardianStatus {
 }
 
 /** Those who left or were forgotten are there only while they are heard: then somebody must stop them. */
-function peersOf(parts: Parts): readonly PeerStatus[] {
+function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStatus[] {
   const { shell, env } = parts;
-  const { members, registers, admissions } = env.replica;
+  const { members, present, registers, admissions } = env.replica;
   const { member: self, peers } = shell.state;
   const knocking = new Set(turnedAway({ state: shell.state, env }));
-  const known = new Set([...members.keys(), ...peers.keys()]);
-  known.delete(self);
-  return [...known].sort().flatMap((member) => {
+  const wanted = among ?? new Set([...present.keys(), ...peers.keys(), ...knocking]);
+  const known = [...wanted].filter(
+    (each) => each !== self && (members.has(each) || peers.has(each)),
+  );
+  return known.sort().flatMap((member) => {
     const { connected = false } = peers.get(member) ?? {};
     const gone = registers.isGone(member);
     // One that was taken out, and then forgotten, is turned away, and runs.
@@ -176,11 +176,11 @@ export function countsOf({ registerWrites, transport }: Parts): Counts {
 
 /** True for the member that is left of a cluster which had others. */
 function isLast({ env: { replica }, shell }: Parts): boolean {
-  const { members, registers, admissions } = replica;
-  const others = [...members.keys()].filter((member) => member !== shell.state.member);
-  const isOver = (member: MemberId): boolean =>
-    registers.isGone(member) || !admissions.isAdmitted(member);
-  return others.length > 0 && others.every(isOver);
+  const { members, present, admissions } = replica;
+  const self = shell.state.member;
+  for (const member of present.keys())
+    if (member !== self && admissions.isAdmitted(member)) return false;
+  return members.size > (members.has(self) ? 1 : 0);
 }
 
 /** What agent.json tells plugins. */
