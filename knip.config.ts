@@ -22,7 +22,7 @@ const config: KnipConfig = {
         'scripts/build/bundleAgent.mjs',
         ...programsIn('scripts').map((path) => `scripts/${path}`),
         // Started by bench/main.ts; the last three by hand, for figures in docs.
-        'bench/{main,bytes,churn,cluster,cni,crowd,docker,guardians,liveMap,podman,pods,replica,thousands,view}.ts',
+        'bench/{main,bytes,churn,cluster,cni,crowd,docker,guardians,liveMap,members,podman,pods,replica,thousands,view}.ts',
         'bench/spawner/entry.ts',
         'examples/*.ts',
       ],

@@ -1,7 +1,6 @@
 // What a cluster has to remember of nodes that left, in the simulator: half of them are replaced each day. Run with
-//   npm run bench -- --only churn [--nodes 200] [--days 30] [--write]
+//   npm run bench -- --only churn [--nodes 100] [--days 30] [--write]
 import { tmpdir } from 'node:os';
-import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
 import { estateBytes } from '../packages/core/src/register/estateBytes.ts';
 import { allFaultEvents, type SimNode } from '../packages/core/src/testing/index.ts';
@@ -10,7 +9,7 @@ import { circumstances, createSection, machine, median, progress } from './page.
 
 const { values } = parseArgs({
   options: {
-    nodes: { type: 'string', default: '200' },
+    nodes: { type: 'string', default: '100' },
     days: { type: 'string', default: '30' },
     write: { type: 'boolean', default: false },
   },
@@ -20,9 +19,8 @@ const days = Number(values.days);
 const perDay = Math.round(count / 2);
 const dayMs = 86_400_000;
 /** Signs of life are most of what happens in a month. */
-const pace = { heartbeatMs: 600_000, reclaimMs: 3 * 3_600_000 } as const;
+const pace = { heartbeatMs: 600_000, syncMs: 600_000, reclaimMs: 3 * 3_600_000 } as const;
 
-const startedMs = performance.now();
 const crowd = new Crowd(count, 1, { isOneByOne: true, pace });
 const { cluster } = crowd;
 
@@ -49,16 +47,17 @@ const serving = (): number => {
   return served.length / before.size;
 };
 
-const section = createSection('A cluster whose nodes are replaced, simulated');
+const section = createSection(`A cluster of ${count} whose nodes are replaced, simulated`);
 section.print(`Of ${count} nodes ${perDay} leave each day, one after the other, and as many join. Of two figures the first is the median of
 all nodes, the second the most. An entry is what all members keep for ever, until a checkpoint begins the set anew; of a register a node
-keeps its own, and those of others that it is, or was, a guardian of. A heartbeat comes every ten minutes.
+keeps its own, and those of others that it is, or was, a guardian of. A heartbeat comes every ten minutes, and sets are compared as often; the reclaim delay is three hours.
+All checkers are on.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| day | replaced | entries in the set | entries for each since the last row | bytes of a node's own register | registers kept for others | connections, most | give addresses |
-| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
+| day | replaced | entries in the set | entries for each since the last row | bytes of a node's own register | registers kept for others | peers remembered | connections, most | give addresses |
+| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 crowd.serveAll();
 let last = entries();
 let lastDay = 0;
@@ -78,11 +77,12 @@ for (let day = 0; day <= days; day += 1) {
     each,
     both(({ disk }) => estateBytes(disk.register.estate).length),
     both(({ disk }) => disk.acceptors.size),
+    both(({ state }) => state?.peers.size ?? 0),
     crowd.connections().at(-1),
     `${(100 * serving()).toFixed(0)} %`,
   ];
   section.print(`| ${cells.join(' | ')} |`);
 }
 section.print(`
-It took ${((performance.now() - startedMs) / 60_000).toFixed(0)} minutes here.`);
+It took ${(process.cpuUsage().user / 60e6).toFixed(0)} minutes of CPU here.`);
 if (values.write) section.write();

@@ -15,6 +15,10 @@ const parts: Readonly<Record<string, Part>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside host-local: some minutes' },
   guardians: { file: 'guardians.ts', what: 'committing a block through guardians: a minute' },
   cluster: { file: 'cluster.ts', what: 'agents in clusters of 3, 10, 20 and 50: ten minutes' },
+  members: {
+    file: 'members.ts',
+    what: 'agents that know of 50, 1,000 and 5,000 members: ten minutes',
+  },
   crowd: {
     file: 'crowd.ts',
     what: 'hundreds of simulated nodes that join at once: four minutes',
@@ -29,6 +33,7 @@ const parts: Readonly<Record<string, Part>> = {
   churn: {
     file: 'churn.ts',
     what: 'a month in which half of the simulated nodes are replaced each day: a quarter of an hour',
+    flags: ['--max-old-space-size=12000', '--max-semi-space-size=64'],
   },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
   pods: { file: 'pods.ts', what: 'sixty pods on three nodes, beside host-local: five minutes' },
@@ -44,10 +49,11 @@ Measures, and prints tables; on the way it says on standard error how far it is.
   --only    one of:
 ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).join('\n')}
 Options of cni: --runs 200, --held 0,1000,10000
-Options of cluster: --nodes 3,10,20,50, --idle 30, --quick
+Options of cluster: --nodes 3,10,20,50, --idle 60, --quick
+Options of members: --nodes 50,1000,5000, --idle 60
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
 Options of thousands: --nodes 1000
-Options of churn: --nodes 200, --days 30
+Options of churn: --nodes 100, --days 30
 Options of docker: --runs 300
 Options of pods: --rounds 5
 Options of page: --nodes 5, --seconds 20`;

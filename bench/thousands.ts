@@ -1,10 +1,7 @@
 // What a cluster of thousands costs, in the simulator: nodes join one after the other, and then some are lost. Run with
-//   npm run bench -- --only thousands [--nodes 1000] [--write]
-// A thousand take four minutes and 1 GB. Five thousand join in 70 minutes and 6 GB, and get over the first troubles; when ten are lost and nobody says so,
-// members with other sets take memory of their own, and 19 GB were not enough.
+//   npm run bench -- --only thousands [--nodes 1000,5000] [--write]
 
 import { tmpdir } from 'node:os';
-import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
 import { Afterwards } from './crowd/afterwards.ts';
 import { Crowd } from './crowd/crowd.ts';
@@ -22,16 +19,17 @@ const afterwards = new Afterwards();
 
 const section = createSection('Thousands of nodes, simulated');
 section.print(`Nodes join one after the other, every 1.7 seconds, and each wants a block at once. Where many join in the same moment each of them has
-another set for a while, and 5,000 sets of 5,000 nodes are more than this machine holds; so it is here that one change goes around at a time.
+another set for a while, and 5,000 sets of 5,000 nodes are more than this machine holds; so here two changes go around at a time, and others wait 15 ms for each.
+All checkers are on; those that compare whole sets take samples.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| nodes | with a block of their own | first address after, ms, median | most | entries a node | MB of memory | minutes it took here |
+| nodes | with a block of their own | first address after, ms, median | most | entries a node | MB of memory | minutes of CPU here |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const count of counts) {
   progress(`${count} nodes join`);
-  const startedMs = performance.now();
+  const started = process.cpuUsage();
   const crowd = new Crowd(count, linkMs, { isOneByOne: true });
   const served = crowd.serveAll().length;
   const waited = [...crowd.cameMs]
@@ -44,11 +42,13 @@ for (const count of counts) {
     (waited.at(-1) ?? Number.NaN).toFixed(0),
     ((crowd.living[0]?.replica?.size ?? Number.NaN) / count).toFixed(1),
     (process.memoryUsage().rss / 1e6).toFixed(0),
-    ((performance.now() - startedMs) / 60_000).toFixed(1),
+    (process.cpuUsage(started).user / 60e6).toFixed(1),
   ];
   section.print(`| ${cells.join(' | ')} |`);
   afterwards.add(crowd);
 }
 section.print(`
-${afterwards.tables()}`);
+${afterwards.tables()}
+
+All of it took ${(process.cpuUsage().user / 60e6).toFixed(0)} minutes of CPU here, and ${(process.resourceUsage().maxRSS / 1e6).toFixed(1)} GB of memory at most.`);
 if (values.write) section.write();

@@ -18,6 +18,7 @@ export class Afterwards {
   add(crowd: Crowd): void {
     const count = crowd.cluster.nodes.length;
     crowd.pass(settled * crowd.pace.heartbeatMs);
+    crowd.cluster.settled();
     const connections = crowd.connections();
     const change = changeOne(crowd);
     const hops = Math.round(change.ms / crowd.linkMs);
@@ -57,7 +58,7 @@ ${this.quiet.join('\n')}
 And then, one after the other, with a heartbeat of a minute and a reclaim delay of an hour, as by default:
 
 - A machine is gone, and \`forget\` is typed on any other node: seconds until it is done.
-- Two halves were apart for five minutes, and connect again within three seconds: seconds until all sets are equal.
+- Two halves were apart for five minutes, and connect again: seconds until all sets are equal.
 - Some are lost, five seconds apart, and nobody says so: reclaim delays until others have their reserve.
 - 30 % are gone at once. Are the others still connected, do they give addresses within five seconds, and after how many milliseconds does
   a change reach all of them?

@@ -1,7 +1,13 @@
 // A simulated cluster whose nodes all join at once, and how it is after that.
 import { defaultTuning, type Tuning } from '../../packages/core/src/cluster/index.ts';
 import { networkIdOf } from '../../packages/core/src/membership/index.ts';
-import { Cluster, type Machine, type SimNode } from '../../packages/core/src/testing/index.ts';
+import {
+  allCheckers,
+  Cluster,
+  type Machine,
+  type SimNode,
+} from '../../packages/core/src/testing/index.ts';
+import { progress } from '../page.ts';
 import { Tally } from './tally.ts';
 
 /** How often a node gives a sign of life, and after how much silence others take over what it had in reserve. */
@@ -47,7 +53,10 @@ export class Crowd {
       if (type === 'published' && !this.servedMs.has(node))
         this.servedMs.set(node, node.cluster.nowMs);
     };
-    const checkers = () => [{ invariant: 'none', says: 'notes who serves', stepped }];
+    const checkers = () => [
+      ...allCheckers(),
+      { invariant: 'none', says: 'notes who serves', stepped },
+    ];
     const counts: Tally['add'] = (parcel) => this.tally.add(parcel);
     this.cluster = new Cluster(1, isOneByOne ? 1 : count, {
       pools,
@@ -57,6 +66,7 @@ export class Crowd {
       counts,
       checkers,
       areReplicasShared: isOneByOne,
+      isGossipPaced: isOneByOne,
     });
     this.tally = new Tally(networkIdOf(this.cluster.genesis));
     this.tally.isOn = !isOneByOne;
@@ -74,12 +84,15 @@ export class Crowd {
     this.cameMs.set(node, this.cluster.nowMs);
     node.start();
     this.pass(gapMs);
+    if (node.index % 500 === 0) progress(`${node.index} have joined`);
     return node;
   }
 
-  /** Lets so many milliseconds pass. */
+  /** Lets so many milliseconds pass. Throws where a promise is broken. */
   pass(ms: number): void {
     this.cluster.runUntil(this.cluster.nowMs + ms);
+    const { violation } = this.cluster;
+    if (violation !== undefined) throw new Error(`${violation.invariant}: ${violation.message}`);
   }
 
   /** Lets time pass until something is so, and returns how long that took; looks every `stepMs`. Undefined: it never was. */

@@ -75,20 +75,13 @@ function inUse({ disk }: SimNode): bigint {
 export function partition(crowd: Crowd): number | undefined {
   const { living } = crowd;
   const { links } = crowd.cluster;
-  const isLeft = (node: SimNode): boolean => node.index % 2 === 0;
-  const apart = living.flatMap((one) =>
-    living.filter((other) => isLeft(one) !== isLeft(other)).map((other) => [one, other] as const),
-  );
-  for (const [one, other] of apart) {
-    links.cut(one, other);
-    links.disconnect(one, other);
-  }
+  links.divide(new Set(living.filter(({ index }) => index % 2 === 0)));
   crowd.pass(60_000);
   for (const node of living.slice(0, 10)) {
     node.take({ type: 'announce', body: { ...node.announcement(), name: `apart-${node.index}` } });
   }
   crowd.pass(240_000);
-  for (const [one, other] of apart) links.mend(one, other);
+  links.mendAll();
   return crowd.until(() => crowd.areEqual(), 50);
 }
 

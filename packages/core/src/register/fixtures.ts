@@ -1,6 +1,6 @@
 // Certificates for tests: votes of whoever is named, over whatever is said, without a register that decided it.
 import { fakeSigner } from '../crypto/index.ts';
-import type { MemberId, NetworkId } from '../crypto/types.ts';
+import type { MemberId, NetworkId, Signer } from '../crypto/types.ts';
 import { signRegister } from '../entries/names.ts';
 import type { RecordId, SignedRegister } from '../entries/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
@@ -20,6 +20,8 @@ export interface Shown {
   readonly sealed?: boolean;
   /** The one record vouched for. */
   readonly record?: RecordId;
+  /** Who signs for a voter. Default: a key for tests. */
+  readonly signerOf?: (member: MemberId) => Signer;
 }
 
 /** A set of members, each on the store `s<member>`. */
@@ -44,7 +46,9 @@ export function certificateOf(shown: Shown): Certificate {
   const digest = digestOfHead(network, owner, epoch, head);
   const votes = voters.map((guardian) => {
     const statement = { kind: 'vote' as const, owner, epoch, ballot, digest, guardian };
-    const signature = fakeSigner(guardian.member).sign(statementBytes(network, statement));
+    const signature = (shown.signerOf ?? fakeSigner)(guardian.member).sign(
+      statementBytes(network, statement),
+    );
     return { guardian, signature };
   });
   const certificate = { owner, epoch, ballot, head, votes };

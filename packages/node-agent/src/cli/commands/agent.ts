@@ -56,6 +56,10 @@ async function runUntilEnd(
   const left = new Promise<string>((resolve) =>
     running.on('left', () => setTimeout(resolve, tellLeftMs, 'left the cluster')),
   );
+  running.on('ready', () => {
+    const { messages } = running.counts();
+    log.info({ afterMs: Math.round(performance.now()), messages }, 'gives addresses');
+  });
   const free = untilFree(running, config);
   const servers = await serve(config, running, log);
   if (!servers.ok) {

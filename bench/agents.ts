@@ -1,0 +1,91 @@
+// Real agents on loopback: how they come together, and what they use.
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { AgentProcess } from '../tests/support/agentProcess.ts';
+import type { Cleanup } from '../tests/support/cleanup.ts';
+import { usageOf } from '../tests/support/processUsage.ts';
+import { createNode, type TestNode } from '../tests/support/testNode.ts';
+import { median, progress } from './page.ts';
+
+/** So many join at a time: more would only wait for the processors. */
+export const atOnce = 4;
+/** After the last one has its block, guardians are still found and sets compared; and within a minute garbage is collected. */
+const settleMs = 65_000;
+
+/** An agent, and what it took from the start of its process until it gave addresses. */
+export interface Started {
+  readonly node: TestNode;
+  readonly agent: AgentProcess;
+  readonly afterMs: number;
+  readonly messages: number;
+  readonly cpuMs: number;
+}
+
+/** Starts one, and reads in its log when it is ready: to ask it again and again would be a part of what is measured. */
+export async function start(node: TestNode): Promise<Started> {
+  const log = (): string => readFileSync(node.place.logFile, { encoding: 'utf8', flag: 'a+' });
+  const before = log().length;
+  const agent = node.start();
+  for (let waitedMs = 0; waitedMs < 300_000; waitedMs += 20) {
+    await sleep(20);
+    const [line] = /^.*"gives addresses"}$/m.exec(log().slice(before)) ?? [];
+    if (line === undefined) continue;
+    const { afterMs, messages } = JSON.parse(line);
+    return { node, agent, afterMs, messages: messages.sent, cpuMs: usageOf(agent.pid).cpuMs };
+  }
+  throw new Error(`${node.place.name} gives no addresses:\n${log().slice(-3000)}`);
+}
+
+/** A cluster of so many; its founder comes first. */
+export async function form(
+  cleanup: Cleanup,
+  home: string,
+  count: number,
+): Promise<readonly Started[]> {
+  const first = await createNode(cleanup, home, 'n0');
+  const token = await first.init('default=10.0.0.0/8');
+  const all = [await start(first)];
+  let next = 1;
+  const work = async (): Promise<void> => {
+    while (next < count) {
+      const node = await createNode(cleanup, home, `n${next++}`);
+      await node.join(token);
+      all.push(await start(node));
+      progress(`${all.length} of ${count}`);
+    }
+  };
+  await Promise.all(Array.from({ length: atOnce }, work));
+  return all;
+}
+
+/** Three cells of a table, after so many seconds with nothing to do: resident memory, CPU, and bytes written a second. */
+export async function atRest(all: readonly Started[], seconds: number): Promise<readonly string[]> {
+  await sleep(settleMs);
+  const used = await Promise.all(
+    all.map(async ({ agent: { pid } }) => {
+      const [cpuMs, bytes] = [usageOf(pid).cpuMs, writtenBy(pid)];
+      await sleep(seconds * 1000);
+      const after = usageOf(pid);
+      return { ...after, cpuMs: after.cpuMs - cpuMs, bytes: writtenBy(pid) - bytes };
+    }),
+  );
+  return [
+    medianAndMost(used.map(({ residentMb }) => residentMb)),
+    `${(median(used.map(({ cpuMs }) => cpuMs)) / seconds / 10).toFixed(2)} %`,
+    (median(used.map(({ bytes }) => bytes)) / seconds).toFixed(0),
+  ];
+}
+
+/** As in "12 / 49". */
+export function medianAndMost(all: readonly number[]): string {
+  return `${median(all).toFixed(0)} / ${Math.max(...all).toFixed(0)}`;
+}
+
+/** The median of these milliseconds, in seconds. */
+export function medianSeconds(all: readonly number[]): string {
+  return (median(all) / 1000).toFixed(1);
+}
+
+function writtenBy(pid: number): number {
+  return Number(/^wchar: (\d+)/m.exec(readFileSync(`/proc/${pid}/io`, 'utf8'))?.[1]);
+}

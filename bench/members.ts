@@ -1,0 +1,134 @@
+// What a real agent costs whose set tells of thousands of members: more than this machine could run. Run with
+//   npm run bench -- --only members [--nodes 50,1000,5000] [--idle 60] [--write]
+import { randomBytes } from 'node:crypto';
+import { tmpdir } from 'node:os';
+import { parseArgs } from 'node:util';
+import { formatPrefix, prefixOf } from '../packages/core/src/address/index.ts';
+import type { Signer } from '../packages/core/src/crypto/index.ts';
+import { type SignedEntry, signAdmission } from '../packages/core/src/entries/index.ts';
+import { signMember, signRecord, signRegister } from '../packages/core/src/entries/names.ts';
+import { type Estate, type Guardian, grantBody } from '../packages/core/src/estate/index.ts';
+import { must } from '../packages/core/src/index.ts';
+import { genesisRecords } from '../packages/core/src/membership/index.ts';
+import { certificateOf } from '../packages/core/src/register/fixtures.ts';
+import { encodeCertificate } from '../packages/core/src/register/index.ts';
+import { createLedger, createYjsReplica } from '../packages/core/src/replica/index.ts';
+import { storedGenesis } from '../packages/node-agent/src/agent/birth/index.ts';
+import { keyFromSeed, signerOf, verify } from '../packages/node-agent/src/keys/index.ts';
+import { openState, type State } from '../packages/node-agent/src/store/index.ts';
+import { createCleanup } from '../tests/support/cleanup.ts';
+import { createHome } from '../tests/support/testNode.ts';
+import { atRest, form, medianSeconds, type Started, start } from './agents.ts';
+import { circumstances, createSection, machine, progress } from './page.ts';
+
+/** Agents that run. The founder does not: its reserve is given to those that are made up. */
+const running = 4;
+
+const { values } = parseArgs({
+  options: {
+    nodes: { type: 'string', default: '50,1000,5000' },
+    idle: { type: 'string', default: '60' },
+    write: { type: 'boolean', default: false },
+  },
+});
+
+type MadeUp = Guardian & { readonly signer: Signer };
+
+/** What one of them publishes when it joins: admission, announcement, who its guardians are, and a grant. */
+function joining(
+  founder: State,
+  estate: Estate,
+  all: readonly MadeUp[],
+  at: number,
+): SignedEntry[] {
+  const { network } = founder.store.identity;
+  const sponsor = signerOf(founder.key);
+  const { member, store, signer } = all[at] as MadeUp;
+  const guardians = [1, 2, 3, 4].map((by) => all[(at + by) % all.length] as MadeUp);
+  const certificate = certificateOf({
+    network,
+    owner: member,
+    set: { epoch: 1, members: [{ member, store }] },
+    next: { epoch: 2, members: guardians.map(({ member, store }) => ({ member, store })) },
+    signerOf: () => signer,
+  });
+  const largest = estate.holdings
+    .map(({ prefix }) => prefixOf(prefix))
+    .reduce((one, other) => (one.length <= other.length ? one : other));
+  const block = formatPrefix({ ...largest, value: largest.value + 64n * BigInt(at), length: 26 });
+  const host = `127.1.${at >> 8}.${at & 255}`;
+  const where = { zone: '', nodeAddresses: [host], dial: [`/ip4/${host}/tcp/9`] };
+  return [
+    signAdmission(sponsor, {
+      network,
+      member,
+      sequence: 1,
+      role: 'member',
+      salt: randomBytes(16).toString('hex'),
+    }),
+    signMember(signer, { network, member, sequence: 1, name: `node-${at}`, store, ...where }),
+    signRegister(signer, { network, owner: member, certificate: encodeCertificate(certificate) }),
+    signRecord(sponsor, grantBody(estate, network, 'default', block, member)),
+  ];
+}
+
+/** The logs of so many members. */
+function logsOf(founder: State, count: number): readonly Uint8Array[] {
+  const { identity, storeId } = founder.store;
+  const { network } = identity;
+  const trust = storedGenesis(identity.genesis, network);
+  const { estate } = must(founder.store.loadRegister());
+  const all = Array.from({ length: count }, () => {
+    const signer = signerOf(keyFromSeed(randomBytes(32)));
+    return {
+      member: signer.member,
+      store: randomBytes(storeId.length / 2).toString('hex'),
+      signer,
+    };
+  });
+  return all.map(({ signer, store }, at) => {
+    const ledger = createLedger({ network, roots: genesisRecords(trust), verify, trust });
+    const replica = createYjsReplica({ network, signer, storeId: store, verify, ledger });
+    return replica.prepare(joining(founder, estate, all, at)) as Uint8Array;
+  });
+}
+
+async function measure(count: number): Promise<string> {
+  const cleanup = createCleanup();
+  const stop = (all: readonly Started[]) => Promise.all(all.map(({ agent }) => agent.stop()));
+  try {
+    const formed = await form(cleanup, createHome(cleanup), running + 1);
+    await stop(formed);
+    progress(`${count} members are made up`);
+    const states = formed.map(({ node }) => must(openState(node.place.stateDir)));
+    const updates = logsOf(states[0] as State, count - formed.length);
+    for (const { store } of states) {
+      must(store.persist({ updates }));
+      store.close();
+    }
+    const startAll = () => Promise.all(formed.slice(1).map(({ node }) => start(node)));
+    // The first start checks votes, as a node does when they come.
+    await stop(await startAll());
+    const all = await startAll();
+    const cells = [
+      medianSeconds(all.map(({ cpuMs }) => cpuMs)),
+      ...(await atRest(all, Number(values.idle))),
+    ];
+    const { peers } = await (all[0] as Started).agent.status();
+    return `| ${[peers.length + 1, ...cells].join(' | ')} |`;
+  } finally {
+    await cleanup.run();
+  }
+}
+
+const section = createSection('An agent that knows thousands of members');
+section.print(`${running} real agents are started again on databases that have what so many members publish when they join, with real signatures. The others do not
+run: this shows what the set costs, and not what connections do. Medians, and the most where there are two figures.
+
+Machine: ${machine(tmpdir())};
+${circumstances()}.
+
+| members | CPU of a start, s | MB resident | CPU of one core, idle | bytes written a second, idle |
+| ---: | ---: | ---: | ---: | ---: |`);
+for (const count of values.nodes.split(',')) section.print(await measure(Number(count)));
+if (values.write) section.write();
