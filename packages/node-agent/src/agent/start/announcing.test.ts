@@ -32,7 +32,10 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
       },
     },
     state: { key: { member: 'Ka' }, store: { storeId: 's1' } },
-    shell: { dispatch: (input: Input) => told.push(input) },
+    shell: {
+      state: { register: { value: { estate: { holdings: [] } } } },
+      dispatch: (input: Input) => told.push(input),
+    },
     transport: { addresses: () => [] },
     events: new EventEmitter(),
     pools: [],

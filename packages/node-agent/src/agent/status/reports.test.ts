@@ -40,6 +40,7 @@ function node({
       nowMs: 100.4,
       replica: {
         members,
+        present: new Map([...members].filter(([id]) => !gone.includes(id))),
         view: { shares: () => new Map() },
         registers: { isGone: (id: string) => gone.includes(id) },
         admissions: { isAdmitted: () => true, isRevoked: () => false },
