@@ -21,7 +21,8 @@
 // gossip goes over meshes of four, without a word to those that have an update from others; who leaves gives
 // its reserve in few pieces, each to who has its other half; the proof of new guardians comes from them only where their owner is silent;
 // who asks for space wants its fair share, however little it has; more than twelve members are a large cluster; guardians drop registers whose
-// epoch is over; what others published is on the platter a moment after it came; gossip goes over meshes of three.
+// epoch is over; what others published is on the platter a moment after it came; gossip goes over meshes of three;
+// past peers, and calls of long ago, are dropped.
 import { writeFileSync } from 'node:fs';
 import { goldenRuns, play } from './runs.ts';
 

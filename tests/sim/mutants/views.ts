@@ -69,7 +69,7 @@ export const views: readonly Mutant[] = [
   mutant(
     'oldAnnouncementWins',
     'the announcement that came last counts, not the latest one',
-    'replica/set.ts',
+    'replica/roster.ts',
     'known.sequence > body.sequence',
     'known.sequence > body.sequence + 1_000_000',
   ),

@@ -38,7 +38,7 @@ describe('before a member is forgotten', () => {
     const text = forgetPlanText({ ...report, owned: many, name: '', lastHeardMs: null }, false);
     expect(text.match(/10\.0\.1\.0/g)).toHaveLength(8);
     expect(text).toContain('  and 22 more prefixes\n');
-    expect(text).toMatch(/^Forget 12D3b: .*not heard it/);
+    expect(text).toMatch(/^Forget 12D3b: .*remembers no word from it/);
     expect(forgetPlanText({ ...report, owned: [] }, false)).toContain('it owns nothing');
   });
 });
