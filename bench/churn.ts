@@ -29,6 +29,8 @@ function replaceOne(untilMs: number): void {
   const [first, oldest] = crowd.living as readonly [SimNode, SimNode];
   leave?.play(cluster, [cluster.nodes.indexOf(oldest)]);
   if (crowd.until(() => !oldest.isUp, 1_000) === undefined) throw new Error('one did not leave');
+  // Its disk is scrapped: each has the whole set, and thousands of them are more than this machine holds.
+  oldest.disk.updates.length = 0;
   cluster.addNode(first).start();
   crowd.pass(Math.max(0, untilMs - cluster.nowMs));
 }
@@ -65,8 +67,8 @@ const beganMs = cluster.nowMs;
 for (let day = 0; day <= days; day += 1) {
   for (let number = 1; day > 0 && number <= perDay; number += 1)
     replaceOne(beganMs + dayMs * (day - 1 + number / perDay));
-  if (day % Math.ceil(days / 6) !== 0) continue;
   progress(`day ${day} of ${days}`);
+  if (day % Math.ceil(days / 6) !== 0) continue;
   const replaced = perDay * (day - lastDay);
   const each = replaced === 0 ? '' : ((entries() - last) / replaced).toFixed(1);
   [last, lastDay] = [entries(), day];

@@ -130,7 +130,9 @@ export class Relay {
   private meshOf(node: Machine): readonly Machine[] {
     const { cluster } = this.carrier;
     const look = Math.floor(cluster.nowMs / lookMs);
-    if (look !== this.looks) for (const each of cluster.nodes) this.fill(each);
+    // After a month of replaced machines most of them are gone.
+    if (look !== this.looks)
+      for (const each of cluster.nodes) if (each.isUp || !each.isGone) this.fill(each);
     this.looks = look;
     this.fill(node);
     const peers = this.carrier.peersOf(node);
