@@ -2,6 +2,7 @@
 //   npm run bench -- --only members [--nodes 50,1000,5000] [--idle 60] [--write]
 import { randomBytes } from 'node:crypto';
 import { tmpdir } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { formatPrefix, prefixOf } from '../packages/core/src/address/index.ts';
 import type { Signer } from '../packages/core/src/crypto/index.ts';
@@ -16,13 +17,17 @@ import { createLedger, createYjsReplica } from '../packages/core/src/replica/ind
 import { storedGenesis } from '../packages/node-agent/src/agent/birth/index.ts';
 import { keyFromSeed, signerOf, verify } from '../packages/node-agent/src/keys/index.ts';
 import { openState, type State } from '../packages/node-agent/src/store/index.ts';
+import { createTransport } from '../packages/node-agent/src/transport/index.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
+import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome } from '../tests/support/testNode.ts';
 import { atRest, form, medianSeconds, type Started, start } from './agents.ts';
-import { circumstances, createSection, machine, progress } from './page.ts';
+import { circumstances, createSection, machine, median, progress } from './page.ts';
 
 /** Agents that run. The founder does not: its reserve is given to those that are made up. */
 const running = 4;
+/** So many more join while they run, one in so many milliseconds. */
+const [later, gapMs] = [100, 300];
 
 const { values } = parseArgs({
   options: {
@@ -93,6 +98,45 @@ function logsOf(founder: State, count: number): readonly Uint8Array[] {
   });
 }
 
+/** Milliseconds of CPU that each agent takes for one of these. The founder tells them. */
+async function tellOf(
+  { key, store: { identity } }: State,
+  all: readonly Started[],
+  updates: readonly Uint8Array[],
+): Promise<readonly number[]> {
+  const nothing = (): void => {};
+  const transport = await createTransport({
+    key,
+    keys: () => [identity.psk],
+    network: identity.network,
+    listen: [],
+    handlers: {
+      onConnected: nothing,
+      onDisconnected: nothing,
+      onMessage: nothing,
+      onKeys: nothing,
+      whyNot: () => '',
+      onJoin: () => ({ kind: 'elsewhere', dial: [] }),
+      checkGossip: () => 'ignore',
+    },
+  });
+  must(await transport.start());
+  try {
+    for (const { node } of all) must(await transport.dial([node.address]));
+    const before = all.map(({ agent }) => usageOf(agent.pid).cpuMs);
+    for (const update of updates) {
+      for (const to of transport.connected())
+        transport.send(to, { type: 'syncUpdate', update, more: false });
+      await sleep(gapMs);
+    }
+    return all.map(
+      ({ agent }, at) => (usageOf(agent.pid).cpuMs - (before[at] as number)) / updates.length,
+    );
+  } finally {
+    await transport.stop();
+  }
+}
+
 async function measure(count: number): Promise<string> {
   const cleanup = createCleanup();
   const stop = (all: readonly Started[]) => Promise.all(all.map(({ agent }) => agent.stop()));
@@ -101,7 +145,9 @@ async function measure(count: number): Promise<string> {
     await stop(formed);
     progress(`${count} members are made up`);
     const states = formed.map(({ node }) => must(openState(node.place.stateDir)));
-    const updates = logsOf(states[0] as State, count - formed.length);
+    const founder = states[0] as State;
+    const logs = logsOf(founder, count - formed.length + later);
+    const updates = logs.slice(0, -later);
     for (const { store } of states) {
       must(store.persist({ updates }));
       store.close();
@@ -114,8 +160,9 @@ async function measure(count: number): Promise<string> {
       medianSeconds(all.map(({ cpuMs }) => cpuMs)),
       ...(await atRest(all, Number(values.idle))),
     ];
+    const joinMs = median(await tellOf(founder, all, logs.slice(-later)));
     const { peers } = await (all[0] as Started).agent.status();
-    return `| ${[peers.length + 1, ...cells].join(' | ')} |`;
+    return `| ${[peers.length + 1 - later, ...cells, joinMs.toFixed(0)].join(' | ')} |`;
   } finally {
     await cleanup.run();
   }
@@ -123,12 +170,13 @@ async function measure(count: number): Promise<string> {
 
 const section = createSection('An agent that knows thousands of members');
 section.print(`${running} real agents are started again on databases that have what so many members publish when they join, with real signatures. The others do not
-run: this shows what the set costs, and not what connections do. Medians, and the most where there are two figures.
+run: this shows what the set costs, and not what connections do. In the end they hear of ${later} more, one after the other. Medians, and the most where
+there are two figures.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| members | CPU of a start, s | MB resident | CPU of one core, idle | bytes written a second, idle |
-| ---: | ---: | ---: | ---: | ---: |`);
+| members | CPU of a start, s | MB resident | CPU of one core, idle | bytes written a second, idle | CPU for one more member, ms |
+| ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const count of values.nodes.split(',')) section.print(await measure(Number(count)));
 if (values.write) section.write();

@@ -2,6 +2,7 @@
 // bounded and never throws. Ids and signatures do not depend on these bytes, only on the fields.
 import { type DecodeOptions, decode, encode } from 'cborg';
 import { type Refusal, type Result, refuse } from '../result.ts';
+import { sharedText } from '../sharedText.ts';
 import { checkEntry } from './entryShape.ts';
 import type { SignedEntry } from './types.ts';
 
@@ -39,5 +40,19 @@ export function decodeEntry(bytes: unknown): Result<SignedEntry, Refusal<'malfor
   } catch (error) {
     return refuse('malformed-entry', `an entry is not CBOR: ${(error as Error).message}`);
   }
-  return checkEntry(plain);
+  const entry = checkEntry(plain);
+  if (entry.ok) for (const fields of [entry.value, entry.value.body]) shrink(fields);
+  return entry;
+}
+
+/** Fields that many entries have in common. */
+const names = new Set(['writer', 'network', 'member', 'owner', 'store', 'pool', 'kind', 'role']);
+
+/** Much of an entry is kept for good, and changes in nothing but the memory that it takes: a list that grew has room for 16 more. */
+function shrink(decoded: object): void {
+  const fields = decoded as Record<string, unknown>;
+  for (const [name, value] of Object.entries(fields)) {
+    if (Array.isArray(value)) fields[name] = value.slice();
+    else if (typeof value === 'string' && names.has(name)) fields[name] = sharedText(value);
+  }
 }

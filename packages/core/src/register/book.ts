@@ -12,6 +12,7 @@ import type { MemberId, NetworkId } from '../crypto/types.ts';
 import type { GiveUpOrder, GiveUpTrust } from '../entries/order.ts';
 import type { SignedRecord, SignedRegister } from '../entries/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
+import { sharedText } from '../sharedText.ts';
 import { type Certificate, decodeProof, isCertified, vouchesFor } from './certificate.ts';
 import { KnownSets } from './knownSets.ts';
 import { KnownStops, type Told } from './knownStops.ts';
@@ -113,7 +114,7 @@ class Book implements RegisterBook {
 
   private end(owner: MemberId): void {
     if (!this.gone.has(owner)) this.sets.end(owner);
-    this.gone.add(owner);
+    this.gone.add(sharedText(owner));
   }
 
   /** A register was ended, or given back to its owner's own store. */

@@ -6,7 +6,7 @@
  * only against the guardian set of its epoch. Which sets those are is the register book's knowledge.
  */
 import { decode, encode } from 'cborg';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { MemberId, NetworkId, Verify } from '../crypto/types.ts';
 import { maxCertificateBytes } from '../entries/entryShape.ts';
 import { recordId } from '../entries/names.ts';

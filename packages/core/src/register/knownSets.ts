@@ -8,6 +8,7 @@
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
+import { sharedText } from '../sharedText.ts';
 import { inserted } from '../shortLists.ts';
 import { compareTexts } from './ballot.ts';
 import { once } from './once.ts';
@@ -99,7 +100,7 @@ export class KnownSets {
   }
 
   private chainOf(owner: MemberId): Chain {
-    return once(this.chains, owner, () => {
+    return once(this.chains, sharedText(owner), () => {
       return { epochs: [], sets: [], latest: undefined, isOver: false };
     });
   }
@@ -132,7 +133,8 @@ export class KnownSets {
     const known = this.numbers.get(key);
     if (known !== undefined) return known;
     this.numbers.set(key, this.guardians.length);
-    return this.guardians.push(guardian) - 1;
+    const [member, store] = [sharedText(guardian.member), sharedText(guardian.store)];
+    return this.guardians.push({ member, store }) - 1;
   }
 }
 

@@ -5,6 +5,7 @@
 
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import type { SignedEntry } from '../entries/types.ts';
+import { sharedText } from '../sharedText.ts';
 import { appended } from '../shortLists.ts';
 import { type Certificate, decodeCertificate, digestShown } from './certificate.ts';
 import type { StopProof } from './types.ts';
@@ -46,7 +47,7 @@ export class KnownStops {
     if (known.some((each) => each.epoch === epoch && each.mark === mark)) return;
     // A member that lives long changes its guardians often, and each Stop has the votes of several.
     const others = known.filter((each) => !isOld(each.epoch, latest));
-    this.stops.set(owner, appended(others, { epoch, mark, place }));
+    this.stops.set(sharedText(owner), appended(others, { epoch, mark, place }));
   }
 
   of(owner: MemberId, epoch: number, latest: number): readonly StopProof[] {

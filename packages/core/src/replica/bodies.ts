@@ -2,12 +2,12 @@
 // made of them: so they leave the doc when they are stored, and are read again where somebody wants them.
 //
 // What Yjs itself keeps of an entry leaves with them: it calls that a collected struct, of which it knows the place alone. Those beside each
-// other are one, so a log that is stored takes no more than a new one.
-import { createID, type Doc, findIndexSS, GC, type Map as YMap } from 'yjs';
+// other are one, and a log that is nothing else leaves the doc until it goes on: each transaction of Yjs goes through all logs of the doc.
+import { applyUpdate, createID, type Doc, findIndexSS, GC, type Map as YMap } from 'yjs';
 import { equalBytes } from '../crypto/index.ts';
 import { type DocPlace, inDoc, type Shelf } from './docPlace.ts';
 import { keyOf } from './envelope.ts';
-import { decodeUpdate, rootName } from './wire.ts';
+import { decodeUpdate, encodeUpdate, rootName, type Struct } from './wire.ts';
 
 /** Reads a stored update again, by the number that it was stored under. Throws when it cannot. */
 export type ReadAgain = (stored: number) => Uint8Array;
@@ -38,6 +38,19 @@ export class Bodies implements Shelf {
     this.#doc = doc;
     this.#root = doc.getMap(rootName);
     this.#readAgain = readAgain;
+  }
+
+  /** Puts accepted structs into the doc, and returns their update: `bytes`, where the caller has it. */
+  add(structs: readonly Struct[], bytes: Uint8Array = encodeUpdate(structs)): Uint8Array {
+    const { clients } = this.#doc.store;
+    let before: number | undefined;
+    for (const { client, clock } of structs) {
+      if (client !== before && clock > 0 && !clients.has(client))
+        clients.set(client, [new GC(createID(client, 0), clock)]);
+      before = client;
+    }
+    applyUpdate(this.#doc, bytes, this);
+    return bytes;
   }
 
   /** The bytes at an accepted place. */
@@ -88,6 +101,7 @@ export class Bodies implements Shelf {
     const all = structs.slice(from, to);
     const places = all.reduce((sum, struct) => sum + struct.length, 0);
     structs.splice(from, to - from, new GC(all[0]?.id ?? createID(client, clock), places));
+    if (structs.length === 1) this.#doc.store.clients.delete(client);
   }
 
   #valuesOf(stored: number): ReadonlyMap<string, Uint8Array> {

@@ -14,6 +14,7 @@ import {
 } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { maxEntryBytes, type RecordId } from '../entries/index.ts';
+import { sharedText } from '../sharedText.ts';
 import type { Place } from './types.ts';
 
 const clientTag = 'hedgerow/client/1';
@@ -52,8 +53,7 @@ export function keyOf({ id, client, clock }: Pick<Place, 'id' | 'client' | 'cloc
 
 /** The entry id in a key, as a text of its own: a piece of the key would keep the whole of it in memory. */
 export function idOfKey(key: string): RecordId {
-  const codes = Array.from(key.slice(0, 2 * digestLength), (digit) => digit.charCodeAt(0));
-  return String.fromCharCode(...codes);
+  return sharedText(key.slice(0, 2 * digestLength));
 }
 
 /** What a publisher signs: the entry's bytes at this place, in this network. */
@@ -82,6 +82,14 @@ export function sealEnvelope(
 
 /** The envelope in these bytes if they are its one canonical encoding (CBOR, RFC 8949 4.2.1), else undefined. */
 export function decodeEnvelope(value: Uint8Array): Envelope | undefined {
+  const envelope = readEnvelope(value);
+  if (envelope === undefined) return undefined;
+  const { publisher, storeId, signature, payload } = envelope;
+  return equalBytes(encode([publisher, storeId, signature, payload]), value) ? envelope : undefined;
+}
+
+/** The same, however it is encoded: for bytes that have passed `decodeEnvelope` before. */
+export function readEnvelope(value: Uint8Array): Envelope | undefined {
   let fields: unknown;
   try {
     fields = decode(value, { strict: true, allowIndefinite: false });
@@ -94,8 +102,7 @@ export function decodeEnvelope(value: Uint8Array): Envelope | undefined {
   if (typeof storeId !== 'string' || !storeShape.test(storeId)) return undefined;
   if (!(signature instanceof Uint8Array) || signature.length !== signatureLength) return undefined;
   if (!(payload instanceof Uint8Array) || payload.length > maxEntryBytes) return undefined;
-  if (!equalBytes(encode([publisher, storeId, signature, payload]), value)) return undefined;
-  return { publisher, storeId, signature, payload };
+  return { publisher: sharedText(publisher), storeId, signature, payload };
 }
 
 /** True when the envelope's publisher owns this client id and signed this place. */

@@ -11,7 +11,7 @@ import {
   verifyEntry,
 } from '../entries/index.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
-import { decodeEnvelope, idOfKey, keyOf, verifyEnvelope } from './envelope.ts';
+import { decodeEnvelope, idOfKey, keyOf, readEnvelope, verifyEnvelope } from './envelope.ts';
 import type { Place } from './types.ts';
 import { decodeUpdate, type Struct } from './wire.ts';
 
@@ -48,7 +48,7 @@ export function openStructs(
 
 /** The place in a struct of our own database: its signatures were checked before it was stored. */
 export function openTrusted({ client, clock, key, value }: Struct): Result<Place, Refused> {
-  const envelope = decodeEnvelope(value);
+  const envelope = readEnvelope(value);
   const id = idOfKey(key);
   if (envelope === undefined) return invalid(id, 'has a malformed envelope');
   const entry = decodeEntry(envelope.payload);

@@ -4,25 +4,38 @@ import type { Result } from '../result.ts';
 import type { Log } from './log.ts';
 import type { Struct } from './wire.ts';
 
-/** Bytes and updates of a part. Not one by one: each transaction of Yjs goes through all publishers. */
+/** Bytes and updates of a part. Not one by one: where the doc keeps them, each transaction of Yjs goes through all publishers. */
 export const loadedAtOnce = { size: 131_072, count: 512 } as const;
+
+/** A store whose updates are loaded. */
+export interface Source {
+  /** The number that an update is stored under. */
+  numberOf(update: Uint8Array): number;
+  /** Nothing needs these bytes any more. */
+  release(update: Uint8Array): void;
+}
+
+/** A struct, and the number of the stored update that has it. */
+export interface StoredStruct extends Struct {
+  readonly stored: number;
+}
 
 /** Stored structs that are not in the log yet. Of two for one place the first counts. */
 export class Loading {
   readonly #log: Pick<Log, 'next'>;
   /** By client and clock. */
-  readonly #waiting = new Map<number, Map<number, Struct>>();
+  readonly #waiting = new Map<number, Map<number, StoredStruct>>();
 
   constructor(log: Pick<Log, 'next'>) {
     this.#log = log;
   }
 
   /** Takes some more; `place` gets all that follow in their logs now, in the order of an update. */
-  add(structs: readonly Struct[], place: (next: readonly Struct[]) => void): void {
+  add(structs: readonly StoredStruct[], place: (next: readonly StoredStruct[]) => void): void {
     const clients = new Set<number>();
     for (const struct of structs) {
       const { client, clock } = struct;
-      const ofClient = this.#waiting.get(client) ?? new Map<number, Struct>();
+      const ofClient = this.#waiting.get(client) ?? new Map<number, StoredStruct>();
       if (clock < this.#log.next(client) || ofClient.has(clock)) continue;
       this.#waiting.set(client, ofClient.set(clock, struct));
       clients.add(client);
@@ -35,6 +48,12 @@ export class Loading {
       if (clock < this.#log.next(client)) this.#waiting.get(client)?.delete(clock);
       if (this.#waiting.get(client)?.size === 0) this.#waiting.delete(client);
     }
+    // Values are views into their updates, which may be released now.
+    for (const struct of structs) {
+      const ofClient = this.#waiting.get(struct.client);
+      if (ofClient?.get(struct.clock) === struct)
+        ofClient.set(struct.clock, { ...struct, value: Uint8Array.from(struct.value) });
+    }
   }
 
   /** How many found no place. */
@@ -42,10 +61,10 @@ export class Loading {
     return [...this.#waiting.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
-  *#following(client: number): Generator<Struct> {
+  *#following(client: number): Generator<StoredStruct> {
     const ofClient = this.#waiting.get(client);
     for (let clock = this.#log.next(client); ofClient?.has(clock); clock += 1) {
-      yield ofClient.get(clock) as Struct;
+      yield ofClient.get(clock) as StoredStruct;
     }
   }
 }

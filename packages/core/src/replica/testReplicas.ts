@@ -1,6 +1,7 @@
 // Both kinds of replica as tests want them, and what tests do with any replica.
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import type { SignedEntry } from '../entries/index.ts';
+import { bytesOf } from './bytesOf.ts';
 import { freshLedger, network, sample } from './fixtures.ts';
 import type { Ledger } from './ledger.ts';
 import { createPlainReplica, type PlainReplica } from './plainReplica.ts';
@@ -36,6 +37,18 @@ export function publish(replica: Replica, ...entries: readonly SignedEntry[]): U
   const { refused } = replica.receive(update);
   if (refused !== undefined) throw new Error(refused.message);
   return update;
+}
+
+/** Publishes samples one by one, and gives what a shell would have stored. */
+export function publishSamples(replica: YjsReplica, from: number, to: number): Uint8Array[] {
+  const stored: Uint8Array[] = [];
+  for (let n = from; n < to; n += 1) {
+    const update = replica.prepare([sample(n)]);
+    if (update === undefined) continue;
+    stored.push(bytesOf(update));
+    replica.receive(update);
+  }
+  return stored;
 }
 
 /** One replica gets from another what its vector lacks. */

@@ -3,23 +3,11 @@ import { describe, expect, test, vi } from 'vitest';
 import { Doc, encodeStateVector } from 'yjs';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import { bytesOf } from './bytesOf.ts';
-import { freshLedger, grant, network, sample } from './fixtures.ts';
+import { freshLedger, grant, network } from './fixtures.ts';
 import { maxUpdateBytes } from './limits.ts';
-import { makeYjs as make } from './testReplicas.ts';
+import { makeYjs as make, publishSamples as publish } from './testReplicas.ts';
 import { decodeUpdate, encodeUpdate } from './wire.ts';
 import { createYjsReplica, type YjsReplica } from './yjsReplica.ts';
-
-/** Publishes samples one by one, and gives what a shell would have stored. */
-function publish(replica: YjsReplica, from: number, to: number): Uint8Array[] {
-  const stored: Uint8Array[] = [];
-  for (let n = from; n < to; n += 1) {
-    const update = replica.prepare([sample(n)]);
-    if (update === undefined) continue;
-    stored.push(bytesOf(update));
-    replica.receive(update);
-  }
-  return stored;
-}
 
 /** The ids in the doc: of an entry at several places, once. */
 function idsInDoc(replica: YjsReplica): string[] {
@@ -167,76 +155,4 @@ test('of an update that fits in part, the part that fitted is handed out', () =>
   expect(received.refused?.code).toBe('taken');
   const kept = decodeUpdate(bytesOf(received.update as Uint8Array));
   expect(kept.ok && kept.value.map(({ clock }) => clock)).toEqual([1]);
-});
-
-describe('an update that was stored', () => {
-  const stored: Uint8Array[] = [];
-  const signer = fakeSigner('b');
-  const readAgain = (at: number): Uint8Array => stored[at] ?? new Uint8Array();
-  const options = { network, signer, storeId: 's', verify: fakeVerify, readAgain };
-  const shelving = (): YjsReplica => createYjsReplica({ ...options, ledger: freshLedger() });
-  const inMemory = ({ doc }: YjsReplica): number =>
-    [...doc.getMap<Uint8Array>('entries').values()].reduce((sum, each) => sum + each.length, 0);
-
-  test('leaves memory, and what it brought is there as before', () => {
-    const source = make('a');
-    const replica = shelving();
-    for (const update of publish(source, 0, 40)) {
-      replica.receive(update);
-      replica.shelve(update, stored.push(update) - 1);
-    }
-    expect(inMemory(replica)).toBe(0);
-    expect(replica.ids().map((id) => replica.get(id))).toEqual(
-      source.ids().map((id) => source.get(id)),
-    );
-    const other = make('c');
-    expect(other.receive(bytesOf(replica.diff(other.vector()) as Uint8Array)).added).toHaveLength(
-      source.size,
-    );
-    expect(other.hash()).toBe(source.hash());
-    expect(replica.receive(stored[0] as Uint8Array)).toMatchObject({ added: [] });
-    expect(replica.receive(stored[0] as Uint8Array).refused).toBeUndefined();
-    expect(replica.vector()).toEqual(encodeStateVector(replica.doc));
-  });
-
-  test('leaves of a whole log one struct of Yjs, in whatever order its parts were stored', () => {
-    const updates = publish(make('a'), 0, 9);
-    const replica = shelving();
-    for (const update of updates) replica.receive(update);
-    const numbers = updates.map((update) => stored.push(update) - 1);
-    for (const at of [4, 0, 1, 8, 3, 6, 7, 5, 2])
-      replica.shelve(updates[at] as Uint8Array, numbers[at] as number);
-    const structs = [...replica.doc.store.clients.values()];
-    expect(structs.map((each) => each.map(({ length }) => length))).toEqual([[9]]);
-    expect(replica.vector()).toEqual(encodeStateVector(replica.doc));
-    const [next] = publish(replica, 20, 21);
-    expect(replica.receive(next as Uint8Array).refused).toBeUndefined();
-  });
-
-  test('stays in memory where another one has the same place, or nobody can read it again', () => {
-    const [update] = publish(make('a'), 0, 1) as [Uint8Array];
-    const replica = shelving();
-    replica.receive(update);
-    replica.shelve(update.slice(0, -9), 0);
-    const before = inMemory(replica);
-    expect(before).toBeGreaterThan(0);
-    const alone = make('d');
-    alone.receive(update);
-    alone.shelve(update, 0);
-    expect(inMemory(alone)).toBe(before);
-  });
-
-  test('that cannot be read is told to nobody, and stops nothing', () => {
-    const replica = shelving();
-    const updates = publish(make('a'), 0, 3);
-    for (const update of updates) replica.receive(update);
-    for (const update of updates) replica.shelve(update, 1_000_000);
-    const [id = ''] = replica.ids();
-    expect(replica.has(id)).toBe(true);
-    expect(replica.get(id)).toBe(undefined);
-    expect(replica.diff(make('d').vector())).toBe(undefined);
-    expect(replica.republish([id])).toBe(undefined);
-    expect(replica.taken().size).toBe(0);
-    expect(replica.receive(updates[0] as Uint8Array)).toMatchObject({ added: [] });
-  });
 });

@@ -1,7 +1,7 @@
 // The replica for the wire: a Y.Doc carries the entries, write-once, and is never more than a container.
-// Invariant: the doc's root map has exactly the places of the log, so its entries are exactly the set.
+// Invariant: the doc's root map has exactly the places of the log that are not shelved; with those its entries are exactly the set.
 // Every byte reaches the doc through the gate and our own encoder; nobody else may write to the doc.
-import { applyUpdate, Doc } from 'yjs';
+import { Doc } from 'yjs';
 import { equalBytes, type Signer, type Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
@@ -9,12 +9,19 @@ import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { Bodies, type ReadAgain, readOr } from './bodies.ts';
 import { ReplicaCore } from './core.ts';
 import { CoreReplica, receivedOf, refusedWhole } from './coreReplica.ts';
-import type { DocPlace } from './docPlace.ts';
+import { type DocPlace, inDoc } from './docPlace.ts';
 import { clientIdOf, keyOf } from './envelope.ts';
 import { type GateRules, openStructs, openTrusted } from './gate.ts';
 import type { Ledger } from './ledger.ts';
 import { defaultDiffBytes, maxKeyBytes, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
-import { inParts, Loading, loadedAtOnce, sound } from './loading.ts';
+import {
+  inParts,
+  Loading,
+  loadedAtOnce,
+  type Source,
+  type StoredStruct,
+  sound,
+} from './loading.ts';
 import type { Place, Portion, Received, Sender, Update, Vector } from './types.ts';
 import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type Struct } from './wire.ts';
 import { structOverhead, yjsPacker } from './yjsPacker.ts';
@@ -90,9 +97,8 @@ export class YjsReplica extends CoreReplica {
     const accepted = this.core.accept(places.value, prepared !== undefined, sender !== undefined);
     if (accepted.places.length === 0) return receivedOf(accepted, undefined);
     const isKept = prepared !== undefined && prepared.length === accepted.places.length;
-    const bytes = isKept ? update : encodeUpdate(structsAt(structs.value, accepted.places));
-    applyUpdate(this.doc, bytes, this);
-    return receivedOf(accepted, bytes);
+    const fresh = structsAt(structs.value, accepted.places);
+    return receivedOf(accepted, this.#bodies.add(fresh, isKept ? update : undefined));
   }
 
   sent(update: Update, since: number = Number.POSITIVE_INFINITY): Update {
@@ -112,23 +118,32 @@ export class YjsReplica extends CoreReplica {
    * Takes what was stored: updates that `prepare`, `receive` or `snapshot` of this replica's earlier lives
    * gave, in any order. Decoded strictly, but signatures and ids are not computed again: they were
    * checked before they were stored, and whoever can change the database has the key beside it.
-   * `onTaken` hears of each once it may be shelved.
+   * With `source` they are shelved from the start: the doc must be empty then.
    */
-  load(updates: Iterable<Uint8Array>, onTaken?: (update: Uint8Array) => void): Loaded {
+  load(updates: Iterable<Uint8Array>, source?: Source): Loaded {
+    if (source !== undefined && this.doc.store.clients.size > 0)
+      throw new Error('what is shelved is loaded before anything else');
     const problems = new Set<string>();
     const loading = new Loading(this.core.log);
     let places = 0;
-    const place = (structs: readonly Struct[]): void => {
+    const place = (structs: readonly StoredStruct[]): void => {
       const opened = sound(structs.map(openTrusted), problems);
       const fresh = structsAt(structs, this.core.accept(opened, false, false).places);
-      for (let at = 0; at < fresh.length; at += maxUpdateEntries) {
-        applyUpdate(this.doc, encodeUpdate(fresh.slice(at, at + maxUpdateEntries)), this);
-      }
+      for (const { client, clock, stored } of fresh)
+        (this.#placeAt(client, clock) as DocPlace).stored = stored;
+      const kept = fresh.filter(({ stored }) => stored === inDoc);
+      for (const part of inParts(kept, () => 0, { size: 0, count: maxUpdateEntries }))
+        this.#bodies.add(part);
       places += fresh.length;
     };
+    const structsOf = (update: Uint8Array): readonly StoredStruct[] => {
+      const [structs = []] = sound([decodeUpdate(update)], problems);
+      const stored = source?.numberOf(update) ?? inDoc;
+      return structs.map((struct) => ({ ...struct, stored }));
+    };
     for (const part of inParts(updates, ({ length }) => length, loadedAtOnce)) {
-      loading.add(sound(part.map(decodeUpdate), problems).flat(), place);
-      for (const update of part) onTaken?.(update);
+      loading.add(part.flatMap(structsOf), place);
+      for (const update of part) source?.release(update);
     }
     if (loading.left > 0) problems.add(`${loading.left} entries lack what comes before them`);
     return { places, problems: [...problems] };
@@ -212,7 +227,7 @@ export class YjsReplica extends CoreReplica {
 }
 
 /** The structs at these places, in order, with their keys. */
-function structsAt(structs: readonly Struct[], places: readonly Place[]): Struct[] {
+function structsAt<S extends Struct>(structs: readonly S[], places: readonly Place[]): S[] {
   const keys = new Map(places.map((place) => [placeName(place), keyOf(place)]));
   return structs.flatMap((struct) => {
     const key = keys.get(placeName(struct));

@@ -1,4 +1,5 @@
 /** The replicated set of this node. Its store has all entries: their bytes are most of the set, and stay there. */
+/// <reference lib="es2024.arraybuffer" />
 import { must, ok, type Result } from '@hedgerow/core';
 import { type Genesis, genesisRecords } from '@hedgerow/core/membership';
 import { createLedger, createYjsReplica, type YjsReplica } from '@hedgerow/core/replica';
@@ -45,7 +46,7 @@ export function openSet(
     const number = store.numberOf(update);
     if (number !== undefined) replica.shelve(update, number);
   };
-  const loaded = load(store, { replica, shelve }, log);
+  const loaded = load(store, replica, log);
   if (!loaded.ok) return loaded;
   votes.loaded();
   if (store.worthCompacting()) compact(store, replica, log);
@@ -53,7 +54,7 @@ export function openSet(
 }
 
 /** Reads some updates at a time, whose bytes leave memory before the next ones come. */
-function load(store: Store, { replica, shelve }: StoredSet, log: Log): Result<unknown> {
+function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
   let read = store.loadUpdates(0, readAtOnce);
   function* updates(): Generator<Uint8Array> {
     while (read.ok && read.value.length > 0) {
@@ -61,7 +62,12 @@ function load(store: Store, { replica, shelve }: StoredSet, log: Log): Result<un
       read = store.loadUpdates(store.numberOf(read.value.at(-1) as Uint8Array), readAtOnce);
     }
   }
-  for (const problem of replica.load(updates(), shelve).problems) {
+  const { problems } = replica.load(updates(), {
+    numberOf: (update) => store.numberOf(update) as number,
+    // At once: left to the collector they pile up, and what is made between them keeps the C library from giving that memory back.
+    release: ({ buffer }) => void (buffer as ArrayBuffer).transfer(0),
+  });
+  for (const problem of problems) {
     log.warn({ problem }, 'a stored update could not be used; the others will send it again');
   }
   return read;
