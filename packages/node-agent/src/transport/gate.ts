@@ -3,12 +3,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { GossipSubComponents } from '@libp2p/gossipsub';
+import type { Libp2pEvents, Topology, TypedEventTarget } from '@libp2p/interface';
 
 /** How long somebody may take to show that it is a member. */
 const patienceMs = 3000;
 const lookMs = 50;
 
 type Registrar = GossipSubComponents['registrar'];
+
+/** What libp2p gives to a service, as far as it is needed here. */
+export interface Components {
+  readonly registrar: Registrar;
+  readonly events: TypedEventTarget<Libp2pEvents>;
+}
 
 /** See the head of this file. */
 export class Gate {
@@ -34,9 +41,20 @@ export class Gate {
   }
 }
 
-/** What protocols are registered with, for members alone: streams and connections of others wait, and end. */
-export function forMembers(registrar: Registrar, gate: Gate): Registrar {
-  const gated: Pick<Registrar, 'handle' | 'register'> = {
+/**
+ * What protocols are registered with, for members alone: streams and connections of others wait, and end. All members speak the same
+ * protocols, so each is told of as soon as it is connected. libp2p would ask it first which it speaks, by two more streams and a signature.
+ */
+export function forMembers({ registrar, events }: Components, gate: Gate): Registrar {
+  const topologies = new Set<Topology>();
+  events.addEventListener('connection:open', async ({ detail: connection }) => {
+    if (!(await gate.awaits(connection.remotePeer.toString()))) return;
+    for (const each of topologies) each.onConnect?.(connection.remotePeer, connection);
+  });
+  events.addEventListener('peer:disconnect', ({ detail: peer }) => {
+    for (const each of topologies) each.onDisconnect?.(peer);
+  });
+  const gated: Pick<Registrar, 'handle' | 'register' | 'unregister'> = {
     handle: (protocol, handler, options) =>
       registrar.handle(
         protocol,
@@ -48,17 +66,12 @@ export function forMembers(registrar: Registrar, gate: Gate): Registrar {
         },
         options,
       ),
-    register: (protocol, topology, options) =>
-      registrar.register(
-        protocol,
-        {
-          ...topology,
-          onConnect: async (peer, connection) => {
-            if (await gate.awaits(peer.toString())) topology.onConnect?.(peer, connection);
-          },
-        },
-        options,
-      ),
+    register: async (protocol, topology) => {
+      topologies.add(topology);
+      return protocol;
+    },
+    // One service registers here, and unregisters when it stops.
+    unregister: () => topologies.clear(),
   };
   return Object.assign(Object.create(registrar), gated);
 }

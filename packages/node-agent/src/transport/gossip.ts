@@ -11,7 +11,8 @@ import {
   gossipsub,
   TopicValidatorResult,
 } from '@libp2p/gossipsub';
-import { forMembers, type Gate } from './gate.ts';
+import { serviceDependencies } from '@libp2p/interface';
+import { type Components, forMembers, type Gate } from './gate.ts';
 import { gossipTopic } from './protocols.ts';
 import type { Squeezer } from './squeeze.ts';
 import type { Verdict } from './types.ts';
@@ -43,6 +44,9 @@ const spread = {
   idontwantMinDataSize: 16 * 1024,
 } as const;
 
+/** What libp2p makes gossip with. */
+export type GossipService = (components: GossipSubComponents & Components) => GossipSub;
+
 /** Takes in what gossip brings, and says whether to pass it on. Undefined: that was no update. */
 type Check = (from: MemberId, update: Uint8Array | undefined) => Verdict;
 
@@ -51,7 +55,7 @@ type Check = (from: MemberId, update: Uint8Array | undefined) => Verdict;
  * topic is tracked (unbounded topics were CVE-2026-46679 in the predecessor of this library), and lists in
  * control messages are short.
  */
-export function gossipService(gate: Gate): (components: GossipSubComponents) => GossipSub {
+export function gossipService(gate: Gate): GossipService {
   const create = gossipsub({
     globalSignaturePolicy: 'StrictNoSign',
     msgIdFn: ({ data }) => createHash('sha256').update(data).digest().subarray(0, messageIdBytes),
@@ -79,8 +83,10 @@ export function gossipService(gate: Gate): (components: GossipSubComponents) => 
     },
   });
   return (components) => {
-    const registrar = { value: forMembers(components.registrar, gate) };
-    return create(Object.create(components, { registrar }));
+    const registrar = { value: forMembers(components, gate) };
+    const service = create(Object.create(components, { registrar }));
+    // It wants identify only to hear of peers.
+    return Object.assign(service, { [serviceDependencies]: [] });
   };
 }
 
@@ -97,7 +103,11 @@ export function startGossip(
   });
   service.subscribe(gossipTopic);
   return async (update) => {
-    const subscribers = service.getSubscribers(gossipTopic);
+    // A peer may say that it listens before there is a stream to it.
+    const { streamsOutbound } = service as unknown as { streamsOutbound: Map<MemberId, unknown> };
+    const subscribers = service
+      .getSubscribers(gossipTopic)
+      .filter((peer) => streamsOutbound.has(peer.toString()));
     const { recipients } = await service.publish(gossipTopic, squeezer.squeeze(update));
     return new Set([...subscribers, ...recipients].map((peer) => peer.toString()));
   };

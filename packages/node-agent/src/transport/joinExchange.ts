@@ -8,7 +8,7 @@ import type { NetworkId } from '@hedgerow/core/crypto';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
 import { decode, encode } from 'cborg';
-import { z } from 'zod';
+import * as z from 'zod';
 import { reasonOf } from './failures.ts';
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 

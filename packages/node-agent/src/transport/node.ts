@@ -1,19 +1,19 @@
 // The libp2p node under a transport, with every bound that libp2p has set on purpose.
 
-import type { GossipSub, GossipSubComponents } from '@libp2p/gossipsub';
-import { type Identify, identify } from '@libp2p/identify';
+import type { GossipSub } from '@libp2p/gossipsub';
 import type { ConnectionGater } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { tcp } from '@libp2p/tcp';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import type { AgentKey } from '../keys/index.ts';
+import type { GossipService } from './gossip.ts';
 import { maxPlaces } from './multiaddrs.ts';
 import { provenKey } from './preSharedKey.ts';
 import type { Limits } from './types.ts';
 import { watchedMuxer } from './watchedMuxer.ts';
 
 /** What runs beside our own protocols. */
-export type Services = { identify: Identify; gossip: GossipSub };
+export type Services = { gossip: GossipSub };
 
 /** How to make a node. */
 interface NodeOptions {
@@ -42,13 +42,10 @@ const dialTimeoutMs = 5000;
 const negotiationTimeoutMs = 5000;
 
 /** A node with gossip, not started. */
-export function createNode(
-  options: NodeOptions,
-  gossip: (components: GossipSubComponents) => GossipSub,
-): Promise<Libp2p<Services>> {
+export function createNode(options: NodeOptions, gossip: GossipService): Promise<Libp2p<Services>> {
   return createLibp2p<Services>({
     ...common(options),
-    services: { identify: identify(), gossip },
+    services: { gossip },
   });
 }
 
@@ -64,15 +61,12 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
   return {
     start: false,
     privateKey: key.privateKey,
-    nodeInfo: { name: 'hedgerow', version: '1', userAgent: 'hedgerow/1' },
     addresses: { listen: [...listen], announce: [...advertise] },
     transports: [tcp({ maxConnections: maxConnections + 2 * limits.maxPending })],
     connectionEncrypters: [noise()],
     streamMuxers: [watchedMuxer()],
     connectionProtector: provenKey(keys, onWrongKey),
     connectionGater: gater,
-    // It would drop a connected peer after six hours, and then not tell gossip when that one ends. `Visits` drops who is not connected.
-    peerStore: { maxPeerAge: Number.POSITIVE_INFINITY },
     // The muxer sees to that.
     connectionMonitor: { enabled: false },
     connectionManager: {
