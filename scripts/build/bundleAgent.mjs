@@ -27,15 +27,18 @@ const oneLanguage = {
   },
 };
 
-/** An `import` of node:http reads all that it exports, and so loads a WebSocket client of two megabytes that nobody uses. */
-const httpAlone = {
-  name: 'http alone',
+/**
+ * An `import` of a module of Node happens at the start, whichever command runs, and reads all that the module exports: for node:http that
+ * loads a WebSocket client of two megabytes. So each is fetched when a module that uses it is.
+ */
+const builtinsWhenUsed = {
+  name: 'builtins when used',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^node:http$/ }, ({ kind }) =>
-      kind === 'import-statement' ? { path: 'node:http', namespace: 'alone' } : undefined,
+    onResolve({ filter: /^node:/ }, ({ kind, path }) =>
+      kind === 'import-statement' ? { path, namespace: 'builtin' } : undefined,
     );
-    onLoad({ filter: /.*/, namespace: 'alone' }, () => ({
-      contents: "module.exports = process.getBuiltinModule('node:http');",
+    onLoad({ filter: /.*/, namespace: 'builtin' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('${path}');`,
     }));
   },
 };
@@ -54,7 +57,7 @@ const common = {
   minifySyntax: true,
   lineLimit: 160,
   logLevel: 'warning',
-  plugins: [oneLanguage, httpAlone],
+  plugins: [oneLanguage, builtinsWhenUsed],
 };
 const folder = join(root, 'packages', 'node-agent', 'src', 'cli');
 const { metafile } = await build({

@@ -45,7 +45,9 @@ program=hedgerow
 `;
 
 /** Where a launcher starts Node; `$cache` is a directory. */
-export const LAUNCHER_CACHE = `# Node keeps there what it made of the program, and starts a quarter sooner. Only where that belongs to whoever starts it.
+export const LAUNCHER_ENVIRONMENT = `# The C library would keep free memory for each thread of Node: 5 MB of an agent.
+export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-1}"
+# Node keeps there what it made of the program, and starts a quarter sooner. Only where that belongs to whoever starts it.
 [ ! -O "$cache" ] || export NODE_COMPILE_CACHE="$cache" NODE_COMPILE_CACHE_PORTABLE=1
 `;
 
@@ -65,7 +67,7 @@ if [ ! -x "$node" ]; then
   }
 fi
 cache=$here/../lib/cache
-${LAUNCHER_CACHE}# Young objects get little room: an agent makes few that last, and is smaller by a tenth.
+${LAUNCHER_ENVIRONMENT}# Young objects get little room: an agent makes few that last, and is smaller by a tenth.
 exec "$node" --max-semi-space-size=2 --disable-warning=ExperimentalWarning "$bundle" "$@"
 `;
 }

@@ -2,7 +2,7 @@
  * What is wrong with a value that a schema refused, in words for whoever wrote it: a schema itself speaks of types. Give it
  * to `safeParse` as `error`; what a schema says in words of its own stays.
  */
-import type { z } from 'zod';
+import type * as z from 'zod';
 
 const kinds: Readonly<Record<string, string>> = {
   string: 'a text',

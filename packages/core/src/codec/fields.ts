@@ -1,6 +1,6 @@
 // The fields that direct messages and stored registers are made of: each checked and bounded. Lists without
 // a bound of their own are bounded by the frame that they come in.
-import { z } from 'zod';
+import * as z from 'zod';
 import { parseCidr } from '../address/index.ts';
 import type { Cidr } from '../address/types.ts';
 import { signatureLength } from '../crypto/index.ts';

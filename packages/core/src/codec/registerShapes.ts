@@ -1,6 +1,6 @@
 // The shapes of what proposers and guardians of a register say to each other, and of what each keeps on
 // disk. Signatures, and whether a seed proves what it claims, are checked by whoever acts on them.
-import { z } from 'zod';
+import * as z from 'zod';
 import { type ErrandResult, maxChanges } from '../cluster/contract/index.ts';
 import { signatureLength } from '../crypto/index.ts';
 import type { Change } from '../estate/changes.ts';

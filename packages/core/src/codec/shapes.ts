@@ -1,6 +1,6 @@
 // The shape and the bounds of every direct message. Unknown types and unknown keys are refused: a new
 // meaning gets a new protocol id, never a field that old members silently drop.
-import { z } from 'zod';
+import * as z from 'zod';
 import type { Errand, ErrandResult, Message, RefusalReason } from '../cluster/contract/index.ts';
 import { maxCounted } from '../cluster/contract/index.ts';
 import { digestLength, toHex } from '../crypto/index.ts';

@@ -1,5 +1,5 @@
 // Registers as a database gives them back: plain data, checked field by field before anything is believed.
-import type { z } from 'zod';
+import type * as z from 'zod';
 import type { Estate } from '../estate/types.ts';
 import type { AcceptorRecord } from '../register/judgement.ts';
 import type { Versioned } from '../register/types.ts';

@@ -3,7 +3,7 @@
  * network id agree on pools, founders and authorities, byte for byte.
  */
 import { decode, encode } from 'cborg';
-import { z } from 'zod';
+import * as z from 'zod';
 import { bitsOf, covers, formatPrefix, overlaps, parseCidr, prefixOf } from '../address/index.ts';
 import type { Cidr } from '../address/types.ts';
 import { sha256Hex } from '../crypto/index.ts';

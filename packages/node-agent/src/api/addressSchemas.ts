@@ -1,5 +1,5 @@
 /** The shapes of answers about single addresses, for the OpenAPI description. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type {
   AddressDetail,
   AddressHolder,

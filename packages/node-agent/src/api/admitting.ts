@@ -1,6 +1,6 @@
 /** Operations on tokens and members. What an authority signs comes signed: its key never gets to the agent. */
 import { ok } from '@hedgerow/core';
-import { z } from 'zod';
+import * as z from 'zod';
 import { maxTokenTtlMs } from '../token/index.ts';
 import {
   authoritiesPlanSchema,

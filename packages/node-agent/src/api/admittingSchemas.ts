@@ -1,6 +1,6 @@
 /** The shapes of answers about tokens and members. */
 import type { AdmissionBody, Role } from '@hedgerow/core/entries';
-import { z } from 'zod';
+import * as z from 'zod';
 import type {
   AuthoritiesPlan,
   AuthoritiesReport,

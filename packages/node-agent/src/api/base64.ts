@@ -1,5 +1,5 @@
 /** Bytes in the JSON of the API: what an authority signed. */
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** Bytes as text. */
 export const base64: z.ZodType<string> = z.base64().max(8192);

@@ -1,5 +1,5 @@
 /** The shapes of answers about members that go, for the OpenAPI description. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { ForgetReport, LeaveReport, NamedMember } from '../report/index.ts';
 import { count, waiting } from './schemas.ts';
 

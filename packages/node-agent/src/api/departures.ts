@@ -1,6 +1,6 @@
 /** Operations on members that go. */
 import { ok } from '@hedgerow/core';
-import { z } from 'zod';
+import * as z from 'zod';
 import { base64, bytesOf } from './base64.ts';
 import { forgetSchema, leaveSchema, namedMember } from './departureSchemas.ts';
 import { nothing, type Operation, operation } from './operation.ts';

@@ -2,7 +2,7 @@
 
 import { ok } from '@hedgerow/core';
 import type { RulingBody } from '@hedgerow/core/entries';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { DisputesReport, NamedMember, RulingPlan } from '../report/index.ts';
 import { nothing, type Operation, operation } from './operation.ts';
 

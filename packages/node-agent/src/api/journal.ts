@@ -1,7 +1,7 @@
 /** What happened on a node: all at once, or as it happens. */
 import { ok } from '@hedgerow/core';
 import type { FastifyInstance } from 'fastify';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { JournalEntry } from '../report/index.ts';
 import { type AgentHandle, streamPath } from './handle.ts';
 import { type Operation, operation } from './operation.ts';

@@ -1,5 +1,5 @@
 /** The shape of what is known of all members. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { NodeReport } from '../report/index.ts';
 import { count } from './schemas.ts';
 

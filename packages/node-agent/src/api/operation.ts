@@ -1,6 +1,6 @@
 /** The shape of what the local API can do. */
 import type { Result } from '@hedgerow/core';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { AgentHandle } from './handle.ts';
 
 /** One operation. `input` describes the query of a GET and the JSON body of a POST. */

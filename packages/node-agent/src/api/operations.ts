@@ -1,6 +1,6 @@
 /** What the local API can do: one table, from which the server and the OpenAPI description are made. */
 import { ok, refuse } from '@hedgerow/core';
-import { z } from 'zod';
+import * as z from 'zod';
 import {
   addressDetailSchema,
   blockSchema,

@@ -2,7 +2,7 @@
 
 import type { PropertiesBody } from '@hedgerow/core/entries';
 import type { Pool } from '@hedgerow/core/pool';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../report/index.ts';
 import { addressesSchema } from './schemas.ts';
 

@@ -1,6 +1,6 @@
 /** Operations on pools. What changes one comes signed by an authority: see `POST /v1/members`. */
 import { ok } from '@hedgerow/core';
-import { z } from 'zod';
+import * as z from 'zod';
 import { nothing, type Operation, operation } from './operation.ts';
 import { additionPlanSchema, poolPlanSchema, poolsSchema } from './poolSchemas.ts';
 

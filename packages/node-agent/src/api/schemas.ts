@@ -1,5 +1,5 @@
 /** The shapes of all answers, for the OpenAPI description. Their types are those of the reports. */
-import { z } from 'zod';
+import * as z from 'zod';
 import type { AddressReport, MapReport, Status, StatusAlarm } from '../report/index.ts';
 
 /** What every refusal of the API says. */

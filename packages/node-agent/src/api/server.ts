@@ -19,6 +19,15 @@ export interface ApiServer {
 const lookMs = 1000;
 const maxBodyBytes = 64 * 1024;
 
+/** zod checks what comes in. Fastify would load its own compilers all the same, a twentieth of a start. */
+const withoutJsonSchemas = {
+  compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas },
+};
+
+function noSchemas(): never {
+  throw new Error('a route of the API has a JSON schema: its operation has those of zod');
+}
+
 /** Starts serving `<run>/api.sock`. Refusals: `already-running`, `socket`. */
 export async function startApi(runDir: string, agent: AgentHandle): Promise<Result<ApiServer>> {
   const path = apiSocketPath(runDir);
@@ -54,7 +63,12 @@ async function serve(path: string, agent: AgentHandle): Promise<Result<FastifyIn
 
 /** The server without a listener. */
 export function createApi(agent: AgentHandle): FastifyInstance {
-  const app = fastify({ logger: false, bodyLimit: maxBodyBytes, forceCloseConnections: 'idle' });
+  const app = fastify({
+    logger: false,
+    bodyLimit: maxBodyBytes,
+    forceCloseConnections: 'idle',
+    schemaController: withoutJsonSchemas,
+  });
   app.get('/openapi.json', () => openApi());
   addOperations(app, agent, operations);
   addJournalStream(app, agent);

@@ -11,13 +11,26 @@ afterEach(() => {
 
 const usedMb = (): number => getHeapStatistics().used_heap_size / 1e6;
 
+/** Leaves some 70 MB of garbage, and returns what is used with it. */
+function litter(): number {
+  expect(Array.from({ length: 2_000_000 }, (_, at) => ({ at })).length).toBe(2_000_000);
+  return usedMb();
+}
+
 it('what a busy time left behind is gone a minute later', async () => {
-  const tidying = tidyMemory();
-  let kept: object[] | undefined = Array.from({ length: 2_000_000 }, (_, at) => ({ at }));
-  const before = usedMb();
-  expect(kept).toHaveLength(2_000_000);
-  kept = undefined;
+  const tidying = tidyMemory(() => 0);
+  const before = litter();
   vi.advanceTimersByTime(60_000);
+  expect(usedMb()).toBeLessThan(before - 30);
+  await tidying.close();
+});
+
+it('an agent that stays busy is left alone for nine minutes, and not for eleven', async () => {
+  const tidying = tidyMemory(() => performance.now() / 10);
+  const before = litter();
+  vi.advanceTimersByTime(9 * 60_000);
+  expect(usedMb()).toBeGreaterThan(before - 30);
+  vi.advanceTimersByTime(2 * 60_000);
   expect(usedMb()).toBeLessThan(before - 30);
   await tidying.close();
 });

@@ -5,28 +5,42 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-/** It takes a tenth of a second or more, so not more often. Milliseconds. */
-const lookMs = 60_000;
+/** Milliseconds. */
+const lookMs = 20_000;
 /** Since the last time so much must have come: an agent at rest makes nothing that lasts. */
 const growth = 1.2;
+/** An agent that used more of a processor since the last look is still busy: it would compile anew what it needs, and fill memory again. */
+const busyShare = 0.01;
+/** One that is always busy is tidied at one of so many looks. */
+const mostLooks = 30;
 
 /** An ordinary collection keeps the pages that it has emptied. */
 const thoroughly = { type: 'major', execution: 'sync', flavor: 'last-resort' } as const;
 
-/** Looks once a minute, until it is closed. */
-export function tidyMemory(): { close(): Promise<void> } {
+/** Looks three times a minute, until it is closed. `cpuMs`: what this process has used so far. */
+export function tidyMemory(cpuMs: () => number = usedCpuMs): { close(): Promise<void> } {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as (how: typeof thoroughly) => void;
   // A start leaves garbage as well, the more the larger the set is.
   let leftBytes = 0;
+  let [lastMs, looks] = [cpuMs(), 0];
   const timer = setInterval(() => {
-    if (usedBytes() < growth * leftBytes) return;
-    collect(thoroughly);
-    leftBytes = usedBytes();
+    looks += 1;
+    const isBusy = cpuMs() - lastMs > busyShare * lookMs && looks < mostLooks;
+    if (!isBusy && usedBytes() >= growth * leftBytes) {
+      collect(thoroughly);
+      [leftBytes, looks] = [usedBytes(), 0];
+    }
+    lastMs = cpuMs();
   }, lookMs).unref();
   return { close: async () => clearInterval(timer) };
 }
 
 function usedBytes(): number {
   return getHeapStatistics().used_heap_size;
+}
+
+function usedCpuMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
 }

@@ -4,7 +4,7 @@ import { isAbsolute } from 'node:path';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { highestWatermarks, parseDuration } from '@hedgerow/core/pool';
-import { z } from 'zod';
+import * as z from 'zod';
 import { defaultListen, parseAgentAddress } from '../transport/agentAddress.ts';
 import { defaultStateDir } from './places.ts';
 import { clashesOf, type Related } from './relations.ts';

@@ -1,7 +1,7 @@
 /** What container runtimes would find: copies of the plugin, and networks that take their addresses from it. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
+import * as z from 'zod';
 import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
 import { runProgram } from './runProgram.ts';
 

@@ -3,7 +3,7 @@
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import { concat, type Signer, utf8, type Verify } from '@hedgerow/core/crypto';
 import { decode, encode } from 'cborg';
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** The keys of a time. */
 export interface KeyRing {

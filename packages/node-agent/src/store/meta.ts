@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok } from '@hedgerow/core';
-import { z } from 'zod';
+import * as z from 'zod';
 import { guarded, type Stored, storageRefusal } from './database.ts';
 import type { StoreIdentity } from './types.ts';
 

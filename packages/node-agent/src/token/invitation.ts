@@ -10,7 +10,7 @@ import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import { concat, type Signer, utf8, type Verify } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
 import { decode, encode } from 'cborg';
-import { z } from 'zod';
+import * as z from 'zod';
 
 /** What the bearer of a token may become. */
 export interface Invitation {

@@ -8,7 +8,7 @@
 import { createHash } from 'node:crypto';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { decode, encode } from 'cborg';
-import { z } from 'zod';
+import * as z from 'zod';
 import { decodeInvitation, type Invitation, maxInvitationBytes } from './invitation.ts';
 
 /** The contents of a token. */

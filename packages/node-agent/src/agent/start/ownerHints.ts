@@ -14,6 +14,8 @@ const maxHints = 4096;
 const minPauseMs = 1000;
 /** A file that took long to write is written less often: at most this share of the time goes into it. */
 const costShare = 0.02;
+/** The larger a cluster, the longer its file and the more often something changes: what that costs in a minute must not grow with both. */
+const pauseMsAMember = 10;
 
 /** The writer. */
 interface OwnerHints {
@@ -29,11 +31,12 @@ export function createOwnerHints(parts: Parts): OwnerHints {
   function write(): void {
     timer = undefined;
     const startMs = performance.now();
-    const { view, members } = parts.env.replica;
+    const { view, members, present } = parts.env.replica;
     for (const { name } of parts.pools) {
       parts.runDirectory.setOwners(name, ownerHints(view, name, members, parts.state.key.member));
     }
-    pauseMs = Math.max(minPauseMs, (performance.now() - startMs) / costShare);
+    const costMs = performance.now() - startMs;
+    pauseMs = Math.max(minPauseMs, costMs / costShare, present.size * pauseMsAMember);
   }
   return {
     changed: () => {

@@ -5,7 +5,7 @@
  */
 import { parseCidr } from '@hedgerow/core/address';
 import { decode, encode } from 'cborg';
-import { z } from 'zod';
+import * as z from 'zod';
 import { type BlockUse, type NodeTold, type PoolUse, version } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { statusOf } from './reports.ts';
