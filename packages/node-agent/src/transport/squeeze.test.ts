@@ -25,6 +25,16 @@ describe('squeezing', () => {
     );
   });
 
+  // Each had 16 KB of its own, and the first members of a cluster of 50 were 15 MB larger by that.
+  it('a short message does not keep a long buffer in memory', () => {
+    const frames = Array.from({ length: 200 }, () =>
+      squeezer.squeeze(Buffer.from(randomBytes(300).toString('hex'))),
+    );
+    const buffers = new Set(frames.map((frame) => squeezer.unsqueeze(frame, most)?.buffer));
+    const keptBytes = [...buffers].reduce((sum, each) => sum + (each?.byteLength ?? Number.NaN), 0);
+    expect(keptBytes / frames.length).toBeLessThan(4_096);
+  });
+
   it('takes the names of fields and the network out of an entry', () => {
     const member = `12D3KooW${randomBytes(33).toString('base64url')}`;
     const body = { network, member, sequence: 1, name: 'birch', zone: '', store: 'ab'.repeat(16) };

@@ -2,7 +2,7 @@
 //
 // A frame begins with a byte that says whether the rest was deflated (RFC 1951). Deflating begins with words that every message has, so
 // even a short one, and the first of a connection, is half as long. Both sides must know the same words.
-import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { NetworkId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 
@@ -38,7 +38,7 @@ export class Squeezer {
   squeeze(bytes: Uint8Array): Uint8Array {
     if (bytes.length < leastBytes) return framed(plain, bytes);
     const dictionary = this.#dictionary;
-    const small = deflateRawSync(bytes, { ...pace, dictionary });
+    const small = deflateRawSync(bytes, { ...pace, dictionary, ...room(bytes.length) });
     const isWorth = small.length < bytes.length && small.length * mostGrowth >= bytes.length;
     return isWorth ? framed(deflated, small) : framed(plain, bytes);
   }
@@ -49,7 +49,8 @@ export class Squeezer {
     if (frame[0] === plain) return bytes.length <= mostBytes ? bytes : undefined;
     if (frame[0] !== deflated || bytes.length === 0) return undefined;
     const maxOutputLength = Math.min(mostBytes, bytes.length * mostGrowth);
-    const options = { dictionary: this.#dictionary, maxOutputLength, info: true };
+    const dictionary = this.#dictionary;
+    const options = { dictionary, maxOutputLength, info: true, ...room(3 * bytes.length) };
     try {
       // Its type does not know of `info` (node:zlib, "Convenience methods").
       const inflated = inflateRawSync(bytes, options) as unknown as Inflated;
@@ -59,6 +60,11 @@ export class Squeezer {
       return undefined;
     }
   }
+}
+
+/** What comes out is a view into a buffer of this size, and keeps all of it in memory. */
+function room(expectedBytes: number): { readonly chunkSize: number } {
+  return { chunkSize: Math.min(constants.Z_DEFAULT_CHUNK, constants.Z_MIN_CHUNK + expectedBytes) };
 }
 
 function framed(kind: number, bytes: Uint8Array): Uint8Array {
