@@ -7,6 +7,8 @@ import type { Libp2pEvents, Topology, TypedEventTarget } from '@libp2p/interface
 
 /** How long somebody may take to show that it is a member. */
 const patienceMs = 3000;
+/** How long somebody who is no member may stay: longer than it takes to ask for that, or to greet. */
+export const strangerMs = 10_000;
 const lookMs = 50;
 
 type Registrar = GossipSubComponents['registrar'];
@@ -31,8 +33,8 @@ export class Gate {
   }
 
   /** True as soon as this is a member; false when it is none after some seconds. */
-  async awaits(peer: MemberId): Promise<boolean> {
-    const deadlineMs = performance.now() + patienceMs;
+  async awaits(peer: MemberId, mostMs: number = patienceMs): Promise<boolean> {
+    const deadlineMs = performance.now() + mostMs;
     while (!this.#admits(peer)) {
       if (performance.now() > deadlineMs) return false;
       await sleep(lookMs, undefined, { ref: false });
@@ -48,7 +50,7 @@ export class Gate {
 export function forMembers({ registrar, events }: Components, gate: Gate): Registrar {
   const topologies = new Set<Topology>();
   events.addEventListener('connection:open', async ({ detail: connection }) => {
-    if (!(await gate.awaits(connection.remotePeer.toString()))) return;
+    if (!(await gate.awaits(connection.remotePeer.toString(), strangerMs))) return;
     for (const each of topologies) each.onConnect?.(connection.remotePeer, connection);
   });
   events.addEventListener('peer:disconnect', ({ detail: peer }) => {

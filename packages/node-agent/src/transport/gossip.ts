@@ -11,7 +11,7 @@ import {
   gossipsub,
   TopicValidatorResult,
 } from '@libp2p/gossipsub';
-import { serviceDependencies } from '@libp2p/interface';
+import { type Stream, serviceDependencies } from '@libp2p/interface';
 import { type Components, forMembers, type Gate } from './gate.ts';
 import { gossipTopic } from './protocols.ts';
 import type { Squeezer } from './squeeze.ts';
@@ -85,9 +85,23 @@ export function gossipService(gate: Gate): GossipService {
   return (components) => {
     const registrar = { value: forMembers(components, gate) };
     const service = create(Object.create(components, { registrar }));
+    keepOpenStreams(service);
     // It wants identify only to hear of peers.
     return Object.assign(service, { [serviceDependencies]: [] });
   };
+}
+
+/** The streams over which gossipsub sends, by peer. Its class shows them, its interface does not. */
+function streamsOf(service: GossipSub): Map<MemberId, { readonly rawStream: Stream }> {
+  return (service as unknown as { streamsOutbound: ReturnType<typeof streamsOf> }).streamsOutbound;
+}
+
+/** Where a peer hangs up while a stream to it is opened, gossipsub would keep that one, and open none on the next connection. */
+function keepOpenStreams(service: GossipSub): void {
+  const streams = streamsOf(service);
+  const set = streams.set.bind(streams);
+  streams.set = (peer, stream) =>
+    stream.rawStream.status === 'open' ? set(peer, stream) : streams;
 }
 
 /** Subscribes; returns what publishes. The promise says who is sent an update, or hears of it from others. */
@@ -104,10 +118,10 @@ export function startGossip(
   service.subscribe(gossipTopic);
   return async (update) => {
     // A peer may say that it listens before there is a stream to it.
-    const { streamsOutbound } = service as unknown as { streamsOutbound: Map<MemberId, unknown> };
+    const streams = streamsOf(service);
     const subscribers = service
       .getSubscribers(gossipTopic)
-      .filter((peer) => streamsOutbound.has(peer.toString()));
+      .filter((peer) => streams.has(peer.toString()));
     const { recipients } = await service.publish(gossipTopic, squeezer.squeeze(update));
     return new Set([...subscribers, ...recipients].map((peer) => peer.toString()));
   };

@@ -8,7 +8,7 @@ import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
 import type { Libp2p } from 'libp2p';
 import { explainDial, otherVersion } from './failures.ts';
-import type { Gate } from './gate.ts';
+import { type Gate, strangerMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
 import { askJoin } from './joinExchange.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
@@ -22,8 +22,6 @@ const openTimeoutMs = 5000;
 /** Pause before a lost stream is opened again on a connection that stands; grows with each failure. */
 const reopenPauseMs = 500;
 const maxReopens = 4;
-/** How long somebody who is no member may stay: longer than it takes to ask for that, or to greet. */
-const strangerMs = 10_000;
 const partingMs = 1000;
 /** How long messages that wait may hold up a stop. */
 const lastWordsMs = 500;

@@ -62,7 +62,7 @@ export class Squeezer {
   }
 }
 
-/** What comes out is a view into a buffer of this size, and keeps all of it in memory. */
+/** What comes out keeps the whole buffer that it was written to: by default 16 KB of its own, however short it is. */
 function room(expectedBytes: number): { readonly chunkSize: number } {
   return { chunkSize: Math.min(constants.Z_DEFAULT_CHUNK, constants.Z_MIN_CHUNK + expectedBytes) };
 }

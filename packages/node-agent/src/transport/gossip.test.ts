@@ -1,0 +1,70 @@
+// Gossip goes over every connection of two members, however it came about and whatever was before it.
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Connection } from '@libp2p/interface';
+import { afterEach, expect, it } from 'vitest';
+import { Gate } from './gate.ts';
+import { gossipService, startGossip } from './gossip.ts';
+import { createNode, defaultLimits } from './node.ts';
+import { Squeezer } from './squeeze.ts';
+import { anywhere, bytes, closeAll, closeLater, keyOf, network, psk, until } from './testPeers.ts';
+
+afterEach(closeAll);
+
+/** A node with gossip and nothing else: no direct message makes up for it. */
+async function gossiper(n: number, admits: () => boolean = () => true) {
+  const where = { listen: anywhere, advertise: [], limits: defaultLimits, onWrongKey: () => {} };
+  const options = { key: keyOf(n), keys: () => [psk], ...where };
+  const node = await createNode(options, gossipService(new Gate(admits)));
+  closeLater(async () => node.stop());
+  await node.start();
+  const heard: unknown[] = [];
+  const publish = startGossip(node.services.gossip, new Squeezer(network), (_from, update) => {
+    heard.push(update);
+    return 'accept';
+  });
+  return { node, heard, publish };
+}
+
+type Gossiper = Awaited<ReturnType<typeof gossiper>>;
+
+let told = 0;
+
+async function expectHeard(from: Gossiper, to: Gossiper): Promise<void> {
+  const before = to.heard.length;
+  const tell = async (): Promise<number> => {
+    await from.publish(bytes(`news ${told++}`));
+    return to.heard.length;
+  };
+  await expect.poll(tell, { interval: 10 }).toBeGreaterThan(before);
+}
+
+// gossipsub kept a stream that had ended while it was opened, and all that was sent over the next connection was lost.
+it('after a connection that ended while the stream of gossip was opened', async () => {
+  const [a, b] = [await gossiper(1), await gossiper(2)];
+  let isOver = false;
+  const cutShort = ({ detail: connection }: CustomEvent<Connection>): void => {
+    const open = connection.newStream.bind(connection);
+    connection.newStream = async (...given) => {
+      const stream = await open(...given);
+      await connection.close();
+      await until(() => [a, b].every(({ node }) => node.getConnections().length === 0));
+      isOver = true;
+      return stream;
+    };
+  };
+  a.node.addEventListener('connection:open', cutShort, { once: true });
+  await a.node.dial(b.node.getMultiaddrs());
+  await until(() => isOver);
+  await a.node.dial(b.node.getMultiaddrs());
+  await expectHeard(a, b);
+});
+
+it('where the two learn only after some seconds that they are members', async () => {
+  let areMembers = false;
+  const [a, b] = [await gossiper(1, () => areMembers), await gossiper(2, () => areMembers)];
+  await a.node.dial(b.node.getMultiaddrs());
+  await sleep(4_000);
+  expect(await a.publish(bytes('too early'))).toEqual(new Set());
+  areMembers = true;
+  await expectHeard(a, b);
+});
