@@ -10,6 +10,7 @@ import {
   type SignedEntry,
   verifyEntry,
 } from '../entries/index.ts';
+import { idShape } from '../entries/shapeFields.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { decodeEnvelope, idOfKey, keyOf, readEnvelope, verifyEnvelope } from './envelope.ts';
 import type { Place } from './types.ts';
@@ -56,7 +57,8 @@ export function openTrusted({ client, clock, key, value }: Struct): Result<Place
   const { publisher } = envelope;
   const bytes = key.length + value.length;
   const place: Place = { client, publisher, clock, id, entry: entry.value, bytes };
-  return keyOf(place) === key ? ok(place) : invalid(id, 'has a key that is not its own');
+  const isKey = keyOf(place) === key && idShape.test(id);
+  return isKey ? ok(place) : invalid(id, 'has a key that is not its own');
 }
 
 /** The id of an entry that belongs to this network and that its writer signed. */

@@ -2,6 +2,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import { Doc, encodeStateVector } from 'yjs';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
+import { must } from '../result.ts';
 import { bytesOf } from './bytesOf.ts';
 import { freshLedger, grant, network } from './fixtures.ts';
 import { maxUpdateBytes } from './limits.ts';
@@ -122,6 +123,17 @@ describe('a restart', () => {
     expect(loaded.places).toBe(6);
     expect(loaded.problems).toHaveLength(2);
     expect(after.size).toBe(6);
+  });
+
+  test('leaves out an entry whose id was damaged, and has a hash', () => {
+    const [first, second] = publish(make('a'), 0, 2) as [Uint8Array, Uint8Array];
+    const structs = must(decodeUpdate(second));
+    const damaged = encodeUpdate(
+      structs.map((each) => ({ ...each, key: `g${each.key.slice(1)}` })),
+    );
+    const after = make('a');
+    expect(after.load([first, damaged]).places).toBe(1);
+    expect(after.hash()).toHaveLength(64);
   });
 
   test('on a snapshot gives the same replica', () => {
