@@ -26,7 +26,11 @@ it('what a busy time left behind is gone a minute later', async () => {
 });
 
 it('an agent that stays busy is left alone for nine minutes, and not for eleven', async () => {
-  const tidying = tidyMemory(() => performance.now() / 10);
+  let share = 0;
+  const tidying = tidyMemory(() => performance.now() * share);
+  // However long it was quiet before.
+  vi.advanceTimersByTime(15 * 60_000);
+  share = 0.1;
   const before = litter();
   vi.advanceTimersByTime(9 * 60_000);
   expect(usedMb()).toBeGreaterThan(before - 30);

@@ -23,13 +23,13 @@ export function tidyMemory(cpuMs: () => number = usedCpuMs): { close(): Promise<
   const collect = runInNewContext('gc') as (how: typeof thoroughly) => void;
   // A start leaves garbage as well, the more the larger the set is.
   let leftBytes = 0;
-  let [lastMs, looks] = [cpuMs(), 0];
+  let [lastMs, busyLooks] = [cpuMs(), 0];
   const timer = setInterval(() => {
-    looks += 1;
-    const isBusy = cpuMs() - lastMs > busyShare * lookMs && looks < mostLooks;
-    if (!isBusy && usedBytes() >= growth * leftBytes) {
+    const isBusy = cpuMs() - lastMs > busyShare * lookMs;
+    busyLooks = isBusy ? (busyLooks + 1) % mostLooks : 0;
+    if (busyLooks === 0 && usedBytes() >= growth * leftBytes) {
       collect(thoroughly);
-      [leftBytes, looks] = [usedBytes(), 0];
+      leftBytes = usedBytes();
     }
     lastMs = cpuMs();
   }, lookMs).unref();
