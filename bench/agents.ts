@@ -9,8 +9,8 @@ import { median, progress } from './page.ts';
 
 /** So many join at a time: more would only wait for the processors. */
 export const atOnce = 4;
-/** After the last one has its block, guardians are still found and sets compared; and within a minute garbage is collected. */
-const settleMs = 65_000;
+/** After the last one has its block, guardians are still found and sets compared; a minute later visits end, and then garbage is collected. */
+const settleMs = 120_000;
 
 /** An agent, and what it took from the start of its process until it gave addresses. */
 export interface Started {

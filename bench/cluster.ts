@@ -40,7 +40,7 @@ async function measure(count: number): Promise<string> {
 }
 
 const section = createSection('An agent in a cluster of so many');
-section.print(`Agents join on loopback, ${atOnce} at a time, until each has a block of its own; a minute later they are measured with nothing to do. Medians, and
+section.print(`Agents join on loopback, ${atOnce} at a time, until each has a block of its own; two minutes later they are measured with nothing to do. Medians, and
 the most where there are two figures. An agent's first address counts from the start of its process. Bytes are all that a process writes, to its disk too.
 
 Machine: ${machine(tmpdir())};

@@ -46,6 +46,7 @@ function join(count: number, linkMs: number): void {
   const crowd = new Crowd(count, linkMs);
   const served = crowd.serveAll();
   const [medianMs, lastMs] = [median(served), served.at(-1) ?? Number.NaN];
+  const untilServed = { ...crowd.tally.all };
   const equalMs = crowd.until(() => crowd.areEqual(), 10) ?? Number.NaN;
   const { messages, bytes } = crowd.tally.all;
   formed.push({ count, linkMs, medianMs, lastMs, kilobytes: bytes / count / 1000 });
@@ -56,6 +57,8 @@ function join(count: number, linkMs: number): void {
     served.length,
     medianMs.toFixed(0),
     lastMs.toFixed(0),
+    untilServed.messages.toFixed(0),
+    (untilServed.bytes / 1e6).toFixed(1),
     ((lastMs + equalMs) / 1000).toFixed(1),
     (messages / count).toFixed(0),
     (bytes / count / 1000).toFixed(0),
@@ -106,14 +109,14 @@ function draw(name: string, title: string, unit: string, valueIn: (each: Formed)
 const section = createSection('A crowd that joins at once, simulated');
 section.print(`Nodes run as they are, in virtual time. One has all addresses; all others start at the same moment, know where up to four members
 are, and want a block. Each message travels 1 ms or 50 ms, and it takes six travels to connect. How somebody is let in by a token is not in
-it. Messages and bytes are counted until all have the same set: the bytes that agents would send, before encryption. Gossip goes as gossipsub
+it. Messages and bytes are counted until all are served, and on until all have the same set: the bytes that agents would send, before encryption. Gossip goes as gossipsub
 carries it, over meshes of three; others are told ids once a second, and such ids count as messages.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| nodes | link, ms | served | half served after, ms | all served after, ms | all know all after, s | messages a node | KB a node | MB of all | seconds it took here |
-| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
+| nodes | link, ms | served | half served after, ms | all served after, ms | messages of all until then | MB of all until then | all know all after, s | messages a node | KB a node | MB of all | seconds it took here |
+| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const linkMs of lengths) {
   for (const count of counts)
     if (linkMs === lengths[0] || count <= mostByLength) join(count, linkMs);

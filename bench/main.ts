@@ -14,10 +14,13 @@ interface Part {
 const parts: Readonly<Record<string, Part>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside host-local: some minutes' },
   guardians: { file: 'guardians.ts', what: 'committing a block through guardians: a minute' },
-  cluster: { file: 'cluster.ts', what: 'agents in clusters of 3, 10, 20 and 50: ten minutes' },
+  cluster: {
+    file: 'cluster.ts',
+    what: 'agents in clusters of 3, 10, 20 and 50: a quarter of an hour',
+  },
   members: {
     file: 'members.ts',
-    what: 'agents that know of 50, 1,000 and 5,000 members: ten minutes',
+    what: 'agents that know of 50, 1,000 and 5,000 members: a quarter of an hour',
   },
   crowd: {
     file: 'crowd.ts',
