@@ -172,7 +172,8 @@ it('gives no address of a block that it had open when the run directory was wipe
   });
   expect(status.pools[0]?.holdings.find(({ prefix }) => prefix === before[0])?.closed).toBe(true);
   const shown = await a.cli('status');
-  expect(shown.stdout).toMatch(/gone from the run directory.*reboot/s);
+  // An agent that looks while the removal is half done finds the block there and its links gone.
+  expect(shown.stdout).toMatch(/(is gone from|has lost links in) the run directory.*reboot/s);
   expect(await heldBlocks(first)).toEqual(expect.arrayContaining([...before]));
   const isNew = (address: string): boolean =>
     before.every((block) => !contains(prefixOf(block), prefixOf(`${address}/32`)));
@@ -183,7 +184,8 @@ it('gives no address of a block that it had open when the run directory was wipe
   await first.kill();
   const again = a.start();
   await until('it says so after a restart too', async () => {
-    return (await again.status()).alarms.some(({ code }) => code === 'wiped');
+    const alarms = (await again.status()).alarms.filter(({ code }) => code === 'wiped');
+    return alarms.some(({ message }) => message.includes('is gone from the run directory'));
   });
   expect(isNew(addressOf(await a.cni('ADD', 'third')))).toBe(true);
 });
