@@ -3,10 +3,10 @@
 // first, so that a cluster that comes back does not storm itself.
 
 import type { Refusal } from '@hedgerow/core';
-import { redialMs } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { Called } from './called.ts';
 import type { RedialOptions } from './redialOptions.ts';
+import { pauseAfterMs } from './redialPause.ts';
 import {
   type Dialled,
   isUnderway,
@@ -19,8 +19,6 @@ import {
 import type { DialFault, DialState } from './types.ts';
 import { Unmet } from './unmet.ts';
 
-/** Pause after the first failure; doubles up to `redialMs`. */
-const firstPauseMs = 250;
 /** After a lost connection, and for the member that lets the other go first. */
 const againPauseMs = 200;
 const secondPauseMs = 1500;
@@ -28,14 +26,6 @@ const secondPauseMs = 1500;
 const maxDials = 8;
 /** Who is called while there is no room is looked at again so soon. */
 const roomPauseMs = 250;
-
-/** Faults that do not pass quickly: pause at once as long as after many failures. */
-const lasting: ReadonlySet<DialFault> = new Set([
-  'wrong-key',
-  'other-network',
-  'other-version',
-  'not-admitted',
-]);
 
 /** See the head of this file. */
 export class Redialer {
@@ -162,11 +152,15 @@ export class Redialer {
 
   /** Where somebody may be who is not gone, and who is needed. */
   #places(): readonly Target[] {
-    const hasPeer = [...this.#members.keys()].some((member) => this.#options.isConnected(member));
+    const hasPeer = this.#hasPeer();
     return [...this.#bootstrap.values()].filter(
       ({ member, isFallback }) =>
         !(hasPeer && isFallback) && (member === undefined || !this.#gone.has(member)),
     );
+  }
+
+  #hasPeer(): boolean {
+    return [...this.#members.keys()].some((member) => this.#options.isConnected(member));
   }
 
   #targetsOf(member: MemberId): readonly Target[] {
@@ -237,8 +231,8 @@ export class Redialer {
     target.refusal = refusal;
     // Those that do not answer use up an attempt: the next one begins with those after them.
     if (refusal.code === 'no-answer') target.addresses = rotated(target.addresses);
-    const doubledMs = firstPauseMs * 2 ** Math.min(target.failures - 1, 16);
-    const pauseMs = lasting.has(refusal.code) ? redialMs : Math.min(doubledMs, redialMs);
+    const cutOffFrom = this.#hasPeer() ? 0 : this.#members.size;
+    const pauseMs = pauseAfterMs(refusal.code, target.failures, cutOffFrom);
     target.dueMs = performance.now() + pauseMs * (0.5 + this.#options.random() / 2);
     if (isNews && this.#running) this.#options.onFault(target.addresses.join(', '), refusal);
   }
