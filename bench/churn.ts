@@ -52,14 +52,15 @@ const serving = (): number => {
 const section = createSection(`A cluster of ${count} whose nodes are replaced, simulated`);
 section.print(`Of ${count} nodes ${perDay} leave each day, one after the other, and as many join. Of two figures the first is the median of
 all nodes, the second the most. An entry is what all members keep for ever, until a checkpoint begins the set anew; of a register a node
-keeps its own, and those of others that it is, or was, a guardian of. A heartbeat comes every ten minutes, and sets are compared as often; the reclaim delay is three hours.
+keeps its own, and those of others that it is, or was, a guardian of. It counts grants for each member that it gave to or took from: the former until
+that one is gone, the latter for ever. A heartbeat comes every ten minutes, and sets are compared as often; the reclaim delay is three hours.
 All checkers are on.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| day | replaced | entries in the set | entries for each since the last row | bytes of a node's own register | registers kept for others | peers remembered | connections, most | give addresses |
-| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
+| day | replaced | entries in the set | entries for each since the last row | bytes of a node's own register | members given to | members taken from | registers kept for others | peers remembered | connections, most | give addresses |
+| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 crowd.serveAll();
 let last = entries();
 let lastDay = 0;
@@ -78,6 +79,8 @@ for (let day = 0; day <= days; day += 1) {
     last,
     each,
     both(({ disk }) => estateBytes(disk.register.estate).length),
+    both(({ disk }) => Object.keys(disk.register.estate.out).length),
+    both(({ disk }) => Object.keys(disk.register.estate.in).length),
     both(({ disk }) => disk.acceptors.size),
     both(({ state }) => state?.peers.size ?? 0),
     crowd.connections().at(-1),

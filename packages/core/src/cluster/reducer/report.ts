@@ -214,7 +214,7 @@ function waitingForSpace(
     ? '; this node owns the whole pool, so nobody has more: addresses come back when containers end, and `hedgerow pool add` adds others'
     : alone;
   const bound = isTradedOut(estateOf(state))
-    ? `; this node has dealt with ${mostTraded} members, as many as its register is meant for, and asks no other`
+    ? `; this node has dealt with ${mostTraded} members, as many as its register is meant for, and asks no other: let it leave, and join again`
     : '';
   const message = `${need}${asked}${nobody}${bound}${words.length > 0 ? `; ${words.join('; ')}` : ''}`;
   return [{ code: 'space', pool: name, message }];
