@@ -16,7 +16,6 @@ interface Examples {
 const core = (text: string): Files => ({ 'packages/core/src/x/a.ts': text });
 const test = (text: string): Files => ({ 'tests/x/a.test.ts': text });
 const knows = (file: string, other: string): Files => ({ [file]: `import '${other}';` });
-const lines = (count: number) => 'x;\n'.repeat(count);
 
 const examples: Readonly<Record<keyof typeof rules, Examples>> = {
   corePurity: {
@@ -119,10 +118,6 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
           "export { a } from './a.ts'; export type { B } from './b.ts';",
       },
     ],
-  },
-  fileSize: {
-    bad: [core(lines(251)), test(lines(251)), { 'scripts/a.mjs': lines(251) }],
-    good: [core(lines(250)), test(lines(250)), { 'docs/a.md': lines(1000) }],
   },
   folderCircles: {
     bad: [

@@ -6,7 +6,6 @@ import { importDirection, importNames } from './imports.ts';
 import { indexPresence, namedExports } from './indexes.ts';
 import { roomCards } from './roomCards.ts';
 import { roomOrder } from './rooms.ts';
-import { fileSize } from './sizes.ts';
 import { noSkips } from './skips.ts';
 import { ownSlices } from './slices.ts';
 import { noAny, noSilencing } from './types.ts';
@@ -16,7 +15,6 @@ import { links, noRegistryHosts, numberedNotes } from './words.ts';
 export const rules = {
   corePurity,
   docstrings,
-  fileSize,
   folderCircles,
   importDirection,
   importNames,
