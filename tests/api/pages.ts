@@ -14,6 +14,7 @@ import {
   type TypeDocOptions,
 } from 'typedoc';
 import type { PluginOptions } from 'typedoc-plugin-markdown';
+import { publicEntries } from '../compat/surfaceEntries.ts';
 
 /** Where the pages lie. */
 export const folder: string = fileURLToPath(new URL('../../docs/api/', import.meta.url));
@@ -26,15 +27,10 @@ export interface Documented {
 
 const NOTE = '<!-- Written by `npm run api` from the comments in the code. -->';
 
-const packages = fileURLToPath(new URL('../../packages/', import.meta.url));
-
-/** What programs can import. */
-const entries = [
-  '*/src/index.ts',
-  'core/src/*/index.ts',
-  'core/src/testing/arbitraries/index.ts',
-  'node-agent/src/allocator/index.ts',
-];
+/** What programs can import. The parts of the simulator are described on the page of `testing`. */
+const entries = [...publicEntries()]
+  .filter(([name]) => !/\/testing\/(?!arbitraries$)/.test(name))
+  .map(([, file]) => file);
 
 /** Types that a program hands back as it got them: what is inside belongs to core, and changes with it. */
 const OPAQUE = new Set(['core/cluster.NodeState']);
@@ -48,9 +44,7 @@ const PASSED_OVER = [
 ];
 
 const options: TypeDocOptions & Partial<PluginOptions> = {
-  entryPoints: globSync(entries, { cwd: packages })
-    .sort()
-    .map((path) => join(packages, path)),
+  entryPoints: entries.toSorted(),
   tsconfig: fileURLToPath(new URL('tsconfig.json', import.meta.url)),
   // The build checks types.
   skipErrorChecking: true,
