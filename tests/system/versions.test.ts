@@ -22,7 +22,7 @@ const patienceMs = 200_000;
 /** What is different in a later version, as it stands in the bundle, which may number names and has no spaces. */
 const changes: readonly (readonly [RegExp, string])[] = [
   [/\b(version\d*=)"\d+\.\d+\.\d+"/, '$1"1000.0.0"'],
-  [/\b(directVersions=)\[/, '$1[1000,'],
+  [/\b(directVersions=)\[(\w+)/, '$1[{...$2,version:1000},$2'],
   [/\{(layout:layoutVersion,\s*restMs,)/, '{later:{a:1},$1'],
   [/\{(layout:layoutVersion,\s*\.\.\.file)/, '{later:[1],$1'],
 ];

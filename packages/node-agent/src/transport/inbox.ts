@@ -3,10 +3,11 @@
 
 import { refuse } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
-import { decodeMessage, maxFrameBytes } from '@hedgerow/core/codec';
+import { maxFrameBytes } from '@hedgerow/core/codec';
 import { utf8 } from '@hedgerow/core/crypto';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
+import { type DirectVersion, directVersions } from './directVersions.ts';
 import { FairPace, letWait } from './fairPace.ts';
 import type { Squeezer } from './squeeze.ts';
 
@@ -27,6 +28,7 @@ export async function readMessages(
   ready: Promise<boolean>,
   squeezer: Squeezer,
   deliver: (message: Message, bytes: number) => string | undefined | Promise<string | undefined>,
+  spoken: DirectVersion = directVersions[0],
 ): Promise<string | undefined> {
   const pace = new FairPace();
   const frames = lpStream(stream, {
@@ -41,7 +43,7 @@ export async function readMessages(
       let fault: string | undefined;
       const waitMs = pace.work(() => {
         const bytes = squeezer.unsqueeze(frame, maxFrameBytes);
-        const decoded = bytes === undefined ? noMessage : decodeMessage(bytes);
+        const decoded = bytes === undefined ? noMessage : spoken.decode(bytes);
         if (decoded.ok) told = deliver(decoded.value, frame.length);
         else fault = decoded.error.message;
       });

@@ -9,6 +9,7 @@ import { askAbout } from './aboutExchange.ts';
 import { answerStreams } from './answerStreams.ts';
 import { call } from './call.ts';
 import { dialWithEachKey, remoteAddresses } from './dial.ts';
+import { directVersions } from './directVersions.ts';
 import type { Doorkeeper } from './doorkeeper.ts';
 import { explainListen, levelOf, nothingToDial, refusedGossip } from './failures.ts';
 import { maxGossipBytes, startGossip } from './gossip.ts';
@@ -56,12 +57,12 @@ export class Libp2pTransport implements Transport {
     this.#options = options;
     this.#node = node;
     this.#log = log;
-    const { network } = options;
+    const { network, versions = directVersions } = options;
     const { maxQueuedBytes, idleMs, maxVisits } = limits;
     const [squeezer, traffic] = [new Squeezer(network), this.#traffic];
     this.#squeezer = squeezer;
     this.#sessions = new Sessions(
-      { node, network, maxQueuedBytes, log, gate: doorkeeper.gate, traffic, squeezer },
+      { node, network, versions, maxQueuedBytes, log, gate: doorkeeper.gate, traffic, squeezer },
       {
         opened: (peer) => {
           this.#redialer.connected(peer);
@@ -189,6 +190,10 @@ export class Libp2pTransport implements Transport {
 
   connected(): readonly MemberId[] {
     return this.#sessions.open();
+  }
+
+  versionOf(peer: MemberId): number | undefined {
+    return this.#sessions.versionOf(peer);
   }
 
   remoteAddresses(): ReadonlyMap<MemberId, readonly string[]> {

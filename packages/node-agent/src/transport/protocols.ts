@@ -1,5 +1,6 @@
 // Names on the wire. The network is part of them, so members of two clusters never understand each other.
 import type { NetworkId } from '@hedgerow/core/crypto';
+import { directVersions } from './directVersions.ts';
 
 /** How many hex digits of the network id stand in names. The whole id is in every signature. */
 const shownDigits = 16;
@@ -7,21 +8,10 @@ const shownDigits = 16;
 /** Asking to come in; the same for all networks, for a newcomer is in none yet. */
 export const joinProtocol = '/hedgerow/join/2';
 
-/**
- * Versions of the direct protocol that this program speaks, the newest first. A new meaning gets a new version; as long as
- * the one before it stays here too, agents of both work together.
- */
-const directVersions: readonly number[] = [9];
-
-/** Direct messages between two members of one network: two agents use the first of these that both know. */
-export function directProtocols(network: NetworkId): string[] {
-  return directVersions.map((version) => directProtocol(network, version));
-}
-
-/** The same of one version, by default the newest. */
+/** Direct messages between two members of one network, in one version: by default the newest. */
 export function directProtocol(
   network: NetworkId,
-  version: number | undefined = directVersions[0],
+  version: number = directVersions[0].version,
 ): string {
   return `/hedgerow/${shortOf(network)}/direct/${version}`;
 }

@@ -3,16 +3,17 @@
 
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
-import { encodeMessage, TooLongError } from '@hedgerow/core/codec';
+import { TooLongError } from '@hedgerow/core/codec';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Connection, PeerId, Stream } from '@libp2p/interface';
 import type { Libp2p } from 'libp2p';
+import type { DirectVersion, DirectVersions } from './directVersions.ts';
 import { explainDial, otherVersion } from './failures.ts';
 import { type Gate, strangerMs } from './gate.ts';
 import { readMessages } from './inbox.ts';
 import { askJoin } from './joinExchange.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
-import { directProtocols, joinProtocol } from './protocols.ts';
+import { directProtocol, joinProtocol } from './protocols.ts';
 import type { Squeezer } from './squeeze.ts';
 import type { Traffic } from './traffic.ts';
 import type { DialFault, Log } from './types.ts';
@@ -44,6 +45,7 @@ interface SessionHandlers {
 interface SessionOptions {
   readonly node: Libp2p;
   readonly network: NetworkId;
+  readonly versions: DirectVersions;
   readonly maxQueuedBytes: number;
   readonly log: Log;
   readonly gate: Gate;
@@ -57,6 +59,7 @@ export const whyDropped = {
   slow: 'it reads too slowly',
   // What others put into registers and the set can make one so long: to stop for it would be to stop at their word.
   long: 'nobody takes one so long',
+  unspoken: 'its version of the protocol has no such message',
 } as const;
 
 type Established = Result<Stream, Refusal<DialFault>>;
@@ -64,6 +67,8 @@ type Established = Result<Stream, Refusal<DialFault>>;
 interface Session {
   readonly established: Promise<Established>;
   outbox: Outbox | undefined;
+  /** The version of our own stream, once it is open. */
+  spoken?: DirectVersion;
 }
 
 /** See the head of this file. */
@@ -71,16 +76,20 @@ export class Sessions {
   readonly #options: SessionOptions;
   readonly #handlers: SessionHandlers;
   readonly #sessions = new Map<MemberId, Session>();
+  /** By protocol name, the newest first: the order in which they are offered. */
+  readonly #versions: ReadonlyMap<string, DirectVersion>;
   #stopped = false;
 
   constructor(options: SessionOptions, handlers: SessionHandlers) {
     this.#options = options;
     this.#handlers = handlers;
+    const { network, versions } = options;
+    this.#versions = new Map(versions.map((each) => [directProtocol(network, each.version), each]));
   }
 
   async start(): Promise<void> {
     await this.#options.node.handle(
-      directProtocols(this.#options.network),
+      [...this.#versions.keys()],
       (stream, connection) => this.#accept(stream, connection),
       { maxInboundStreams: maxStreams, maxOutboundStreams: maxStreams },
     );
@@ -98,10 +107,12 @@ export class Sessions {
   }
 
   push(to: MemberId, message: Message): 'queued' | keyof typeof whyDropped {
-    const outbox = this.#sessions.get(to)?.outbox;
-    if (outbox === undefined) return 'absent';
+    const { outbox, spoken } = this.#sessions.get(to) ?? {};
+    if (outbox === undefined || spoken === undefined) return 'absent';
     try {
-      const frame = this.#options.squeezer.squeeze(encodeMessage(message));
+      const bytes = spoken.encode(message);
+      if (bytes === undefined) return 'unspoken';
+      const frame = this.#options.squeezer.squeeze(bytes);
       if (!outbox.push(frame)) return 'slow';
       this.#options.traffic.sent(frame.length, to);
       return 'queued';
@@ -118,6 +129,17 @@ export class Sessions {
 
   isOpen(peer: MemberId): boolean {
     return this.#sessions.get(peer)?.outbox !== undefined;
+  }
+
+  /** The version of the direct protocol in use with a peer; undefined without a session. */
+  versionOf(peer: MemberId): number | undefined {
+    return this.#sessions.get(peer)?.spoken?.version;
+  }
+
+  #spokenOn({ protocol }: Stream): DirectVersion {
+    const spoken = this.#versions.get(protocol);
+    if (spoken === undefined) throw new Error(`a stream of ${protocol}, which was not offered`);
+    return spoken;
   }
 
   /** Members with a session. */
@@ -152,6 +174,7 @@ export class Sessions {
 
   #begin(peer: PeerId, session: Session, stream: Stream): void {
     const member = peer.toString();
+    session.spoken = this.#spokenOn(stream);
     session.outbox = createOutbox(stream, this.#options.maxQueuedBytes);
     stream.addEventListener('close', () => {
       session.outbox = undefined;
@@ -181,7 +204,7 @@ export class Sessions {
     if (connection === undefined) return refuse('failed', 'the connection is gone');
     try {
       const signal = AbortSignal.timeout(openTimeoutMs);
-      const protocols = directProtocols(this.#options.network);
+      const protocols = [...this.#versions.keys()];
       return ok(await connection.newStream(protocols, { signal, maxOutboundStreams: maxStreams }));
     } catch (error) {
       const isOther = (error as Error).name === 'UnsupportedProtocolError';
@@ -211,7 +234,7 @@ export class Sessions {
     const from = connection.remotePeer.toString();
     const { established } = this.#open(connection.remotePeer, 0);
     const ready = established.then((opened) => opened.ok);
-    void readMessages(stream, ready, this.#options.squeezer, (message, bytes) => {
+    const deliver: Parameters<typeof readMessages>[3] = (message, bytes) => {
       if (message.type !== 'hello' && !this.#options.gate.admits(from))
         return this.#turnAway(connection);
       if (this.isOpen(from)) this.#hear(from, message, bytes);
@@ -219,7 +242,9 @@ export class Sessions {
       return this.#options.gate
         .awaits(from)
         .then((is) => (is ? undefined : this.#turnAway(connection)));
-    }).then((fault) => {
+    };
+    const spoken = this.#spokenOn(stream);
+    void readMessages(stream, ready, this.#options.squeezer, deliver, spoken).then((fault) => {
       if (fault !== undefined) this.#handlers.offended(from, fault);
     });
   }

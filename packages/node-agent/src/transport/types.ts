@@ -2,6 +2,7 @@ import type { Refusal, Result } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { AgentKey } from '../keys/index.ts';
+import type { DirectVersions } from './directVersions.ts';
 
 /** What is to become of a gossiped update: pass it on, drop it, or drop it and blame who sent it. */
 export type Verdict = 'accept' | 'ignore' | 'reject';
@@ -134,6 +135,8 @@ export interface TransportOptions {
    * said for a minute. Undefined where a message to somebody who is not connected is dropped, which is so by default.
    */
   readonly placesOf?: (member: MemberId) => readonly string[] | undefined;
+  /** Versions of the direct protocol to speak. Default: `directVersions`. */
+  readonly versions?: DirectVersions;
   readonly limits?: Partial<Limits>;
   readonly log?: Log;
   /** Uniform in [0, 1), for jitter. */
@@ -181,6 +184,8 @@ export interface Transport {
   disconnect(peer: MemberId): Promise<void>;
   /** Members that are connected, as `onConnected` told. */
   connected(): readonly MemberId[];
+  /** The version of the direct protocol in use with a peer, from `onConnected` on; undefined when it is not connected. */
+  versionOf(peer: MemberId): number | undefined;
   /** IP addresses at the other ends of the connections that stand. */
   remoteAddresses(): ReadonlyMap<MemberId, readonly string[]>;
   /** Multiaddrs where others can dial this node, with its member id. */

@@ -1,0 +1,66 @@
+import type { Message } from '@hedgerow/core/cluster';
+import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
+import { afterEach, expect, it } from 'vitest';
+import { type DirectVersion, directVersions, version9 } from './directVersions.ts';
+import { closeAll, connect, type Peer, resend, started, until } from './testPeers.ts';
+
+afterEach(closeAll);
+
+/** A type of message that only the next version has. */
+const novelty = { type: 'novelty' } as unknown as Message;
+
+/** A next version whose bytes differ in every message, so that a frame read by the wrong version is refused. */
+const next: DirectVersion = {
+  version: 1000,
+  encode: (message) =>
+    message === novelty ? Uint8Array.of(0xff) : Uint8Array.of(0xff, ...encodeMessage(message)),
+  decode: (bytes) =>
+    bytes.length === 1 ? { ok: true, value: novelty } : decodeMessage(bytes.subarray(1)),
+};
+
+const upgraded = (n: number) => started(n, { versions: [next, version9] });
+const released = (n: number) => started(n, { versions: [version9] });
+const receivedBy = ({ messages }: Peer) => messages.map(({ message }) => message);
+
+it('speaks the version of the last release', () => {
+  expect(directVersions.map(({ version }) => version)).toContain(9);
+});
+
+it.each(['upgraded', 'released'])(
+  'an upgraded and a released agent use the released version when the %s one dials',
+  async (dialler) => {
+    const [a, b] = [await upgraded(1), await released(2)];
+    await (dialler === 'upgraded' ? connect(b, a) : connect(a, b));
+    expect([a.transport.versionOf(b.member), b.transport.versionOf(a.member)]).toEqual([9, 9]);
+    a.transport.send(b.member, resend(1));
+    b.transport.send(a.member, resend(2));
+    await until(() => a.messages.length + b.messages.length === 2);
+    expect([receivedBy(b), receivedBy(a)]).toEqual([[resend(1)], [resend(2)]]);
+  },
+);
+
+it('speaks both at once, and withholds a new message from the released agent, which stays connected', async () => {
+  const [a, newer, older] = [await upgraded(1), await upgraded(2), await released(3)];
+  await connect(a, newer);
+  await connect(a, older);
+  expect([newer, older].map(({ member }) => a.transport.versionOf(member))).toEqual([1000, 9]);
+  for (const { member } of [newer, older]) {
+    a.transport.send(member, novelty);
+    a.transport.send(member, resend(1));
+  }
+  await until(() => newer.messages.length === 2 && older.messages.length === 1);
+  expect(receivedBy(newer)).toEqual([novelty, resend(1)]);
+  expect(receivedBy(older)).toEqual([resend(1)]);
+  expect(older.events).toEqual([`+${a.member}`]);
+  expect(a.transport.stats().dropped).toBe(1);
+});
+
+it('moves to the new version when the peer comes back upgraded', async () => {
+  const [a, before] = [await upgraded(1), await released(2)];
+  await connect(a, before);
+  await before.transport.stop();
+  await until(() => a.transport.versionOf(before.member) === undefined);
+  const after = await upgraded(2);
+  await connect(a, after);
+  expect(a.transport.versionOf(after.member)).toBe(1000);
+});

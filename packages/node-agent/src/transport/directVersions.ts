@@ -1,0 +1,51 @@
+// The versions of the direct protocol. Each stream has one, the newest that both agents speak, and every message on it is
+// written and read by that version. A cluster upgrades node by node, so the last released version stays beside a new one.
+import type { Message } from '@hedgerow/core/cluster';
+import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
+
+/** How one version puts the reducer's messages on the wire. */
+export interface DirectVersion {
+  readonly version: number;
+  /** Undefined for a message that this version cannot express: a peer of that version would cut off its sender. */
+  encode(message: Message): Uint8Array | undefined;
+  decode(bytes: Uint8Array): ReturnType<typeof decodeMessage>;
+}
+
+/** Fixed by the release 45f18412. A new type of message, or a new field in one of these, belongs to a new version. */
+const typesOfVersion9: ReadonlySet<string> = new Set([
+  'hello',
+  'request',
+  'grant',
+  'refusal',
+  'ack',
+  'resend',
+  'syncHash',
+  'syncVector',
+  'syncUpdate',
+  'syncSlice',
+  'syncIds',
+  'register',
+  'registerAnswer',
+  'heartbeat',
+  'heartbeatReply',
+  'collect',
+  'stillHeard',
+  'stillUsed',
+  'errand',
+  'errandDone',
+  'census',
+  'censusAnswer',
+]);
+
+/** Released with 45f18412. */
+export const version9: DirectVersion = {
+  version: 9,
+  encode: (message) => (typesOfVersion9.has(message.type) ? encodeMessage(message) : undefined),
+  decode: decodeMessage,
+};
+
+/** At least one version, the newest first. */
+export type DirectVersions = readonly [DirectVersion, ...DirectVersion[]];
+
+/** The versions that this program speaks. */
+export const directVersions: DirectVersions = [version9];
