@@ -1,7 +1,7 @@
 /** The file of a CNI network, whose IPAM plugin is to be another one: https://www.cni.dev/docs/spec/#section-1-network-configuration-format */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText, readInputText } from '../report/index.ts';
 
 /** JSON as it was read. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -64,7 +64,7 @@ export function readFormerFile(
 /** A file that has one JSON object. Code: `input`. */
 export function readJson(path: string): Result<Fields> {
   try {
-    const read: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    const read: unknown = JSON.parse(readInputText(path, 'IPPool dump'));
     return isFields(read) ? ok(read) : refuse('input', `${path} must have a JSON object.`);
   } catch (error) {
     const why = error instanceof SyntaxError ? error.message : fileErrorText(error);

@@ -2,10 +2,10 @@
  * The token that `join` is given: as a word, on standard input, or in a file. Words of a command stand in the process
  * list, where every user of the machine reads them.
  */
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText, readInputText } from '../report/index.ts';
 import type { Io } from './io.ts';
 
 /** Where a token may come from: exactly one of them. */
@@ -35,12 +35,20 @@ export async function tokenFrom({ word, file }: Given, io: Io): Promise<Result<s
     );
   }
   if (file !== undefined) return tokenIn(file, io);
-  return ok(word === '-' ? lastLine(await io.input()) : (word ?? ''));
+  if (word !== '-') return ok(word ?? '');
+  try {
+    return ok(lastLine(await io.input()));
+  } catch (error) {
+    return refuse(
+      'token-file',
+      `Cannot read the token on standard input: ${fileErrorText(error)}. Nothing was changed.`,
+    );
+  }
 }
 
 function tokenIn(file: string, io: Io): Result<string> {
   try {
-    const text = readFileSync(file, 'utf8');
+    const text = readInputText(file, 'token');
     if ((statSync(file).mode & 0o077) !== 0) {
       io.err(`warning: other users can use the token in ${file}. Close it with: chmod 600 ${file}`);
     }

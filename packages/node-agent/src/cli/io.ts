@@ -1,7 +1,7 @@
 /** What a command may touch of the process, so that tests run commands without one. */
 import { createInterface, type ReadLineOptions } from 'node:readline/promises';
 import { Writable } from 'node:stream';
-import { text } from 'node:stream/consumers';
+import { readInputStream } from '../report/inputFile.ts';
 
 /** See the head of this file. */
 export interface Io {
@@ -70,7 +70,8 @@ export function processIo(): Io {
     err: (line) => {
       process.stderr.write(`${line}\n`);
     },
-    input: () => (process.stdin.isTTY === true ? ask('Token: ') : text(process.stdin)),
+    input: () =>
+      process.stdin.isTTY === true ? ask('Token: ') : readInputStream(process.stdin, 'token'),
     ...(process.stdin.isTTY === true ? { ask, askSecret } : {}),
     untilStopped: () =>
       new Promise((resolve) => {

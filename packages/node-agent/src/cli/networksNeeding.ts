@@ -1,6 +1,7 @@
 /** Which networks of this host need a program of ours: without it their containers could not even end. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { readInputText } from '../report/index.ts';
 
 type Program = 'hedgerow-ipam' | 'hedgerow';
 
@@ -30,7 +31,7 @@ function listed(folder: string): readonly string[] {
 
 function textOf(path: string): string {
   try {
-    return readFileSync(path, 'utf8');
+    return readInputText(path, 'network file');
   } catch {
     return '';
   }

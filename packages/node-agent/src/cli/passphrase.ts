@@ -1,8 +1,7 @@
 /** Passphrases of keys: out of a file, or typed without being shown. Never a word of a command, which others can read. */
-import { readFileSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { fileErrorText } from '../report/index.ts';
+import { decodeInput, fileErrorText, readInputBytes } from '../report/index.ts';
 import type { CommandContext } from './commands/types.ts';
 
 type Asking = Pick<CommandContext, 'command' | 'io'>;
@@ -21,7 +20,8 @@ export async function passphraseOf(
   const key = loadAuthorityKey(path);
   if (key.ok || key.error.code !== 'key-sealed') return ok(undefined);
   const { passphraseFile } = command.opts<{ passphraseFile?: string }>();
-  if (passphraseFile !== undefined) return passphraseIn(passphraseFile);
+  if (passphraseFile !== undefined)
+    return passphraseIn(passphraseFile, (each) => loadAuthorityKey(path, each).ok);
   return ok(await io.askSecret?.(`Passphrase of ${path}: `));
 }
 
@@ -41,9 +41,13 @@ export async function newPassphrase({ command, io }: Asking): Promise<Result<str
   return refuse('passphrase', 'These are two passphrases. Nothing was changed.');
 }
 
-function passphraseIn(file: string): Result<string> {
+/** Earlier versions took a byte order mark as part of the passphrase. `opens` recognizes a key that was sealed that way. */
+function passphraseIn(file: string, opens?: (passphrase: string) => boolean): Result<string> {
   try {
-    const [passphrase = ''] = readFileSync(file, 'utf8').split(/\r?\n/, 1);
+    const bytes = readInputBytes(file, 'passphrase file');
+    const [passphrase = ''] = decodeInput(bytes).split(/\r?\n/, 1);
+    const [undecoded = ''] = bytes.toString().split(/\r?\n/, 1);
+    if (undecoded !== passphrase && opens?.(undecoded)) return ok(undecoded);
     if (passphrase !== '') return ok(passphrase);
     return refuse('passphrase-file', `The first line of ${file} is empty. Nothing was changed.`);
   } catch (error) {

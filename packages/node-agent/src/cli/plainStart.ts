@@ -2,8 +2,8 @@
  * Whether `hedgerow docker` was started with nothing to say to it, as its unit does. Then it needs none of the command line,
  * whose parsers take more memory than the driver. In doubt it does: that costs memory, no more.
  */
-import { readFileSync } from 'node:fs';
 import { defaultConfigFile } from '../config/places.ts';
+import { readInputText } from '../report/inputFile.ts';
 
 /** Options that matter to the driver, as words that stand outside comments. */
 const mattering = /^[^#\n]*\b(run|state|log-level|json)\b/m;
@@ -17,7 +17,7 @@ export function isPlainStart(
   if (args.length !== 1) return false;
   if (Object.keys(env).some((name) => name.startsWith('HEDGEROW_'))) return false;
   try {
-    return !mattering.test(readFileSync(file, 'utf8'));
+    return !mattering.test(readInputText(file, 'configuration file'));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'ENOENT';
   }

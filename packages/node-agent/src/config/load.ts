@@ -3,10 +3,9 @@
  * Every mistake is named with the place and the key where it stands; nothing is silently ignored,
  * except foreign HEDGEROW_ variables (Kubernetes makes HEDGEROW_SERVICE_HOST and the like), which warn.
  */
-import { readFileSync } from 'node:fs';
 import { issueText, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { parse } from 'yaml';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText, readInputText } from '../report/index.ts';
 import { allOptions, type OptionSpec, variableOf } from './options.ts';
 import { defaultConfigFile } from './places.ts';
 import { type Config, fileSchema, toConfig } from './schema.ts';
@@ -79,7 +78,7 @@ export function parseConfigFile(text: string, path: string): Result<Raw> {
 
 function readFileConfig(path: string, named: boolean): Result<Raw> {
   try {
-    return parseConfigFile(readFileSync(path, 'utf8'), path);
+    return parseConfigFile(readInputText(path, 'configuration file'), path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT' && !named) return ok({});
     const why = fileErrorText(error);

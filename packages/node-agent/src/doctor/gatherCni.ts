@@ -1,7 +1,8 @@
 /** What container runtimes would find: copies of the plugin, and networks that take their addresses from it. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { readInputBytes } from '../report/index.ts';
 import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
 import { runProgram } from './runProgram.ts';
 
@@ -72,7 +73,7 @@ async function aboutNetwork(
   const nothing = { file, pools: [], missing: [] };
   let text = '';
   try {
-    text = readFileSync(file, 'utf8');
+    text = readInputBytes(file, 'network file').toString();
     if (!text.includes(ours)) return undefined;
     const { name, plugins } = network.parse(JSON.parse(text));
     const main = plugins.find(({ ipam }) => ipam?.type === ours);

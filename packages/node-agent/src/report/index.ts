@@ -32,6 +32,13 @@ export { disputesText, ruledText } from './disputeText.ts';
 export type { DisputeReport, DisputesReport, NamedMember, RulingPlan } from './disputeTypes.ts';
 export { entryText } from './entryText.ts';
 export { fileErrorText } from './fileErrorText.ts';
+export {
+  decodeInput,
+  type InputKind,
+  readInputBytes,
+  readInputStream,
+  readInputText,
+} from './inputFile.ts';
 export type { EntryCode, JournalEntry, News } from './journalTypes.ts';
 export { acceptedLossText, lossPlanText } from './lossText.ts';
 export { mapReport, reportedSize } from './mapReport.ts';

@@ -1,12 +1,11 @@
 /** `hedgerow init`: a new cluster. */
-import { readFileSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Founder } from '@hedgerow/core/membership';
 import { checkPools, type Pool, parsePoolSpec, poolWarnings } from '@hedgerow/core/pool';
 import { parse as parseYaml, YAMLParseError } from 'yaml';
 import type { Founded } from '../../agent/index.ts';
 import { initOptions, nodeOptions } from '../../config/index.ts';
-import { fileErrorText } from '../../report/index.ts';
+import { fileErrorText, readInputText } from '../../report/index.ts';
 import { tokenWarnings } from '../../token/index.ts';
 import { agentCommand, routesHint } from '../agentCommand.ts';
 import { say } from '../answer.ts';
@@ -104,7 +103,7 @@ function readFounders(file: string | undefined): Result<readonly Founder[]> {
   if (file === undefined) return ok([]);
   try {
     // The genesis checks every field; here it only has to be a list.
-    const founders: unknown = parseYaml(readFileSync(file, 'utf8'));
+    const founders: unknown = parseYaml(readInputText(file, 'founders file'));
     if (Array.isArray(founders)) return ok(founders as readonly Founder[]);
     return refuse('founders', `${file} must be a list of {member, prefixes: [{pool, prefix}]}.`);
   } catch (error) {

@@ -4,7 +4,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { fileErrorText } from '../../report/index.ts';
+import { fileErrorText, readInputText } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { networksNeeding } from '../networksNeeding.ts';
 import { checkDirectory, placeFile } from '../placeFile.ts';
@@ -182,7 +182,7 @@ function readConf(path: string): Result<Uint8Array> {
     return refuse('usage', `${path} must end in .conflist: runtimes read no other files.`);
   }
   try {
-    const contents = readFileSync(path);
+    const contents = Buffer.from(readInputText(path, 'network file'));
     const { name: network } = (JSON.parse(contents.toString()) ?? {}) as {
       readonly name?: unknown;
     };

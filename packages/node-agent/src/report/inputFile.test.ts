@@ -1,0 +1,51 @@
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, it } from 'vitest';
+import { readInputStream, readInputText } from './inputFile.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'hedgerow-input-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const path = join(folder, 'file');
+const text = 'name: bücher\r\n';
+
+it.each([
+  ['UTF-8', Buffer.from(text)],
+  ['UTF-8 with a mark', Buffer.from(`\uFEFF${text}`)],
+  ['UTF-16LE', Buffer.from(text, 'utf16le')],
+  ['UTF-16LE with a mark', Buffer.from(`\uFEFF${text}`, 'utf16le')],
+  ['UTF-16BE', Buffer.from(text, 'utf16le').swap16()],
+  ['UTF-16BE with a mark', Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
+])('reads %s from a file and from a stream', async (_, bytes) => {
+  writeFileSync(path, bytes);
+  expect(readInputText(path, 'token')).toBe(text);
+  async function* byteByByte() {
+    for (const byte of bytes) yield Uint8Array.of(byte);
+  }
+  expect(await readInputStream(byteByByte(), 'token')).toBe(text);
+});
+
+it('reads a file of exactly the limit, and refuses one more byte', () => {
+  writeFileSync(path, 'x'.repeat(2 ** 20));
+  expect(readInputText(path, 'configuration file')).toHaveLength(2 ** 20);
+  writeFileSync(path, 'x', { flag: 'a' });
+  expect(() => readInputText(path, 'configuration file')).toThrow(/too large.*at most 1 MiB/);
+});
+
+it('refuses an endless device and an endless stream', async () => {
+  expect(() => readInputText('/dev/zero', 'passphrase file')).toThrow('at most 64 KiB');
+  async function* endless() {
+    for (;;) yield new Uint8Array(4096);
+  }
+  await expect(readInputStream(endless(), 'token')).rejects.toThrow('at most 1 MiB');
+});
+
+it('reads a pipe to its end', async () => {
+  const pipe = join(folder, 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const writer = spawn('sh', ['-c', '{ echo one; echo two; } >"$0"', pipe]);
+  expect(readInputText(pipe, 'token')).toBe('one\ntwo\n');
+  await once(writer, 'exit');
+});
