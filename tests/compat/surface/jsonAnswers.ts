@@ -1,0 +1,88 @@
+// What each command prints with `--json`, read from the types: every value that reaches
+// `io.out(JSON.stringify(value))` from the command's definition.
+import { pathToFileURL } from 'node:url';
+import ts from 'typescript';
+import { commands } from '../../../packages/node-agent/src/cli/commands/all.ts';
+import { type NamedItem, unionOf } from './shapes.ts';
+import type { TypeReader } from './typeReader.ts';
+
+const cli = '/packages/node-agent/src/cli/';
+
+/** One item for each command that prints JSON, and one for the error document of all commands. */
+export async function jsonAnswers(
+  program: ts.Program,
+  reader: TypeReader,
+): Promise<readonly NamedItem[]> {
+  const checker = program.getTypeChecker();
+  const printedBy = tracer(checker);
+  const items: NamedItem[] = [];
+  for (const source of program.getSourceFiles()) {
+    const module = source.fileName.includes(cli) ? checker.getSymbolAtLocation(source) : undefined;
+    if (module === undefined) continue;
+    const hasCommands = source.fileName.includes(`${cli}commands/`);
+    const values = hasCommands ? await import(pathToFileURL(source.fileName).href) : {};
+    for (const { name, valueDeclaration } of checker.getExportsOfModule(module)) {
+      const command = name === 'complain' ? 'errors' : commandName(values[name]);
+      if (command === undefined || valueDeclaration === undefined) continue;
+      const shapes = printedBy(valueDeclaration).map((type) => reader.shapeOf(type));
+      if (shapes.length > 0)
+        items.push([`--json of ${command}`, { use: 'read', shape: unionOf(shapes) }]);
+    }
+  }
+  return items;
+}
+
+function commandName(value: unknown): string | undefined {
+  const spec = commands.find((command) => command === value);
+  return spec && ['hedgerow', spec.group, spec.usage.split(' ')[0]].filter(Boolean).join(' ');
+}
+
+/** Follows references to functions and constants of the command line, and fills in their type arguments. */
+function tracer(checker: ts.TypeChecker): (declaration: ts.Node) => readonly ts.Type[] {
+  const traced = new Map<ts.Node, ts.Type[]>();
+
+  function printedBy(declaration: ts.Node): readonly ts.Type[] {
+    const known = traced.get(declaration);
+    if (known !== undefined) return known;
+    const types: ts.Type[] = [];
+    traced.set(declaration, types);
+    const visit = (node: ts.Node): void => {
+      const value = printedValue(node);
+      if (value !== undefined) types.push(checker.getTypeAtLocation(value));
+      if (ts.isIdentifier(node)) types.push(...printedThrough(node, declaration));
+      node.forEachChild(visit);
+    };
+    visit(declaration);
+    return types;
+  }
+
+  function printedThrough(name: ts.Identifier, from: ts.Node): readonly ts.Type[] {
+    const symbol = checker.getSymbolAtLocation(name);
+    const isAlias = symbol !== undefined && symbol.flags & ts.SymbolFlags.Alias;
+    const target = (isAlias ? checker.getAliasedSymbol(symbol) : symbol)?.valueDeclaration;
+    if (target === undefined || target === from || !isTopLevelInCli(target)) return [];
+    const types = printedBy(target);
+    const call = name.parent;
+    if (types.length === 0 || !ts.isCallExpression(call) || call.expression !== name) return types;
+    const signature = checker.getResolvedSignature(call);
+    const filled = (signature && checker.getTypeArgumentsForResolvedSignature(signature)) ?? [];
+    const open = checker.getTypeAtLocation(name).getCallSignatures()[0]?.typeParameters ?? [];
+    return types.map((type) => filled[open.indexOf(type)] ?? type);
+  }
+
+  return printedBy;
+}
+
+/** `value`, where the node is `JSON.stringify(value)` inside a call of `out`. */
+function printedValue(node: ts.Node): ts.Expression | undefined {
+  const calls = (one: ts.Node, callee: RegExp): one is ts.CallExpression =>
+    ts.isCallExpression(one) && callee.test(one.expression.getText());
+  if (!calls(node, /^JSON\.stringify$/)) return undefined;
+  return ts.findAncestor(node, (one) => calls(one, /\bout$/)) && node.arguments[0];
+}
+
+function isTopLevelInCli(node: ts.Node): boolean {
+  const statement = ts.isVariableDeclaration(node) ? node.parent.parent : node;
+  const holder = statement.parent;
+  return holder !== undefined && ts.isSourceFile(holder) && holder.fileName.includes(cli);
+}

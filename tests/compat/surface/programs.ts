@@ -1,0 +1,171 @@
+// The surface of the programs: commands, flags, exit codes, configuration, routes, `ipam` keys and metrics.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { errorCode } from '@hedgerow/cni';
+import { must } from '@hedgerow/core';
+import { startHealth } from '../../../packages/node-agent/src/api/health.ts';
+import { openApi } from '../../../packages/node-agent/src/api/openApi.ts';
+import { createApi } from '../../../packages/node-agent/src/api/server.ts';
+import { testAgent } from '../../../packages/node-agent/src/api/testAgent.ts';
+import { exitCodeOf, exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
+import { nameOf } from '../../../packages/node-agent/src/cli/wrongUsage.ts';
+import { allOptions, variableOf } from '../../../packages/node-agent/src/config/index.ts';
+import { fileSchema } from '../../../packages/node-agent/src/config/schema.ts';
+import { createMetrics, type Measured } from '../../../packages/node-agent/src/metrics/metrics.ts';
+import { type Command, program } from '../../api/commandsPage.ts';
+import { root } from '../surfaceEntries.ts';
+import { type JsonSchema, type NamedItem, type Shape, shapeOfSchema, unionOf } from './shapes.ts';
+
+export async function programItems(): Promise<readonly NamedItem[]> {
+  return [
+    ...commandItems(program()),
+    ...exitCodeItems(),
+    ...configItems(),
+    ...operationItems(),
+    ...(await routeItems()),
+    ...ipamKeyItems(),
+    ...(await metricItems()),
+  ];
+}
+
+function read(name: string, shape: Shape = 'unknown'): NamedItem {
+  return [name, { use: 'read', shape }];
+}
+
+function written(name: string, shape: Shape = 'unknown'): NamedItem {
+  return [name, { use: 'write', shape }];
+}
+
+/** A command and those below it, each as an object that the user writes: its flags and arguments are the fields. */
+export function commandItems(command: Command): readonly NamedItem[] {
+  const text = (choices?: readonly string[]): Shape =>
+    choices === undefined ? 'string' : unionOf(choices.map((choice) => JSON.stringify(choice)));
+  const flags = command.options.flatMap((option) => {
+    const shape = unionOf([
+      ...(option.required ? [] : ['switch']),
+      ...(option.required || option.optional ? [text(option.argChoices)] : []),
+    ]);
+    const names = [option.long, option.short].filter((name) => name !== undefined);
+    return names.map((name, at) => [option.mandatory && at === 0 ? name : `${name}?`, shape]);
+  });
+  const words = command.registeredArguments.map(({ required, variadic, argChoices }, at) => [
+    `argument ${at + 1}${required ? '' : '?'}`,
+    unionOf([text(argChoices), ...(variadic ? ['list'] : [])]),
+  ]);
+  const fields = Object.fromEntries([...words, ...flags]);
+  return [
+    written(`command ${nameOf(command)}`, { fields }),
+    ...command.commands.flatMap(commandItems),
+  ];
+}
+
+/** The strings of a list that its module keeps private. */
+function listIn(path: string, name: string): readonly string[] {
+  const source = readFileSync(join(root, path), 'utf8');
+  const list = new RegExp(`const ${name}\\b[^=]*=[^[]*\\[([^\\]]*)\\]`).exec(source)?.[1];
+  if (list === undefined) throw new Error(`${path} has no list "${name}": update programs.ts`);
+  return Array.from(list.matchAll(/'([\w-]+)'/g), ([, word = '']) => word);
+}
+
+function exitCodeItems(): readonly NamedItem[] {
+  return [
+    ...Object.entries(exitCodes).map(([name, { code }]) => read(`exit code ${name}`, `${code}`)),
+    ...listIn('packages/node-agent/src/cli/exitCodes.ts', 'usageRefusals').map((code) =>
+      read(`exit code of error ${code}`, `${exitCodeOf({ code, message: '' })}`),
+    ),
+    ...Object.entries(errorCode).map(([name, code]) => read(`CNI error code ${name}`, `${code}`)),
+  ];
+}
+
+function configItems(): readonly NamedItem[] {
+  const schema = fileSchema.toJSONSchema({ io: 'input', unrepresentable: 'any' }) as JsonSchema;
+  return [
+    written('configuration file', shapeOfSchema(schema, 'write')),
+    ...allOptions.map(({ key }) => written(`environment variable ${variableOf(key)}`)),
+  ];
+}
+
+function ipamKeyItems(): readonly NamedItem[] {
+  const keys = listIn('packages/cni/src/contract/ipamKeys.ts', 'ours');
+  return keys.map((key) => written(`ipam key ${key}`));
+}
+
+interface Body {
+  readonly content: { readonly 'application/json': { readonly schema: JsonSchema } };
+}
+
+interface Operation {
+  readonly requestBody?: Body;
+  readonly parameters?: readonly { name: string; required: boolean; schema: JsonSchema }[];
+  readonly responses: Readonly<Record<string, Body>>;
+}
+
+function operationItems(): readonly NamedItem[] {
+  const paths = openApi()['paths'] as Record<string, Record<string, Operation>>;
+  const schemaOf = ({ content }: Body): JsonSchema => content['application/json'].schema;
+  return Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).flatMap(([method, { requestBody, parameters = [], responses }]) => {
+      const route = `${method.toUpperCase()} ${path}`;
+      const query = {
+        type: 'object',
+        properties: Object.fromEntries(parameters.map(({ name, schema }) => [name, schema])),
+        required: parameters.filter(({ required }) => required).map(({ name }) => name),
+      };
+      const request = requestBody === undefined ? query : schemaOf(requestBody);
+      return [
+        written(`request of ${route}`, shapeOfSchema(request, 'write')),
+        ...Object.entries(responses).map(([status, body]) =>
+          read(`response ${status} of ${route}`, shapeOfSchema(schemaOf(body), 'read')),
+        ),
+      ];
+    }),
+  );
+}
+
+/** The routes that the local API serves, streams included, and those of the health listener. */
+async function routeItems(): Promise<readonly NamedItem[]> {
+  const api = createApi(testAgent);
+  const items: NamedItem[] = [];
+  const parts: string[] = [];
+  // Fastify prints a tree, indented by four columns for each part of a path.
+  const tree = api.printRoutes({ commonPrefix: false });
+  for (const [, indent = '', part = '', methods = ''] of tree.matchAll(
+    /^(.*)── (\S+) \((.*)\)/gm,
+  )) {
+    parts.splice((indent.length - 1) / 4, Infinity, part);
+    const served = methods.split(', ').filter((method) => method !== 'HEAD');
+    items.push(...served.map((method) => read(`route ${method} ${parts.join('')}`)));
+  }
+  await api.close();
+  const metrics = { contentType: 'text/plain', text: async () => '' };
+  const health = must(await startHealth('127.0.0.1:0', testAgent, metrics));
+  for (const path of ['/healthz', '/readyz', '/metrics']) {
+    const response = await fetch(`http://127.0.0.1:${health.port}${path}`);
+    await response.text();
+    if (response.status !== 404) items.push(read(`route GET ${path}`));
+  }
+  await health.close();
+  return items;
+}
+
+/** Each metric with its type and labels, from an agent that has a sample for each. */
+async function metricItems(): Promise<readonly NamedItem[]> {
+  const pools = [{ name: 'default', holdings: [], free: { committed: 1, reserve: 1 } }];
+  const traffic = { sent: 1, received: 1 };
+  const agent = {
+    ...testAgent,
+    status: () => ({ ...testAgent.status(), pools, alarms: [{ code: 'dispute', message: '' }] }),
+    counts: () => ({ registerWrites: 1, messages: traffic, bytes: traffic }),
+    takeAdds: () => [{ isGiven: true, ms: 1 }],
+    podUse: async () => [{ pod: 'lab/web', pool: 'default', addresses: 1 }],
+    on: () => undefined,
+    off: () => undefined,
+  };
+  const metrics = createMetrics(agent as unknown as Measured, '0');
+  const text = await metrics.text();
+  metrics.stop();
+  return Array.from(text.matchAll(/^# TYPE (\S+) (\S+)\n(.*)/gm), ([, name, type, sample = '']) => {
+    const labels = Array.from(sample.matchAll(/(\w+)="/g), ([, key]) => [`label ${key}`, 'string']);
+    return read(`metric ${name}`, { fields: { type: `"${type}"`, ...Object.fromEntries(labels) } });
+  });
+}
