@@ -41,6 +41,7 @@ const config: KnipConfig = {
       entry: [
         ...programsIn('tests'),
         'api/main.ts',
+        'compat/surfaceRecord.ts',
         // Started by hand: each says how in its first lines.
         'model/register/deep.ts',
         // Started by startAttack.ts, as a process of its own.

@@ -30,6 +30,7 @@ export const TOOLS = {
 
 const TASKS = {
   api: (tools, args) => run(tools, 'tests/api/main.ts', args),
+  surface: (tools, args) => run(tools, 'tests/compat/surfaceRecord.ts', args),
   example: runExample,
   setup: installHook,
   build: async (tools, args) => {
