@@ -1,10 +1,11 @@
 /** Answers on standard output, shaped for the version that was asked. */
-import { formatAddress } from '@hedgerow/core/address';
+import { contains, formatAddress } from '@hedgerow/core/address';
 import { ipEntry } from '@hedgerow/core/book';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
 import type { CniError } from './errors.ts';
 import type { JsonObject } from './fields.ts';
 import type { IpamConfig, Route } from './ipam.ts';
+import { linkEntry } from './subnets.ts';
 import { atLeast, type CniVersion, supportedVersions } from './versions.ts';
 
 /** An address with the pool that says how it looks. */
@@ -19,11 +20,21 @@ export function addAnswer(
   given: readonly Given[],
   ipam: IpamConfig,
 ): JsonObject {
-  const ips = given.map(({ held, pool }) => {
-    const entry = ipEntry(pool, held.address, ipam.gateway);
-    return atLeast(version, '1.0.0') ? entry : { version: String(held.address.family), ...entry };
-  });
-  const families = new Set(given.map(({ held }) => held.address.family));
+  const entries = [
+    ...given.map(({ held: { address }, pool }) => {
+      const link = ipam.subnets?.find(({ prefix }) => contains(prefix, address));
+      const entry = link ? linkEntry(link, address) : ipEntry(pool, address, ipam.gateway);
+      return { family: address.family, entry };
+    }),
+    ...(ipam.staticAddresses ?? []).map((link) => ({
+      family: link.address.family,
+      entry: linkEntry(link, link.address),
+    })),
+  ];
+  const ips = entries.map(({ family, entry }) =>
+    atLeast(version, '1.0.0') ? entry : { version: String(family), ...entry },
+  );
+  const families = new Set(entries.map(({ family }) => family));
   const routes = ipam.routes.filter(({ family }) => families.has(family));
   return {
     cniVersion: version,

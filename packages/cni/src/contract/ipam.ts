@@ -9,6 +9,7 @@ import { readCniArgs } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { badField, isObject, type JsonObject, readObject, readText, readTexts } from './fields.ts';
 import { isPoolList, poolList } from './podPools.ts';
+import { type Link, readLinks } from './subnets.ts';
 
 const maxWaitMs = 120_000;
 
@@ -25,6 +26,12 @@ export interface IpamConfig {
   readonly dns: JsonObject;
   /** Replaces the gateway of its family, or `none`. */
   readonly gateway: Address | 'none' | undefined;
+  /** The parts of its pools that the network allocates in, each with its own prefix length and gateway. */
+  readonly subnets?: readonly Link[] | undefined;
+  /** Added to every answer, and never claimed. */
+  readonly staticAddresses?: readonly Link[] | undefined;
+  /** For a pool, the pools that are tried in turn when it has no free address. */
+  readonly fallbackPools?: ReadonlyMap<string, readonly string[]> | undefined;
   readonly waitMs: number;
   readonly excluded: readonly Prefix[];
   /** Requested addresses, as they were written. */
@@ -50,7 +57,10 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
   if (!excluded.ok) return excluded;
   const requested = readRequested(port, config);
   if (!requested.ok) return requested;
+  const extras = readExtras(ipam.value);
+  if (!extras.ok) return extras;
   return ok({
+    ...extras.value,
     pools: pools.value,
     routes: routes.value,
     dns: dns.value,
@@ -58,6 +68,30 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
     waitMs: Number(waitMs),
     excluded: excluded.value,
     requested: requested.value,
+  });
+}
+
+function readExtras(
+  ipam: JsonObject,
+): CniResult<Pick<IpamConfig, 'subnets' | 'staticAddresses' | 'fallbackPools'>> {
+  const subnets = readLinks(ipam.subnets, 'ipam.subnets', 'subnet');
+  if (!subnets.ok) return subnets;
+  const statics = readLinks(ipam.staticAddresses, 'ipam.staticAddresses', 'address');
+  if (!statics.ok) return statics;
+  const fallbacks = readObject(ipam.fallbackPools, 'ipam.fallbackPools');
+  if (!fallbacks.ok) return fallbacks;
+  const fallbackPools = new Map<string, readonly string[]>();
+  for (const [pool, value] of Object.entries(fallbacks.value)) {
+    const field = `ipam.fallbackPools.${pool}`;
+    const names = readTexts(value, field);
+    if (!names.ok) return names;
+    if (!isPoolList(names.value ?? [])) return badField(field, poolList);
+    fallbackPools.set(pool, names.value ?? []);
+  }
+  return ok({
+    subnets: subnets.value,
+    staticAddresses: statics.value,
+    fallbackPools: fallbackPools.size > 0 ? fallbackPools : undefined,
   });
 }
 

@@ -1,6 +1,6 @@
 /** ADD: one address of each pool, all or none. Refused for an attachment that has its addresses. */
 import { ok } from '@hedgerow/core';
-import { enclosingPrefix, type Prefix } from '@hedgerow/core/address';
+import { contains, enclosingPrefix, type Prefix } from '@hedgerow/core/address';
 import { checkRequested } from '@hedgerow/core/book';
 import {
   type AttachContext,
@@ -15,10 +15,12 @@ import {
 import { addAnswer } from '../contract/answer.ts';
 import { readNames } from '../contract/containerName.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
+import { badField } from '../contract/fields.ts';
 import { readAttachment } from '../contract/input.ts';
 import { type IpamConfig, readIpam } from '../contract/ipam.ts';
 import { checkIpamKeys } from '../contract/ipamKeys.ts';
-import { choosePools, type PoolChoice } from '../contract/podPools.ts';
+import { choosePools, hasChoice, isPoolList, type PoolChoice } from '../contract/podPools.ts';
+import { type Link, outsideSubnets } from '../contract/subnets.ts';
 import { noteAdd } from '../notes.ts';
 import { inCni } from '../runDirectory.ts';
 import { type Entered, enterServed } from './enter.ts';
@@ -27,6 +29,12 @@ import { orHeld, refusalOf } from './refusal.ts';
 import type { Request, Verb } from './request.ts';
 import { checkRouter } from './router.ts';
 import { waiter } from './waiter.ts';
+
+/** So long an ADD waits for a block of a pool that has a fallback. Milliseconds. */
+const fallbackWaitMs = 250;
+
+/** For each address of an ADD, the wishes that are tried in turn. */
+type Chains = readonly (readonly PoolWish[])[];
 
 export const add: Verb = (request) => {
   const { port, version, config } = request;
@@ -51,7 +59,7 @@ export const add: Verb = (request) => {
   const wishes = choice.ok ? makeWishes(request, entered.value, choice.value, ipam.value) : choice;
   if (!wishes.ok) return orHeld(port, place, attachment.value, wishes);
   // An authority may change pools while this waits for a block.
-  const now = new Map(wishes.value.map(({ pool }) => [pool.name, pool]));
+  const now = new Map(wishes.value.flat().map(({ pool }) => [pool.name, pool]));
   const context: AttachContext = {
     files: port.files,
     place,
@@ -68,35 +76,84 @@ export const add: Verb = (request) => {
     },
     ...names.value,
   };
-  const held = attach(context, wishes.value);
+  const held = attachFirst(context, wishes.value, () =>
+    waiter(port, place, Math.min(ipam.value.waitMs, fallbackWaitMs), agent),
+  );
   noteAdd(request, place, held.ok);
-  if (!held.ok) return refusalOf(port, place, held.error, ipam.value.excluded);
+  if (!held.ok) return refusalOf(port, place, held.error, wishes.value[0]?.[0]?.excluded);
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
-  const given = [...now.values()].flatMap((pool, at) => {
-    const one = held.value[at];
-    return one === undefined ? [] : [{ held: one, pool }];
+  const given = held.value.flatMap((one) => {
+    const pool = now.get(one.pool);
+    return pool === undefined ? [] : [{ held: one, pool }];
   });
   return ok(addAnswer(version, given, ipam.value));
 };
 
-/** One wish for each pool that was chosen, with the address that is requested of it. */
+/** For each chosen pool its wish, then those of its fallbacks. A requested address leaves only the wish of its own pool. */
 function makeWishes(
-  { port }: Request,
+  { port, config }: Request,
   { place, agent }: Entered,
   choice: PoolChoice,
   ipam: IpamConfig,
-): CniResult<readonly PoolWish[]> {
-  const way = choice.pools.flatMap((name) => wayToBlocks(place, name));
+): CniResult<Chains> {
+  const chains = choice.pools.map((name) => [name, ...(ipam.fallbackPools?.get(name) ?? [])]);
+  const names = chains.flat();
+  if (!isPoolList(names))
+    return badField('ipam.fallbackPools', 'without a pool that is in use already');
+  const way = names.flatMap((name) => wayToBlocks(place, name));
   const plain = inCni(checkPlain(port, way));
   if (!plain.ok) return plain;
-  const pools = readPools(port, place, choice, agent);
+  const by = names.length > chains.length ? `${choice.by} or ipam.fallbackPools` : choice.by;
+  const pools = readPools(port, place, { ...choice, pools: names, by }, agent);
   if (!pools.ok) return pools;
+  const isPooled = ({ address }: Link): boolean =>
+    pools.value.some(({ prefix }) => contains(prefix, address));
+  if (ipam.staticAddresses?.some(isPooled))
+    return badField('ipam.staticAddresses', 'outside the pools');
+  if (!hasChoice(config) && ipam.subnets?.every(isPooled) === false)
+    return badField('ipam.subnets', 'inside the pools');
   const router = checkRouter(port, place, pools.value, ipam);
-  return router.ok ? wishesOf(pools.value, ipam) : router;
+  const wishes = router.ok ? wishesOf(pools.value, ipam) : router;
+  if (!wishes.ok) return wishes;
+  return ok(
+    chains.map((chain) => {
+      const all = wishes.value.filter(({ pool }) => chain.includes(pool.name));
+      return all.some(({ requested }) => requested)
+        ? all.filter(({ requested }) => requested)
+        : all;
+    }),
+  );
+}
+
+/** Attaches with the first wish of each chain. A pool with a fallback is waited for only briefly, then replaced by the next. */
+function attachFirst(
+  context: AttachContext,
+  chains: Chains,
+  briefWait: () => AttachContext['waitForSpace'],
+): ReturnType<typeof attach> {
+  const chainOf = (name: string | undefined): Chains[number] | undefined =>
+    chains.find((chain) => chain.length > 1 && chain[0]?.pool.name === name);
+  const brief = briefWait();
+  const held = attach(
+    {
+      ...context,
+      waitForSpace: (wish, shortage) =>
+        (chainOf(wish.pool.name) ? brief : context.waitForSpace)(wish, shortage),
+    },
+    chains.flatMap((chain) => chain.slice(0, 1)),
+  );
+  const full = !held.ok && held.error.code === 'no-space' ? chainOf(held.error.pool) : undefined;
+  if (full === undefined) return held;
+  return attachFirst(
+    context,
+    chains.map((chain) => (chain === full ? chain.slice(1) : chain)),
+    briefWait,
+  );
 }
 
 function wishesOf(pools: readonly OpenPool[], ipam: IpamConfig): CniResult<readonly PoolWish[]> {
-  const excluded = [...ipam.excluded, ...gatewayOf(ipam)];
+  const outside = pools.flatMap(({ prefix }) => outsideSubnets(prefix, ipam.subnets));
+  const excluded = [...ipam.excluded, ...gatewayOf(ipam), ...outside];
   const requested = checkRequested(pools, ipam.requested, excluded);
   if (!requested.ok) {
     const code = requested.error.code === 'bad-request' ? 'config' : 'requestRefused';

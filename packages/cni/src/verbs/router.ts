@@ -1,6 +1,6 @@
 /** The gateway of an answer must not be a container: the packets of all others would end there. */
 import { ok } from '@hedgerow/core';
-import { type Address, contains, formatAddress } from '@hedgerow/core/address';
+import { type Address, contains, formatAddress, overlaps } from '@hedgerow/core/address';
 import { gatewayOf } from '@hedgerow/core/book';
 import { type OpenPool, type RunPlace, takenBy } from '@hedgerow/core/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
@@ -15,12 +15,16 @@ export function checkRouter(
   { files }: Port,
   place: RunPlace,
   pools: readonly OpenPool[],
-  { gateway }: IpamConfig,
+  { gateway, subnets = [] }: IpamConfig,
 ): CniResult<undefined> {
-  if (gateway === 'none') return ok(undefined);
-  for (const pool of pools) {
+  const routers = pools.flatMap((pool) => {
+    const links = subnets.filter(({ prefix }) => overlaps(prefix, pool.prefix));
+    if (links.length > 0) return links.map(({ gateway: own }) => ({ pool, own, router: own }));
+    if (gateway === 'none') return [];
     const own = gateway?.family === pool.prefix.family ? gateway : undefined;
-    const router = own ?? routerOf(pool);
+    return [{ pool, own, router: own ?? routerOf(pool) }];
+  });
+  for (const { pool, own, router } of routers) {
     const isHere = router !== undefined && contains(pool.prefix, router);
     const owner = isHere ? takenBy(files, place, pool, router) : undefined;
     if (router === undefined || owner === undefined) continue;

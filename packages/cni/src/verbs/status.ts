@@ -23,6 +23,7 @@ import { badField, type JsonObject, readObject } from '../contract/fields.ts';
 import { type IpamConfig, readIpam } from '../contract/ipam.ts';
 import { checkIpamKeys } from '../contract/ipamKeys.ts';
 import { allChoices, type PoolChoice } from '../contract/podPools.ts';
+import { outsideSubnets } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
 import { inCni, ioError } from '../runDirectory.ts';
 import { type Entered, enterServed } from './enter.ts';
@@ -55,7 +56,7 @@ export const status: Verb = (request) => {
   const error = tryWriting(port.files, place, most);
   if (error !== undefined)
     return cniError('notAvailable', 'this node can give no address', unwritableText(error));
-  const options = { excluded: ipam.value.excluded, notReadyWhenFull: notReadyWhenFull.value };
+  const options = { ...ipam.value, notReadyWhenFull: notReadyWhenFull.value };
   const checked = choices.value.map((choice) => checkChoice(port, entered.value, choice, options));
   // Pods of one namespace that find nothing are no reason to evict all others.
   return checked.find((each) => each.ok) ?? checked[0] ?? ok(undefined);
@@ -71,13 +72,23 @@ function checkChoice(
   port: Port,
   { place, agent }: Entered,
   choice: PoolChoice,
-  options: CheckOptions,
+  options: IpamConfig & CheckOptions,
 ): CniResult<undefined> {
-  const pools = readPools(port, place, choice, agent, 'notAvailable');
+  const { excluded, subnets, fallbackPools, notReadyWhenFull } = options;
+  const chains = choice.pools.map((name) => [name, ...(fallbackPools?.get(name) ?? [])]);
+  const pools = readPools(port, place, { ...choice, pools: chains.flat() }, agent, 'notAvailable');
   if (!pools.ok) return pools;
-  for (const pool of pools.value) {
-    const fine = checkPool(port, place, pool, agent, options);
-    if (!fine.ok) return fine;
+  for (const chain of chains) {
+    const checked = pools.value
+      .filter(({ name }) => chain.includes(name))
+      .map((pool) =>
+        checkPool(port, place, pool, agent, {
+          notReadyWhenFull,
+          excluded: [...excluded, ...outsideSubnets(pool.prefix, subnets)],
+        }),
+      );
+    const fine = checked.find((each) => each.ok) ?? checked[0];
+    if (fine?.ok === false) return fine;
   }
   return ok(undefined);
 }

@@ -1,0 +1,78 @@
+/** `ipam.subnets` and `ipam.staticAddresses`: the keys with which a network departs from the subnet of its pool. */
+import { ok } from '@hedgerow/core';
+import {
+  type Address,
+  bitsOf,
+  enclosingPrefix,
+  formatAddress,
+  lastAddress,
+  overlaps,
+  type Prefix,
+  parseAddress,
+  subtract,
+} from '@hedgerow/core/address';
+import { parseRequested } from '@hedgerow/core/book';
+import type { CniResult } from './errors.ts';
+import { badField, isObject, type JsonObject } from './fields.ts';
+
+/** A subnet, or a static address in one, with the gateway that containers get there. */
+export interface Link {
+  readonly address: Address;
+  readonly prefix: Prefix;
+  readonly gateway: Address | undefined;
+}
+
+/** Reads a list of `{ KEY: CIDR, gateway }`. A `subnet` has no host bits. */
+export function readLinks(
+  list: unknown,
+  field: string,
+  key: 'subnet' | 'address',
+): CniResult<readonly Link[] | undefined> {
+  if (list === undefined || list === null) return ok(undefined);
+  const links = Array.isArray(list) ? list.flatMap((each) => linkOf(each, key) ?? []) : [];
+  if (Array.isArray(list) && links.length === list.length) return ok(links);
+  return badField(
+    field,
+    `a list of {"${key}": CIDR}, each with an optional "gateway" of its family`,
+  );
+}
+
+function linkOf(fields: unknown, key: string): Link | undefined {
+  if (!isObject(fields)) return undefined;
+  const { [key]: text, gateway: named, ...others } = fields;
+  const [, length] = String(text).split('/');
+  const address = parseRequested(text as string);
+  if (!address.ok || length === undefined || Object.keys(others).length > 0) return undefined;
+  const prefix = enclosingPrefix(address.value, Number(length));
+  const parsed = parseAddress(named as string);
+  const gateway = parsed.ok ? parsed.value : undefined;
+  if (named !== undefined && gateway?.family !== prefix.family) return undefined;
+  if (key === 'subnet' && prefix.value !== address.value.value) return undefined;
+  return { address: address.value, prefix, gateway };
+}
+
+/** What `subnets` keeps a network from allocating in a pool. Nothing if none of them lies in the pool. */
+export function outsideSubnets(pool: Prefix, subnets: readonly Link[] = []): readonly Prefix[] {
+  const own = subnets.filter(({ prefix }) => overlaps(prefix, pool));
+  if (own.length === 0) return [];
+  const reserved = own.flatMap(({ prefix, gateway }) => [
+    prefix,
+    ...(prefix.family === 4 ? [lastAddress(prefix)] : []),
+    ...(gateway ? [gateway] : []),
+  ]);
+  return [
+    ...subtract(
+      pool,
+      own.map(({ prefix }) => prefix),
+    ),
+    ...reserved.map((each) => enclosingPrefix(each, bitsOf(each.family))),
+  ];
+}
+
+/** The entry of `ips` for an address on a link. */
+export function linkEntry({ prefix, gateway }: Link, address: Address): JsonObject {
+  return {
+    address: `${formatAddress(address)}/${prefix.length}`,
+    ...(gateway && { gateway: formatAddress(gateway) }),
+  };
+}
