@@ -1,46 +1,161 @@
-/** The file of a CNI network, whose IPAM plugin is to be another one: https://www.cni.dev/docs/spec/#section-1-network-configuration-format */
+/**
+ * The file of a CNI network: one plugin, a list of plugins, or a NetworkAttachmentDefinition that contains either.
+ * https://www.cni.dev/docs/spec/#section-1-network-configuration-format
+ */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { fileErrorText, readInputText } from '../report/index.ts';
+import { checkNetworkName } from '@hedgerow/core/claims';
+import { type Item, jsonText, parseJson, readDocuments } from './documents.ts';
+import { badFile, type Fields, isFields, respell, textOf } from './goJson.ts';
 
-/** JSON as it was read. */
-export type Fields = Readonly<Record<string, unknown>>;
-
-/** See the head of this file. */
+/** A network whose IPAM plugin is to be replaced. */
 export interface NetworkFile {
   readonly path: string;
   readonly name: string;
-  /** The plugin that has the `ipam`, which makes the interface. */
+  /** '' if the file names none. */
+  readonly cniVersion: string;
+  /** True for a NetworkAttachmentDefinition: runtimes read it from the cluster, not from this file. */
+  readonly isObject: boolean;
+  /** The plugin that creates the interface. */
   readonly main: Fields;
   readonly ipam: Fields;
-  /** The whole file with another `ipam`; all else stays. */
-  withIpam(ipam: Fields): string;
+  /** The text of the whole file with another main plugin and CNI version. */
+  rewritten(main: Fields, cniVersion: string): string;
 }
 
-/** Reads a list, or a single plugin, whose `ipam` is of this type. Codes: `input`, `other-ipam`. */
-export function readNetworkFile(path: string, type: string): Result<NetworkFile> {
-  const all = readJson(path);
-  if (!all.ok) return all;
-  const { plugins, name } = all.value;
-  const list = Array.isArray(plugins) ? plugins.filter(isFields) : [all.value];
-  const main = list.find(({ ipam }) => isFields(ipam));
-  if (main === undefined || typeof name !== 'string') {
-    return refuse('input', `${path} is no network with a name and an ipam.`);
-  }
-  const ipam = main['ipam'] as Fields;
-  if (ipam['type'] !== type) {
-    const has = `The ipam of ${path} is ${JSON.stringify(ipam['type'])}, not ${type}`;
-    return refuse('other-ipam', `${has}. Nothing was changed.`);
-  }
-  const change = (plugin: Fields, by: Fields): Fields =>
-    plugin === main ? { ...plugin, ipam: by } : plugin;
-  const withIpam = (by: Fields): string => {
+/** A network configuration, and how it is put back into its file. */
+interface Config {
+  readonly value: unknown;
+  /** The name of a network whose configuration has none. */
+  readonly name: string | undefined;
+  readonly object?: Item;
+}
+
+/** The keys that import or hedgerow-ipam read, outside `ipam`. */
+const keys = [
+  'name',
+  'cniVersion',
+  'plugins',
+  'type',
+  'ipam',
+  'args',
+  'capabilities',
+  'runtimeConfig',
+];
+
+/**
+ * Reads a network whose `ipam` has this type. `name` names a configuration that has no name, or selects one of several
+ * NetworkAttachmentDefinitions. Codes: `input`, `other-ipam`.
+ */
+export function readNetworkFile(path: string, type: string, name?: string): Result<NetworkFile> {
+  const config = configIn(path, name);
+  if (!config.ok) return config;
+  const { value, object } = config.value;
+  const top = respelled(path, value);
+  if (!top.ok) return top;
+  const { plugins, cniVersion } = top.value;
+  const found = mainIn(path, Array.isArray(plugins) ? plugins : [top.value], type);
+  if (!found.ok) return found;
+  const network = nameOf(path, textOf(top.value['name']), config.value);
+  if (!network.ok) return network;
+  const { at, main, ipam } = found.value;
+  const rewritten = (by: Fields, version: string): string => {
     const changed = Array.isArray(plugins)
-      ? { ...all.value, plugins: plugins.map((each) => change(each, by)) }
-      : change(all.value, by);
-    return `${JSON.stringify(changed, undefined, 2)}\n`;
+      ? { ...top.value, plugins: plugins.map((each, index) => (index === at ? by : each)) }
+      : by;
+    const text = jsonText({ ...changed, cniVersion: version, name: network.value });
+    return object === undefined ? text : object.withConfig(text);
   };
-  return ok({ path, name, main, ipam, withIpam });
+  const isObject = object !== undefined;
+  return ok({
+    path,
+    name: network.value,
+    cniVersion: textOf(cniVersion),
+    isObject,
+    main,
+    ipam,
+    rewritten,
+  });
+}
+
+function respelled(path: string, value: unknown): Result<Fields> {
+  if (!isFields(value))
+    return badFile(path, 'a network and each of its plugins must be a JSON object');
+  const fields = respell(value, keys);
+  return fields.ok ? fields : badFile(path, `it ${fields.error.message}`);
+}
+
+function nameOf(path: string, own: string, { name, object }: Config): Result<string> {
+  if (own !== '' && object === undefined && name !== undefined && name !== own)
+    return badFile(path, `the network is named ${own}, not ${name}: omit --network`);
+  if (own === '' && name === undefined) {
+    const advice = 'pass the metadata.name of its NetworkAttachmentDefinition with --network';
+    return badFile(path, `the network has no "name": ${advice}, or import the whole object`);
+  }
+  const checked = checkNetworkName(own || (name ?? ''));
+  return checked.ok ? checked : badFile(path, checked.error.message);
+}
+
+function configIn(path: string, name: string | undefined): Result<Config> {
+  const read = readDocuments(path, 'network file');
+  if (!read.ok) return read;
+  const { items, isJson } = read.value;
+  const objects = items.filter(({ fields }) => fields['kind'] === 'NetworkAttachmentDefinition');
+  if (objects.length === 0) {
+    const [only] = items;
+    if (isJson && items.length === 1 && only?.fields['kind'] === undefined)
+      return ok({ value: only?.fields, name });
+    return badFile(path, 'it is neither a CNI network in JSON nor a NetworkAttachmentDefinition');
+  }
+  const chosen = objects.filter((each) => name === undefined || namesOf(each).includes(name));
+  const [object] = chosen;
+  if (object === undefined || chosen.length > 1) {
+    const all = objects.map((each) => namesOf(each).at(-1)).join(', ');
+    return badFile(path, `select one NetworkAttachmentDefinition with --network: it has ${all}`);
+  }
+  const { spec } = object.fields;
+  const text = textOf(isFields(spec) ? spec['config'] : '');
+  if (text.trim() === '')
+    return badFile(
+      path,
+      'spec.config is not a string of JSON: if Multus reads this network from a file on each node, import that file',
+    );
+  const value = parseJson(`spec.config of ${path}`, text);
+  return value.ok ? ok({ value: value.value, name: namesOf(object)[0], object }) : value;
+}
+
+/** `name`, and `namespace/name` if the object has a namespace. */
+function namesOf({ fields: { metadata } }: Item): readonly string[] {
+  const { name, namespace } = isFields(metadata) ? metadata : ({} as Fields);
+  if (typeof name !== 'string') return [];
+  return typeof namespace === 'string' ? [name, `${namespace}/${name}`] : [name];
+}
+
+type Main = Pick<NetworkFile, 'main' | 'ipam'> & { readonly at: number };
+
+/** The one plugin that has an IPAM plugin of this type. */
+function mainIn(path: string, plugins: readonly unknown[], type: string): Result<Main> {
+  const found: Main[] = [];
+  for (const [at, plugin] of plugins.entries()) {
+    const main = respelled(path, plugin);
+    if (!main.ok) return main;
+    const ipam = respell(isFields(main.value['ipam']) ? main.value['ipam'] : {}, ['type']);
+    if (!ipam.ok) return badFile(path, `ipam ${ipam.error.message}`);
+    // flannel calls host-local unless its file names another plugin.
+    const implied = main.value['type'] === 'flannel' ? { type: 'host-local' } : {};
+    const whole: Fields = { ...implied, ...ipam.value };
+    if (whole['type']) found.push({ at, main: main.value, ipam: whole });
+  }
+  const [first] = found;
+  if (first === undefined) return badFile(path, 'the network has no "ipam" with a "type"');
+  if (found.length > 1)
+    return badFile(
+      path,
+      `${found.length} plugins have an "ipam", and import replaces exactly one: make each a network of its own`,
+    );
+  if (first.ipam['type'] === type) return ok(first);
+  const has = `The ipam of ${path} is ${JSON.stringify(first.ipam['type'])}, not ${type}`;
+  return refuse('other-ipam', `${has}. Nothing was changed.`);
 }
 
 /** Where the file of a network is kept as it was: runtimes read no file with such an ending. */
@@ -55,34 +170,17 @@ export function keptPath(path: string): string {
 export function readFormerFile(
   path: string,
   type: string,
+  name?: string,
 ): Result<{ readonly file: NetworkFile; readonly isDone: boolean }> {
-  const isDone = existsSync(keptPath(path)) && !readNetworkFile(path, type).ok;
-  const file = readNetworkFile(isDone ? keptPath(path) : path, type);
-  return file.ok ? ok({ file: file.value, isDone }) : file;
-}
-
-/** A file that has one JSON object. Code: `input`. */
-export function readJson(path: string): Result<Fields> {
-  try {
-    const read: unknown = JSON.parse(readInputText(path, 'IPPool dump'));
-    return isFields(read) ? ok(read) : refuse('input', `${path} must have a JSON object.`);
-  } catch (error) {
-    const why = error instanceof SyntaxError ? error.message : fileErrorText(error);
-    return refuse('input', `${path} cannot be read: ${why}.`);
-  }
-}
-
-/** True for an object that is no list. */
-export function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
-/** Objects of a list, whatever else is in there. */
-export function fieldsIn(value: unknown): readonly Fields[] {
-  return Array.isArray(value) ? value.filter(isFields) : [];
-}
-
-/** '' for what is no text. */
-export function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
+  const now = readNetworkFile(path, type, name);
+  if (now.ok) return ok({ file: now.value, isDone: false });
+  if (!existsSync(keptPath(path))) return now;
+  const ours = readNetworkFile(path, 'hedgerow-ipam', name);
+  if (!ours.ok) return now;
+  const kept = readNetworkFile(
+    keptPath(path),
+    type,
+    name ?? (ours.value.isObject ? undefined : ours.value.name),
+  );
+  return kept.ok ? ok({ file: kept.value, isDone: true }) : kept;
 }

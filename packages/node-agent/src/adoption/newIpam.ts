@@ -1,11 +1,14 @@
-/** The `ipam` that takes the place of another plugin's, for the same addresses. */
-import { ok, type Result } from '@hedgerow/core';
+/** The `ipam` that replaces another plugin's: the same addresses, prefix lengths, gateways, routes and DNS. */
+import { must, ok, type Result } from '@hedgerow/core';
 import {
   type Address,
+  contains,
   covers,
+  formatAddress,
   formatPrefix,
-  halves,
   lastAddress,
+  mergePrefixes,
+  overlaps,
   type Prefix,
   parseAddress,
   parsePrefix,
@@ -13,84 +16,293 @@ import {
 } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Allocator, OpenPoolInfo } from '../allocator/index.ts';
-import type { Fields, NetworkFile } from './networkFile.ts';
+import { type Fields, isFields } from './goJson.ts';
+import type { OldNetwork } from './oldNetwork.ts';
+import { type Range, shifted, single, spaceOf } from './ranges.ts';
 
-/** Where a network got its addresses from. */
-export interface Range {
-  readonly subnet: Prefix;
-  readonly first?: Address | undefined;
-  readonly last?: Address | undefined;
-  readonly gateway?: string;
-  /** What was not to be given. */
-  readonly excluded: readonly Prefix[];
+/** The rewritten network. */
+export interface NewNetwork {
+  readonly ipam: Fields;
+  /** The whole new file. */
+  readonly text: string;
+  /** The gateways that new containers get. */
+  readonly gateways: readonly string[];
+  /** Why the file must not be written. */
+  readonly objections: readonly string[];
+  /** What differs from the old network, including the notes of `OldNetwork`. */
+  readonly notes: readonly string[];
 }
 
-/** The `ipam`, and what speaks against it. Codes: those of `Allocator.pools`. */
+/** A range in the pool that covers it. */
+interface Placed extends Range {
+  readonly pool: OpenPoolInfo;
+}
+
+/** For a file that is older than any version that hedgerow-ipam supports. */
+const raisedVersion = '0.3.1';
+
+/** hedgerow-ipam rejects these beside `ipam`. */
+const onlyInside = ['pools', 'poolsByNamespace', 'allowedPools', 'exclude'];
+
+/** Changes nothing. Codes: those of `Allocator.pools`. */
 export function newIpam(
-  allocator: Pick<Allocator, 'pools' | 'runDir'>,
-  { main, ipam }: Pick<NetworkFile, 'main' | 'ipam'>,
-  ranges: readonly Range[],
-): Result<{ readonly ipam: Fields; readonly objections: readonly string[] }> {
+  allocator: Pick<Allocator, 'pools' | 'probe' | 'runDir'>,
+  old: OldNetwork,
+): Result<NewNetwork> {
   const known = allocator.pools();
   if (!known.ok) return known;
-  const objections: string[] = [];
-  const pools: string[] = [];
-  const exclude: string[] = [];
-  for (const range of ranges) {
-    const pool = known.value.find(({ prefix }) => covers(prefixIn(prefix), range.subnet));
-    const text = formatPrefix(range.subnet);
-    if (pool === undefined) {
-      objections.push(`no pool has ${text}: \`hedgerow pool add NAME=${text}\` adds one`);
-      continue;
-    }
-    if (main['type'] === 'bridge') objections.push(...bridgeObjections(main, range, pool));
-    if (!pools.includes(pool.name)) pools.push(pool.name);
-    exclude.push(...[...outsideOf(range), ...range.excluded].map(formatPrefix));
-  }
-  const { routes, dns } = ipam;
-  const kept = {
-    ...(routes === undefined ? {} : { routes }),
-    ...(dns === undefined ? {} : { dns }),
+  const sets = old.sets.map((set) =>
+    set.flatMap((range): Placed[] => {
+      const pool = known.value.find((each) => covers(prefixOf(each), range.subnet));
+      return pool === undefined ? [] : [{ ...range, pool }];
+    }),
+  );
+  const widened = sets.flatMap((set) => (isWidened(old, set) ? set : []));
+  const exact = sets.flat().filter((range) => !widened.includes(range));
+  const exclude = mergePrefixes([...excludedBy(exact), ...widened.flatMap(reservedIn)]);
+  const ipam = withoutEmpty({
+    type: 'hedgerow-ipam',
+    ...poolKeys(sets),
+    ...subnetKeys(exact, widened.length > 0),
+    routes: old.routes,
+    dns: old.dns,
+    staticAddresses: old.statics.map(({ address: { address, prefix }, gateway }) => ({
+      address: `${formatAddress(address)}/${prefix.length}`,
+      ...(gateway && { gateway: formatAddress(gateway) }),
+    })),
+    exclude: exclude.map(formatPrefix),
+    runDir: allocator.runDir === defaultRunDir ? undefined : allocator.runDir,
+  });
+  const file = rewrite(old, ipam);
+  const gateways = [
+    ...exact.map(({ gateway }) => gateway && formatAddress(gateway)),
+    ...widened.map(({ pool }) => pool.gateway),
+  ];
+  return ok({
+    ipam,
+    text: file.text,
+    gateways: [...new Set(gateways.flatMap((each) => each ?? []))],
+    objections: [
+      ...new Set([
+        ...poolObjections(old, known.value),
+        ...setObjections(sets),
+        ...fileObjections(old),
+      ]),
+    ],
+    notes: [
+      ...new Set([
+        ...old.notes,
+        ...file.notes,
+        ...widened.map(widenedNote),
+        ...exact.flatMap((range) => lostIn(allocator, range)),
+      ]),
+    ],
+  });
+}
+
+function prefixOf(pool: OpenPoolInfo): Prefix {
+  return must(parsePrefix(pool.prefix));
+}
+
+function withoutEmpty(fields: Fields): Fields {
+  const isSet = (value: unknown): boolean =>
+    value !== undefined && (typeof value !== 'object' || Object.keys(value ?? {}).length > 0);
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => isSet(value)));
+}
+
+/**
+ * With ptp, a node's plain subnet was only its static share of the pool, which Hedgerow replaces with blocks. Any other
+ * subnet belongs to a link, a bridge or another program's routes, and stays.
+ */
+function isWidened(
+  { source, file, routes }: OldNetwork,
+  [range, ...others]: readonly Placed[],
+): boolean {
+  if (
+    source !== 'host-local' ||
+    file.main['type'] !== 'ptp' ||
+    range === undefined ||
+    others.length > 0
+  )
+    return false;
+  const { subnet, first, last, gateway, pool } = range;
+  const bottom = subnet.value + 1n;
+  const isPlain =
+    first.value === bottom &&
+    gateway?.value === bottom &&
+    last.value >= lastAddress(subnet).value - 1n;
+  const hasGateway = pool.gateway !== undefined || pool.subnet === 'block';
+  return (
+    isPlain &&
+    hasGateway &&
+    formatPrefix(subnet) !== pool.prefix &&
+    !routes.some((route) => 'gw' in route)
+  );
+}
+
+function widenedNote({ subnet, pool }: Placed): string {
+  return `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between nodes must follow Hedgerow's blocks`;
+}
+
+/** The first pool of each set, and the pools that follow when it is full. */
+function poolKeys(sets: readonly (readonly Placed[])[]): Fields {
+  const names = sets.map((set) => [...new Set(set.map(({ pool }) => pool.name))]);
+  const chains = names.filter((each) => each.length > 1).map(([first, ...rest]) => [first, rest]);
+  return {
+    pools: names.flatMap(([first]) => first ?? []),
+    fallbackPools: Object.fromEntries(chains),
   };
-  const without = exclude.length === 0 ? {} : { exclude };
-  const { runDir } = allocator;
-  const where = runDir === defaultRunDir ? {} : { runDir };
-  return ok({ ipam: { type: 'hedgerow-ipam', pools, ...kept, ...without, ...where }, objections });
 }
 
-/** A prefix that the allocator itself wrote. */
-function prefixIn(text: string): Prefix {
-  const parsed = parsePrefix(text);
-  if (!parsed.ok) throw new Error(parsed.error.message);
-  return parsed.value;
+/** The shortest way to give each range its prefix length and gateway: nothing, `gateway`, or `subnets`. */
+function subnetKeys(ranges: readonly Placed[], hasWidened: boolean): Fields {
+  const gatewayOf = ({ gateway }: Range): string | undefined => gateway && formatAddress(gateway);
+  const isPool = ({ subnet, pool }: Placed): boolean =>
+    pool.subnet === 'pool' && pool.prefix === formatPrefix(subnet);
+  const differing = ranges.filter(
+    (range) => !isPool(range) || gatewayOf(range) !== range.pool.gateway,
+  );
+  const [first] = differing;
+  if (first === undefined) return {};
+  const gateway = gatewayOf(first);
+  if (!hasWidened && ranges.every((range) => isPool(range) && gatewayOf(range) === gateway))
+    return { gateway: gateway ?? 'none' };
+  const bySubnet = new Map(
+    differing.map((range) => [formatPrefix(range.subnet), gatewayOf(range)]),
+  );
+  return { subnets: [...bySubnet].map(([subnet, gateway]) => withoutEmpty({ subnet, gateway })) };
 }
 
-/** The bridge is there, with an address; the plugin refuses to give it another one. */
-function bridgeObjections(main: Fields, range: Range, pool: OpenPoolInfo): readonly string[] {
-  const { subnet, gateway = pool.gateway } = range;
-  if (pool.prefix === formatPrefix(subnet) && pool.gateway === gateway) return [];
-  const has = `${String(main['bridge'] ?? 'cni0')} has ${gateway ?? 'no address'} of ${formatPrefix(subnet)}`;
-  const wants = `containers of pool ${pool.name} want ${pool.gateway ?? 'none'} of ${pool.prefix}`;
+/** What hedgerow-ipam never allocates in a subnet. */
+function reservedIn({ subnet, gateway }: Range): readonly Prefix[] {
+  const broadcast = subnet.family === 4 ? lastAddress(subnet) : undefined;
+  return [subnet, broadcast, gateway].flatMap((each) => (each ? [single(each)] : []));
+}
+
+/** The parts of the subnets that no range allocates. */
+function excludedBy(ranges: readonly Range[]): readonly Prefix[] {
+  const space = ranges.flatMap(spaceOf);
+  const reserved = ranges.flatMap(reservedIn);
+  return ranges
+    .flatMap(({ subnet }) => subtract(subnet, space))
+    .filter((part) => subtract(part, reserved).length > 0);
+}
+
+/** Addresses that the old allocator could allocate and Hedgerow reserves. */
+function lostIn(allocator: Pick<Allocator, 'probe'>, range: Placed): readonly string[] {
+  const space = spaceOf(range);
+  const isInSpace = (address: Address): boolean => space.some((part) => contains(part, address));
+  const own = reservedIn(range).filter(isInSpace).map(formatAddress);
+  const whole = prefixOf(range.pool);
+  const edges = [shifted(whole, 1n), shifted(lastAddress(whole), -1n)];
+  const router = range.pool.gateway === undefined ? [] : [must(parseAddress(range.pool.gateway))];
+  const ofPool = [...edges, ...router]
+    .filter(isInSpace)
+    .map(formatAddress)
+    .filter((each) => !own.includes(each));
   return [
-    `bridge ${has}, and new ${wants}: name another bridge in the file, or another type, such as ptp`,
+    ...own.map(
+      (each) => `${each} is no longer allocated: it is the gateway, network or broadcast address`,
+    ),
+    ...ofPool.flatMap((each) => {
+      const probed = allocator.probe(each);
+      return probed.ok || probed.error.code !== 'reserved'
+        ? []
+        : [`${each} is no longer allocated: pool ${range.pool.name} reserves or excludes it`];
+    }),
+    ...(range.pool.subnet === 'block'
+      ? [
+          `pool ${range.pool.name} has subnet=block and reserves up to three addresses of each block`,
+        ]
+      : []),
+    ...routerNote(range),
   ];
 }
 
-/** What of the subnet lies before its first address and after its last one, as few prefixes. */
-function outsideOf({ subnet, first, last }: Range): readonly Prefix[] {
-  const from = first?.value ?? subnet.value;
-  return subtract(subnet, between(subnet, from, (last ?? lastAddress(subnet)).value));
+function routerNote({ gateway, pool }: Placed): readonly string[] {
+  const text = gateway && contains(prefixOf(pool), gateway) ? formatAddress(gateway) : undefined;
+  if (text === undefined || text === pool.gateway) return [];
+  return [
+    `only this network skips its gateway ${text}: if other networks use pool ${pool.name}, run \`hedgerow pool set ${pool.name} exclude+=${text}\``,
+  ];
 }
 
-function between(prefix: Prefix, from: bigint, to: bigint): readonly Prefix[] {
-  const end = lastAddress(prefix).value;
-  if (end < from || prefix.value > to) return [];
-  if (prefix.value >= from && end <= to) return [prefix];
-  return (halves(prefix) ?? []).flatMap((half) => between(half, from, to));
+function poolObjections(
+  { subnets, statics, sets }: OldNetwork,
+  pools: readonly OpenPoolInfo[],
+): readonly string[] {
+  const missing = subnets
+    .filter((subnet) => !pools.some((pool) => covers(prefixOf(pool), subnet)))
+    .map((subnet) => {
+      const text = formatPrefix(subnet);
+      const part = pools.find((pool) => overlaps(prefixOf(pool), subnet));
+      const gateway = sets.flat().find((range) => range.subnet === subnet)?.gateway;
+      const router =
+        gateway && contains(subnet, gateway) ? `,gateway=${formatAddress(gateway)}` : '';
+      if (part === undefined)
+        return `no pool has ${text}: \`hedgerow pool add NAME=${text}${router}\` adds one`;
+      return `no pool has all of ${text}: pool ${part.name} is only ${part.prefix}. Use a pool that covers the whole subnet`;
+    });
+  const shared = statics.flatMap(({ address: { address } }) => {
+    const pool = pools.find((each) => contains(prefixOf(each), address));
+    return pool === undefined
+      ? []
+      : [
+          `ipam.addresses assigns ${formatAddress(address)} to every container, but an address of pool ${pool.name} belongs to one: remove it from the file`,
+        ];
+  });
+  return [...missing, ...shared];
 }
 
-/** An address that may be missing. */
-export function addressIn(value: unknown): Address | undefined {
-  const parsed = parseAddress(typeof value === 'string' ? value : '');
-  return parsed.ok ? parsed.value : undefined;
+function setObjections(sets: readonly (readonly Placed[])[]): readonly string[] {
+  const all = sets.flatMap((set, at) => set.map((range) => ({ ...range, at })));
+  return all.flatMap((one, index) =>
+    all.slice(index + 1).flatMap((other) => {
+      const both = `${formatPrefix(one.subnet)} and ${formatPrefix(other.subnet)}`;
+      if (one.at !== other.at && one.pool === other.pool)
+        return [
+          `a container gets an address from each of ${both}, but only one from pool ${one.pool.name}: use a separate pool for each, or remove one from the file`,
+        ];
+      const isSame =
+        one.subnet.length === other.subnet.length && one.gateway?.value === other.gateway?.value;
+      if (isSame || !overlaps(one.subnet, other.subnet)) return [];
+      return [
+        `the ranges in ${both} differ in gateway or prefix length, but hedgerow-ipam has one of each for a subnet: make them equal in the file`,
+      ];
+    }),
+  );
+}
+
+function fileObjections({ file, space }: OldNetwork): readonly string[] {
+  const misplaced = onlyInside.filter((key) => file.main[key] !== undefined);
+  return [
+    ...misplaced.map(
+      (key) =>
+        `"${key}" stands beside ipam, where it has no effect and hedgerow-ipam rejects it: move or remove it`,
+    ),
+    ...(/^(|0\.[1-4]\.0|0\.3\.1|1\.[01]\.0)$/.test(file.cniVersion)
+      ? []
+      : [
+          `hedgerow-ipam does not support cniVersion ${JSON.stringify(file.cniVersion)}: write 1.0.0 into the file`,
+        ]),
+    ...(space.length > 0 ? [] : ['the ranges and exclusions of the file leave no address']),
+  ];
+}
+
+/** The whole file, without what hedgerow-ipam would reject in a call. */
+function rewrite({ file }: OldNetwork, ipam: Fields): Pick<NewNetwork, 'text' | 'notes'> {
+  const notes: string[] = [];
+  const main: Record<string, unknown> = { ...file.main, ipam };
+  for (const key of ['capabilities', 'runtimeConfig']) {
+    const fields = main[key];
+    if (!isFields(fields) || !('ipRanges' in fields)) continue;
+    main[key] = { ...fields, ipRanges: undefined };
+    notes.push(`${key}.ipRanges is removed: the runtime no longer chooses the subnet`);
+  }
+  const isOld = ['', '0.1.0', '0.2.0'].includes(file.cniVersion);
+  if (isOld)
+    notes.push(
+      `cniVersion becomes ${raisedVersion} (it was ${file.cniVersion || 'missing'}): hedgerow-ipam needs 0.3.0 or later`,
+    );
+  return { text: file.rewritten(main, isOld ? raisedVersion : file.cniVersion), notes };
 }

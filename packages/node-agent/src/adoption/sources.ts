@@ -4,49 +4,40 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Allocator } from '../allocator/index.ts';
 import { readAddresses } from '../docker/index.ts';
 import { addressesHere } from '../leaks/index.ts';
-import { hostLocalRanges, readHostLocal } from './hostLocal.ts';
-import { type NetworkFile, readFormerFile, readJson } from './networkFile.ts';
-import { newIpam, type Range } from './newIpam.ts';
+import { newIpam } from './newIpam.ts';
+import { type ReadOptions, readLeases, readOldNetwork, type Source } from './oldNetwork.ts';
 import { planSteps } from './plan.ts';
 import type { Foreign, Plan } from './types.ts';
-import { readWhereabouts, whereaboutsRanges } from './whereabouts.ts';
 
 /** The file of a network whose addresses host-local has. Codes: `input`, `other-ipam`, `blind`, those of `Allocator`. */
 export function planHostLocal(allocator: Allocator, conf: string): Promise<Result<Plan>> {
-  return planFile(allocator, readFormerFile(conf, 'host-local'), hostLocalRanges, readHostLocal);
+  return planFile(allocator, conf, 'host-local', {});
 }
 
-/** The same with whereabouts. `pools`: a file with its IPPools, or none. */
+/** The same with whereabouts. `ippools`: a file with its IPPools, or none. */
 export function planWhereabouts(
   allocator: Allocator,
   conf: string,
-  pools: string | undefined,
+  ippools: string | undefined,
 ): Promise<Result<Plan>> {
-  const read = ({ name }: NetworkFile): Result<readonly Foreign[]> => {
-    if (pools === undefined) return ok([]);
-    const said = readJson(pools);
-    return said.ok ? readWhereabouts(name, said.value) : said;
-  };
-  return planFile(allocator, readFormerFile(conf, 'whereabouts'), whereaboutsRanges, read);
+  return planFile(allocator, conf, 'whereabouts', { ippools });
 }
 
 async function planFile(
   allocator: Allocator,
-  former: ReturnType<typeof readFormerFile>,
-  rangesOf: (file: NetworkFile) => Result<readonly Range[]>,
-  read: (file: NetworkFile) => Result<readonly Foreign[]>,
+  path: string,
+  source: Source,
+  options: ReadOptions,
 ): Promise<Result<Plan>> {
-  if (!former.ok) return former;
-  const { file, isDone } = former.value;
-  const ranges = rangesOf(file);
-  if (!ranges.ok) return ranges;
-  const made = newIpam(allocator, file, ranges.value);
+  const old = readOldNetwork(path, source, options);
+  if (!old.ok) return old;
+  const made = newIpam(allocator, old.value);
   if (!made.ok) return made;
-  const steps = await lookAt(allocator, read(file));
-  if (!steps.ok || isDone) return steps.ok ? ok({ ...steps.value, objections: [] }) : steps;
-  const { ipam, objections } = made.value;
-  const { path } = file;
-  const text = file.withIpam(ipam);
+  const leases = readLeases(old.value, options);
+  const steps = await lookAt(allocator, leases.ok ? ok(leases.value.held) : leases);
+  if (!steps.ok) return steps;
+  if (old.value.isDone) return ok({ ...steps.value, objections: [] });
+  const { ipam, text, objections } = made.value;
   return ok({ ...steps.value, file: { path, text, ipam }, objections });
 }
 

@@ -5,8 +5,9 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { contains, parseAddress } from '@hedgerow/core/address';
 import type { Allocator } from '../allocator/index.ts';
 import { fileErrorText } from '../report/index.ts';
-import { hostLocalFolder, hostLocalRanges, ownerFile, readHostLocal } from './hostLocal.ts';
-import { keptPath, readNetworkFile } from './networkFile.ts';
+import { hostLocalFolder, ownerFile, readHostLocal } from './hostLocal.ts';
+import { keptPath } from './networkFile.ts';
+import { readOldNetwork } from './oldNetwork.ts';
 import type { Foreign } from './types.ts';
 
 /** What is to go back. */
@@ -35,23 +36,22 @@ export function planWayBack(
   path: string,
   allocatorOf: (network: string) => Result<Allocator>,
 ): Result<WayBack> {
-  const file = readNetworkFile(keptPath(path), 'host-local');
-  if (!file.ok) return file;
-  const ranges = hostLocalRanges(file.value);
-  if (!ranges.ok) return ranges;
-  const before = readHostLocal(file.value);
+  const old = readOldNetwork(keptPath(path), 'host-local');
+  if (!old.ok) return old;
+  const { file, subnets } = old.value;
+  const before = readHostLocal(file);
   if (!before.ok) return before;
-  const allocator = allocatorOf(file.value.name);
+  const allocator = allocatorOf(file.name);
   const listed = allocator.ok ? allocator.value.list() : allocator;
   if (!listed.ok) return listed;
   const held = listed.value.map(({ address, attachment }) => ({
     address,
-    network: file.value.name,
+    network: file.name,
     ...attachment,
   }));
   const stranger = held.find(({ address }) => {
     const parsed = parseAddress(address);
-    return !parsed.ok || !ranges.value.some(({ subnet }) => contains(subnet, parsed.value));
+    return !parsed.ok || !subnets.some((subnet) => contains(subnet, parsed.value));
   });
   if (stranger !== undefined) {
     const who = `${stranger.container}:${stranger.interface} has ${stranger.address}`;
@@ -64,8 +64,8 @@ export function planWayBack(
   const has = new Set(held.map(({ address }) => address));
   return ok({
     held,
-    stale: before.value.filter(({ address }) => !has.has(address)),
-    folder: hostLocalFolder(file.value),
+    stale: before.value.held.filter(({ address }) => !has.has(address)),
+    folder: hostLocalFolder(file),
     text: readFileSync(keptPath(path), 'utf8'),
   });
 }

@@ -1,84 +1,209 @@
 /**
- * whereabouts: objects of Kubernetes, `IPPool`, each with a range and who has what of it, on all nodes:
+ * The configuration of whereabouts: the `ipam` section, completed from its flat file.
  * https://github.com/k8snetworkplumbingwg/whereabouts/blob/master/doc/extended-configuration.md
  */
+import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
-  bitsOf,
-  enclosingPrefix,
+  type Address,
+  contains,
   formatAddress,
+  formatPrefix,
+  lastAddress,
   type Prefix,
-  parseAddress,
-  parsePrefix,
+  sizeOf,
 } from '@hedgerow/core/address';
-import { type Fields, fieldsIn, isFields, type NetworkFile, textOf } from './networkFile.ts';
-import { addressIn, type Range } from './newIpam.ts';
-import type { Foreign } from './types.ts';
+import * as z from 'zod';
+import { parseJson, readText } from './documents.ts';
+import {
+  addressIn,
+  badFile,
+  cidr,
+  cidrIn,
+  type Fields,
+  goObject,
+  optionalAddress,
+  readAs,
+  routeList,
+  textAs,
+  unlessEmpty,
+} from './goJson.ts';
+import type { NetworkFile } from './networkFile.ts';
+import { type Range, type Settings, shifted, single } from './ranges.ts';
 
-/** What `kubectl get ippools.whereabouts.cni.cncf.io -A -o json` prints. Code: `input`. */
-export function readWhereabouts(network: string, pools: Fields): Result<readonly Foreign[]> {
-  const items = fieldsIn(pools['items'] ?? [pools]);
-  const found: Foreign[] = [];
-  for (const { spec } of items) {
-    const { range, allocations } = isFields(spec) ? spec : {};
-    const first = parseAddress(textOf(range).split('/')[0] ?? '');
-    if (!first.ok || !isFields(allocations))
-      return refuse(
-        'input',
-        'The file must have IPPools of whereabouts, as kubectl prints them with -o json.',
-      );
-    for (const [offset, held] of Object.entries(allocations)) {
-      if (!isFields(held) || !/^\d+$/.test(offset)) continue;
-      const { family, value } = first.value;
-      found.push({
-        address: formatAddress({ family, value: value + BigInt(offset) }),
-        network,
-        container: textOf(held['id']),
-        // Before 0.7 it was not said; Multus calls the first one so.
-        interface: textOf(held['ifname']) || 'net1',
-        name: textOf(held['podref']),
-      });
-    }
-  }
-  return ok(found);
+/** whereabouts reads the first of these that exists. */
+const flatFiles = ['/etc/kubernetes', '/etc', '/host/etc'].map(
+  (root) => `${root}/cni/net.d/whereabouts.d/whereabouts.conf`,
+);
+
+/** Keys about whereabouts' own storage, locks and logs. They do not affect what a container gets. */
+const operational = [
+  ...['datastore', 'kubernetes', 'log_file', 'log_level', 'reconciler_cron_expression'],
+  ...['leader_lease_duration', 'leader_renew_deadline', 'leader_retry_period', 'sleep_for_race'],
+  ...['etcd_host', 'etcd_username', 'etcd_password', 'etcd_key_file', 'etcd_cert_file'],
+  ...['etcd_ca_cert_file', 'enable_overlapping_ranges'],
+];
+
+const span = textAs(spanIn, 'a CIDR or FIRST-LAST/LENGTH');
+
+const bounds = {
+  range_start: optionalAddress,
+  range_end: optionalAddress,
+  exclude: z.array(textAs(excludedIn, 'a CIDR or an IP address')).optional(),
+};
+
+const texts = z.array(z.string()).optional();
+
+const section = goObject({
+  ...Object.fromEntries(operational.map((key) => [key, z.unknown().optional()])),
+  ...bounds,
+  type: z.string().optional(),
+  name: z.string().optional(),
+  range: unlessEmpty(span),
+  ipRanges: z.array(goObject({ ...bounds, range: span })).optional(),
+  gateway: optionalAddress,
+  routes: routeList.optional(),
+  dns: goObject({
+    nameservers: texts,
+    domain: z.string().optional(),
+    search: texts,
+    options: texts,
+  }).optional(),
+  addresses: z.array(goObject({ address: cidr, gateway: optionalAddress })).optional(),
+  configuration_path: z.string().optional(),
+  network_name: z.string().optional(),
+  node_slice_size: z.string().optional(),
+});
+
+type Section = z.output<typeof section>;
+type Written = NonNullable<Section['ipRanges']>[number];
+
+/** How whereabouts names the IPPools of a network. */
+export interface PoolNaming {
+  /** `network_name`, or ''. */
+  readonly network: string;
+  /** True if each node has an IPPool of its own. */
+  readonly isSliced: boolean;
 }
 
-/** Ranges as the configuration has them: one in `ipam` itself, or `ipRanges`. Code: `input`. */
-export function whereaboutsRanges({
-  path,
-  ipam,
-}: Pick<NetworkFile, 'path' | 'ipam'>): Result<readonly Range[]> {
-  const all = [...(ipam['range'] === undefined ? [] : [ipam]), ...fieldsIn(ipam['ipRanges'])];
-  const ranges = all.map(rangeOf);
-  if (all.length > 0 && !ranges.includes(undefined))
-    return ok(ranges.flatMap((range) => range ?? []));
-  return refuse('input', `${path} names no valid range for whereabouts.`);
+/** What whereabouts makes of a file. Code: `input`. */
+export function whereaboutsSettings(
+  file: Pick<NetworkFile, 'path' | 'ipam' | 'main'>,
+): Result<Settings & { readonly naming: PoolNaming }> {
+  const notes: string[] = [];
+  const own = readAs(section, file.ipam, file.path, 'ipam');
+  const merged = own.ok ? withFlatFile(own.value, notes) : own;
+  if (!merged.ok) return merged;
+  const all = merged.value;
+  const { range, ipRanges = [], routes = [], dns = {}, addresses = [] } = all;
+  const written = [...(range === undefined ? [] : [{ ...all, range }]), ...ipRanges];
+  if (written.length === 0) return badFile(file.path, 'ipam has no "range" or "ipRanges"');
+  const small = written.find((each) => sizeOf(each.range.subnet) < 4n);
+  if (small !== undefined)
+    return badFile(
+      file.path,
+      `range ${formatPrefix(small.range.subnet)} is too small for whereabouts`,
+    );
+  const naming = { network: all.network_name ?? '', isSliced: Boolean(all.node_slice_size) };
+  const sets = written.map((each) => {
+    const { subnet } = each.range;
+    const gateway = gatewayOf(subnet, all.gateway, file.main);
+    return [{ ...rangeOf(naming.isSliced ? { range: { subnet } } : each, notes), gateway }];
+  });
+  notes.push(...unusedIn(all, written));
+  return ok({ sets, routes, dns, statics: addresses, notes, naming });
 }
 
-/** `192.0.2.5-192.0.2.9/24` has its first and last address in it; `192.0.2.5/24` says what the subnet is. */
-function rangeOf(fields: Fields): Range | undefined {
-  const [start = '', rest] = textOf(fields['range']).split('-');
-  const [firstText, length] = (rest ?? start).split('/');
-  const subnet = networkOf(rest === undefined ? (firstText ?? '') : start, Number(length));
-  if (subnet === undefined) return undefined;
-  const first = fields['range_start'] ?? (rest === undefined ? undefined : start);
-  const last = fields['range_end'] ?? (rest === undefined ? undefined : firstText);
-  const excluded = Array.isArray(fields['exclude']) ? fields['exclude'] : [];
-  const gateway = addressIn(fields['gateway']);
-  return {
-    subnet,
-    first: addressIn(first),
-    last: addressIn(last),
-    excluded: excluded.flatMap((text) => {
-      const prefix = parsePrefix(textOf(text));
-      return prefix.ok ? [prefix.value] : [];
-    }),
-    ...(gateway === undefined ? {} : { gateway: formatAddress(gateway) }),
+function unusedIn(all: Section, written: readonly Written[]): readonly string[] {
+  const loose = Object.keys(bounds).filter((key) => all.range === undefined && key in all);
+  const own = operational.filter((key) => key in all);
+  const notes = loose.map(
+    (key) => `ipam.${key} is not carried over: whereabouts ignores it without ipam.range`,
+  );
+  if (own.length > 0)
+    notes.push(`not carried over, because only whereabouts itself needs them: ${own.join(', ')}`);
+  if (all.network_name)
+    notes.push(
+      'network_name only selects the IPPools to read: Hedgerow allocates each address once over all networks',
+    );
+  if (all.node_slice_size)
+    notes.push(
+      'node_slice_size is not carried over, because nodes own blocks of the pool. Neither are range_start, range_end and exclude, which whereabouts ignores beside it',
+    );
+  if (written.some(({ range }) => all.gateway && all.gateway.family !== range.subnet.family))
+    notes.push('ipam.gateway is carried over for addresses of its own family only');
+  return notes;
+}
+
+/** The flat file supplies each setting that the network leaves empty. */
+function withFlatFile(own: Section, notes: string[]): Result<Section> {
+  const path = own.configuration_path || flatFiles.find((each) => existsSync(each));
+  if (path === undefined) return ok(own);
+  const text = readText(path, 'configuration file');
+  if (!text.ok)
+    return refuse('input', `whereabouts' flat file (configuration_path) ${text.error.message}`);
+  const json = parseJson(path, text.value);
+  const flat = json.ok ? readAs(section, json.value, path, '') : json;
+  if (!flat.ok) return flat;
+  notes.push(`settings from ${path} are copied: later changes of that file have no effect`);
+  const dns = { ...flat.value.dns, ...filled(own.dns ?? {}) };
+  return ok({ ...flat.value, ...filled(own), dns });
+}
+
+function filled<T extends object>(fields: T): Partial<T> {
+  const set = Object.entries(fields).filter(
+    ([, value]) => value !== undefined && value.length !== 0,
+  );
+  return Object.fromEntries(set) as Partial<T>;
+}
+
+/** Without a gateway from whereabouts, a bridge that is a gateway takes the first address. */
+function gatewayOf(subnet: Prefix, named: Address | undefined, main: Fields): Address | undefined {
+  if (named?.family === subnet.family) return named;
+  const isGateway = Object.entries(main).some(
+    ([key, value]) => /^is(Default)?Gateway$/i.test(key) && value === true,
+  );
+  return main['type'] === 'bridge' && isGateway ? shifted(subnet, 1n) : undefined;
+}
+
+/** whereabouts ignores a bound outside the usable addresses, and an end before the start. */
+function rangeOf(
+  { range, range_start, range_end, exclude = [] }: Written,
+  notes: string[],
+): Omit<Range, 'gateway'> {
+  const { subnet } = range;
+  const top = shifted(lastAddress(subnet), -1n);
+  const within = (bound: Address | undefined, from: Address): Address | undefined => {
+    if (bound === undefined) return undefined;
+    if (contains(subnet, bound) && bound.value >= from.value && bound.value <= top.value)
+      return bound;
+    notes.push(
+      `the bound ${formatAddress(bound)} of range ${formatPrefix(subnet)} is not carried over: whereabouts ignores it`,
+    );
+    return undefined;
   };
+  if (range.first && (range_start || range_end))
+    notes.push(
+      'range_start and range_end are not carried over: whereabouts ignores them beside a range FIRST-LAST',
+    );
+  const bottom = shifted(subnet, 1n);
+  const first = within(range.first ?? range_start, bottom) ?? bottom;
+  return { subnet, first, last: within(range.last ?? range_end, first) ?? top, excluded: exclude };
 }
 
-function networkOf(text: string, length: number): Prefix | undefined {
-  const address = parseAddress(text);
-  const isFine = address.ok && Number.isInteger(length) && length <= bitsOf(address.value.family);
-  return isFine ? enclosingPrefix(address.value, length) : undefined;
+/** `192.0.2.5-192.0.2.9/24` includes its bounds; `192.0.2.5/24` only identifies the subnet. */
+function spanIn(text: string): { subnet: Prefix; first?: Address; last?: Address } | undefined {
+  const dash = text.indexOf('-');
+  const end = cidrIn(text.slice(dash + 1));
+  if (end === undefined) return undefined;
+  if (dash < 0) return { subnet: end.prefix };
+  const first = addressIn(text.slice(0, dash));
+  return first && contains(end.prefix, first)
+    ? { subnet: end.prefix, first, last: end.address }
+    : undefined;
+}
+
+function excludedIn(text: string): Prefix | undefined {
+  const address = addressIn(text);
+  return address === undefined ? cidrIn(text)?.prefix : single(address);
 }

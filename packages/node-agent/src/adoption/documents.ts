@@ -1,0 +1,110 @@
+/** Files of JSON or YAML as runtimes and kubectl have them: one object, a list, or several YAML documents. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { parseAllDocuments } from 'yaml';
+import { fileErrorText, type InputKind, readInputText } from '../report/index.ts';
+import { badFile, type Fields, isFields } from './goJson.ts';
+
+/** One object of a file. */
+export interface Item {
+  readonly fields: Fields;
+  /** The text of the whole file with this item's `spec.config` replaced. */
+  withConfig(config: string): string;
+}
+
+/** The objects of a file, with Kubernetes lists unpacked. */
+export interface Documents {
+  readonly items: readonly Item[];
+  readonly isJson: boolean;
+}
+
+interface Parsed {
+  readonly value: unknown;
+  replaced(keys: readonly (string | number)[], text: string): string;
+}
+
+/** The text of a file. Code: `input`. */
+export function readText(path: string, kind: InputKind): Result<string> {
+  try {
+    return ok(readInputText(path, kind));
+  } catch (error) {
+    return refuse('input', `${path} cannot be read: ${fileErrorText(error)}. Nothing was changed.`);
+  }
+}
+
+/** Text that begins like JSON must be JSON; any other is YAML. Code: `input`. */
+export function readDocuments(path: string, kind: InputKind): Result<Documents> {
+  const text = readText(path, kind);
+  if (!text.ok) return text;
+  const isJson = /^\s*[{[]/.test(text.value);
+  const parsed = isJson ? fromJson(path, text.value) : fromYaml(path, text.value);
+  if (!parsed.ok) return parsed;
+  const items: Item[] = [];
+  for (const { value, replaced } of parsed.value) {
+    if (isFields(value) && isFields(value['metadata']) && value['metadata']['continue'])
+      return badFile(path, 'it is one page of a longer list: save the whole list with kubectl');
+    for (const [keys, fields] of unpacked(value)) {
+      if (!isFields(fields)) return badFile(path, 'it must contain JSON or YAML objects');
+      items.push({ fields, withConfig: (config) => replaced([...keys, 'spec', 'config'], config) });
+    }
+  }
+  return parsed.value.length > 0 ? ok({ items, isJson }) : badFile(path, 'it is empty');
+}
+
+function unpacked(value: unknown): readonly (readonly [readonly (string | number)[], unknown])[] {
+  if (Array.isArray(value)) return value.map((each, at) => [[at], each]);
+  if (!isFields(value) || !('items' in value)) return [[[], value]];
+  const items = value['items'] ?? [];
+  return Array.isArray(items) ? items.map((each, at) => [['items', at], each]) : [[[], items]];
+}
+
+/** Code: `input`. */
+export function parseJson(path: string, text: string): Result<unknown> {
+  try {
+    return ok(JSON.parse(text));
+  } catch (error) {
+    return badFile(path, `it is not valid JSON: ${(error as Error).message}`);
+  }
+}
+
+/** JSON as import writes it. */
+export function jsonText(value: unknown): string {
+  return `${JSON.stringify(value, undefined, 2)}\n`;
+}
+
+function fromJson(path: string, text: string): Result<readonly Parsed[]> {
+  const parsed = parseJson(path, text);
+  if (!parsed.ok) return parsed;
+  const { value } = parsed;
+  return ok([{ value, replaced: (keys, by) => jsonText(replacedIn(value, keys, by)) }]);
+}
+
+function replacedIn(value: unknown, keys: readonly (string | number)[], by: string): unknown {
+  const [key, ...rest] = keys;
+  if (key === undefined) return by;
+  if (Array.isArray(value)) return value.map((x, at) => (at === key ? replacedIn(x, rest, by) : x));
+  return { ...(value as Fields), [key]: replacedIn((value as Fields)[key], rest, by) };
+}
+
+function fromYaml(path: string, text: string): Result<readonly Parsed[]> {
+  try {
+    // The check for repeated keys takes quadratic time, and an IPPool has a key for each address.
+    const all = parseAllDocuments(text, { uniqueKeys: false, merge: true });
+    const [error] = all.flatMap(({ errors }) => errors);
+    if (error !== undefined) return notYaml(path, error);
+    const parsed = all.map((document): Parsed => {
+      const replaced: Parsed['replaced'] = (keys, by) => {
+        const changed = document.clone();
+        changed.setIn(keys, Object.assign(changed.createNode(by), { type: 'BLOCK_LITERAL' }));
+        return all.map((each) => (each === document ? changed : each).toString()).join('');
+      };
+      return { value: document.toJS(), replaced };
+    });
+    return ok(parsed.filter(({ value }) => value !== null));
+  } catch (error) {
+    return notYaml(path, error as Error);
+  }
+}
+
+function notYaml(path: string, { message }: Error): Result<never> {
+  return badFile(path, `it is neither JSON nor YAML: ${message.replace(/:?\n.*/s, '')}`);
+}

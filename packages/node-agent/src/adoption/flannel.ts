@@ -1,0 +1,102 @@
+/**
+ * flannel's CNI plugin builds the configuration of another plugin at each call, and always inserts host-local's `ranges`.
+ * Import therefore writes that configuration out: https://github.com/flannel-io/cni-plugin#operation
+ */
+import { existsSync } from 'node:fs';
+import { ok, type Result } from '@hedgerow/core';
+import { formatPrefix, type Prefix } from '@hedgerow/core/address';
+import * as z from 'zod';
+import { readText } from './documents.ts';
+import { badFile, cidr, cidrIn, type Fields, goObject, readAs, respell, textAs } from './goJson.ts';
+import type { NetworkFile } from './networkFile.ts';
+
+const plugin = goObject({
+  type: z.string(),
+  name: z.string().optional(),
+  cniVersion: z.string().optional(),
+  subnetFile: z.string().default('/run/flannel/subnet.env'),
+  dataDir: z.string().optional(),
+  delegate: z.record(z.string(), z.unknown()).default({}),
+  ipam: z.unknown().optional(),
+  capabilities: z.unknown().optional(),
+  runtimeConfig: z.unknown().optional(),
+});
+
+const networks = z
+  .preprocess(
+    (text) => String(text).split(','),
+    z.array(textAs((text) => cidrIn(text)?.prefix, 'a CIDR')),
+  )
+  .default([]);
+
+const environment = z.object({
+  FLANNEL_NETWORK: networks,
+  FLANNEL_IPV6_NETWORK: networks,
+  FLANNEL_SUBNET: cidr.optional(),
+  FLANNEL_IPV6_SUBNET: cidr.optional(),
+  FLANNEL_MTU: textAs(
+    (text) => (/^\d+$/.test(text) ? Number(text) : undefined),
+    'a number',
+  ).optional(),
+  FLANNEL_IPMASQ: z.string().optional(),
+});
+
+/** A flannel network as the plugin that flannel delegates to sees it. */
+export interface Delegated {
+  readonly file: NetworkFile;
+  /** The range of all nodes; empty without flannel's subnet file. */
+  readonly clusterSubnets: readonly Prefix[];
+  readonly notes: readonly string[];
+}
+
+/** `given`: this node's subnets, for use without flannel's subnet file. Code: `input`. */
+export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<Delegated> {
+  const { path } = file;
+  const read = readAs(plugin, file.main, path, 'flannel');
+  if (!read.ok) return read;
+  const { subnetFile, delegate, capabilities, runtimeConfig } = read.value;
+  const hasFile = existsSync(subnetFile);
+  const env = readEnvironment(subnetFile, hasFile);
+  if (!env.ok) return env;
+  const { FLANNEL_SUBNET, FLANNEL_IPV6_SUBNET, FLANNEL_MTU: mtu, FLANNEL_IPMASQ } = env.value;
+  const subnets = hasFile
+    ? [FLANNEL_SUBNET, FLANNEL_IPV6_SUBNET].flatMap((each) => each?.prefix ?? [])
+    : given;
+  if (subnets.length === 0)
+    return badFile(
+      path,
+      hasFile
+        ? `flannel's ${subnetFile} has no FLANNEL_SUBNET`
+        : `flannel takes the subnet from ${subnetFile}, which does not exist: pass this node's subnet with --subnet`,
+    );
+  const clusterSubnets = [...env.value.FLANNEL_NETWORK, ...env.value.FLANNEL_IPV6_NETWORK];
+  const own = respell(file.ipam, ['routes', 'ranges']);
+  if (!own.ok) return badFile(path, `ipam ${own.error.message}`);
+  const routes = own.value['routes'] ?? [];
+  const toCluster = clusterSubnets.map((each) => ({ dst: formatPrefix(each) }));
+  const ipam = {
+    ...own.value,
+    ranges: subnets.map((each) => [{ subnet: formatPrefix(each) }]),
+    routes: Array.isArray(routes) ? [...routes, ...toCluster] : routes,
+  };
+  const type = delegate['type'] ?? 'bridge';
+  const ipMasq = FLANNEL_IPMASQ === undefined ? undefined : FLANNEL_IPMASQ !== 'true';
+  const isGateway = type === 'bridge' ? true : undefined;
+  const main: Fields = { type, mtu, ipMasq, isGateway, ...delegate, capabilities, runtimeConfig };
+  const notes = [
+    `the flannel plugin is replaced by the ${String(type)} plugin that it calls. Keep flanneld for the routes, and stop its installer (or k3s) from writing this file again`,
+    ...(hasFile
+      ? []
+      : [
+          `${subnetFile} does not exist, so the mtu, ipMasq and cluster route that flannel takes from it are not carried over: add them to the new file`,
+        ]),
+  ];
+  return ok({ file: { ...file, main, ipam }, clusterSubnets, notes });
+}
+
+function readEnvironment(path: string, exists: boolean): Result<z.output<typeof environment>> {
+  const text = exists ? readText(path, 'configuration file') : ok('');
+  if (!text.ok) return text;
+  const pairs = text.value.split('\n').map((line) => line.trim().split(/=(.*)/, 2));
+  return readAs(environment, Object.fromEntries(pairs), path, '');
+}

@@ -1,0 +1,117 @@
+/** The allocations of whereabouts on all nodes, from a dump of its IPPool objects. */
+import { ok, type Result } from '@hedgerow/core';
+import { contains, covers, formatAddress, overlaps, type Prefix } from '@hedgerow/core/address';
+import * as z from 'zod';
+import { readDocuments } from './documents.ts';
+import { badFile, cidr, goObject, isFields, readAs } from './goJson.ts';
+import { type Leases, shifted } from './ranges.ts';
+import type { Foreign } from './types.ts';
+import type { PoolNaming } from './whereabouts.ts';
+
+const dumpCommand = 'kubectl get ippools.whereabouts.cni.cncf.io -A -o json';
+
+/** Other objects of whereabouts, which repeat what the IPPools say. */
+const companions: readonly unknown[] = ['OverlappingRangeIPReservation', 'NodeSlicePool'];
+
+const allocation = goObject({
+  id: z.string().default(''),
+  podref: z.string().default(''),
+  ifname: z.string().default(''),
+});
+
+const ipPool = z.object({
+  metadata: z.object({ name: z.string().optional() }).nullish(),
+  spec: goObject({ range: cidr, allocations: z.record(z.string(), allocation).default({}) }),
+});
+
+type IpPool = z.output<typeof ipPool>;
+
+/** The network whose allocations are wanted. */
+interface Wanted {
+  readonly network: string;
+  readonly subnets: readonly Prefix[];
+  readonly naming: PoolNaming;
+}
+
+/** Reads a dump of any number of networks, and keeps the allocations in the subnets of one. Code: `input`. */
+export function readIpPools(path: string, wanted: Wanted): Result<Leases> {
+  const all = poolsIn(path);
+  if (!all.ok) return all;
+  const { subnets, naming } = wanted;
+  const near = all.value.filter(({ spec }) =>
+    subnets.some((each) => overlaps(each, spec.range.prefix)),
+  );
+  const pools = near.filter((pool) => isOfNetwork(pool, naming));
+  const held: Foreign[] = [];
+  for (const pool of pools) {
+    const found = allocationsIn(path, pool, wanted);
+    if (!found.ok) return found;
+    for (const each of found.value) held.push(each);
+  }
+  const isPoolOf = (subnet: Prefix, { spec }: IpPool): boolean =>
+    covers(subnet, spec.range.prefix) && (naming.isSliced || covers(spec.range.prefix, subnet));
+  const isFound = subnets.every((subnet) => pools.some((pool) => isPoolOf(subnet, pool)));
+  const notes = near
+    .filter((pool) => !pools.includes(pool))
+    .map(
+      ({ metadata }) =>
+        `IPPool ${metadata?.name} overlaps this network but has another network_name, and is skipped`,
+    );
+  return ok({ held, isFound, where: path, notes });
+}
+
+function poolsIn(path: string): Result<readonly IpPool[]> {
+  const read = readDocuments(path, 'IPPool dump');
+  if (!read.ok) return read;
+  const pools: IpPool[] = [];
+  for (const [at, { fields }] of read.value.items.entries()) {
+    const { kind = 'IPPool', spec } = fields;
+    if (companions.includes(kind)) continue;
+    if (kind !== 'IPPool' || !isFields(spec) || 'cidr' in spec)
+      return badFile(
+        path,
+        `object ${at + 1} is not an IPPool of whereabouts: save the output of \`${dumpCommand}\``,
+      );
+    const pool = readAs(ipPool, fields, `${path}, IPPool ${at + 1}`, '');
+    if (!pool.ok) return pool;
+    pools.push(pool.value);
+  }
+  return ok(pools);
+}
+
+/** An IPPool is named `[NETWORK-][NODE-]RANGE`. One with any other name counts, so that its addresses stay protected. */
+function isOfNetwork({ metadata, spec }: IpPool, { network, isSliced }: PoolNaming): boolean {
+  const { address, prefix } = spec.range;
+  const range = `${formatAddress(address).replaceAll(':', '-')}-${prefix.length}`;
+  const name = metadata?.name ?? '';
+  if (!`-${name}`.endsWith(`-${range}`)) return true;
+  const [head, own] = [name.slice(0, -range.length), network === '' ? '' : `${network}-`];
+  return isSliced ? head.startsWith(own) : head === own;
+}
+
+/** Each key is the offset of an address from the address in `spec.range`. */
+function allocationsIn(
+  path: string,
+  { spec }: IpPool,
+  { network, subnets }: Wanted,
+): Result<readonly Foreign[]> {
+  const held: Foreign[] = [];
+  for (const [offset, { id, podref, ifname }] of Object.entries(spec.allocations)) {
+    const address = /^\d+$/.test(offset) ? shifted(spec.range.address, BigInt(offset)) : undefined;
+    if (address === undefined || !contains(spec.range.prefix, address))
+      return badFile(
+        path,
+        `the allocation ${JSON.stringify(offset)} is not an offset in the IPPool of ${formatAddress(spec.range.address)}`,
+      );
+    if (!subnets.some((subnet) => contains(subnet, address))) continue;
+    // whereabouts before 0.7 records no interface; Multus names the first one net1.
+    held.push({
+      address: formatAddress(address),
+      network,
+      container: id,
+      interface: ifname || 'net1',
+      name: podref,
+    });
+  }
+  return ok(held);
+}

@@ -1,0 +1,113 @@
+/** Reads a network as its old allocator reads it. docs/reference/import-files.md describes the formats. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix, mergePrefixes, type Prefix } from '@hedgerow/core/address';
+import { delegated } from './flannel.ts';
+import { badFile, cidrIn } from './goJson.ts';
+import { hostLocalSettings, readHostLocal } from './hostLocal.ts';
+import { readIpPools } from './ipPools.ts';
+import { type NetworkFile, readFormerFile } from './networkFile.ts';
+import { type Leases, type Settings, spaceOf } from './ranges.ts';
+import { type PoolNaming, whereaboutsSettings } from './whereabouts.ts';
+
+/** The allocators whose files import reads. */
+export type Source = 'host-local' | 'whereabouts';
+
+/** What the operator adds to the file of a network. */
+export interface ReadOptions {
+  /** `--subnet`: this node's subnets, for a file that takes them from elsewhere. */
+  readonly subnets?: readonly string[] | undefined;
+  /** `--network`: the name of a configuration without one, or of one NetworkAttachmentDefinition among several. */
+  readonly name?: string | undefined;
+  /** `--ippools`: a dump of whereabouts' IPPools. */
+  readonly ippools?: string | undefined;
+}
+
+/** A network before its import. */
+export interface OldNetwork extends Settings {
+  readonly source: Source;
+  readonly file: NetworkFile;
+  /** True if the file is rewritten already, and `file` is the kept copy. */
+  readonly isDone: boolean;
+  /** The subnets of the ranges: this node's with host-local, those of all nodes with whereabouts. */
+  readonly subnets: readonly Prefix[];
+  /** Exactly the addresses that the old allocator can allocate with this file. */
+  readonly space: readonly Prefix[];
+  /** The range of all nodes; empty if the source does not say. */
+  readonly clusterSubnets: readonly Prefix[];
+  /** whereabouts only. */
+  readonly naming?: PoolNaming;
+}
+
+type Read = Settings & Pick<OldNetwork, 'file' | 'clusterSubnets' | 'naming'>;
+
+/** Reads `conf`, or its kept copy once it is rewritten. Codes: `input`, `other-ipam`, `usage`. */
+export function readOldNetwork(
+  conf: string,
+  source: Source,
+  options: ReadOptions = {},
+): Result<OldNetwork> {
+  const given: Prefix[] = [];
+  for (const text of (options.subnets ?? []).flatMap((each) => each.split(','))) {
+    const prefix = cidrIn(text.trim())?.prefix;
+    if (prefix === undefined)
+      return refuse(
+        'usage',
+        `--subnet must be a CIDR such as 10.244.1.0/24, not ${JSON.stringify(text)}.`,
+      );
+    given.push(prefix);
+  }
+  const former = readFormerFile(conf, source, options.name);
+  if (!former.ok) return former;
+  const { file, isDone } = former.value;
+  const read = source === 'host-local' ? fromHostLocal(file, given) : fromWhereabouts(file);
+  if (!read.ok) return read;
+  const subnets = subnetsOf(read.value);
+  const names = subnets.map(formatPrefix);
+  const unused = given.map(formatPrefix).find((each) => !names.includes(each));
+  if (unused !== undefined)
+    return badFile(
+      file.path,
+      `the network uses ${names.join(', ')}, not --subnet ${unused}: correct or omit the option`,
+    );
+  const space = mergePrefixes(read.value.sets.flat().flatMap(spaceOf));
+  return ok({ ...read.value, source, isDone, subnets, space });
+}
+
+/** What the old allocator has allocated in a network. Code: `input`. */
+export function readLeases(old: OldNetwork, { ippools }: ReadOptions = {}): Result<Leases> {
+  const { file, subnets, naming } = old;
+  if (naming === undefined) return readHostLocal(file);
+  if (ippools === undefined) return ok({ held: [], isFound: false, where: '', notes: [] });
+  return readIpPools(ippools, { network: file.name, subnets, naming });
+}
+
+function subnetsOf({ sets }: Settings): readonly Prefix[] {
+  return [...new Map(sets.flat().map(({ subnet }) => [formatPrefix(subnet), subnet])).values()];
+}
+
+function fromHostLocal(file: NetworkFile, given: readonly Prefix[]): Result<Read> {
+  const plain =
+    file.main['type'] === 'flannel'
+      ? delegated(file, given)
+      : ok({ file, clusterSubnets: [], notes: [] });
+  if (!plain.ok) return plain;
+  const settings = hostLocalSettings(plain.value.file, given);
+  if (!settings.ok) return settings;
+  return ok({
+    ...plain.value,
+    ...settings.value,
+    notes: [...plain.value.notes, ...settings.value.notes],
+  });
+}
+
+function fromWhereabouts(file: NetworkFile): Result<Read> {
+  if (file.main['type'] === 'flannel')
+    return badFile(
+      file.path,
+      'flannel passes host-local\'s "ranges" to its IPAM plugin, which hedgerow-ipam rejects: write the plugin that flannel delegates to into the file',
+    );
+  const settings = whereaboutsSettings(file);
+  return settings.ok
+    ? ok({ ...settings.value, file, clusterSubnets: subnetsOf(settings.value) })
+    : settings;
+}

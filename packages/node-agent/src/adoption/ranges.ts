@@ -1,0 +1,71 @@
+/** What import knows of the old allocator's configuration, whichever allocator that is. */
+import {
+  type Address,
+  bitsOf,
+  enclosingPrefix,
+  halves,
+  lastAddress,
+  type Prefix,
+  subtract,
+} from '@hedgerow/core/address';
+import type { Fields, HostPrefix } from './goJson.ts';
+import type { Foreign } from './types.ts';
+
+/** Addresses of one subnet that the old allocator allocates. */
+export interface Range {
+  readonly subnet: Prefix;
+  /** Inclusive, like `last`. */
+  readonly first: Address;
+  readonly last: Address;
+  /** The gateway that containers get, named or implied. */
+  readonly gateway: Address | undefined;
+  readonly excluded: readonly Prefix[];
+}
+
+/** The effect of an old `ipam` section. */
+export interface Settings {
+  /** A container gets one address of each set. */
+  readonly sets: readonly (readonly Range[])[];
+  readonly routes: readonly Fields[];
+  readonly dns: Fields;
+  /** Addresses that every container gets in addition. */
+  readonly statics: readonly {
+    readonly address: HostPrefix;
+    readonly gateway?: Address | undefined;
+  }[];
+  /** Settings that are not carried over or change their meaning, for the operator. */
+  readonly notes: readonly string[];
+}
+
+/** What the old allocator has allocated. */
+export interface Leases {
+  /** host-local: on this node. whereabouts: on all nodes. `container` is '' where the record names none. */
+  readonly held: readonly Foreign[];
+  /** False if the lease directory, or the IPPool of a range, was not there to be read. */
+  readonly isFound: boolean;
+  /** The directory or file that was read; '' if none was named. */
+  readonly where: string;
+  readonly notes: readonly string[];
+}
+
+/** The prefix that contains only this address. */
+export function single(address: Address): Prefix {
+  return enclosingPrefix(address, bitsOf(address.family));
+}
+
+/** The address `count` places further on. */
+export function shifted({ family, value }: Address, count: bigint): Address {
+  return { family, value: value + count };
+}
+
+/** Every address that a range can allocate, as few prefixes. */
+export function spaceOf({ subnet, first, last, excluded }: Range): readonly Prefix[] {
+  return between(subnet, first.value, last.value).flatMap((part) => subtract(part, excluded));
+}
+
+function between(prefix: Prefix, from: bigint, to: bigint): readonly Prefix[] {
+  const end = lastAddress(prefix).value;
+  if (end < from || prefix.value > to) return [];
+  if (prefix.value >= from && end <= to) return [prefix];
+  return (halves(prefix) ?? []).flatMap((half) => between(half, from, to));
+}
