@@ -1,7 +1,7 @@
 // JavaScript to bytecode to one static executable.
 
 import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Failure, quiet } from '../setup/progress.mjs';
 import { freeze } from './freeze.mjs';
@@ -26,7 +26,9 @@ const CYCLES_AFTER_BYTES = 16 * 1024 * 1024;
 export async function compile({ qjsc, cc, include, library, isMusl }, bundle, out, runner = []) {
   const source = join(dirname(out), 'plugin.c');
   const without = WITHOUT.map((part) => `-fno-${part}`);
-  await quiet(qjsc, ['-e', '-m', '-s', ...without, '-o', source, bundle]);
+  // The bytecode keeps the name that the bundle is given by, so that name has no directory.
+  const words = ['-e', '-m', '-s', ...without, '-o', source, basename(bundle)];
+  await quiet(qjsc, words, { cwd: dirname(bundle) });
   tune(source);
   const own = ['allocator.c', 'freeze.c'];
   const sources = own.map((name) => fileURLToPath(new URL(name, import.meta.url)));
@@ -37,18 +39,17 @@ export async function compile({ qjsc, cc, include, library, isMusl }, bundle, ou
   if (isMusl && runner !== undefined) await freeze(out, runner);
 }
 
-/** Sets up the runtime in the generated `main`, and lets it freeze and thaw. */
+/** Sets up the runtime in the generated `main`, and renames it: the real `main` is in freeze.c. */
 function tune(source) {
   const start = '  rt = JS_NewRuntime();';
-  const threshold = `  JS_SetGCThreshold(rt, ${CYCLES_AFTER_BYTES});`;
-  const thaw = '  void thaw(void), freeze(JSContext *, const char *);\n  thaw();';
-  const text = replaceOnce(
-    readFileSync(source, 'utf8'),
-    start,
-    [thaw, start, threshold].join('\n'),
-  );
-  const freezing = '  freeze(ctx, argc > 1 ? argv[1] : 0);';
-  writeFileSync(source, replaceOnce(text, '  js_std_loop(ctx);', freezing));
+  const changes = [
+    ['int main(', 'void freeze(JSContext *);\n\nint load('],
+    [start, `${start}\n  JS_SetGCThreshold(rt, ${CYCLES_AFTER_BYTES});`],
+    ['  js_std_loop(ctx);', '  freeze(ctx);'],
+  ];
+  let text = readFileSync(source, 'utf8');
+  for (const [old, by] of changes) text = replaceOnce(text, old, by);
+  writeFileSync(source, text);
 }
 
 function replaceOnce(text, old, by) {

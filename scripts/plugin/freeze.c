@@ -7,11 +7,15 @@
 // That is sound because the executable is static and not relocated, all memory so far lies in its own data
 // (allocator.c), and the C library sets up what it keeps of the kernel at each start, before main.
 // The program must have asked nothing of the machine by then: no environment, no files, no time.
+//
+// The picture is the same in every build: loading runs on a stack at a fixed address, without arguments and with
+// the clock at zero, and `freeze.mjs` leaves out what the C library wrote before main.
 
 #include <elf.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -59,51 +63,88 @@ static void populate(void) {
       madvise((void *)header->p_vaddr, header->p_memsz, MADV_POPULATE_READ);
 }
 
-/** At the start: goes on from the picture, if this executable has one. */
-void thaw(void) {
-  if (!frozen) return;
-  populate();
-  run(frozen);
-}
+/** The `main` that qjsc generated. It ends by calling `freeze`. */
+int load(int count, char **words);
 
 #ifdef __GLIBC__
 
 /** glibc's own start is not made for this. */
-void freeze(JSContext *context, const char *path) { run(context); }
+void freeze(JSContext *context) { run(context); }
+
+int main(int count, char **words) { return load(count, words); }
 
 #else
 
+#define STACK_ADDRESS ((void *)0x20000000)
+#define STACK_SIZE ((size_t)4 * 1024 * 1024)
+
 int leave_first_chunk(char **start, char **end);
+
+/** The file that receives the picture. Set only while the build loads the program. */
+static const char *picture;
 
 /** Without the C library, which would keep an address that the kernel changes with each start. */
 int gettimeofday(struct timeval *restrict time, void *restrict zone) {
-  return syscall(SYS_gettimeofday, time, zone);
+  if (!picture) return syscall(SYS_gettimeofday, time, zone);
+  // QuickJS seeds Math.random from the clock.
+  *time = (struct timeval){0};
+  return 0;
 }
 
-static void write_all(const char *path, const char *from, size_t count) {
-  int file = open(path, O_WRONLY | O_CREAT | O_EXCL, 0600);
-  while (count > 0) {
+/** Appends the writable memory to a file. */
+static void append_memory(const char *path) {
+  const Elf64_Phdr *header = segments();
+  while (header->p_type != PT_LOAD || !(header->p_flags & PF_W)) header++;
+  const char *from = (const char *)header->p_vaddr;
+  int file = open(path, O_WRONLY | O_CREAT | O_APPEND, 0600);
+  for (size_t count = header->p_memsz; count > 0;) {
     ssize_t written = write(file, from, count);
     if (written <= 0) exit(1);
     from += written;
     count -= written;
   }
-  exit(close(file) == 0 ? 0 : 1);
+  if (close(file) != 0) exit(1);
 }
 
 /** When all is loaded: writes the picture, or, without a name for it, goes on at once. */
-void freeze(JSContext *context, const char *path) {
+void freeze(JSContext *context) {
+  const char *path = picture;
   if (!path) run(context);
   if (!leave_first_chunk(&used.start, &used.end)) {
     fputs("the loaded program does not fit into FIRST_CHUNK of allocator.c: make that larger\n", stderr);
     exit(1);
   }
   frozen = context;
-  const Elf64_Phdr *header = segments();
-  for (int at = 0; at < __ehdr_start.e_phnum; at++, header++)
-    if (header->p_type == PT_LOAD && (header->p_flags & PF_W))
-      write_all(path, (const char *)header->p_vaddr, header->p_memsz);
-  exit(1);
+  picture = 0;
+  append_memory(path);
+  exit(0);
+}
+
+static void load_without_arguments(void) { exit(load(0, 0)); }
+
+/** QuickJS keeps addresses of the stack in its heap, and the kernel puts the stack elsewhere at each start. */
+static void load_on_fixed_stack(void) {
+  char *stack = mmap(STACK_ADDRESS, STACK_SIZE, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  if (stack == MAP_FAILED) exit(1);
+#if defined(__x86_64__)
+  __asm__ volatile("mov %0, %%rsp; call *%1" : : "r"(stack + STACK_SIZE), "r"(load_without_arguments) : "memory");
+#elif defined(__aarch64__)
+  __asm__ volatile("mov sp, %0; blr %1" : : "r"(stack + STACK_SIZE), "r"(load_without_arguments) : "memory");
+#endif
+  // On other processors the executable works, but differs from build to build.
+  load_without_arguments();
+}
+
+/** Continues from the picture if there is one. Otherwise `--freeze FILE` writes the memory before and after loading. */
+int main(int count, char **words) {
+  if (frozen) {
+    populate();
+    run(frozen);
+  }
+  if (count != 3 || strcmp(words[1], "--freeze") != 0) return load(count, words);
+  append_memory(words[2]);
+  picture = words[2];
+  load_on_fixed_stack();
 }
 
 #endif

@@ -10,21 +10,34 @@ const WRITABLE = 2;
 export async function freeze(executable, runner) {
   const picture = `${executable}.picture`;
   rmSync(picture, { force: true });
-  const [command, ...args] = [...runner, executable, picture];
+  const [command, ...args] = [...runner, executable, '--freeze', picture];
   await quiet(command, args, { env: {} });
   const elf = readFileSync(executable);
-  const memory = readFileSync(picture);
+  const memory = loadedMemory(elf, readFileSync(picture));
   rmSync(picture);
   writeFileSync(executable, withMemory(elf, memory));
   chmodSync(executable, 0o755);
+}
+
+/**
+ * The executable's initial memory plus what loading changed. `pictures` holds the memory before and after loading. What the C
+ * library wrote before main (process id, addresses of the environment) differs between runs, and it writes that at each start.
+ */
+function loadedMemory(elf, pictures) {
+  const segment = writableSegment(elf);
+  const [offset, stored, size] = [8, 32, 40].map((at) => Number(elf.readBigUInt64LE(segment + at)));
+  if (pictures.length !== 2 * size) throw new Failure('the picture of the memory is not whole');
+  const memory = Buffer.alloc(size);
+  elf.copy(memory, 0, offset, offset + stored);
+  for (let at = 0; at < size; at++)
+    if (pictures[size + at] !== pictures[at]) memory[at] = pictures[size + at];
+  return memory;
 }
 
 /** The picture goes to the end of the file; the header of the one writable segment leads there. */
 function withMemory(elf, memory) {
   const segment = writableSegment(elf);
   const address = Number(elf.readBigUInt64LE(segment + 16));
-  const size = Number(elf.readBigUInt64LE(segment + 40));
-  if (size !== memory.length) throw new Failure('the picture of the memory is not whole');
   // Offset and address must be the same within a page, as large as pages of that processor may be.
   const page = Number(elf.readBigUInt64LE(segment + 48));
   const offset = Math.ceil(elf.length / page) * page + (address % page);
