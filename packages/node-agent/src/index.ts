@@ -2,6 +2,8 @@
  * A live member of a cluster inside a program: what `hedgerow agent` runs.
  * @module
  */
+import './requireNode.ts';
+
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
 export {
   type Agent,

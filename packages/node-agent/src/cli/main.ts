@@ -1,6 +1,6 @@
 #!/usr/bin/env -S node --disable-warning=ExperimentalWarning
 /** The executable. */
-import { isBuiltin } from 'node:module';
+import { unsupportedNode } from '../config/nodeVersion.ts';
 import { processIo } from './io.ts';
 import { runCli } from './runCli.ts';
 
@@ -16,12 +16,11 @@ process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
 });
 
 // What a package manager installed may meet any Node.
-if (isBuiltin('node:sqlite')) {
+const problem = unsupportedNode(process.versions.node);
+if (problem === undefined) {
   const status = await runCli(process.argv.slice(2), processIo());
   process.exitCode = isUnwritten ? 1 : status;
 } else {
-  process.stderr.write(
-    `hedgerow: needs Node 22.13 or later, and this is ${process.versions.node}: install a newer one. Nothing was changed.\n`,
-  );
+  process.stderr.write(`hedgerow: ${problem}\n`);
   process.exitCode = 1;
 }

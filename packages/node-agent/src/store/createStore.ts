@@ -3,9 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { closeSync, fsyncSync, linkSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { durably, guarded, type Stored, storageRefusal } from './database.ts';
+import { connect, durably, guarded, type Stored, storageRefusal } from './database.ts';
 import { writeMeta } from './meta.ts';
 import { registerRow } from './registerRow.ts';
 import { schema } from './schema.ts';
@@ -50,7 +49,7 @@ export function syncDirectory(directory: string): void {
 
 function buildStore(draft: string, contents: NewStore): Stored<void> {
   closeSync(openSync(draft, 'wx', 0o600));
-  const opened = guarded(draft, () => new DatabaseSync(draft));
+  const opened = guarded(draft, () => connect(draft));
   if (!opened.ok) return opened;
   const database = opened.value;
   try {

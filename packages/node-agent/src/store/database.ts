@@ -1,6 +1,6 @@
 // One SQLite connection that nobody else shares, and the two things that may happen to a write: it is on
 // the disk when the call returns, or it did not happen. SQLite's error numbers end here.
-import { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 
 /** Why the database did not do something. */
@@ -55,10 +55,15 @@ export function storageRefusal(fault: StorageFault, path: string, detail = ''): 
   return refuse(fault, `The database ${path} refused: ${explanations[fault]}${ending}.`);
 }
 
+/** Loads `node:sqlite` on first use: a static import would fail on an old Node before the version check could explain why. */
+export function connect(path: string, options: { readonly timeout?: number } = {}): DatabaseSync {
+  return new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, options);
+}
+
 /** Opens the file for this process alone: write-ahead log, every commit synced, lock kept until `close`. */
 export function openDatabase(path: string): Stored<DatabaseSync> {
   return guarded(path, () => {
-    const database = new DatabaseSync(path, { timeout: busyTimeoutMs });
+    const database = connect(path, { timeout: busyTimeoutMs });
     try {
       // Exclusive first: with it the log needs no shared memory file.
       database.exec('PRAGMA locking_mode = EXCLUSIVE');
