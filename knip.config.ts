@@ -17,6 +17,8 @@ const config: KnipConfig = {
         'scripts/run.mjs',
         // Started by .ci/run.
         'scripts/setup/hasSuite.mjs',
+        // Started by scripts/tasks.mjs.
+        'scripts/{package/prepare,release/main}.ts',
         // Started by the build, as programs of their own.
         'scripts/buildPlugin.mjs',
         'scripts/build/bundleAgent.mjs',
@@ -27,8 +29,8 @@ const config: KnipConfig = {
         'examples/*.ts',
       ],
       project: ['{bench,examples,scripts}/**/*.{ts,mjs}', '*.ts'],
-      // Biome is a program that scripts/tasks.mjs starts, no module.
-      ignoreDependencies: ['@biomejs/biome'],
+      // Biome is a program that scripts/tasks.mjs starts, no module. pnpm-workspace.yaml adds our own packages.
+      ignoreDependencies: ['@biomejs/biome', '@hedgerow/core', '@hedgerow/node-agent'],
     },
     'packages/core': { project: 'src/**/*.ts' },
     'packages/cni': { entry: 'src/{node,quickjs}/{entry,driverEntry}.ts', project: 'src/**/*.ts' },
@@ -52,12 +54,6 @@ const config: KnipConfig = {
       project: '**/*.{ts,mjs}',
       // A file that this test itself writes.
       ignoreUnresolved: ['./two'],
-    },
-    'tools/changes': {
-      entry: programsIn('tools/changes'),
-      project: '*.mjs',
-      // The program that main.mjs starts.
-      ignoreDependencies: ['@changesets/cli'],
     },
     'tools/hooks': {
       // The program that scripts/tasks.mjs starts.

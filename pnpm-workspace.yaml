@@ -9,3 +9,12 @@ allowBuilds:
   lefthook: false
 # Packages name each other by version, as they are published: plain `npm pack` then gives what can be installed.
 linkWorkspacePackages: true
+# The root package.json must stay readable for npm, which installs it from a git URL and does not know `workspace:`. So the
+# scripts, examples and benchmarks get the workspace packages from here.
+packageExtensions:
+  hedgerow:
+    dependencies:
+      "@hedgerow/core": workspace:*
+      "@hedgerow/node-agent": workspace:*
+# The root's `prepare` script is for npm, and runs pnpm itself.
+ignoreScripts: true

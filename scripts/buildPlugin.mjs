@@ -10,10 +10,10 @@ import { bundleProgram } from './plugin/bundle.mjs';
 import { compile } from './plugin/compile.mjs';
 import { describeTools, findCrossQuickJs, findProgram, findQuickJs } from './plugin/quickjs.mjs';
 import { filesBelow, fingerprint, whenChanged } from './setup/fingerprint.mjs';
-import { cache, dist } from './setup/paths.mjs';
+import { dist } from './setup/paths.mjs';
 import { Failure, say, step } from './setup/progress.mjs';
 
-const work = join(cache, 'plugin');
+const work = join(dist, '.plugin');
 /** Each with its entry, and what it is called with to see whether it runs. */
 const PROGRAMS = [
   {

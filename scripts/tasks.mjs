@@ -2,7 +2,8 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { build, checkTypes } from './build/build.mjs';
+import { build, buildPrograms, checkTypes } from './build/build.mjs';
+import { undoGlobalLink } from './setup/globalLink.mjs';
 import { root } from './setup/paths.mjs';
 import { Failure, loud } from './setup/progress.mjs';
 import { setUp, setUpTool } from './setup/setUp.mjs';
@@ -24,7 +25,6 @@ export const PROGRAMS = {
 
 /** Programs over packages that the other commands do not install. */
 export const TOOLS = {
-  change: 'tools/changes/main.mjs',
   mutants: 'tools/mutants/main.mjs',
 };
 
@@ -32,6 +32,8 @@ const TASKS = {
   api: (tools, args) => run(tools, 'tests/api/main.ts', args),
   surface: (tools, args) => run(tools, 'tests/compat/surfaceRecord.ts', args),
   example: runExample,
+  prepare,
+  release: (tools, args) => run(tools, 'scripts/release/main.ts', args),
   setup: installHook,
   build: async (tools, args) => {
     await build(tools, args);
@@ -66,6 +68,13 @@ async function installHook(tools) {
   const lefthook = join(root, folder, 'node_modules', '.bin', 'lefthook');
   await loud(lefthook, ['install'], { cwd: root, env: tools.env });
   return 0;
+}
+
+/** npm runs this when it installs from a git URL, packs the root package, or installs in a checkout. */
+async function prepare(tools) {
+  undoGlobalLink();
+  await buildPrograms(tools);
+  return run(tools, 'scripts/package/prepare.ts', []);
 }
 
 async function check({ env }) {

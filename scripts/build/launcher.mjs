@@ -26,10 +26,8 @@ function quoted(text) {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
 
-/** Where each launcher begins: `$here` is its real directory, `$program` the file to start. Nothing but the shell is needed for that, save for links. */
-export const LAUNCHER_START = `#!/bin/sh
-# Starts the Hedgerow agent and command line. Written by the build.
-self=$0
+/** Lines of sh that set `$here` to the script's real directory. Nothing but the shell is needed for that, save for links. */
+export const FIND_HERE = `self=$0
 case $self in */*) ;; *) self=./$self ;; esac
 while [ -L "$self" ]; do
   link=$(readlink "$self")
@@ -39,7 +37,12 @@ while [ -L "$self" ]; do
   esac
 done
 here=$(CDPATH= cd "\${self%/*}/" && pwd -P) || exit 1
-# The driver for Docker is a small file of its own: all the rest would take more memory than it does.
+`;
+
+/** Where each launcher begins: `$here` is its real directory, `$program` the file to start. */
+export const LAUNCHER_START = `#!/bin/sh
+# Starts the Hedgerow agent and command line. Written by the build.
+${FIND_HERE}# The driver for Docker is a small file of its own: all the rest would take more memory than it does.
 program=hedgerow
 [ "\${1-}" != docker ] || program=hedgerow-docker
 `;
@@ -52,7 +55,7 @@ export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-1}"
 `;
 
 /** The text of the launcher. `node` is a word of sh, in which `$here` is the launcher's real directory. */
-function launcherText(node) {
+export function launcherText(node) {
   return `${LAUNCHER_START}bundle=$here/../lib/$program.mjs
 if [ ! -r "$bundle" ]; then
   echo "hedgerow: $here/hedgerow only starts $bundle, which is not there: it was copied without the rest. Link to the one in the tree (ln -s), or install a package, which 'npm run package' makes there." >&2

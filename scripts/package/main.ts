@@ -11,6 +11,8 @@ const usage = `usage: npm run package -- [--only ${kinds.join('|')}]... [--arch 
   .map(({ arch }) => arch)
   .join('|')}]... [--compression 0-9]`;
 
+// Directories in the packages must not get their modes from the builder's umask.
+process.umask(0o022);
 process.exitCode = await main(process.argv.slice(2));
 
 async function main(args: readonly string[]): Promise<number> {

@@ -20,11 +20,14 @@ import { writeArchive } from './formats/archive.ts';
 import type { Build } from './formats/build.ts';
 import { writeDebianPackage } from './formats/debianPackage.ts';
 import { writeImage } from './formats/image.ts';
+import { packLibraries, writeProgramsTarball } from './formats/npmPackages.ts';
 import type { Target } from './targets.ts';
 
 /** Kinds of packages. */
-export const kinds = ['tar', 'deb', 'oci'] as const;
+export const kinds = ['tar', 'deb', 'oci', 'npm', 'libraries'] as const;
 export type Kind = (typeof kinds)[number];
+/** Kinds that are made once for each processor. */
+type NativeKind = Exclude<Kind, 'libraries'>;
 
 /** What to make. */
 export interface Wish {
@@ -41,16 +44,19 @@ export async function makePackages(wish: Wish): Promise<readonly string[]> {
   const out = wish.out ?? join(dist, 'packages');
   mkdirSync(out, { recursive: true });
   const made: string[] = [];
-  for (const target of wish.targets) {
+  const only = wish.only.filter((kind) => kind !== 'libraries');
+  for (const target of only.length === 0 ? [] : wish.targets) {
     if (target.arch !== process.arch) await buildForeignPlugin(target);
     const work = join(out, `.${target.arch}.${process.pid}`);
     try {
-      made.push(...(await makeFor(target, work, out, wish)));
+      made.push(...(await makeFor(target, work, out, only, wish.compression)));
     } finally {
       rmSync(work, { recursive: true, force: true });
     }
   }
-  for (const path of made) say(`  ${path} (${Math.round(statSync(path).size / 1e6)} MB)`);
+  if (wish.only.includes('libraries'))
+    made.push(...(await step('packing the libraries', () => packLibraries(out))));
+  for (const path of made) say(`  ${path} (${Math.ceil(statSync(path).size / 1e6)} MB)`);
   writeSums(out);
   return made;
 }
@@ -59,7 +65,8 @@ async function makeFor(
   target: Target,
   work: string,
   out: string,
-  { only, compression }: Wish,
+  only: readonly NativeKind[],
+  compression: number,
 ): Promise<readonly string[]> {
   const { version } = JSON.parse(
     readFileSync(join(root, 'packages/node-agent/package.json'), 'utf8'),
@@ -69,13 +76,16 @@ async function makeFor(
   const tree = join(work, name);
   const parts = await layPayload(tree, target, { version, date });
   const build: Build = { target, version, date, tree, parts, work, compression };
-  const makers: Readonly<Record<Kind, readonly [string, (file: string) => Promise<unknown>]>> = {
+  const makers: Readonly<
+    Record<NativeKind, readonly [string, (file: string) => Promise<unknown>]>
+  > = {
     tar: [
       `${name}.tar.gz`,
       (file) => writeArchive(file, { folder: work, name, date, compression }),
     ],
     deb: [`hedgerow_${version}_${target.debian}.deb`, (file) => writeDebianPackage(file, build)],
     oci: [`${name}.oci.tar`, (file) => writeImage(file, build)],
+    npm: [`${name}.tgz`, (file) => writeProgramsTarball(file, build)],
   };
   const made: string[] = [];
   for (const kind of only) {

@@ -1,6 +1,5 @@
 // One JavaScript file out of the sources of a program: the plugin, or the driver for Podman.
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { PLUGIN_PACKAGES, writePackages } from '../build/bundledPackages.mjs';
@@ -20,8 +19,6 @@ export async function bundleProgram(runtime, { name, entry }, outfile) {
 
 /** The same for any program: `{ metafile, bytes }`. */
 export async function bundleFor(runtime, entry, outfile) {
-  const manifest = join(root, 'packages', 'cni', 'package.json');
-  const { version } = JSON.parse(readFileSync(manifest, 'utf8'));
   const result = await build({
     entryPoints: [entry],
     absWorkingDir: root,
@@ -34,7 +31,6 @@ export async function bundleFor(runtime, entry, outfile) {
     metafile: true,
     logLevel: 'silent',
     plugins: [builtInModules],
-    define: { PLUGIN_VERSION: JSON.stringify(version) },
     outfile,
   }).catch((error) => {
     throw new Failure(`the plugin's sources do not bundle:\n${error.message}`);

@@ -12,6 +12,9 @@ const SYSTEM_CERTIFICATES = [
   '/etc/ssl/cert.pem',
 ];
 
+/** Options of the npm command that started us, such as `npm install -g`. They must not apply to our own installs. */
+const OUTER_NPM = /^npm_config_(global|location|dry_run|force|json|omit|include)$/i;
+
 /** Environment with `directories` and the workspace's own programs first in PATH. */
 export function environment(directories) {
   const path = [
@@ -25,7 +28,7 @@ export function environment(directories) {
 /** Adds what npm and pnpm need: certificates that this machine trusts, and a place for their caches. */
 export function installEnvironment(base) {
   const certificates = SYSTEM_CERTIFICATES.find((file) => existsSync(file));
-  const env = { ...base };
+  const env = Object.fromEntries(Object.entries(base).filter(([name]) => !OUTER_NPM.test(name)));
   // Behind a company proxy the certificate is in the system's bundle, which Node does not read by itself.
   if (certificates) env.NODE_EXTRA_CA_CERTS ??= certificates;
   if (isHomeWritable()) return env;

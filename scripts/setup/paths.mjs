@@ -1,13 +1,13 @@
 // Where things are in the tree.
 
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** The top of the tree. */
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 
-/** What can be fetched or built again; git ignores it. */
-export const cache = join(root, '.cache');
+/** Downloaded tools and the QuickJS build; git ignores it. Checkouts and git installs can share one through `HEDGEROW_CACHE`. */
+export const cache = resolve(root, process.env.HEDGEROW_CACHE || '.cache');
 
 /** What a build leaves. */
 export const dist = join(root, 'dist');

@@ -12,7 +12,6 @@ const MANIFESTS = [
   'pnpm-lock.yaml',
   'pnpm-workspace.yaml',
   'tests/package.json',
-  'tools/changes/package.json',
   'tools/hooks/package.json',
   'tools/mutants/package.json',
   'packages/cni/package.json',
@@ -34,10 +33,16 @@ export async function setUpTool({ node }, folder) {
 }
 
 async function installOnce(node, stamp, folder, filter) {
+  // `npm install` in a checkout removes this link, because package.json does not name it.
+  const link = join(root, 'node_modules', '@hedgerow', 'core');
   const inputs = {
     stamp: join(root, 'node_modules', `.hedgerow-${stamp}`),
     print: fingerprint(filesBelow(MANIFESTS), [process.platform, process.arch]),
-    outputs: [join(root, 'node_modules', '.modules.yaml'), join(root, folder, 'node_modules')],
+    outputs: [
+      join(root, 'node_modules', '.modules.yaml'),
+      join(root, folder, 'node_modules'),
+      link,
+    ],
   };
   await whenChanged(inputs, () => installDependencies(node, filter));
 }

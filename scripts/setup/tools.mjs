@@ -96,7 +96,8 @@ async function fetchPackage({ name, version, directory, program, advice, isForei
   }
 }
 
-function isMusl() {
+/** True on systems such as Alpine, where npm's builds of Node do not run. */
+export function isMusl() {
   const isGlibc = process.report?.getReport().header.glibcVersionRuntime !== undefined;
   return process.platform === 'linux' && !isGlibc;
 }

@@ -17,14 +17,14 @@ import { createMachine } from './machine.ts';
 import { blocksOf, pages } from './page.ts';
 import { layBare, layDebian } from './roots.ts';
 import { install, typed, upgradeAndRemove } from './story.ts';
+import { expectMainJob, installInProject, patienceMs } from './user.ts';
 
 const isWhole = process.env['WHOLE_DEBIAN'] === '1';
 const binaries = ['dpkg-deb', 'readelf', 'gcc', 'ip', ...(isWhole ? ['debootstrap'] : [])];
-/** Hundreds of megabytes are copied, and agents start: a busy machine may take minutes. */
-const patienceMs = 900_000;
 
 it('the pages have no commands that are neither typed here nor marked', () => {
-  const known = Object.values(typed);
+  // git.test.ts and the test of the npm tarball below run the last block, with their own paths.
+  const known = [...Object.values(typed), 'Install it from the repository'];
   const blocks = pages.flatMap(blocksOf);
   const silent = blocks.filter(
     ({ before }) =>
@@ -40,12 +40,12 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
   const [target] = targets.filter(({ arch }) => arch === process.arch);
   if (target === undefined) throw new Error(`there are no packages for ${process.arch}`);
   let home = '';
-  let [archive = '', debian = '', image = '']: readonly string[] = [];
+  let [archive = '', debian = '', image = '', tarball = '']: readonly string[] = [];
   beforeAll(async () => {
     home = createHome(cleanup);
     const out = join(home, 'packages');
-    const only = ['tar', 'deb', 'oci'] as const;
-    [archive = '', debian = '', image = ''] = await makePackages({
+    const only = ['tar', 'deb', 'oci', 'npm'] as const;
+    [archive = '', debian = '', image = '', tarball = ''] = await makePackages({
       only,
       targets: [target],
       compression: 0,
@@ -65,6 +65,13 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
     const b = createMachine(cleanup, await lan.addHost('b', '192.0.2.2'), second, others);
     await install(a, b);
     await upgradeAndRemove(a);
+  });
+
+  it('include an npm tarball that runs the main job, installed without scripts', {
+    timeout: patienceMs,
+  }, async () => {
+    const specs = ['--ignore-scripts', '--offline', tarball];
+    await expectMainJob(home, await installInProject(join(home, 'project'), specs));
   });
 
   it('hold an image whose parts are those that it names, and which runs', {

@@ -14,6 +14,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it, test } from 'vitest';
+import { packLibraries } from '../../scripts/package/formats/npmPackages.ts';
+import { expectMainJob, runAsUser, tryAsUser } from './user.ts';
 
 const top = fileURLToPath(new URL('../../', import.meta.url));
 const tree = join(top, 'packages');
@@ -36,14 +38,13 @@ function manifestOf(path: string): Manifest {
 }
 
 /** Packs, unpacks, and lends the dependencies that others published, so that nothing is downloaded. */
-beforeAll(() => {
+beforeAll(async () => {
+  const archives = await packLibraries(folder);
   for (const name of packages) {
-    const options = { cwd: join(tree, name), encoding: 'utf8' } as const;
-    const args = ['pack', '--silent', '--pack-destination', folder];
-    const archive = execFileSync('npm', args, options).trim();
+    const archive = archives.find((path) => path.includes(`/hedgerow-${name}-`)) ?? name;
     const place = join(installed, '@hedgerow', name);
     mkdirSync(place, { recursive: true });
-    const unpack = ['-xf', join(folder, archive), '-C', place, '--strip-components=1'];
+    const unpack = ['-xf', archive, '-C', place, '--strip-components=1'];
     execFileSync('tar', unpack);
     const { dependencies, peerDependencies } = manifestOf(place);
     for (const dependency of Object.keys({ ...dependencies, ...peerDependencies })) {
@@ -141,6 +142,37 @@ test('`npx hedgerow` is the command line', () => {
   const refused = run('agent', '--state', join(folder, 'none'), '--run', join(folder, 'run'));
   expect(refused).toMatchObject({ status: 1, stdout: '' });
   expect(refused.stderr).toMatch(/^hedgerow: There is no state directory .*hedgerow init/);
+});
+
+test('the programs of the libraries run the main job on a supported Node', () => {
+  const variables = { PATH: `${dirname(process.execPath)}:/usr/bin:/bin` };
+  return expectMainJob(folder, join(installed, '.bin'), { isPluginCopied: false, variables });
+});
+
+// The machine's own Node loads the modules: on CI that is Node 20, which has no `node:sqlite` at all.
+describe('on a Node that is too old', () => {
+  const pretend = "Object.defineProperty(process.versions,'node',{value:'22.13.1'})";
+  const variables = { NODE_OPTIONS: `--import=data:text/javascript,${pretend}` };
+  const message = 'needs Node 22.18 or later (but not 23), and this is 22.13.1.';
+  const importing = (name: string) => ['node', '--input-type=module', '-e', `import '${name}'`];
+
+  it('importing the agent says which Node it needs', async () => {
+    const { code, stderr } = await tryAsUser(folder, importing('@hedgerow/node-agent'), variables);
+    expect(stderr).toContain(`Error: @hedgerow/node-agent ${message}`);
+    expect(code).toBe(1);
+  });
+
+  it('the program says so too', async () => {
+    const words = [join(installed, '.bin/hedgerow'), 'status'];
+    const { code, stderr } = await tryAsUser(folder, words, variables);
+    expect(stderr).toContain(`hedgerow: ${message}`);
+    expect(code).toBe(1);
+  });
+
+  it('the allocator, which has no database, can still be imported', async () => {
+    const words = importing('@hedgerow/node-agent/allocator');
+    await expect(runAsUser(folder, words, variables)).resolves.toBe('');
+  });
 });
 
 test.each(packages)('%s says what it is and under which licence', (name) => {

@@ -54,6 +54,9 @@ const shelves = {
   plugins: { suite: 'forky', packages: ['containernetworking-plugins'] },
 } as const satisfies Readonly<Record<string, Shelf>>;
 
+/** A part as the cache stores it: without paths, so that the cache can be moved. */
+type Listed = Omit<Part, 'licences'>;
+
 /** Unpacked packages. */
 export interface DebianFiles {
   /** All of them in one tree. */
@@ -74,8 +77,10 @@ export async function debianFiles(
       fetchFiles(shelf, debian, folder),
     );
   }
-  const parts: readonly Part[] = JSON.parse(readFileSync(join(folder, 'parts.json'), 'utf8'));
-  return { root: join(folder, 'root'), parts };
+  const root = join(folder, 'root');
+  const listed: readonly Listed[] = JSON.parse(readFileSync(join(folder, 'parts.json'), 'utf8'));
+  const licenceOf = ({ name }: Listed): string => join(root, 'usr/share/doc', name, 'copyright');
+  return { root, parts: listed.map((part) => ({ ...part, licences: [licenceOf(part)] })) };
 }
 
 async function fetchFiles(
@@ -91,12 +96,11 @@ async function fetchFiles(
     await apt('download', ...packages, ...(licences === '' ? [] : [licences]));
     mkdirSync(root, { recursive: true });
     const archives = readdirSync(download).filter((name) => name.endsWith('.deb'));
-    const parts: Part[] = [];
+    const parts: Listed[] = [];
     for (const archive of archives.sort()) {
       const path = join(download, archive);
       await quiet('dpkg-deb', ['--extract', path, root]);
-      if (licences === '' || !archive.startsWith(licences))
-        parts.push(describe(path, join(folder, 'root'), arch));
+      if (licences === '' || !archive.startsWith(licences)) parts.push(describe(path, arch));
     }
     writeFileSync(join(aside, 'parts.json'), JSON.stringify(parts));
     rmSync(download, { recursive: true });
@@ -106,7 +110,7 @@ async function fetchFiles(
   }
 }
 
-function describe(archive: string, root: string, arch: string): Part {
+function describe(archive: string, arch: string): Listed {
   const fieldOf = (field: string): string =>
     execFileSync('dpkg-deb', ['--field', archive, field], { encoding: 'utf8' }).trim();
   const [name, version] = [fieldOf('Package'), fieldOf('Version')];
@@ -114,6 +118,5 @@ function describe(archive: string, root: string, arch: string): Part {
     name,
     version,
     purl: `pkg:deb/debian/${encodeURIComponent(name)}@${encodeURIComponent(version)}?arch=${arch}`,
-    licences: [join(root, 'usr/share/doc', name, 'copyright')],
   };
 }

@@ -110,7 +110,7 @@ ${LAUNCHER_ENVIRONMENT}exec "$own/node" --max-semi-space-size=2 --disable-warnin
 }
 
 /** An executable for that processor. A script that needs Node is refused: a package is for any machine. */
-function builtProgram(name: string, { arch, machine }: Target): string {
+export function builtProgram(name: string, { arch, machine }: Target): string {
   const path = join(dist, 'bin', arch === process.arch ? name : `${name}-${arch}`);
   const head = readFileSync(path).subarray(0, 20);
   if (head.toString('latin1', 1, 4) === 'ELF' && head.readUInt16LE(18) === machine) return path;

@@ -168,11 +168,16 @@ function builtAt(name: keyof typeof programs): string | undefined {
 
 function readProgram(name: keyof typeof programs): Result<Uint8Array> {
   const built = builtAt(name);
-  if (built !== undefined) return ok(readFileSync(built));
+  if (built !== undefined) {
+    const content = readFileSync(built);
+    // A script finds Node and its bundle relative to its own path, so a copy would not run.
+    const forward = `#!/bin/sh\nexec '${built.replaceAll("'", "'\\''")}' "$@"\n`;
+    return ok(isScript(content) ? Buffer.from(forward) : content);
+  }
   const which = name === 'hedgerow' ? 'driver for Podman' : name;
   return refuse(
     'install',
-    `There is no ${which} beside this program: npm packages do not have it.`,
+    `There is no ${which} beside this program: @hedgerow/node-agent does not include it. Install the npm package "hedgerow" or a system package (see docs/INSTALL.md).`,
   );
 }
 

@@ -1,0 +1,60 @@
+// The files of the npm package `hedgerow`: the programs and their own Node. They need no dependency and no install script, and
+// refer to each other by relative paths only.
+
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { FIND_HERE, launcherText } from '../../build/launcher.mjs';
+import { dist } from '../../setup/paths.mjs';
+import { licenceTexts, type Part } from './parts.ts';
+
+/** What goes into the package besides the agent's bundles. */
+export interface NpmContents {
+  /** The folder of npm's Node package. Undefined: the programs use the `node` in PATH. */
+  readonly node: string | undefined;
+  /** Returns the path of `hedgerow-ipam` or `hedgerow-netavark`. */
+  readonly programOf: (name: string) => string;
+  readonly parts: readonly Part[];
+}
+
+/** Replaces `dist/npm` below `top`, the folder that the root package.json names in `files` and `bin`. */
+export function layNpmPayload(top: string, { node, programOf, parts }: NpmContents): void {
+  const folder = join(top, 'dist', 'npm');
+  rmSync(folder, { recursive: true, force: true });
+  for (const name of ['bin', 'lib']) mkdirSync(join(folder, name), { recursive: true });
+  const copy = (from: string, to: string, mode: number): void => {
+    copyFileSync(from, join(folder, to));
+    chmodSync(join(folder, to), mode);
+  };
+  const copyBundle = (name: string): void =>
+    copy(join(dist, 'lib', `${name}.mjs`), `lib/${name}.mjs`, 0o644);
+  const writeScript = (name: string, text: string): void =>
+    writeFileSync(join(folder, 'bin', name), text, { mode: 0o755 });
+  if (node !== undefined) copy(join(node, 'bin', 'node'), 'lib/node', 0o755);
+  writeScript('hedgerow', launcherText(ownNode));
+  for (const name of ['hedgerow', 'hedgerow-docker']) copyBundle(name);
+  for (const name of ['hedgerow-ipam', 'hedgerow-netavark']) {
+    if (isScript(programOf(name))) {
+      copyBundle(name);
+      writeScript(name, onNode(name));
+    } else copy(programOf(name), `bin/${name}`, 0o755);
+  }
+  writeFileSync(join(folder, 'third-party-licences'), licenceTexts(parts));
+}
+
+/** True for what the build leaves when it cannot make a static executable. */
+export function isScript(path: string): boolean {
+  return readFileSync(path).toString('latin1', 0, 2) === '#!';
+}
+
+const ownNode = '"$here"/../lib/node';
+
+/** Replaces the build's own script, which names the build directory. */
+function onNode(name: string): string {
+  return `#!/bin/sh
+# Runs the program on Node. Written by the build.
+${FIND_HERE}node=${ownNode}
+[ -x "$node" ] || node=node
+unset NODE_OPTIONS NODE_PATH
+exec "$node" "$here/../lib/${name}.mjs" "$@"
+`;
+}
