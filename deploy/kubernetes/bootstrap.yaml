@@ -41,6 +41,29 @@ subjects:
   - kind: ServiceAccount
     name: hedgerow-bootstrap
 ---
+# Before it makes a cluster, the Job checks that no pod has an address of the pools.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: hedgerow-bootstrap
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: hedgerow-bootstrap
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: hedgerow-bootstrap
+subjects:
+  - kind: ServiceAccount
+    name: hedgerow-bootstrap
+    namespace: hedgerow
+---
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -83,6 +106,7 @@ spec:
             - { name: config, mountPath: /etc/hedgerow, readOnly: true }
             - { name: state, mountPath: /var/lib/hedgerow }
             - { name: run, mountPath: /run/hedgerow }
+            - { name: netns, mountPath: /run/netns, mountPropagation: HostToContainer }
             - { name: memory, mountPath: /tmp }
       volumes:
         - name: config
@@ -91,5 +115,7 @@ spec:
           hostPath: { path: /var/lib/hedgerow, type: DirectoryOrCreate }
         - name: run
           hostPath: { path: /run/hedgerow, type: DirectoryOrCreate }
+        - name: netns
+          hostPath: { path: /run/netns, type: DirectoryOrCreate }
         - name: memory
           emptyDir: { medium: Memory, sizeLimit: 1Mi }

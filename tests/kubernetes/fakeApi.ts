@@ -24,6 +24,8 @@ export interface FakeApi {
   value(secret: string, key: string): Buffer | undefined;
   /** These Nodes are there from now on. */
   setNodes(nodes: FakeNodes): void;
+  /** These Pods are there from now on. */
+  setPods(pods: readonly object[]): void;
   /** The Lease as it was written last, or ''. */
   lease(): string;
   /** From now on the next write of a token waits for ever, before or after it counts. */
@@ -77,6 +79,7 @@ export async function startFakeApi(
       writeFileSync(join(folder, 'nodes.new'), JSON.stringify(nodes));
       renameSync(join(folder, 'nodes.new'), join(folder, 'nodes.json'));
     },
+    setPods: (pods) => writeFileSync(join(folder, 'pods.json'), JSON.stringify(pods)),
     lease() {
       const path = join(folder, 'lease.json');
       return existsSync(path) ? readFileSync(path, 'utf8') : '';

@@ -54,6 +54,12 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
       return say(403, { message: `${account} may not ${verb} nodes` });
     return verb === 'watch' ? nodes.watch(to) : say(200, nodes.list(query));
   }
+  if (url.startsWith('/api/v1/pods?')) {
+    if (!mayDo(account, 'list', 'pods'))
+      return say(403, { message: `${account} may not list pods` });
+    const items = existsSync(join(folder, 'pods.json')) ? JSON.parse(read('pods.json')) : [];
+    return say(200, { metadata: {}, items });
+  }
   if (url === '/apis/coordination.k8s.io/v1/namespaces/hedgerow/leases/hedgerow-controller') {
     const verb = method === 'PUT' ? 'update' : 'get';
     if (!mayDo(account, verb, 'leases', 'hedgerow-controller'))

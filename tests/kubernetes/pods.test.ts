@@ -117,6 +117,22 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
       expect(stdout).toContain('daemonset.apps/hedgerow created (dry run)');
     });
 
+    it('makes no cluster while pods on other nodes have addresses of its pool', async () => {
+      const pod = (name: string, ip: string, phase = 'Running') => ({
+        metadata: { namespace: 'shop', name },
+        status: { phase, podIPs: [{ ip }] },
+      });
+      const annotations = { 'k8s.v1.cni.cncf.io/network-status': '[{"ips":["10.244.9.9"]}]' };
+      const harmless = [pod('done', '10.244.7.3', 'Succeeded'), pod('other', '10.9.0.2')];
+      const second = { metadata: { namespace: 'shop', name: 'db', annotations } };
+      api.setPods([pod('web', '10.244.7.2'), second, ...harmless]);
+      const { code, stderr } = await bootstrap(nodes[0]);
+      expect(stderr).toContain(': 10.244.7.2 (shop/web), 10.244.9.9 (shop/db). ');
+      expect(code).toBe(1);
+      expect(api.value('hedgerow-join', 'token')).toBeUndefined();
+      api.setPods(harmless);
+    });
+
     it('makes one cluster, wherever its maker is killed', { timeout: patienceMs }, async () => {
       const [alder, birch, cedar] = nodes;
       for (const [node, when] of [

@@ -15,6 +15,8 @@ export interface AgentFile {
   /** Peer id and name of this node. */
   readonly member: string;
   readonly name: string;
+  /** Id of the node's cluster. Older agents do not write it. */
+  readonly cluster?: string;
   readonly bootId: string;
   /** Heartbeat: `/proc/uptime` when this was written, in seconds. Comparable within one boot only. */
   readonly uptimeSeconds: number;
@@ -132,11 +134,12 @@ function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
   const object = parseLayoutFile('agent.json', text);
   if (!object.ok) return object;
   const { member, name, bootId, ready, wasReady, reasons, forgetRestMs, pools } = object.value;
-  const { uptimeSeconds, confirmedSeconds } = object.value;
+  const { uptimeSeconds, confirmedSeconds, cluster } = object.value;
   return ok({
     layout: layoutVersion,
     member: textOf(member),
     name: textOf(name),
+    ...(typeof cluster === 'string' ? { cluster } : {}),
     bootId: textOf(bootId),
     uptimeSeconds: numberOf(uptimeSeconds),
     confirmedSeconds: numberOf(confirmedSeconds),

@@ -21,10 +21,14 @@ export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise
   const there = memberIn({ stateDir: state, runDir: run, ends: ['forgotten'] });
   if (!there.ok) return there.error.code === 'in-use' ? ok(undefined) : there;
   if (there.value !== undefined) return ok(undefined);
+  const { checkBeforeJoin } = await import('./earlierCluster.ts');
   return untilJoined({
     token: () => tokenFrom({ word: undefined, file: rejoin }, io),
     isFile: true,
-    join: (token) => joinAnew({ stateDir: state, token }),
+    join: async (token) => {
+      const clear = checkBeforeJoin({ config: { run, state } }, token);
+      return clear.ok ? joinAnew({ stateDir: state, token }) : clear;
+    },
     tell: (why) => io.err(`Not yet, trying for ${waitMs / 60_000}m: ${why}`),
     waitMs,
   });

@@ -40,7 +40,10 @@ export interface Heartbeat {
 }
 
 /** What stays the same in every heartbeat. */
-export type HeartbeatIdentity = Pick<AgentFile, 'member' | 'name' | 'bootId' | 'forgetRestMs'>;
+export type HeartbeatIdentity = Pick<
+  AgentFile,
+  'member' | 'name' | 'cluster' | 'bootId' | 'forgetRestMs'
+>;
 
 /** What plugins are told after an ordinary stop. */
 const stoppedReason = 'the agent is stopped';

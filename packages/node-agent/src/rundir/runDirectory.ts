@@ -29,7 +29,8 @@ export type RunEvent = KeeperEvent | ({ readonly type: 'wanted' } & SpaceWish);
 const upkeepEveryPolls = 60;
 
 /** What `createRunDirectory` needs. */
-export interface RunDirectoryOptions extends Pick<HeartbeatIdentity, 'member' | 'name'> {
+export interface RunDirectoryOptions
+  extends Pick<HeartbeatIdentity, 'member' | 'name' | 'cluster'> {
   readonly runDir: string;
   readonly files: Files;
   readonly notes: NoteStore;
@@ -115,7 +116,7 @@ function start(
   bootId: string,
 ): RunDirectory {
   const { files, place } = context;
-  const { member, name, runDir, uptimeSeconds = readUptimeSeconds } = options;
+  const { member, name, cluster, runDir, uptimeSeconds = readUptimeSeconds } = options;
   const { forgetRestMs = 24 * 3_600_000, namespaces = machineNamespaces } = options;
   let stopped = false;
   const emit = (event: RunEvent): void => {
@@ -125,7 +126,7 @@ function start(
   };
   const uncleaned: string[] = [];
   void removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all));
-  const identity = { member, name, bootId, forgetRestMs };
+  const identity = { member, name, bootId, forgetRestMs, ...(cluster && { cluster }) };
   const heartbeat = createHeartbeat(files, runDir, identity, uptimeSeconds, options.onStoodStill);
   const keeper = createBlockKeeper(context, emit);
   /** Looks first: whoever asks knows better than the last look, what seemed free may be taken by now. */

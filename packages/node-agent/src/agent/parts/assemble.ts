@@ -135,6 +135,7 @@ function openRunDirectory({
     notes: state.store,
     member: state.key.member,
     name,
+    cluster: state.store.identity.network,
     pools,
     restMs: restMsOf(options),
     forgetRestMs: shell.state.tuning.forgetRestMs,

@@ -2,6 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Founder } from '@hedgerow/core/membership';
 import { checkPools, type Pool, parsePoolSpec, poolWarnings } from '@hedgerow/core/pool';
+import type { Command } from 'commander';
 import { parse as parseYaml, YAMLParseError } from 'yaml';
 import type { Founded } from '../../agent/index.ts';
 import { initOptions, nodeOptions } from '../../config/index.ts';
@@ -20,11 +21,13 @@ export const init: CommandSpec = {
   usage: 'init',
   help: 'make a new cluster, with this node as its first member',
   options: [...initOptions, ...nodeOptions],
-  setUp: (command) =>
+  setUp: (command) => {
     withAuthorityKey(
       command,
       'where to write the key that says who is a member (default: authority.key in the state directory)',
-    ),
+    );
+    ignoreLiveOption(command);
+  },
   async run(context) {
     const { config, command, io } = context;
     const { cluster, members, authorities, ...said } = config.newCluster;
@@ -35,6 +38,9 @@ export const init: CommandSpec = {
     // Loaded late, so that commands that only ask start fast.
     const { initCluster } = await import('../../agent/index.ts');
     const { firstToken } = await import('../firstToken.ts');
+    const { checkBeforeInit } = await import('../earlierCluster.ts');
+    const clear = checkBeforeInit(context, pools.value);
+    if (!clear.ok) return clear;
     const { authorityKey } = command.opts<{ authorityKey?: string }>();
     const passphrase =
       authorityKey === undefined ? ok(undefined) : await passphraseOf(context, authorityKey);
@@ -61,6 +67,14 @@ export const init: CommandSpec = {
     return say(context, { ...born.value, token: token.value }, (made) => madeText(context, made));
   },
 };
+
+/** Adds the flag that turns off the checks of `earlierCluster.ts`. */
+export function ignoreLiveOption(command: Command): void {
+  command.option(
+    '--ignore-live-addresses',
+    'proceed although containers still have addresses from an earlier cluster or allocator; unsafe if this cluster can allocate them',
+  );
+}
 
 /** The token is the last line, so that a script finds it. */
 function madeText(

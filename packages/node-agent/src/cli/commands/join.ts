@@ -8,6 +8,7 @@ import { agentCommand, routesHint } from '../agentCommand.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
+import { ignoreLiveOption } from './init.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 interface Flags {
@@ -33,6 +34,7 @@ export const join: CommandSpec = {
       'do nothing, and call it done, where this node is a member already',
     );
     waitOption(command);
+    ignoreLiveOption(command);
   },
   async run(context) {
     const { config, command, io } = context;
@@ -43,11 +45,15 @@ export const join: CommandSpec = {
     if (!known.ok) return known;
     if (known.value !== undefined) return sayKnown(context, known.value);
     const { joinAnew, joinCluster } = await import('../../agent/index.ts');
+    const { checkBeforeJoin } = await import('../earlierCluster.ts');
     const joins = ifNeeded ? joinAnew : joinCluster;
     const born = await untilJoined({
       token: () => givenToken(command, io),
       isFile: tokenFile !== undefined,
-      join: (token) => joins({ stateDir: config.state, token }),
+      join: async (token) => {
+        const clear = checkBeforeJoin(context, token);
+        return clear.ok ? joins({ stateDir: config.state, token }) : clear;
+      },
       ...(ifNeeded ? { known: () => memberHere(context) } : {}),
       tell: (why) => io.err(`Not yet, trying again: ${why}`),
       waitMs: waitMs.value,

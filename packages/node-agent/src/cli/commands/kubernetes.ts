@@ -8,6 +8,7 @@ import { initOptions, nodeOptions, parseDuration } from '../../config/index.ts';
 import {
   type KubernetesClient,
   openKubernetes,
+  readPodAddresses,
   readSecret,
   type Secret,
   valueIn,
@@ -16,7 +17,7 @@ import {
 import { say } from '../answer.ts';
 import { ensureKey, withKey } from '../keySecret.ts';
 import { renewedToken } from '../renewedToken.ts';
-import { parsePools } from './init.ts';
+import { ignoreLiveOption, parsePools } from './init.ts';
 import { memberHere } from './join.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -42,7 +43,10 @@ export const kubernetesInit: CommandSpec = {
   usage: 'init',
   help: 'in a pod: make a cluster unless there is one, and put the token by which nodes join into a Secret',
   options: [...initOptions, ...nodeOptions],
-  setUp: secretOptions,
+  setUp: (command) => {
+    secretOptions(command);
+    ignoreLiveOption(command);
+  },
   async run(context) {
     const setting = settingOf(context);
     if (!setting.ok) return setting;
@@ -57,6 +61,8 @@ export const kubernetesInit: CommandSpec = {
     const here = await memberHere(context);
     if (!here.ok) return here;
     if (here.value !== undefined) return renew(context, setting.value, secret.value);
+    const clear = await checkNoPods(context, client, pools.value);
+    if (!clear.ok) return clear;
     const made = await found(context, setting.value, pools.value);
     if (!made.ok) return made;
     const written = await writeValue(client, secret.value, tokenKey, made.value);
@@ -105,6 +111,43 @@ function settingOf({ command, io }: CommandContext): Result<Setting> {
   }
   const client = openKubernetes(io.env);
   return client.ok ? ok({ ...flags, ttlMs, client: client.value }) : client;
+}
+
+/**
+ * Refuses pools in which pods have addresses. It asks the API, because this job sees one node only, and the others allocate as soon
+ * as they have joined. Code: `live-addresses`.
+ */
+async function checkNoPods(
+  context: CommandContext,
+  client: KubernetesClient,
+  pools: readonly Pool[],
+): Promise<Result<void>> {
+  const { checkBeforeInit, earlierCluster, ignoresLive, insidePools, liveText } = await import(
+    '../earlierCluster.ts'
+  );
+  const here = checkBeforeInit(context, pools);
+  if (!here.ok || ignoresLive(context.command)) return here;
+  const pods = await readPodAddresses(client);
+  if (!pods.ok) {
+    const blind = `Cannot list the pods to check that none has an address of the pools: ${pods.error.message}`;
+    // Manifests of earlier versions do not grant this right, and a first installation with them must still work.
+    if (earlierCluster(context.config.run) === undefined) {
+      context.io.err(`warning: ${blind}`);
+      return ok(undefined);
+    }
+    return refuse(
+      'live-addresses',
+      `${blind} An earlier cluster ran on this node, and its pods may still run on others. Apply the current ` +
+        'deploy/kubernetes/bootstrap.yaml, or check the pods yourself and add --ignore-live-addresses. Nothing was changed.',
+    );
+  }
+  const inside = insidePools(pods.value, pools);
+  if (inside.length === 0) return ok(undefined);
+  return refuse(
+    'live-addresses',
+    `Pods already have addresses of the pools: ${liveText(inside)}. A new cluster would allocate them again. Delete these pods, or ` +
+      'choose a pool that does not overlap. To take them over from another allocator, see docs/how-to/migrate.md. Nothing was changed.',
+  );
 }
 
 /** Makes a cluster that counts for nothing yet, and gives its token: whoever joins by it may admit others. */

@@ -6,6 +6,7 @@ import type { Status } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
+import { ignoreLiveOption } from './init.ts';
 import { otherCluster, revokedText, sayJoined } from './join.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -20,6 +21,7 @@ export const rejoin: CommandSpec = {
   setUp: (command) => {
     tokenOptions(command);
     waitOption(command);
+    ignoreLiveOption(command);
   },
   async run(context) {
     const { config, command, io } = context;
@@ -44,10 +46,14 @@ export const rejoin: CommandSpec = {
       const other = await otherCluster(context, there.value.network, token);
       return other ?? sayWell(context, there.value);
     }
+    const { checkBeforeJoin } = await import('../earlierCluster.ts');
     const born = await untilJoined({
       token: async () => (tokenFile === undefined ? token : givenToken(command, io)),
       isFile: tokenFile !== undefined,
-      join: (text) => joinAnew({ stateDir, token: text }),
+      join: async (text) => {
+        const clear = checkBeforeJoin(context, text);
+        return clear.ok ? joinAnew({ stateDir, token: text }) : clear;
+      },
       tell: (why) => io.err(`Not yet, trying for ${wait}: ${why}`),
       waitMs: waitMs.value,
     });

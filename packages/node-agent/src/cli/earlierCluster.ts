@@ -1,0 +1,125 @@
+/**
+ * Guards `init` and `join` against containers that still have addresses of an earlier cluster. Such a cluster leaves its
+ * allocations in the run directory. A new cluster divides the pool afresh, and would allocate the same addresses on other nodes.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { listAttachments, ownerText, podOf, readAgentFile, runPlace } from '@hedgerow/core/claims';
+import type { Pool } from '@hedgerow/core/pool';
+import type { Command } from 'commander';
+import { machineNamespaces, namespaceState } from '../leaks/index.ts';
+import { nodeFiles, readBootId } from '../rundir/index.ts';
+import { checkUnused } from '../store/index.ts';
+import { decodeToken } from '../token/index.ts';
+import type { CommandContext } from './commands/types.ts';
+
+/** An address that a container or a pod has now. */
+export interface LiveAddress {
+  readonly address: Address;
+  /** The pod's name, or the attachment. */
+  readonly holder: string;
+}
+
+/** Where to look, and the command line that may turn the checks off. */
+interface Place {
+  readonly config: Pick<CommandContext['config'], 'run' | 'state'>;
+  readonly command?: Command | undefined;
+}
+
+const mostNamed = 8;
+
+/** True when the operator has turned these checks off. */
+export function ignoresLive(command: Command | undefined): boolean {
+  return command?.opts<{ ignoreLiveAddresses?: boolean }>().ignoreLiveAddresses === true;
+}
+
+/** Refuses pools that contain a live allocation of this machine. Codes: `live-addresses`, `run-directory`. */
+export function checkBeforeInit({ config, command }: Place, pools: readonly Pool[]): Result<void> {
+  if (isExempt({ config, command })) return ok(undefined);
+  const live = liveAllocations(config.run);
+  if (!live.ok) return live;
+  const inside = insidePools(live.value, pools);
+  if (inside.length === 0) return ok(undefined);
+  return refuse(
+    'live-addresses',
+    `Containers on this machine still have addresses that an earlier cluster allocated: ${liveText(inside)}. A new cluster would ` +
+      "allocate them again. Stop that cluster's containers on every node, or restore its state directory, or choose a pool that " +
+      'does not overlap. Nothing was changed.',
+  );
+}
+
+/**
+ * Refuses the token of any cluster but the one that made this machine's live allocations. A token does not list the pools, so
+ * overlap cannot be checked here. Codes: `live-addresses`, `run-directory`, and those of `decodeToken`.
+ */
+export function checkBeforeJoin({ config, command }: Place, token: string): Result<void> {
+  const read = decodeToken(token);
+  if (!read.ok) return read;
+  const earlier = earlierCluster(config.run);
+  if (isExempt({ config, command }) || earlier === read.value.invitation.network)
+    return ok(undefined);
+  const live = liveAllocations(config.run);
+  if (!live.ok) return live;
+  if (live.value.length === 0) return ok(undefined);
+  const whose = earlier ? `another cluster (${earlier})` : 'an earlier cluster';
+  return refuse(
+    'live-addresses',
+    `Containers on this machine still have addresses that ${whose} allocated: ${liveText(live.value)}. If the token's cluster has a ` +
+      'pool with these addresses, any of its nodes can allocate them again, so stop these containers now. If it has no such pool, or ' +
+      'is the same cluster, run "hedgerow join" with --ignore-live-addresses. Nothing was changed.',
+  );
+}
+
+/** The id of the cluster whose agent last ran on this boot: '' if the agent did not record it, undefined if none ran. */
+export function earlierCluster(runDir: string): string | undefined {
+  const agent = readAgentFile(nodeFiles, runDir);
+  if (typeof agent === 'string' || !agent.ok) return undefined;
+  return agent.value.bootId === readBootId() ? (agent.value.cluster ?? '') : undefined;
+}
+
+/** The addresses that lie in one of the pools. */
+export function insidePools(
+  live: readonly LiveAddress[],
+  pools: readonly Pool[],
+): readonly LiveAddress[] {
+  const prefixes = pools.map(({ prefix }) => prefixOf(prefix));
+  return live.filter(({ address }) => prefixes.some((prefix) => contains(prefix, address)));
+}
+
+/** The first few addresses with their holders, and the number of the others. */
+export function liveText(live: readonly LiveAddress[]): string {
+  const named = live
+    .slice(0, mostNamed)
+    .map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
+  const more = live.length > mostNamed ? ` and ${live.length - mostNamed} more` : '';
+  return `${named.join(', ')}${more}`;
+}
+
+/** A state directory that has a member is checked elsewhere: `init` and `join` refuse it, and `memberIn` looks for its containers. */
+function isExempt({ config, command }: Place): boolean {
+  return ignoresLive(command) || !checkUnused(config.state).ok;
+}
+
+/** An allocation counts as live unless its namespace was seen once and has since been removed. */
+function liveAllocations(runDir: string): Result<readonly LiveAddress[]> {
+  const place = runPlace(runDir, readBootId());
+  if (place === undefined) return ok([]);
+  const listed = listAttachments(nodeFiles, place);
+  if (listed === 'ENOENT' || listed === 'ENOTDIR') return ok([]);
+  if (typeof listed === 'string') {
+    const why = 'so addresses of an earlier cluster cannot be ruled out';
+    return refuse('run-directory', `Cannot read ${place.boot} (${listed}), ${why}. Run as root.`);
+  }
+  return ok(
+    listed.flatMap(({ attachment, claims }) =>
+      claims.flatMap(({ record, held }) => {
+        if (record === undefined || held === undefined) return [];
+        const { netns, sight } = record;
+        if (sight && namespaceState(machineNamespaces, netns, sight.directory) === 'gone')
+          return [];
+        const holder = podOf(nodeFiles, place, attachment) ?? ownerText(attachment);
+        return [{ address: held.address, holder }];
+      }),
+    ),
+  );
+}

@@ -1,0 +1,69 @@
+/** The addresses that the pods of a Kubernetes cluster have now. */
+import { ok, type Result } from '@hedgerow/core';
+import { type Address, parseAddress } from '@hedgerow/core/address';
+import type { KubernetesClient } from './client.ts';
+
+interface Pod {
+  readonly metadata: {
+    readonly name: string;
+    readonly namespace: string;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
+  readonly spec?: { readonly hostNetwork?: boolean };
+  readonly status?: {
+    readonly phase?: string;
+    readonly podIPs?: readonly { readonly ip: string }[];
+  };
+}
+
+interface PodList {
+  readonly metadata?: { readonly continue?: string };
+  readonly items: readonly Pod[];
+}
+
+interface PodAddress {
+  readonly address: Address;
+  /** `namespace/name`. */
+  readonly holder: string;
+}
+
+/** Multus lists the addresses of a pod's further networks here. */
+const networkStatus = 'k8s.v1.cni.cncf.io/network-status';
+const pageSize = 200;
+
+/** Leaves out pods that have finished or use the host's network. Codes: those of `KubernetesClient.ask`. */
+export async function readPodAddresses(
+  client: KubernetesClient,
+): Promise<Result<readonly PodAddress[]>> {
+  const found: PodAddress[] = [];
+  let next = '';
+  do {
+    const query = `limit=${pageSize}${next && `&continue=${encodeURIComponent(next)}`}`;
+    const page = await client.ask<PodList>('GET', `/api/v1/pods?${query}`);
+    if (!page.ok) return page;
+    found.push(...page.value.items.flatMap(addressesOf));
+    next = page.value.metadata?.continue ?? '';
+  } while (next !== '');
+  return ok(found);
+}
+
+function addressesOf({ metadata, spec, status }: Pod): readonly PodAddress[] {
+  if (spec?.hostNetwork || status?.phase === 'Succeeded' || status?.phase === 'Failed') return [];
+  const holder = `${metadata.namespace}/${metadata.name}`;
+  const primary = (status?.podIPs ?? []).map(({ ip }) => ip);
+  const texts = new Set([...primary, ...furtherAddresses(metadata.annotations?.[networkStatus])]);
+  return [...texts].flatMap((text) => {
+    const parsed = parseAddress(text);
+    return parsed.ok ? [{ address: parsed.value, holder }] : [];
+  });
+}
+
+/** Anyone who creates a pod can write the annotation, so a malformed one must not stop the caller. */
+function furtherAddresses(annotation: string = '[]'): readonly string[] {
+  try {
+    const networks: readonly { readonly ips?: readonly unknown[] }[] = JSON.parse(annotation);
+    return networks.flatMap(({ ips }) => ips ?? []).map(String);
+  } catch {
+    return [];
+  }
+}

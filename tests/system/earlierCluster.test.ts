@@ -1,0 +1,69 @@
+// A node whose state was removed while its containers ran: `init` and `join` must not let a new cluster allocate their addresses.
+
+import { existsSync, rmSync } from 'node:fs';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { addressOf } from '../support/cni.ts';
+import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+
+const cleanup = createCleanup();
+const home = createHome(cleanup);
+let node: TestNode;
+let address: string;
+let ownToken: string;
+let otherToken: string;
+
+beforeAll(async () => {
+  node = await createNode(cleanup, home, 'a');
+  ownToken = await node.init('default=10.244.0.0/16');
+  const agent = node.start();
+  await agent.untilReady();
+  address = addressOf(await node.cni('ADD', 'web'));
+  await agent.kill();
+  rmSync(node.place.stateDir, { recursive: true });
+  otherToken = await (await createNode(cleanup, home, 'b')).init('default=10.244.0.0/16');
+});
+afterAll(() => cleanup.run());
+
+async function outcome(...words: readonly string[]) {
+  const { stdout } = await node.cli(...words, '--json');
+  const made = existsSync(node.place.stateDir);
+  rmSync(node.place.stateDir, { recursive: true, force: true });
+  return { ...JSON.parse(stdout), made };
+}
+
+const init = (pool: string, ...more: readonly string[]) =>
+  outcome('init', '--pool', pool, '--listen', node.address, ...more);
+
+it('init refuses a pool with a live address, under any name, and names the container', async () => {
+  expect(await init('renamed=10.244.0.0/15')).toEqual({
+    code: 'live-addresses',
+    message: expect.stringContaining(`${address} (pods/web:eth0)`),
+    made: false,
+  });
+});
+
+it('init accepts another pool, or the flag', async () => {
+  expect(await init('default=10.9.0.0/16')).toMatchObject({ made: true });
+  const forced = await init('default=10.244.0.0/16', '--ignore-live-addresses');
+  expect(forced).toMatchObject({ made: true });
+});
+
+it.each([['join'], ['join', '--if-needed'], ['rejoin']])(
+  "%s refuses another cluster's token",
+  async (...words) => {
+    expect(await outcome(...words, otherToken)).toMatchObject({
+      code: 'live-addresses',
+      made: false,
+    });
+  },
+);
+
+it('join goes on to dial the cluster that allocated the address', async () => {
+  expect(await outcome('join', ownToken)).toMatchObject({ code: 'refused' });
+});
+
+it('init accepts the pool once the container has ended', async () => {
+  expect(await node.cni('DEL', 'web')).toMatchObject({ ok: true });
+  expect(await init('default=10.244.0.0/16')).toMatchObject({ made: true });
+});
