@@ -1,7 +1,7 @@
 /** `pool.json`: what a plugin must know of a pool. Written by the agent, read by every ADD. */
 import { bitsOf, type Prefix, parseAddress, parseCidr, quote } from '../address/index.ts';
 import type { BookPool } from '../book/types.ts';
-import { maxRestMs, maxStickyMs } from '../pool/properties.ts';
+import { maxRestMs, maxStickyMs } from '../pool/bounds.ts';
 import type { Pool } from '../pool/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { isPoolName, layoutVersion } from './layout.ts';

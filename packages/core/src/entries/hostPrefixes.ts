@@ -13,7 +13,7 @@ import {
   prefixOf,
   sizeNumber,
 } from '../address/index.ts';
-import { isCanonicalPrefix } from './propertiesShape.ts';
+import { isCanonicalPrefix } from '../pool/table.ts';
 import { isListOf } from './shapeFields.ts';
 
 /** Most prefixes of one announcement. */

@@ -14,7 +14,9 @@ import type { RecordBody } from '../entries/types.ts';
 import type { Holding } from '../estate/types.ts';
 import { issueText } from '../issueText.ts';
 import { checkPools } from '../pool/pool.ts';
-import { maxExcluded, ownable } from '../pool/properties.ts';
+import { ownable } from '../pool/properties.ts';
+import { propertySchemas } from '../pool/table.ts';
+import type { Pool, PropertyName } from '../pool/types.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import type { Founder, Genesis } from './types.ts';
 
@@ -43,15 +45,7 @@ const genesisShape: z.ZodType<Genesis> = z.strictObject({
         blockLength: z.int().min(1).max(128),
         subnet: z.enum(['pool', 'block']),
         // A pool without them has the bytes that it had before they were known.
-        gateway: z.string().max(39).exactOptional(),
-        exclude: z.array(cidr).max(maxExcluded).exactOptional(),
-        routes: z.literal('none').exactOptional(),
-        restMs: z.int().exactOptional(),
-        stickyMs: z.int().exactOptional(),
-        quota: z.int().exactOptional(),
-        lowFree: z.int().exactOptional(),
-        highFree: z.int().exactOptional(),
-        reserveBlocks: z.int().exactOptional(),
+        ...propertySchemas<Pick<Pool, PropertyName>>(({ schema }) => schema.exactOptional()),
       }),
     )
     .min(1)

@@ -1,12 +1,33 @@
 /** Durations as people write them. */
 
-const units: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const units = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
-/** Milliseconds of `90s`, `30m`, `1h`, `7d`; undefined for anything else. */
+/** Spellings of each unit, and its milliseconds. A capital M alone is not among them: it could mean months. */
+const spellings: readonly (readonly [RegExp, number])[] = [
+  [/^(ms|msecs?|milliseconds?)$/i, 1],
+  [/^(s|secs?|seconds?)$/i, units.s],
+  [/^m$|^(mins?|minutes?)$/i, units.m],
+  [/^(h|hrs?|hours?)$/i, units.h],
+  [/^(d|days?)$/i, units.d],
+  [/^(w|weeks?)$/i, 7 * units.d],
+];
+
+/**
+ * Milliseconds of one or more numbers, each with a unit from `ms` to `w`: `90s`, `1h30m`, `1.5h`, `90 min`, `2 days`.
+ * Undefined for anything else, including a number without a unit other than `0`.
+ */
 export function parseDuration(text: string): number | undefined {
-  const match = /^(\d{1,6})([smhd])$/.exec(text);
-  const unit = units[match?.[2] ?? ''];
-  return unit === undefined ? undefined : Number(match?.[1]) * unit;
+  let rest = String(text).trim();
+  if (rest === '0') return 0;
+  let total = 0;
+  do {
+    const [term, amount, unit = ''] = /^(\d{1,9}(?:\.\d+)?|\.\d+)\s*([a-z]+)\s*/i.exec(rest) ?? [];
+    const size = spellings.find(([spelling]) => spelling.test(unit))?.[1];
+    if (term === undefined || size === undefined || unit === 'M') return undefined;
+    total += Number(amount) * size;
+    rest = rest.slice(term.length);
+  } while (rest !== '');
+  return total < 1e6 * units.d ? Math.round(total) : undefined;
 }
 
 /** Whole seconds in the largest unit that holds them evenly: `90s`, `1h`. */

@@ -28,7 +28,10 @@ const maxBlockBits = 8;
 /** Checks pools that go together: each alone, names that differ, no address in two. Returns them. */
 export function checkPools(pools: readonly Pool[]): Result<readonly Pool[], PoolRefusal> {
   if (pools.length === 0) {
-    return refuse('bad-pool', 'there is no pool; name at least one, as in default=10.244.0.0/16');
+    return refuse(
+      'bad-pool',
+      'no pool is defined; specify at least one, as in default=10.244.0.0/16',
+    );
   }
   for (const [index, pool] of pools.entries()) {
     const checked = checkPool(pool);
@@ -42,10 +45,11 @@ export function checkPools(pools: readonly Pool[]): Result<readonly Pool[], Pool
 }
 
 function clashOf(a: Pool, b: Pool): Result<never, PoolRefusal> | undefined {
-  if (a.name === b.name) return badPool(b.name, 'two pools have this name; give each its own');
+  if (a.name === b.name)
+    return badPool(b.name, 'two pools have this name; use a different name for each');
   if (!overlaps(prefixOf(a.prefix), prefixOf(b.prefix))) return undefined;
   const both = `pools ${a.name} (${a.prefix}) and ${b.name} (${b.prefix}) overlap`;
-  const meaning = 'an address would be given out twice; choose prefixes that share no address';
+  const meaning = 'an address could be allocated twice; choose prefixes that share no address';
   return refuse('pools-overlap', `${both}: ${meaning}`);
 }
 
@@ -54,14 +58,14 @@ export function checkPool(pool: Pool): Result<Pool, PoolRefusal> {
   if (typeof pool?.name !== 'string')
     return refuse('bad-pool', wrongKind('pool.name', 'a text', pool?.name));
   if (!/^[a-z0-9-]{1,63}$/.test(pool.name)) {
-    return badPool(pool.name, 'a name has 1 to 63 of the characters a-z, 0-9 and "-"');
+    return badPool(pool.name, 'the name must have 1 to 63 of the characters a-z, 0-9 and "-"');
   }
   const parsed = parseCidr(pool.prefix);
   if (!parsed.ok) return badPool(pool.name, parsed.error.message);
   const special = specialRange(parsed.value);
   if (special) {
-    const shared = `${pool.prefix} shares addresses with ${special.range} (${special.meaning})`;
-    return badPool(pool.name, `${shared}, which pods cannot use; choose another prefix`);
+    const shared = `${pool.prefix} overlaps ${special.range} (${special.meaning})`;
+    return badPool(pool.name, `${shared}, which containers cannot use; choose another prefix`);
   }
   const problem = blockProblem(parsed.value, pool.blockLength);
   if (problem) return badPool(pool.name, problem);
@@ -102,7 +106,7 @@ function warningsOf({ prefix, blockLength, subnet }: Pool): readonly string[] {
   const { family, length } = prefixOf(prefix);
   const bits = bitsOf(family);
   if (blockLength === length) {
-    warnings.push('it is a single block, so one node at a time can have addresses of it');
+    warnings.push('it is a single block, so only one node at a time can allocate from it');
   }
   if (subnet === 'block') {
     warnings.push(

@@ -19,6 +19,18 @@ test.each<[string, Partial<Pool>]>([
   ['routes=none,rest=0s', { routes: 'none', restMs: 0 }],
   ['rest=5m', { restMs: 300_000 }],
   ['quota=50%', { quota: 50 }],
+  [' block = 28 , quota=50 %,', { blockLength: 28, quota: 50 }],
+  ['cooldown=90 min,sticky=1h30m', { restMs: 5_400_000, stickyMs: 5_400_000 }],
+  ['cooldown=60s,rest=1m', { restMs: 60_000 }],
+  ['Gateway=off,routes=false,sticky=off', { gateway: 'none', routes: 'none', stickyMs: 0 }],
+  ['low_free=4,highFree=20', { lowFree: 4, highFree: 20 }],
+  ['gateway=default,routes=default,block=default', {}],
+  [
+    'exclude=192.0.2.1-192.0.2.8',
+    { exclude: ['192.0.2.1/32', '192.0.2.2/31', '192.0.2.4/30', '192.0.2.8/32'] },
+  ],
+  ['exclude=192.0.2.16 - 31', { exclude: ['192.0.2.16/28'] }],
+  ['exclude=192.0.2.9, 192.0.2.8,quota=5', { exclude: ['192.0.2.8/31'], quota: 5 }],
 ])('reads what a pool says for all networks: %s', (text, properties) => {
   expect(must(parsePoolSpec(`lan=192.0.2.0/24,${text}`))).toEqual({ ...lan, ...properties });
 });
@@ -38,13 +50,23 @@ test.each([
   ['gateway=none,gateway=none', /gateway is given twice/],
   ['exclude=', /exclude: /],
   ['exclude=192.0.2.1/28', /write 192\.0\.2\.0\/28/],
-  ['exclude=198.51.100.0/24', /takes nothing out/],
+  ['exclude=198.51.100.0/24', /is outside the pool 192/],
   ['exclude=192.0.2.0/25,exclude=192.0.2.128/25', /leaves no address/],
   ['exclude=192.0.0.0/16', /leaves no address/],
   ['routes=host-gw', /as in routes=none/],
   ['rest=30', /as in rest=90s/],
-  ['rest=25h', /from 0s to 24h/],
-  ['quota=0', /from 1% to 100%/],
+  [
+    'rest=25h',
+    /^pool "lan": rest=25h is out of range: the address cooldown must be between 0s and 24h$/,
+  ],
+  ['quota=0', /between 1% and 100%/],
+  ['rest=1m,cooldown=2m', /rest=1m and cooldown=2m conflict/],
+  ['rest=1,5h', /as in rest=90s/],
+  ['quota+=5', /quota is not a list/],
+  ['exclude=192.0.2.9-192.0.2.1', /is not a range/],
+  ['exclude=192.0.2.9-fd00::1', /is not a range/],
+  ['exclude=192.0.2.9-', /exclude: /],
+  ['exclude=192.0.2.9-300', /exclude: /],
   ['quota=half', /as in quota=50%/],
 ])('refuses %s with a reason', (text, reason) => {
   const parsed = parsePoolSpec(`lan=192.0.2.0/24,${text}`);
@@ -77,5 +99,5 @@ test('nobody owns a block of which no address can be used', () => {
 test('exclusions that would tear a pool into too many pieces are refused', () => {
   const exclude = Array.from({ length: 60 }, (_, at) => `exclude=fd00:0:0:0:${at * 16 + 1}::/120`);
   const parsed = parsePoolSpec(`six=fd00::/64,${exclude.join()}`);
-  expect(parsed).toMatchObject({ error: { message: expect.stringMatching(/into \d+ pieces/) } });
+  expect(parsed).toMatchObject({ error: { message: expect.stringMatching(/into \d+ fragments/) } });
 });

@@ -18,6 +18,10 @@ test.each<[string, Properties]>([
   ['routes=none quota=30%', { routes: 'none', quota: 30 }],
   ['exclude=192.0.2.9 exclude=192.0.2.8', { exclude: ['192.0.2.8/31'] }],
   ['exclude=default', { exclude: null }],
+  ['cooldown=default', { restMs: null }],
+  ['cooldown=1.5h,quota=30', { restMs: 5_400_000, quota: 30 }],
+  ['exclude=default exclude+=192.0.2.9', { exclude: ['192.0.2.9/32'] }],
+  ['exclude-=192.0.2.0-192.0.2.20', { exclude: ['192.0.2.64/32'] }],
   ['exclude+=192.0.2.65', { exclude: ['192.0.2.0/28', '192.0.2.64/31'] }],
   ['exclude-=192.0.2.64', { exclude: ['192.0.2.0/28'] }],
   ['exclude-=192.0.2.0/29', { exclude: ['192.0.2.8/29', '192.0.2.64/32'] }],
@@ -28,7 +32,7 @@ test.each<[string, Properties]>([
 });
 
 test.each([
-  ['block=26', /block cannot change: .*another pool/],
+  ['block=26', /block cannot change, .*another pool/],
   ['subnet=block', /subnet cannot change/],
   ['prefix=10.0.0.0/8', /prefix cannot change/],
   ['gateway=10.0.0.1', /outside the pool/],
@@ -37,8 +41,8 @@ test.each([
   ['exclude-=192.0.2.200', /192\.0\.2\.200\/32 is not excluded/],
   ['exclude+=192.0.2.300', /exclude: /],
   ['exclude=192.0.2.0/24', /leaves no address/],
-  ['routes=off', /as in routes=none/],
-  ['colour=default', /no colour/],
+  ['routes=on', /as in routes=none/],
+  ['colour=default', /unknown setting "colour"/],
 ])('refuses %s, and says why', (text, reason) => {
   const read = parseProperties(lan, text.split(' '));
   if (read.ok) throw new Error('accepted');

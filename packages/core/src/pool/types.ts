@@ -30,16 +30,7 @@ export interface Pool {
 }
 
 /** What of a pool may change while a cluster lives. */
-export type PropertyName =
-  | 'gateway'
-  | 'exclude'
-  | 'routes'
-  | 'restMs'
-  | 'stickyMs'
-  | 'quota'
-  | 'lowFree'
-  | 'highFree'
-  | 'reserveBlocks';
+export type PropertyName = Exclude<keyof Pool, 'name' | 'prefix' | 'blockLength' | 'subnet'>;
 
 /** Some properties of a pool as they are from now on, each whole. `null`: the pool says nothing of it any more. */
 export type Properties = {

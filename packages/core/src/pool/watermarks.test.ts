@@ -15,11 +15,11 @@ test('a pool says how much nodes keep at hand, and may change its mind', () => {
 });
 
 test.each([
-  ['low-free=0', /low-free must be from 1 to 65536/],
-  ['high-free=99999', /high-free must be from 0/],
-  ['reserve-blocks=999', /reserve-blocks must be from 0 to 256/],
+  ['low-free=0', /low-free=0 is out of range: .* between 1 and 65536/],
+  ['high-free=99999', /high-free=99999 is out of range/],
+  ['reserve-blocks=999', /reserve-blocks=999 is out of range: .* between 0 and 256/],
   ['reserve-blocks=16', /reserve-blocks=16 is more than one node can have: the pool has 16 blocks/],
-  ['low-free=200', /low-free is 200 and high-free 160 by default: nodes would get blocks/],
+  ['low-free=200', /low-free is 200 and high-free 160 by default: nodes would open and close/],
   ['high-free=10', /low-free is 16 by default and high-free 10: /],
   ['low-free=few', /as in low-free=16/],
 ])('%s is refused', (text, message) => {

@@ -1,25 +1,28 @@
 /** The shapes of answers about pools. */
 
 import type { PropertiesBody } from '@hedgerow/core/entries';
-import type { Pool } from '@hedgerow/core/pool';
+import { propertySchemas } from '@hedgerow/core/internal/pool';
+import type { Pool, Properties, PropertyName } from '@hedgerow/core/pool';
 import * as z from 'zod';
 import type { AdditionPlan, PoolPlan, PoolReport } from '../report/index.ts';
 import { addressesSchema } from './schemas.ts';
 
-const poolSchema: z.ZodType<PoolReport> = z.object({
+const layout = {
   name: z.string(),
   prefix: z.string(),
   blockLength: z.int(),
   subnet: z.enum(['pool', 'block']),
-  gateway: z.string().exactOptional(),
-  exclude: z.array(z.string()),
-  routes: z.enum(['default', 'none']),
-  restMs: z.int().min(0),
-  stickyMs: z.int().min(0),
-  quota: z.int().min(1).max(100),
-  lowFree: z.int().min(1),
-  highFree: z.int().min(0),
-  reserveBlocks: z.int().min(0),
+};
+
+/** Properties without a default in the table that every report has: the node supplies one. */
+const nodeFields: readonly PropertyName[] = ['restMs', 'quota'];
+
+const poolSchema: z.ZodType<PoolReport> = z.object({
+  ...layout,
+  ...propertySchemas<Omit<PoolReport, keyof typeof layout | 'kept'>>(({ schema, unset, field }) => {
+    if (unset === 'default') return schema.or(z.literal(unset));
+    return unset === undefined && !nodeFields.includes(field) ? schema.exactOptional() : schema;
+  }),
   kept: addressesSchema,
 });
 
@@ -28,17 +31,9 @@ export const changeSchema: z.ZodType<PropertiesBody> = z.object({
   network: z.string(),
   pool: z.string(),
   sequence: z.int().min(1),
-  properties: z.object({
-    gateway: z.string().nullable().exactOptional(),
-    exclude: z.array(z.string()).nullable().exactOptional(),
-    routes: z.literal('none').nullable().exactOptional(),
-    restMs: z.int().nullable().exactOptional(),
-    stickyMs: z.int().nullable().exactOptional(),
-    quota: z.int().nullable().exactOptional(),
-    lowFree: z.int().nullable().exactOptional(),
-    highFree: z.int().nullable().exactOptional(),
-    reserveBlocks: z.int().nullable().exactOptional(),
-  }),
+  properties: z.object(
+    propertySchemas<Properties>(({ schema }) => schema.nullable().exactOptional()),
+  ),
 });
 
 /** `GET /v1/pools/change` */
@@ -50,19 +45,8 @@ export const poolPlanSchema: z.ZodType<PoolPlan> = z.object({
 });
 
 const newPoolSchema: z.ZodType<Pool> = z.object({
-  name: z.string(),
-  prefix: z.string(),
-  blockLength: z.int(),
-  subnet: z.enum(['pool', 'block']),
-  gateway: z.string().exactOptional(),
-  exclude: z.array(z.string()).exactOptional(),
-  routes: z.literal('none').exactOptional(),
-  restMs: z.int().exactOptional(),
-  stickyMs: z.int().exactOptional(),
-  quota: z.int().exactOptional(),
-  lowFree: z.int().exactOptional(),
-  highFree: z.int().exactOptional(),
-  reserveBlocks: z.int().exactOptional(),
+  ...layout,
+  ...propertySchemas<Pick<Pool, PropertyName>>(({ schema }) => schema.exactOptional()),
 });
 
 /** `GET /v1/pools/addition` */

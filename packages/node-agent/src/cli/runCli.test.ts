@@ -163,6 +163,6 @@ test('init, agent, token, join and the questions, one after the other', async ()
 
 test('durations are a number and a unit', () => {
   expect(['90s', '30m', '1h', '7d'].map(parseDuration)).toEqual([9e4, 18e5, 36e5, 6048e5]);
-  expect(['', '1', 'h', '1.5h', '-1h', '1w'].map(parseDuration)).toEqual(Array(6).fill(undefined));
+  expect(['', '1', 'h', '1,5h', '-1h', '1y'].map(parseDuration)).toEqual(Array(6).fill(undefined));
   expect([9e4, 18e5, 36e5, 6048e5].map(durationText)).toEqual(['90s', '30m', '1h', '7d']);
 });

@@ -126,7 +126,7 @@ describe('a mistake is named with its place', () => {
     ['too low a mark', { 'high-free': 10, 'low-free': 50 }, {}, /--low-free: .*below 50.*above 10/],
     ['a mark alone', { 'low-free': 500 }, {}, /--low-free: .*above 160/],
     ['a hoard', { 'reserve-blocks': 99999 }, {}, /--reserve-blocks: must be 256 or less/],
-    ['time', { heartbeat: '1w' }, {}, /--heartbeat: must be a number with s, m, h or d/],
+    ['time', { heartbeat: '1y' }, {}, /--heartbeat: must be a number with s, m, h or d/],
     ['short time', {}, { HEDGEROW_REST: '0s' }, /HEDGEROW_REST: must be .* from 1s/],
     ['hasty delay', { 'reclaim-delay': '2m' }, {}, /--reclaim-delay: .*120s.*3 heartbeats of 60s/],
     ['short rest', { rest: '3s' }, {}, /--rest: must be 4s or more: plugins stop/],

@@ -3,6 +3,7 @@
  * cannot differ. An option `log-level` is the flag `--log-level`, the variable HEDGEROW_LOG_LEVEL
  * and the key `log-level` of the file.
  */
+import { poolSettings, settingsHelp } from '@hedgerow/core/internal/pool';
 
 /** How an option's text becomes a value. */
 type OptionKind = 'text' | 'list' | 'count' | 'switch';
@@ -34,7 +35,7 @@ export const initOptions: readonly OptionSpec[] = [
     key: 'pool',
     kind: 'list',
     value: 'spec',
-    help: 'NAME=CIDR[,block=LEN][,subnet=pool|block][,gateway=ADDRESS|none][,exclude=CIDR...][,routes=none][,rest=TIME][,sticky=TIME][,quota=PERCENT][,low-free=N][,high-free=N][,reserve-blocks=N] (repeatable)',
+    help: `a pool, as NAME=CIDR[,KEY=VALUE...] (repeatable). Keys: ${settingsHelp(poolSettings)}`,
     separator: ' ',
   },
   { key: 'cluster', kind: 'text', value: 'name', help: 'name of the cluster, for people' },

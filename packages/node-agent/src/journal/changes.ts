@@ -2,7 +2,8 @@
 
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
-import { durationText, type Pool } from '@hedgerow/core/pool';
+import { poolProperties } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
 import { type News, type Status, shortId } from '../report/index.ts';
 
 /** Names of members, for people. */
@@ -104,19 +105,10 @@ export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News 
 
 /** News of a pool that an authority changed: all that it says now, as it is written on a command line. */
 export function poolNews(pool: Pool): News {
-  const { name, gateway, exclude, routes, restMs, stickyMs, quota } = pool;
-  const { lowFree, highFree, reserveBlocks } = pool;
-  const said = [
-    ...(gateway === undefined ? [] : [`gateway=${gateway}`]),
-    ...(exclude ?? []).map((prefix) => `exclude=${prefix}`),
-    ...(routes === undefined ? [] : [`routes=${routes}`]),
-    ...(restMs === undefined ? [] : [`rest=${durationText(restMs)}`]),
-    ...(stickyMs === undefined ? [] : [`sticky=${durationText(stickyMs)}`]),
-    ...(quota === undefined ? [] : [`quota=${quota}%`]),
-    ...(lowFree === undefined ? [] : [`low-free=${lowFree}`]),
-    ...(highFree === undefined ? [] : [`high-free=${highFree}`]),
-    ...(reserveBlocks === undefined ? [] : [`reserve-blocks=${reserveBlocks}`]),
-  ];
+  const { name } = pool;
+  const said = poolProperties.flatMap(({ key, field, format }) =>
+    pool[field] === undefined ? [] : format(pool[field]).map((text) => `${key}=${text}`),
+  );
   const now = said.join(' ') || 'all as by default';
   return { level: 'info', code: 'pool', message: `pool ${name} has now: ${now}`, pool: name };
 }

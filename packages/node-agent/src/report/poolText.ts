@@ -1,5 +1,5 @@
 /** Pools, for people. */
-import { defaultWatermarks, durationText } from '@hedgerow/core/pool';
+import { type PoolProperty, poolProperties } from '@hedgerow/core/internal/pool';
 import { containerText } from './addressText.ts';
 import type { PoolPlan, PoolReport } from './poolTypes.ts';
 import { table } from './terminal.ts';
@@ -12,13 +12,13 @@ export function poolsText(pools: readonly PoolReport[]): string {
       pool.prefix,
       `block=${pool.blockLength}`,
       `subnet=${pool.subnet}`,
-      ...usual.filter(({ key }) => key !== 'exclude').map((each) => textOf(each, pool)),
+      ...settingsOf(pool, ({ listed }) => listed === 'column'),
     ]),
   ).split('\n');
   return pools
     .flatMap((pool, at) => [
       lines[at] ?? '',
-      ...pool.exclude.map((prefix) => `    exclude=${prefix}`),
+      ...settingsOf(pool, ({ listed }) => listed === 'lines').map((text) => `    ${text}`),
       ...seldomLine(pool),
       ...keptLines(pool).map((line) => `    ${line}`),
     ])
@@ -27,54 +27,43 @@ export function poolsText(pools: readonly PoolReport[]): string {
 
 /** What `pool set` says in the end. */
 export function changedPoolText({ before, after, warnings }: PoolPlan): string {
-  const changes = properties
-    .filter(({ value }) => value(before) !== value(after))
-    .map(({ key, value }) => `  ${key}=${value(after)}, was ${value(before)}`);
+  const changes = poolProperties.flatMap((property) => {
+    const [was, is] = [before, after].map(
+      (pool) => valuesOf(pool, property).join(' ') || 'nothing',
+    );
+    return was === is ? [] : [`  ${property.key}=${is}, was ${was}`];
+  });
   return [`Pool ${after.name} from now on:`, ...changes, ...keptLines(after), ...warnings].join(
     '\n',
   );
 }
 
-interface Property {
-  readonly key: string;
-  readonly value: (pool: PoolReport) => string;
+/** The value as it is typed on a command line; a list yields one string per item. */
+function valuesOf(pool: PoolReport, { field, format }: PoolProperty): readonly string[] {
+  const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
+  return values[field] === undefined ? ['default'] : format(values[field]);
 }
 
-/** As they are written on a command line. */
-const usual: readonly Property[] = [
-  { key: 'gateway', value: ({ gateway = 'default' }) => gateway },
-  { key: 'exclude', value: ({ exclude }) => exclude.join(' ') || 'nothing' },
-  { key: 'routes', value: ({ routes }) => routes },
-  { key: 'rest', value: ({ restMs }) => durationText(restMs) },
-  { key: 'quota', value: ({ quota }) => `${quota}%` },
-];
+function settingsOf(
+  pool: PoolReport,
+  isWanted: (property: PoolProperty) => boolean,
+): readonly string[] {
+  return poolProperties
+    .filter(isWanted)
+    .flatMap((property) => valuesOf(pool, property).map((text) => `${property.key}=${text}`));
+}
 
-/** Few pools keep addresses for names. */
-const sticky: Property = {
-  key: 'sticky',
-  value: ({ stickyMs }) => durationText(stickyMs),
-};
-
-/** How much this node keeps at hand. */
-const watermarks: readonly Property[] = [
-  { key: 'low-free', value: ({ lowFree }) => `${lowFree}` },
-  { key: 'high-free', value: ({ highFree }) => `${highFree}` },
-  { key: 'reserve-blocks', value: ({ reserveBlocks }) => `${reserveBlocks}` },
-];
-
-const properties: readonly Property[] = [...usual, sticky, ...watermarks];
-
-/** Seldom of interest: told where the pool says it, and where a node keeps more or less at hand than most do. */
+/** One line with the groups of properties in which at least one differs from its default. */
 function seldomLine(pool: PoolReport): readonly string[] {
-  const { lowFree, highFree, reserveBlocks } = defaultWatermarks;
-  const isUsual =
-    pool.lowFree === lowFree && pool.highFree === highFree && pool.reserveBlocks === reserveBlocks;
-  const said = [...(pool.stickyMs === 0 ? [] : [sticky]), ...(isUsual ? [] : watermarks)];
-  return said.length === 0 ? [] : [`    ${said.map((each) => textOf(each, pool)).join('  ')}`];
-}
-
-function textOf({ key, value }: Property, pool: PoolReport): string {
-  return `${key}=${value(pool)}`;
+  const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
+  const groups = poolProperties.flatMap(({ field, unset, listed }) =>
+    typeof listed === 'object' && (values[field] ?? unset) !== unset ? [listed.group] : [],
+  );
+  const shown = settingsOf(
+    pool,
+    ({ listed }) => typeof listed === 'object' && groups.includes(listed.group),
+  );
+  return shown.length === 0 ? [] : [`    ${shown.join('  ')}`];
 }
 
 function keptLines({ kept }: PoolReport): readonly string[] {

@@ -61,11 +61,11 @@ function told(name: string): Pool {
 
 it.each<[string, string, string, RegExp]>([
   ['lann', 'routes=none', 'unknown-pool', /"lann"\. Did you mean "lan"\? There are: default, lan/],
-  ['lan', 'gatway=192.0.2.9', 'bad-pool', /no "gatway"\. Did you mean "gateway"\?/],
-  ['lan', 'gateway', 'bad-pool', /"gateway" is no KEY=VALUE/],
+  ['lan', 'gatway=192.0.2.9', 'bad-pool', /property "gatway"\. Did you mean "gateway"\?/],
+  ['lan', 'gateway', 'bad-pool', /"gateway" is not KEY=VALUE/],
   ['lan', 'block=26', 'bad-pool', /block cannot change/],
-  ['lan', 'rest=2d', 'bad-pool', /0s to 24h/],
-  ['lan', 'exclude=192.0.2.0/28', 'same', /is so already/],
+  ['lan', 'rest=2d', 'bad-pool', /0s and 24h/],
+  ['lan', 'exclude=192.0.2.0/28', 'same', /already has these/],
   ['lan', 'exclude=default', 'ownerless', /192\.0\.2\.0\/28 was excluded when .* no node owns it/],
   ['lan', 'exclude=192.0.2.0/29', 'ownerless', /192\.0\.2\.8\/29 .* exclude\+=192\.0\.2\.8\/29/],
 ])('a change of %s to %s is refused as %s', (pool, text, code, message) => {

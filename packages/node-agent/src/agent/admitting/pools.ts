@@ -13,16 +13,25 @@ import { blockOf, bookPool, gatewayOf, reservedReason } from '@hedgerow/core/boo
 import { watermarksOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
+  findSetting,
+  fixedKeys,
+  poolProperties,
+  splitSettings,
+} from '@hedgerow/core/internal/pool';
+import {
   ownable,
   type Pool,
+  type PropertyName,
   parseProperties,
-  propertyKeys,
   withProperties,
 } from '@hedgerow/core/pool';
 import { suggest } from '../../config/suggest.ts';
 import type { AddressReport, PoolPlan, PoolReport } from '../../report/index.ts';
 import { type Parts, restMsOf } from '../parts/index.ts';
 import { checkAuthority } from './authorities.ts';
+
+const keys = poolProperties.flatMap(({ key, alias }) => (alias === undefined ? key : [alias, key]));
+const keysText = `The properties are: ${keys.join(', ')}.`;
 
 /** See `Agent.pools`. */
 export function listPools(parts: Parts): readonly PoolReport[] {
@@ -39,8 +48,8 @@ export function planPool(
 ): Result<PoolPlan> {
   const pool = parts.pools.find((each) => each.name === name);
   if (pool === undefined) return unknownPool(parts, name);
-  const keys = checkKeys(changes);
-  if (!keys.ok) return keys;
+  const known = checkKeys(changes);
+  if (!known.ok) return known;
   const properties = parseProperties(pool, changes);
   if (!properties.ok) return unchanged(properties.error.code, `${properties.error.message}.`);
   const { admissions, pools } = parts.env.replica;
@@ -50,14 +59,14 @@ export function planPool(
   const held = parts.runDirectory.addresses();
   const [before, after] = [reportOf(parts, pool, held), reportOf(parts, next, held)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
-    return unchanged('same', `Pool ${name} is so already.`);
+    return unchanged('same', `Pool ${name} already has these properties.`);
   }
   const [lost] = ownerless(parts, pool, next);
   if (lost !== undefined) {
     const text = formatPrefix(lost);
     return unchanged(
       'ownerless',
-      `${text} was excluded when pool ${name} was made, so no node owns it, and none could give it out. Go on excluding it: add exclude+=${text}.`,
+      `${text} was excluded when pool ${name} was created, so no node owns it or can allocate from it. Keep it excluded: add exclude+=${text}.`,
     );
   }
   const { network } = parts.state.store.identity;
@@ -78,18 +87,16 @@ function unknownPool({ pools }: Parts, name: string): Result<never> {
 
 /** Which keys there are is said before anything about their values. `parseProperties` knows what cannot change. */
 function checkKeys(changes: readonly string[]): Result<void> {
-  for (const change of changes) {
-    const [key = ''] = change.split(/[+-]?=/, 1);
-    if (!change.includes('=')) {
-      return unchanged('bad-pool', `"${change}" is no KEY=VALUE, as in gateway=192.0.2.254.`);
+  const settings = splitSettings(changes);
+  if (settings.length === 0) return unchanged('bad-pool', `Specify a change. ${keysText}`);
+  for (const { key, value } of settings) {
+    if (value === undefined) {
+      return unchanged('bad-pool', `"${key}" is not KEY=VALUE, as in gateway=192.0.2.254.`);
     }
-    if ([...propertyKeys, 'name', 'prefix', 'block', 'subnet'].includes(key)) continue;
-    const guess = suggest(key, propertyKeys);
+    if (findSetting(key) !== undefined || fixedKeys.includes(key)) continue;
+    const guess = suggest(key, keys);
     const meant = guess === undefined ? '' : ` Did you mean "${guess}"?`;
-    return unchanged(
-      'bad-pool',
-      `A pool has no "${key}".${meant} What can change: ${propertyKeys.join(', ')}.`,
-    );
+    return unchanged('bad-pool', `Unknown pool property "${key}".${meant} ${keysText}`);
   }
   return ok(undefined);
 }
@@ -99,21 +106,22 @@ function unchanged(code: string, message: string): Result<never> {
 }
 
 function reportOf(parts: Parts, pool: Pool, held: readonly AddressReport[]): PoolReport {
-  const { name, prefix, blockLength, subnet, exclude = [], routes = 'default' } = pool;
+  const { name, prefix, blockLength, subnet } = pool;
+  const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));
-  const gateway = router === undefined ? pool.gateway : formatAddress(router);
-  return {
-    name,
-    prefix,
-    blockLength,
-    subnet,
-    ...(gateway === undefined ? {} : { gateway }),
-    exclude,
-    routes,
+  // Values in which this node has a say.
+  const local: Partial<Record<PropertyName, unknown>> = {
+    gateway: router === undefined ? undefined : formatAddress(router),
     restMs: restMsOf(parts.options, pool),
-    stickyMs: pool.stickyMs ?? 0,
-    quota: pool.quota ?? Math.round(parts.shell.state.tuning.quota * 100),
-    ...watermarksOf(parts.shell.state, pool),
+    quota: pool.quota ?? Math.round(state.tuning.quota * 100),
+    ...watermarksOf(state, pool),
+  };
+  const properties = poolProperties
+    .map(({ field, unset }) => [field, local[field] ?? pool[field] ?? unset])
+    .filter(([, value]) => value !== undefined);
+  return {
+    ...{ name, prefix, blockLength, subnet },
+    ...Object.fromEntries(properties),
     kept: held.filter((each) => each.pool === name && !isGiven(pool, each.address)),
   };
 }
@@ -145,6 +153,6 @@ function ownerless(parts: Parts, before: Pool, after: Pool): readonly Prefix[] {
 function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonly string[] {
   if (gateway === 'none' || !isGiven(next, gateway)) return [];
   return [
-    `${gateway} was the gateway until now, and containers that run go on using it: as long as they do keep it from new ones, with "hedgerow pool set ${name} exclude+=${gateway}".`,
+    `${gateway} was the gateway, and running containers still use it. Until they have stopped, prevent its allocation with "hedgerow pool set ${name} exclude+=${gateway}".`,
   ];
 }

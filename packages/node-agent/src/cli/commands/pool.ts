@@ -1,4 +1,5 @@
 /** `hedgerow pool`: what pools are like, and how that changes while containers run. */
+import { poolProperties, settingsHelp } from '@hedgerow/core/internal/pool';
 import { askAgent } from '../../api/index.ts';
 import { changedPoolText, type PoolPlan, type PoolReport, poolsText } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
@@ -21,9 +22,17 @@ export const poolLs: CommandSpec = {
 export const poolSet: CommandSpec = {
   group,
   usage: 'set <pool> <key=value...>',
-  help: 'change what a pool is like on all nodes: gateway, exclude, routes, rest, sticky, quota, low-free, high-free, reserve-blocks; KEY=default takes it back, exclude=CIDR names all that is excluded, exclude+=CIDR and exclude-=CIDR one more or less',
+  help: 'change the properties of a pool on all nodes',
   options: [],
-  setUp: (command) => withAuthorityKey(command),
+  setUp(command) {
+    withAuthorityKey(command);
+    command
+      .summary(command.description())
+      .description(
+        `${command.description()}: ${settingsHelp(poolProperties)}. KEY=default unsets a property. ` +
+          'exclude=CIDR replaces all exclusions; exclude+=CIDR and exclude-=CIDR add and remove one.',
+      );
+  },
   async run(context) {
     const { config, command } = context;
     const signer = await authorityOf(context);

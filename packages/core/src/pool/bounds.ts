@@ -1,0 +1,6 @@
+/** Bounds that the plugin checks too. They are apart from the property table so that the plugin does not bundle the table. */
+
+/** Longest cooldown of a released address. */
+export const maxRestMs: number = 24 * 3_600_000;
+/** Longest time for which an address is kept for a name. */
+export const maxStickyMs: number = 7 * 24 * 3_600_000;

@@ -1,0 +1,133 @@
+/** The `KEY=VALUE` settings of a pool, as typed after its prefix or after `pool set`. */
+import { quote } from '../address/index.ts';
+import { ok, type Result, refuse } from '../result.ts';
+import { invalid, poolProperties, type Syntax } from './table.ts';
+import type { Pool } from './types.ts';
+
+/** A key, and the field of `Pool` that it sets. */
+export interface Setting extends Syntax<unknown> {
+  readonly field: keyof Pool;
+}
+
+/** Settings that are fixed once the pool exists. */
+const layout: readonly Setting[] = [
+  {
+    key: 'block',
+    field: 'blockLength',
+    form: 'LEN',
+    help: 'prefix length of one block',
+    parse: (text) =>
+      /^\/?[1-9]\d{0,2}$/.test(text)
+        ? ok(Number(text.replace('/', '')))
+        : invalid(text, 'block=26'),
+  },
+  {
+    key: 'subnet',
+    field: 'subnet',
+    form: 'pool|block',
+    help: 'which prefix containers see as their network',
+    parse: (text) =>
+      /^(pool|block)$/i.test(text) ? ok(text.toLowerCase()) : invalid(text, 'subnet=pool'),
+  },
+];
+
+/** Everything that may follow the prefix of a new pool. */
+export const poolSettings: readonly Setting[] = [...layout, ...poolProperties];
+
+/** One setting as typed. `sign` is that of `+=` or `-=`; `value` is absent without `=`. */
+export interface Typed {
+  readonly key: string;
+  readonly sign?: '+' | '-';
+  readonly value?: string;
+}
+
+/** Splits at commas and ignores spaces around keys and values. The items of a list may be separated by commas too. */
+export function splitSettings(texts: readonly string[]): readonly Typed[] {
+  const all: Typed[] = [];
+  for (const text of texts.flatMap((each) => each.split(',')).map((each) => each.trim())) {
+    const [, key, sign, value = ''] = /^([^=]*?)([+-])?=(.*)$/s.exec(text) ?? [];
+    const last = all.at(-1);
+    if (key !== undefined) {
+      const edit = sign === '+' || sign === '-' ? ({ sign } as const) : {};
+      all.push({ key: key.trim(), ...edit, value: value.trim() });
+    } else if (last?.value !== undefined && /[.:]/.test(text) && findSetting(last.key)?.edit) {
+      all[all.length - 1] = { ...last, value: `${last.value} ${text}` };
+    } else if (text !== '') all.push({ key: text });
+  }
+  return all;
+}
+
+/** The setting with this key or alias. `low-free`, `low_free` and `lowFree` are the same key. */
+export function findSetting(typed: string): Setting | undefined {
+  const plain = (key: string): string => key.toLowerCase().replace(/[-_]/g, '');
+  return poolSettings.find(({ key, alias = key }) =>
+    [key, alias].map(plain).includes(plain(typed)),
+  );
+}
+
+/** Each setting as `KEY=FORM`, for messages. */
+export function formsText(settings: readonly Setting[]): string {
+  return settings.map(({ key, alias = key, form }) => `${alias}=${form}`).join(', ');
+}
+
+/** Each setting with its meaning, for help texts. */
+export function settingsHelp(settings: readonly Setting[]): string {
+  return settings
+    .map(({ key, alias, form, help }) =>
+      alias === undefined
+        ? `${key}=${form} (${help})`
+        : `${alias}=${form} or ${key}=${form} (${help})`,
+    )
+    .join('; ');
+}
+
+/** Values by field. Null stands for `KEY=default`. */
+type Values = Partial<Record<keyof Pool, unknown>>;
+
+/** Parses settings, which must be among `known`. `+=` and `-=` apply last, in their order, starting from `current`. */
+export function parseSettings(
+  typed: readonly Typed[],
+  known: readonly Setting[],
+  current: Values = {},
+): Result<Values> {
+  const values: Values = {};
+  const first = new Map<Setting, Typed>();
+  for (const each of [...typed.filter(({ sign }) => !sign), ...typed.filter(({ sign }) => sign)]) {
+    const setting = findSetting(each.key);
+    if (setting === undefined || !known.includes(setting)) {
+      return refuse('bad-pool', `unknown setting ${quote(each.key)}; use ${formsText(known)}`);
+    }
+    const { field } = setting;
+    const before = field in values ? values[field] : current[field];
+    const value = nextValue(setting, each, first.get(setting), before);
+    if (!value.ok) return value;
+    values[field] = value.value;
+    if (!first.has(setting)) first.set(setting, each);
+  }
+  return ok(values);
+}
+
+/** The value of a field after one more setting. `earlier` is the first setting of the same field, if there was one. */
+function nextValue(
+  setting: Setting,
+  typed: Typed,
+  earlier: Typed | undefined,
+  before: unknown,
+): Result<unknown> {
+  const { key, sign, value: text = '' } = typed;
+  const named = (result: Result<unknown>): Result<unknown> =>
+    result.ok ? result : refuse('bad-pool', `${key}: ${result.error.message}`);
+  const parsed = !sign && /^default$/i.test(text) ? ok(null) : named(setting.parse(text));
+  if (!parsed.ok || (sign === undefined && earlier === undefined)) return parsed;
+  const isAdded = sign !== undefined || (before !== null && parsed.value !== null);
+  if (setting.edit !== undefined && isAdded) {
+    return named(setting.edit(before ?? undefined, sign ?? '+', parsed.value));
+  }
+  if (sign !== undefined) return refuse('bad-pool', `${key} is not a list; write ${key}=${text}`);
+  if (earlier === undefined || earlier.key === key) {
+    return refuse('bad-pool', `${key} is given twice; keep one`);
+  }
+  if (before === parsed.value) return parsed;
+  const both = `${earlier.key}=${earlier.value} and ${key}=${text}`;
+  return refuse('bad-pool', `${both} conflict: they are two names of one setting; keep one`);
+}

@@ -1,0 +1,224 @@
+/**
+ * The table of pool properties. Parsing, validation, the shapes of the genesis, of signed entries and of the local API,
+ * help texts, `pool ls` and the event log all derive from it.
+ *
+ * To add a property, add its field to `Pool` and its row here. A pool that does not set a property has no such field,
+ * so its signed bytes do not change. Agents of an earlier release reject a genesis or an entry that has the new field.
+ */
+import * as z from 'zod';
+import { formatAddress, type Prefix, parseAddress, parseCidr, quote } from '../address/index.ts';
+import { ok, type Result, refuse } from '../result.ts';
+import { maxRestMs, maxStickyMs } from './bounds.ts';
+import { durationText, parseDuration } from './duration.ts';
+import { editExclusions, exclusionsProblem, maxExcluded, parseExclusions } from './exclusions.ts';
+import { gatewayProblem } from './gateway.ts';
+import type { Pool, PropertyName } from './types.ts';
+import { defaultWatermarks, highestWatermarks, reserveProblem } from './watermarks.ts';
+
+/** How the value of a `KEY=VALUE` setting is typed. */
+export interface Syntax<Value> {
+  readonly key: string;
+  /** A second key with the same meaning. */
+  readonly alias?: string;
+  /** Placeholder of the value in help texts: `TIME`. */
+  readonly form: string;
+  readonly help: string;
+  /** Reads the text after `=`. Bounds are checked later. */
+  parse(text: string): Result<Value>;
+  /** Only a list has it: applies `KEY+=` or `KEY-=`. A repeated `KEY=` adds too. Null is the empty list. */
+  edit?(current: Value | undefined, sign: '+' | '-', operand: Value): Result<Value | null>;
+}
+
+/** One property that an authority can change while the pool is in use. */
+export interface Property<Value> extends Syntax<Value> {
+  /** The type of the field in the genesis and in JSON. */
+  readonly schema: z.ZodType<Value>;
+  /** What reports show when neither the pool nor the node sets it. Without it, they omit the field. */
+  readonly unset?: Value | 'default';
+  /** Where `pool ls` prints it: in a column, one line per item, or below the pool if a property of this group is set. */
+  readonly listed: 'column' | 'lines' | { readonly group: string };
+  /** The value as it is typed; a list yields one string per item. */
+  format(value: Value): readonly string[];
+  /** True if a signed entry may carry the value, whatever its pool. Nodes of all releases must agree on this. */
+  isInBounds(value: unknown): boolean;
+  /** Why this pool cannot have the value, or undefined. It must not depend on other properties, which change independently. */
+  problem(value: Value, prefix: Prefix, pool: Pool): string | undefined;
+}
+
+type Table = { readonly [Name in PropertyName]: Property<NonNullable<Pool[Name]>> };
+
+/** Rows by field of `Pool`, in the order in which they are shown. */
+const table: Table = {
+  gateway: {
+    key: 'gateway',
+    form: 'ADDRESS|none',
+    help: 'the router of containers',
+    schema: z.string().max(39),
+    listed: 'column',
+    parse(text) {
+      if (isOff(text)) return ok('none');
+      const address = parseAddress(text);
+      return address.ok ? ok(formatAddress(address.value)) : address;
+    },
+    format: (gateway) => [gateway],
+    isInBounds: (value) => value === 'none' || isCanonicalAddress(value),
+    problem: gatewayProblem,
+  },
+  exclude: {
+    key: 'exclude',
+    form: 'CIDR|FIRST-LAST',
+    help: 'addresses that are never allocated, repeatable',
+    schema: z.array(z.string().max(49)).max(maxExcluded),
+    unset: [],
+    listed: 'lines',
+    parse: parseExclusions,
+    edit: editExclusions,
+    format: (prefixes) => prefixes,
+    isInBounds: (value) =>
+      Array.isArray(value) && value.length <= maxExcluded && value.every(isCanonicalPrefix),
+    problem: exclusionsProblem,
+  },
+  routes: {
+    key: 'routes',
+    form: 'none',
+    help: 'agents install no routes for this pool',
+    schema: z.literal('none'),
+    unset: 'default',
+    listed: 'column',
+    parse: (text) => (isOff(text) ? ok('none') : invalid(text, 'routes=none')),
+    format: (routes) => [routes],
+    isInBounds: (value) => value === 'none',
+    problem: (value) => (value === 'none' ? undefined : 'routes must be "none" or absent'),
+  },
+  restMs: {
+    ...duration('rest', 'the address cooldown', maxRestMs),
+    alias: 'cooldown',
+    help: 'how long a released address is not allocated again',
+    listed: 'column',
+  },
+  stickyMs: {
+    ...duration('sticky', 'the time for which a name keeps its address', maxStickyMs),
+    help: 'how long a released address is kept for the same container name',
+    unset: 0,
+    listed: { group: 'sticky' },
+  },
+  quota: {
+    ...whole('quota', 'the share of one node', [1, 100], (percent) => `${percent}%`),
+    form: 'PERCENT',
+    help: 'the largest share of the pool that one node may own',
+    listed: 'column',
+    parse: (text) =>
+      /^\d{1,9}\s*%?$/.test(text) ? ok(Number.parseInt(text, 10)) : invalid(text, 'quota=50%'),
+  },
+  lowFree: {
+    ...whole('low-free', 'the low watermark', [1, highestWatermarks.lowFree]),
+    help: 'a node opens another block below this many free addresses',
+    unset: defaultWatermarks.lowFree,
+    listed: { group: 'watermarks' },
+  },
+  highFree: {
+    ...whole('high-free', 'the high watermark', [0, highestWatermarks.highFree]),
+    help: 'a node closes empty blocks above this many free addresses',
+    unset: defaultWatermarks.highFree,
+    listed: { group: 'watermarks' },
+  },
+  reserveBlocks: {
+    ...also(
+      whole('reserve-blocks', 'the number of spare blocks', [0, highestWatermarks.reserveBlocks]),
+      reserveProblem,
+    ),
+    help: 'spare blocks that each node keeps in reserve',
+    unset: defaultWatermarks.reserveBlocks,
+    listed: { group: 'watermarks' },
+  },
+};
+
+/** A row of the table with the name of its field. */
+export interface PoolProperty extends Property<unknown> {
+  readonly field: PropertyName;
+}
+
+/** The fields of all properties, in the order of the table. */
+export const propertyNames: readonly PropertyName[] = Object.keys(table) as PropertyName[];
+
+/** All rows, in order. */
+export const poolProperties: readonly PoolProperty[] = propertyNames.map((field) => ({
+  ...table[field],
+  field,
+}));
+
+/** Schemas of all properties by field, as part of an object schema. The caller's type annotation names the result. */
+export function propertySchemas<Fields>(wrap: (property: PoolProperty) => z.ZodType): {
+  readonly [Name in keyof Fields]-?: undefined extends Fields[Name]
+    ? z.ZodExactOptional<z.ZodType<Exclude<Fields[Name], undefined>>>
+    : z.ZodType<Fields[Name]>;
+} {
+  return Object.fromEntries(poolProperties.map((each) => [each.field, wrap(each)])) as never;
+}
+
+/** The refusal of a value that cannot be parsed. */
+export function invalid(text: string, example: string): Result<never> {
+  return refuse('bad-pool', `${quote(text)} is not valid; write it as in ${example}`);
+}
+
+/** True for the one string that stands for a prefix. */
+export function isCanonicalPrefix(text: unknown): boolean {
+  return typeof text === 'string' && text.length <= 49 && parseCidr(text).ok;
+}
+
+function isCanonicalAddress(text: unknown): boolean {
+  if (typeof text !== 'string' || text.length > 45) return false;
+  const address = parseAddress(text);
+  return address.ok && formatAddress(address.value) === text;
+}
+
+function isOff(text: string): boolean {
+  return /^(none|off|false|no)$/i.test(text);
+}
+
+type Numeric = Omit<Property<number>, 'help' | 'listed'>;
+
+/** An integer between two inclusive bounds. `noun` names it in messages. */
+function whole(
+  key: string,
+  noun: string,
+  [least, most]: readonly [number, number],
+  show: (value: number) => string = String,
+): Numeric {
+  const isInBounds = (value: unknown): boolean =>
+    Number.isInteger(value) && Number(value) >= least && Number(value) <= most;
+  return {
+    key,
+    form: 'N',
+    schema: z.int(),
+    parse: (text) => (/^\d{1,9}$/.test(text) ? ok(Number(text)) : invalid(text, `${key}=16`)),
+    format: (value) => [show(value)],
+    isInBounds,
+    problem(value) {
+      if (isInBounds(value)) return undefined;
+      const shown = Number.isInteger(value) ? show(value) : quote(value);
+      return `${key}=${shown} is out of range: ${noun} must be between ${show(least)} and ${show(most)}`;
+    },
+  };
+}
+
+/** A duration in milliseconds, from 0. */
+function duration(key: string, noun: string, mostMs: number): Numeric {
+  const show = (ms: number): string => {
+    if (ms % 1000 !== 0) return `${ms}ms`;
+    return ms === maxRestMs ? '24h' : durationText(ms);
+  };
+  return {
+    ...whole(key, noun, [0, mostMs], show),
+    form: 'TIME',
+    parse(text) {
+      const ms = isOff(text) ? 0 : parseDuration(text);
+      return ms === undefined ? invalid(text, `${key}=90s, ${key}=30m or ${key}=1h30m`) : ok(ms);
+    },
+  };
+}
+
+/** Adds a check that runs once the value is within its bounds. */
+function also(row: Numeric, problem: Numeric['problem']): Numeric {
+  return { ...row, problem: (...args) => row.problem(...args) ?? problem(...args) };
+}
