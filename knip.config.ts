@@ -44,6 +44,8 @@ const config: KnipConfig = {
         ...programsIn('tests'),
         'api/main.ts',
         'compat/surfaceRecord.ts',
+        // Started by deprecated.test.ts.
+        'compat/examples623671a/*.ts',
         // Started by hand: each says how in its first lines.
         'model/register/deep.ts',
         // Started by startAttack.ts, as a process of its own.

@@ -14,7 +14,7 @@ import {
   type TypeDocOptions,
 } from 'typedoc';
 import type { PluginOptions } from 'typedoc-plugin-markdown';
-import { publicEntries } from '../compat/surfaceEntries.ts';
+import { publicEntries } from './entries.ts';
 
 /** Where the pages lie. */
 export const folder: string = fileURLToPath(new URL('../../docs/api/', import.meta.url));

@@ -13,7 +13,7 @@ import { allOptions, variableOf } from '../../../packages/node-agent/src/config/
 import { fileSchema } from '../../../packages/node-agent/src/config/schema.ts';
 import { createMetrics, type Measured } from '../../../packages/node-agent/src/metrics/metrics.ts';
 import { type Command, program } from '../../api/commandsPage.ts';
-import { root } from '../surfaceEntries.ts';
+import { root } from '../../api/entries.ts';
 import { type JsonSchema, type NamedItem, type Shape, shapeOfSchema, unionOf } from './shapes.ts';
 
 export async function programItems(): Promise<readonly NamedItem[]> {

@@ -16,12 +16,14 @@ export type {
   Tuning,
   Waiting,
 } from './contract/index.ts';
-export { defaultTuning } from './contract/index.ts';
 export { redialMs, seemsAlive, turnedAway } from './members/index.ts';
 export {
   alarmsOf,
   areBlocksConfirmed,
+  defaultTuning,
+  estateOf,
   freeOf,
+  isSettled,
   phaseOf,
   type StepResult,
   shownHoldings,

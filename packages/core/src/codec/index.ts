@@ -2,7 +2,11 @@
  * Messages between agents, and what agents store, as bytes: bounded and checked.
  * @module
  */
-export { maxFrameBytes } from './fields.ts';
+export {
+  maxFrameBytes,
+  /** @deprecated `encodeMessage` and `decodeMessage` enforce this limit. */
+  maxPayloadBytes,
+} from './fields.ts';
 export {
   bytesOf,
   decodeMessage,
@@ -10,5 +14,9 @@ export {
   type MessageFault,
   TooLongError,
 } from './message.ts';
-export { maxSyncIds } from './shapes.ts';
+export {
+  maxSyncIds,
+  /** @deprecated `decodeMessage` enforces this limit. */
+  maxTextLength,
+} from './shapes.ts';
 export { checkAcceptorRecord, checkVersioned } from './stored.ts';

@@ -40,7 +40,7 @@ export function canonicalMemberBytes(body: MemberBody): Uint8Array {
 }
 
 /** Deterministic bytes of a proof about a register. */
-function canonicalRegisterBytes({ network, owner, certificate }: RegisterBody): Uint8Array {
+export function canonicalRegisterBytes({ network, owner, certificate }: RegisterBody): Uint8Array {
   return encode([proofTag, network, owner, certificate]);
 }
 
@@ -66,7 +66,7 @@ export function memberEntryId(body: MemberBody): RecordId {
  * SHA-256 of the canonical proof. It names no writer: a certificate proves itself, so one that several
  * members publish is one entry, and whose signature stays beside it does not matter.
  */
-function registerEntryId(body: RegisterBody): RecordId {
+export function registerEntryId(body: RegisterBody): RecordId {
   return sha256Hex(canonicalRegisterBytes(body));
 }
 
@@ -95,7 +95,7 @@ export function memberSigningBytes(body: MemberBody): Uint8Array {
 }
 
 /** The bytes that the publisher of a proof signs. */
-function registerSigningBytes(body: RegisterBody): Uint8Array {
+export function registerSigningBytes(body: RegisterBody): Uint8Array {
   return concat(proofSigningTag, canonicalRegisterBytes(body));
 }
 
@@ -129,13 +129,13 @@ export function verifyRecord(record: SignedRecord, verify: Verify): boolean {
 }
 
 /** True when the member itself signed this announcement. */
-function verifyMember(entry: SignedMember, verify: Verify): boolean {
+export function verifyMember(entry: SignedMember, verify: Verify): boolean {
   if (entry.writer !== entry.body.member) return false;
   return verify(entry.writer, memberSigningBytes(entry.body), entry.signature);
 }
 
 /** True when the writer published this proof. Whether it proves anything is the register book's question. */
-function verifyRegister(entry: SignedRegister, verify: Verify): boolean {
+export function verifyRegister(entry: SignedRegister, verify: Verify): boolean {
   return verify(entry.writer, registerSigningBytes(entry.body), entry.signature);
 }
 

@@ -2,6 +2,8 @@
  * What one member owns, and every change that can happen to it.
  * @module
  */
+
+export { maxPredecessors } from '../deprecated.ts';
 export { isShut } from './census.ts';
 export { applyChange } from './change.ts';
 export type { Census, Change, ChangeRefusal, Recovery } from './changes.ts';

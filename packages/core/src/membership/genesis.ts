@@ -23,7 +23,7 @@ import type { Founder, Genesis } from './types.ts';
 const tag = 'hedgerow/genesis/1';
 
 /** A genesis is sent whole to a newcomer: more than this is refused. Bytes. */
-const maxGenesisBytes: number = 256 * 1024;
+export const maxGenesisBytes: number = 256 * 1024;
 
 const member: z.ZodType<MemberId> = z
   .string()

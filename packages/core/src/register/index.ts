@@ -2,6 +2,8 @@
  * The linearizable register that holds one estate, kept by guardians.
  * @module
  */
+
+export type { Held } from '../deprecated.ts';
 export {
   type AcceptorEffect,
   type AcceptorInput,

@@ -2,6 +2,13 @@
  * The set of records that only grows, as a CRDT, and the gate in front of it.
  * @module
  */
+
+export {
+  defaultDiffBytes,
+  maxUpdateBytes,
+  maxUpdateEntries,
+  maxVectorBytes,
+} from '../deprecated.ts';
 export type { ReadAgain } from './bodies.ts';
 export { bytesOf } from './bytesOf.ts';
 export { clientIdOf } from './envelope.ts';

@@ -62,14 +62,18 @@ export {
 } from './events/index.ts';
 export { bury, SimNode } from './machine/index.ts';
 export {
+  allDeeds,
   type Checked,
   type CheckOptions,
   check,
+  type Deed,
+  type DeedScript,
   type Outcome,
   type ShrinkLimits,
   type Shrunk,
   shrink,
   simulate,
+  survivableDeeds,
   ViolationError,
 } from './run/index.ts';
 export type { Clock } from './time/index.ts';

@@ -1,5 +1,6 @@
 /** An agent that answers the same each time, for tests of the local API. */
 import { ok, refuse } from '@hedgerow/core';
+import type { Prepared } from '../agent/index.ts';
 import type {
   AddressHolder,
   ForgetReport,
@@ -10,6 +11,7 @@ import type {
   Status,
   TokenReport,
 } from '../report/index.ts';
+import type { TokenWish } from '../token/index.ts';
 import type { AgentHandle } from './handle.ts';
 
 const status: Status = {
@@ -150,7 +152,8 @@ export const testAgent: AgentHandle = {
   leaving: () => ({ state: 'leaving', waiting: status.waiting }),
   orderLeave: async (member) =>
     member === 'self' ? refuse('self', 'that is us') : ok({ ...birch, member }),
-  createToken: ({ ttlMs = 86_400_000, ...wish } = {}, prepared) => {
+  createToken: (given: TokenWish | number = {}, prepared?: Prepared) => {
+    const { ttlMs = 86_400_000, ...wish } = typeof given === 'number' ? { ttlMs: given } : given;
     if (ttlMs < 60_000) return refuse('storage-full', 'no room');
     const signed = prepared === undefined ? '' : `, signed ${prepared.signed}`;
     return ok(`token for ${ttlMs} ms ${JSON.stringify(wish)}${signed}`);

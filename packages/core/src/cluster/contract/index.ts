@@ -16,7 +16,7 @@ export {
   mostHoldings,
   type Piece,
 } from './messages.ts';
-export { defaultTuning, type Tuning } from './tuning.ts';
+export { completeTuning, defaultTuning, type Tuning } from './tuning.ts';
 export type {
   Alarm,
   BlockUsage,

@@ -35,6 +35,8 @@ export interface Tuning {
   readonly reclaimMs: number;
   /** Committed blocks of a forgotten member rest for this long. */
   readonly forgetRestMs: number;
+  /** @deprecated Use `forgetRestMs`. If both differ from the default, the longer applies. */
+  readonly restMs?: number;
   /** A guardian that does not answer is asked again after this long; doubles up to `registerMaxMs`. */
   readonly registerMs: number;
   readonly registerMaxMs: number;
@@ -72,3 +74,15 @@ export const defaultTuning: Tuning = {
   meshUpTo: 12,
   neighbours: 3,
 };
+
+/**
+ * The given values over the defaults, with `restMs` folded into `forgetRestMs`. A caller that spreads the public defaults
+ * passes both names, so a name that has the default value does not override the other.
+ */
+export function completeTuning({ restMs, ...given }: Partial<Tuning> = {}): Tuning {
+  const tuning = { ...defaultTuning, ...given };
+  const standard = defaultTuning.forgetRestMs;
+  if (restMs === undefined || restMs === standard) return tuning;
+  const other = tuning.forgetRestMs === standard ? restMs : tuning.forgetRestMs;
+  return { ...tuning, forgetRestMs: Math.max(restMs, other) };
+}

@@ -4,6 +4,8 @@
  * Tells by: the effects of a step.
  * Never: decide anything itself.
  */
+
+export { defaultTuning, estateOf, isSettled } from './deprecated.ts';
 export { hear } from './happenings.ts';
 export {
   alarmsOf,

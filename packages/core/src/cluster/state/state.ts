@@ -11,7 +11,7 @@ import type { Genesis } from '../../membership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
 import type { Tuning } from '../contract/index.ts';
-import { defaultTuning } from '../contract/index.ts';
+import { completeTuning } from '../contract/index.ts';
 import { noCensuses } from './cases.ts';
 import type { Demand, OwnRegister } from './parts.ts';
 import type { ReadOnly, Slices } from './slices.ts';
@@ -72,7 +72,7 @@ export function createNode(options: NodeOptions): NodeState {
     network: networkIdOf(genesis),
     genesis,
     pools: options.pools ?? born,
-    tuning: { ...defaultTuning, ...tuning },
+    tuning: completeTuning(tuning),
     said: tuning ?? {},
     store,
     register: ownRegister(register),

@@ -35,6 +35,8 @@ export interface ClusterOptions {
   readonly checkers?: () => readonly Checker[];
   /** What happens by chance. Default: `allFaultEvents`. */
   readonly faultEvents?: readonly FaultEvent[];
+  /** @deprecated Use `faultEvents`. */
+  readonly deeds?: readonly FaultEvent[];
   /** Default: the plain replica. */
   readonly replica?: (parts: ReplicaParts) => Replica;
   /**

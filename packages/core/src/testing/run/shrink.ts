@@ -7,7 +7,7 @@
  * Bounded by runs and by steps, not by a clock: the same script shrinks to the same end everywhere.
  */
 import type { Action, ClusterOptions, NetFault, Script, Violation } from '../contract/index.ts';
-import { allFaultEvents } from '../events/index.ts';
+import { type DeedScript, faultEventsOf, withActionNames } from './deprecated.ts';
 import { type Fails, isListed, type Listed } from './listed.ts';
 import { simulate } from './simulate.ts';
 import { withSmallNumbers } from './smaller.ts';
@@ -44,14 +44,15 @@ const graceMs = 120_000;
 const sampled: ReadonlySet<string> = new Set(['S6', 'S7']);
 
 /**
- * The shortest script found that breaks the same promise. `listed` must fail: it is what `simulate` gave
+ * The shortest script found that breaks the same promise. `given` must fail: it is what `simulate` gave
  * back for the failing run. Undefined when it does not fail, which would be a fault of this harness.
  */
 export function shrink(
-  listed: Script,
+  given: Script | DeedScript,
   options: ClusterOptions = {},
   { maxRuns = defaultRuns, maxSteps = defaultSteps, numbers = true }: ShrinkLimits = {},
 ): Shrunk | undefined {
+  const listed = withActionNames(given);
   if (!isListed(listed)) return undefined;
   let runs = 0;
   let steps = 0;
@@ -75,7 +76,7 @@ export function shrink(
     return true;
   };
   const short = shortest(listed, fails);
-  const faultEvents = options.faultEvents ?? allFaultEvents;
+  const faultEvents = faultEventsOf(options);
   const script = numbers ? simpler(withSmallNumbers(short, faultEvents, fails), fails) : short;
   return { script, violation, events: eventsOf(script).length, runs };
 }

@@ -10,9 +10,9 @@ import type {
   Script,
   Violation,
 } from '../contract/index.ts';
-import { allFaultEvents } from '../events/index.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type ActionSource, listedActions, randomActions } from './actions.ts';
+import { type DeedScript, faultEventsOf, withActionNames } from './deprecated.ts';
 
 /** What came out of a run. */
 export interface Outcome {
@@ -45,7 +45,8 @@ interface Played {
 }
 
 /** Runs a script from its start to the last promise, or to the first violation. */
-export function simulate(script: Script, options: ClusterOptions = {}): Outcome {
+export function simulate(given: Script | DeedScript, options: ClusterOptions = {}): Outcome {
+  const script = withActionNames(given);
   const cluster = run(script, options, undefined);
   return {
     violation: cluster.violation,
@@ -69,7 +70,7 @@ function list(script: Script, options: ClusterOptions): Script {
 }
 
 function run(script: Script, options: ClusterOptions, played: Played | undefined): Cluster {
-  const faultEvents = options.faultEvents ?? allFaultEvents;
+  const faultEvents = faultEventsOf(options);
   checkScript(script, faultEvents);
   const all = { checkers: allCheckers, ...mixTuning(script.seed), ...options };
   const cluster = new Cluster(script.seed, script.nodes, all);

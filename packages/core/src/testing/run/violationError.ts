@@ -1,7 +1,8 @@
 /** What `check` throws: the broken promise, the shortest run that breaks it, and how to see it again. */
 import { allCheckers } from '../checkers/index.ts';
 import type { ClusterOptions, Script, Violation } from '../contract/index.ts';
-import { actionText, allFaultEvents } from '../events/index.ts';
+import { actionText } from '../events/index.ts';
+import { faultEventsOf } from './deprecated.ts';
 import { isListed } from './listed.ts';
 import { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
 import { type Outcome, simulate } from './simulate.ts';
@@ -59,12 +60,12 @@ const unseen: Violation = {
 function eventsText(
   script: Script,
   short: Shrunk | undefined,
-  { faultEvents = allFaultEvents }: ClusterOptions,
+  options: ClusterOptions,
 ): readonly string[] {
   if (!isListed(script)) return [];
   const { actions, net, writeErrors } = script.events;
   const lines = [
-    ...actions.map((each) => actionText(each, faultEvents)),
+    ...actions.map((each) => actionText(each, faultEventsOf(options))),
     ...net.map(
       ({ from, to, n, kind, byMs }) => `message ${n} of n${from} to n${to}: ${kind} ${byMs}`,
     ),

@@ -31,6 +31,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   past: undefined,
   checkers: undefined,
   faultEvents: undefined,
+  deeds: undefined,
   replica: undefined,
   areReplicasShared: undefined,
   isGossipPaced: undefined,
@@ -71,7 +72,7 @@ export function checkClusterOptions(
   }
   const { pools, spare, tuning = {}, tolerated = [] } = options;
   must(checkPools(spare === undefined ? pools : [...pools, spare]));
-  mustKnow('tuning', Object.keys(tuning), Object.keys(defaultTuning));
+  mustKnow('tuning', Object.keys(tuning), [...Object.keys(defaultTuning), 'restMs']);
   for (const [name, value] of Object.entries(tuning)) mustBe('number', name, value);
   for (const checker of checkers) checkHooks(checker);
   const watched = new Set([...checkers.map(({ invariant }) => invariant), ...alwaysWatched]);

@@ -25,6 +25,7 @@ import { askNode, countsOf, nodesOf, readinessOf, statusOf } from '../status/ind
 import { releaseAddress, showAddress } from './addressDetail.ts';
 import { allocate, release } from './allocate.ts';
 import { showBlock } from './blockDetail.ts';
+import { type CurrentCalls, withDeprecatedCalls } from './deprecated.ts';
 import type { Outlet } from './outlet.ts';
 import { stopped, untilReady } from './untilReady.ts';
 
@@ -52,7 +53,7 @@ export function agentHandle(parts: Parts, outlet: Outlet, stop: () => Promise<vo
     listening: transport.addresses(),
     status,
     ...reportsOf(parts),
-    ...guarded(ending.signal, verbsOf(parts)),
+    ...withDeprecatedCalls(guarded(ending.signal, verbsOf(parts))),
     acceptLoss: async () => (ending.signal.aborted ? stopped() : runDirectory.loss.accept()),
     untilReady: async (options = {}) => {
       const given = checkOptions(options, { signal: 'an AbortSignal?' });
@@ -138,7 +139,7 @@ const verbKinds = {
   orderLeave: { member: 'a text', order: 'an object?' },
 } as const satisfies Partial<Record<keyof Agent, Kinds>>;
 
-type Verbs = Pick<Agent, keyof typeof verbKinds>;
+type Verbs = Pick<Agent, Exclude<keyof typeof verbKinds, keyof CurrentCalls>> & CurrentCalls;
 
 /** What may be refused. */
 function verbsOf(parts: Parts): Verbs {

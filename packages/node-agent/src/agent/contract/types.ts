@@ -162,6 +162,8 @@ export interface Agent {
    * `in-use`, while one can be seen that does. Answers what was lost.
    */
   acceptLoss(): Promise<Result<LossReport>>;
+  /** @deprecated Pass `{ ttlMs }`. */
+  createToken(ttlMs: number | undefined): Result<string>;
   /**
    * A text for `joinCluster` and `hedgerow join`. `prepared`: what an authority signed in place of this node. Codes:
    * `not-allowed`, `no-address`.

@@ -1,0 +1,48 @@
+/** What programs written against release 623671a need: its name for error 102, and its smaller port. */
+import { errorCode as codes } from './contract/errors.ts';
+import { main as run } from './main.ts';
+import type { Port } from './port.ts';
+
+/** The plugin's error codes: `1` to `99` are those of the CNI specification, the others are Hedgerow's. */
+export const errorCode: typeof codes & {
+  /** @deprecated Use `otherLayout`. */
+  readonly newerLayout: typeof codes.otherLayout;
+} = Object.defineProperty({ ...codes, newerLayout: codes.otherLayout }, 'newerLayout', {
+  // A program that lists the codes sees each once.
+  enumerable: false,
+});
+
+/** @deprecated Use `Port`, which adds `nowMs`, `append` and a result of `answer`. */
+export interface MinimalPort extends Omit<Port, 'answer' | 'append' | 'nowMs'> {
+  /** Writes to standard output. The answer counts as delivered unless this returns false. */
+  answer(text: string): unknown;
+}
+
+/**
+ * Runs one request and returns the exit status: 0, or 1 with an error on standard output. Without a verb it describes
+ * itself and reads nothing.
+ */
+export function main(port: Port | MinimalPort): number {
+  return run(completed(port));
+}
+
+/** Without `append` the plugin records no timings. Without `nowMs` it measures a wait by the time that it has slept. */
+function completed(port: MinimalPort & Partial<Pick<Port, 'append' | 'nowMs'>>): Port {
+  let sleptMs = 0;
+  const added: Partial<Port> = {
+    answer: (text) => port.answer(text) !== false,
+    append: (path, line) => port.append?.(path, line),
+    nowMs: () => port.nowMs?.() ?? sleptMs,
+    sleepMs(ms) {
+      sleptMs += ms;
+      port.sleepMs(ms);
+    },
+  };
+  // A copy would lose the methods of a class instance.
+  return new Proxy(added as Port, {
+    get(target, key) {
+      const value: unknown = Reflect.get(Object.hasOwn(target, key) ? target : port, key);
+      return typeof value === 'function' ? value.bind(port) : value;
+    },
+  });
+}

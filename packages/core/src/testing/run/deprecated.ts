@@ -1,0 +1,53 @@
+/** The names that the simulator had in release 623671a, where a fault event was called a deed. */
+import type { Random } from '../chance/index.ts';
+import type { Action, ClusterOptions, FaultEvent, NetFault, Script } from '../contract/index.ts';
+import { allFaultEvents, survivableFaultEvents } from '../events/index.ts';
+import type { Cluster } from '../world/index.ts';
+
+/** @deprecated Use `FaultEvent`. */
+export interface Deed extends FaultEvent {
+  /** Draws the arguments of one action. */
+  draw(random: Random): readonly number[];
+  /** Carries the action out and describes it, or returns undefined if it had no target. */
+  play(cluster: Cluster, args: readonly number[]): string | undefined;
+}
+
+/** @deprecated Use `allFaultEvents`. */
+export const allDeeds: readonly Deed[] = allFaultEvents;
+
+/** @deprecated Use `survivableFaultEvents`. */
+export const survivableDeeds: readonly Deed[] = survivableFaultEvents;
+
+/** @deprecated Use `Script`, whose actions have a `name`. */
+export interface DeedScript extends Omit<Script, 'events'> {
+  /** Exactly what happens in the run. */
+  readonly events: {
+    /** In order of time. */
+    readonly actions: readonly (Omit<Action, 'name'> & {
+      /** The name of the fault event. */
+      readonly deed: string;
+    })[];
+    /** Faults of single messages. */
+    readonly net: readonly NetFault[];
+    /** Share of writes that fail, from 0 to 1. */
+    readonly writeErrors: number;
+  };
+}
+
+/** The script with a `name` in each action that has a `deed`. */
+export function withActionNames(script: Script | DeedScript): Script {
+  const given: readonly (Action | DeedScript['events']['actions'][number])[] =
+    script.events.actions ?? [];
+  if (given.every((action) => 'name' in action)) return script as Script;
+  const actions = given.map((action) =>
+    'name' in action ? action : { atMs: action.atMs, name: action.deed, args: action.args },
+  );
+  return { ...script, events: { ...script.events, actions } };
+}
+
+/** The fault events of a run, under either name of the option. Throws if both are given. */
+export function faultEventsOf({ faultEvents, deeds }: ClusterOptions): readonly FaultEvent[] {
+  if (faultEvents !== undefined && deeds !== undefined)
+    throw new Error('deeds is the deprecated name of faultEvents: pass only faultEvents');
+  return faultEvents ?? deeds ?? allFaultEvents;
+}
