@@ -19,6 +19,8 @@ const config: KnipConfig = {
         'scripts/setup/hasSuite.mjs',
         // Started by scripts/tasks.mjs.
         'scripts/{package/prepare,release/main}.ts',
+        // Loaded by vitest.
+        'scripts/test/progressReporter.mjs',
         // Started by the build, as programs of their own.
         'scripts/buildPlugin.mjs',
         'scripts/build/bundleAgent.mjs',

@@ -1,20 +1,13 @@
+import { matchesGlob } from 'node:path';
 import { defineConfig, type TestUserConfig } from 'vitest/config';
-
-// Tests that need nothing but this process run first, two files at a time. After them those that start agents, plugins and
-// other people's runtimes, in directories, on ports and in network namespaces of their own: two at a time as well. Last, one at
-// a time, what measures how the whole machine does.
-const SIMULATED = ['tests/{sim,model}'];
-const PURE = ['packages/*/src', 'packages/*/page', 'tests/{tidy,scripts,support}'];
-const APART = [
-  'tests/{browser,callers,cni,conformance,examples,kubernetes,lessons,network,packages,system}',
-];
-const MEASURING = ['tests/redteam'];
+import { testFiles } from './scripts/test/tiers.mjs';
 
 /**
- * Simulations are millions of calls between modules, and of objects that live for a step. Loaded by Node itself, and with room for those,
- * they take a third less time. `vi.mock` does not work there.
+ * Node loads these modules itself, once per worker, with a large young generation. Simulations then take a third less
+ * time, and a unit test file no longer pays for loading core. `vi.mock` does not work there.
  */
-const NATIVE: TestUserConfig = {
+const SHARED: TestUserConfig = {
+  isolate: false,
   experimental: { viteModuleRunner: false, nodeLoader: false },
   execArgv: [
     '--conditions=hedgerow-source',
@@ -23,27 +16,45 @@ const NATIVE: TestUserConfig = {
   ],
 };
 
-/** Tests of a kind; each kind runs when those of a lower order have ended. */
-function project(
-  name: string,
-  order: number,
-  folders: readonly string[],
-  maxWorkers: number,
-  more: TestUserConfig = {},
-) {
-  return {
-    extends: true as const,
-    test: {
-      name,
-      include: folders.map((folder) => `${folder}/**/*.test.ts`),
-      maxWorkers,
-      sequence: { groupOrder: order },
-      ...more,
-    },
-  };
+interface Kind {
+  readonly name: string;
+  readonly patterns: readonly string[];
+  readonly options: TestUserConfig;
 }
 
-// Bounds are many times what a test takes alone: a machine with other things to do must not fail one.
+/** Kinds of tests run one after the other, in this order. A file belongs to the first kind that matches it. */
+const KINDS: readonly Kind[] = [
+  {
+    name: 'mocking',
+    patterns: [
+      'packages/core/src/replica/published.test.ts',
+      'packages/node-agent/src/agent/shell/shell.test.ts',
+    ],
+    options: { maxWorkers: 2 },
+  },
+  {
+    name: 'pure',
+    patterns: ['packages/{core,cni}/**', 'tests/{sim,model}/**'],
+    options: { ...SHARED, maxWorkers: 2 },
+  },
+  {
+    name: 'unit',
+    patterns: ['packages/**', 'tests/{tidy,scripts,support}/**'],
+    options: { isolate: false, maxWorkers: 3 },
+  },
+  // The red team compares an agent's memory before and during an attack, so it runs alone.
+  { name: 'measuring', patterns: ['tests/redteam/**'], options: { maxWorkers: 1 } },
+  // These start agents, plugins and runtimes, and spend much of their time waiting for them.
+  { name: 'processes', patterns: ['**'], options: { maxWorkers: 3 } },
+];
+
+const files: readonly string[] = testFiles(process.env['TEST_TIER']);
+
+function kindOf(file: string): Kind | undefined {
+  return KINDS.find(({ patterns }) => patterns.some((glob) => matchesGlob(file, glob)));
+}
+
+// Timeouts are many times what a test takes alone: a busy machine must not fail one.
 export default defineConfig({
   resolve: { conditions: ['hedgerow-source'] },
   ssr: { resolve: { conditions: ['hedgerow-source', 'node'] } },
@@ -52,11 +63,14 @@ export default defineConfig({
     globalSetup: ['tests/support/leftovers.ts'],
     testTimeout: 240_000,
     hookTimeout: 180_000,
-    projects: [
-      project('simulated', 0, SIMULATED, 2, NATIVE),
-      project('unit', 0, PURE, 2),
-      project('system', 1, APART, 2),
-      project('measuring', 2, MEASURING, 1),
-    ],
+    projects: KINDS.map((kind, order) => ({
+      extends: true as const,
+      test: {
+        name: kind.name,
+        include: files.filter((file) => kindOf(file) === kind),
+        sequence: { groupOrder: order },
+        ...kind.options,
+      },
+    })),
   },
 });

@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { build, buildPrograms, checkTypes } from './build/build.mjs';
 import { undoGlobalLink } from './setup/globalLink.mjs';
 import { root } from './setup/paths.mjs';
-import { Failure, loud } from './setup/progress.mjs';
+import { Failure, loud, say } from './setup/progress.mjs';
 import { setUp, setUpTool } from './setup/setUp.mjs';
 import { runTests } from './test/runTests.mjs';
 
@@ -28,6 +28,8 @@ export const TOOLS = {
   mutants: 'tools/mutants/main.mjs',
 };
 
+const LINT = ['biome', ['check', '--error-on-warnings']];
+
 const TASKS = {
   api: (tools, args) => run(tools, 'tests/api/main.ts', args),
   surface: (tools, args) => run(tools, 'tests/compat/surfaceRecord.ts', args),
@@ -39,7 +41,11 @@ const TASKS = {
     await build(tools, args);
     return 0;
   },
-  test: runTests,
+  test: (tools, args) => runTests(tools, 'quick', args),
+  'test:system': (tools, args) => runTests(tools, 'system', args),
+  'test:soak': soak,
+  lint: ({ env }) => runAll(env, [LINT]),
+  typecheck,
   check,
 };
 
@@ -77,18 +83,43 @@ async function prepare(tools) {
   return run(tools, 'scripts/package/prepare.ts', []);
 }
 
-async function check({ env }) {
+/** The soak tier's test files and, unless `args` select some of those, all mutants and the long red team. */
+async function soak(tools, args) {
+  const codes = [await runTests(tools, 'soak', args)];
+  if (args.length > 0) return codes[0];
+  codes.push(await run(tools, PROGRAMS['sim:mutants'], ['--shrink', '0']));
+  codes.push(await run(tools, PROGRAMS.redteam, ['--check']));
+  const [tests, mutants, redTeam] = codes.map((code) => (code === 0 ? 'passed' : 'FAILED'));
+  say(`soak: tests ${tests}, mutants ${mutants}, red team ${redTeam}`);
+  return firstFailure(codes);
+}
+
+/** Type-checks the source: the three packages and the live map. */
+async function typecheck({ env }) {
   await checkTypes(env);
-  const checks = [
-    ['biome', ['check', '--error-on-warnings']],
+  return runAll(env, [['tsc', ['-p', 'packages/node-agent/page/tsconfig.json']]]);
+}
+
+async function check(tools) {
+  const source = await typecheck(tools);
+  const rest = await runAll(tools.env, [
+    LINT,
     ['tsc', ['-p', 'tests/tsconfig.json']],
-    ['tsc', ['-p', 'packages/node-agent/page/tsconfig.json']],
     ['knip', ['--no-progress']],
-    // The rules of the house that need nothing but the sources.
+    // The structure rules that need nothing but the sources.
     ['vitest', ['run', 'tests/tidy/tidy.test.ts', 'tests/tidy/architecture.test.ts']],
-  ];
+  ]);
+  return firstFailure([source, rest]);
+}
+
+/** Runs every command, also after one has failed. */
+async function runAll(env, commands) {
   const codes = [];
-  for (const [command, args] of checks) codes.push(await loud(command, args, { cwd: root, env }));
+  for (const [command, args] of commands) codes.push(await loud(command, args, { cwd: root, env }));
+  return firstFailure(codes);
+}
+
+function firstFailure(codes) {
   return codes.find((code) => code !== 0) ?? 0;
 }
 

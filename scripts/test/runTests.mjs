@@ -1,35 +1,64 @@
-// Builds, runs vitest, and ends on one line of counts.
+// Builds, runs one tier of the tests with vitest, and ends on one line of counts.
 
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from '../build/build.mjs';
 import { root } from '../setup/paths.mjs';
-import { loud } from '../setup/progress.mjs';
+import { Failure, loud, say } from '../setup/progress.mjs';
 import { closingLine, countTests } from './closingLine.mjs';
 
-/** Runs all tests, or those that `args` choose as vitest has it. Returns the exit code. */
-export async function runTests(tools, args) {
+const PROGRESS = join(root, 'scripts', 'test', 'progressReporter.mjs');
+
+/** The command of each tier, and what it covers. tiers.mjs assigns the files. */
+const TIERS = {
+  quick: ['npm test', 'units, properties, sampled simulations, the plugin, agents on loopback'],
+  system: [
+    'npm run test:system',
+    'namespaces, real runtimes, packages, browser, upgrade (as root)',
+  ],
+  soak: ['npm run test:soak', 'long simulations, exhaustive models, mutants, the long red team'],
+};
+
+/** Runs the tests of a tier, or those of them that `args` select for vitest. Returns the exit code. */
+export async function runTests(tools, tier, args) {
+  if (tier === 'system' && process.getuid?.() !== 0) {
+    throw new Failure(
+      'The system tests create network namespaces and need root. Run them as root, or run `npm test`.',
+    );
+  }
   try {
     await build(tools);
   } catch (error) {
     process.stderr.write(`${error.message}\nThe build failed, so no test ran.\n`);
     return finish(undefined, 1);
   }
-  return runVitest(tools, args);
+  return runVitest(tools, tier, args);
 }
 
-async function runVitest(tools, args) {
+async function runVitest(tools, tier, args) {
   const directory = mkdtempSync(join(tmpdir(), 'hedgerow-test-report-'));
   const file = join(directory, 'report.json');
   try {
-    const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
-    const options = { cwd: root, env: tools.env };
+    const reporters = [
+      '--reporter=default',
+      `--reporter=${PROGRESS}`,
+      '--reporter=json',
+      `--outputFile.json=${file}`,
+    ];
+    const options = { cwd: root, env: { ...tools.env, TEST_TIER: tier } };
     const code = await loud('vitest', ['run', ...reporters, ...args], options);
+    sayOtherTiers(tier);
     return finish(readReport(file), code);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }
+}
+
+function sayOtherTiers(tier) {
+  say(`this was the ${tier} tier. The other tiers add:`);
+  for (const [name, [command, covers]] of Object.entries(TIERS))
+    if (name !== tier) say(`  ${command.padEnd(20)} ${covers}`);
 }
 
 function finish(report, code) {

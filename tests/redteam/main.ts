@@ -1,5 +1,6 @@
 // `npm run redteam [-- SECONDS]`: each attack alone, for ten seconds or so many, on three real agents. Writes what was
 // measured into docs/SECURITY.md, and fails when a bound is broken. Other work on the machine shows in the latencies.
+// With `--check` it leaves the page unchanged.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { must } from '@hedgerow/core';
@@ -11,10 +12,11 @@ import { problemsOf, type Row, withTable } from './page.ts';
 import { calmOf, createStand } from './stand.ts';
 import { tryAttack } from './trial.ts';
 
-const [asked = '10'] = process.argv.slice(2);
+const isCheck = process.argv.includes('--check');
+const [asked = '10'] = process.argv.slice(2).filter((word) => word !== '--check');
 if (!/^[1-9]\d*$/.test(asked)) {
   process.stderr.write(
-    'Usage: npm run redteam [-- SECONDS]   for each attack; writes docs/SECURITY.md\n',
+    'Usage: npm run redteam [-- SECONDS] [--check]   seconds for each attack; without --check it writes docs/SECURITY.md\n',
   );
   process.exit(asked === '--help' ? 0 : 2);
 }
@@ -50,7 +52,7 @@ for (const [who, name] of trials) {
   }
 }
 await Promise.all(calming);
-writeFileSync(page, withTable(readFileSync(page, 'utf8'), rows));
+if (!isCheck) writeFileSync(page, withTable(readFileSync(page, 'utf8'), rows));
 const cleanup = createCleanup();
 const joined = await createStand(cleanup)
   .then((stand) => countJoins(cleanup, stand))

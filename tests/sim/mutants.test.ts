@@ -1,5 +1,6 @@
 // The mutants still fit the sources, and the harness finds some of them at once. `npm run sim:mutants` hunts all.
 import { afterAll, describe, expect, it } from 'vitest';
+import { sample } from '../support/sample.ts';
 import { mutants } from './mutants/all.ts';
 import { kill } from './mutants/kill.ts';
 import { endLoading, loadTesting, mutated } from './mutants/load.ts';
@@ -17,7 +18,7 @@ describe('mutants', () => {
     for (const { file } of mutant.patches) expect(mutated(mutant, file)).not.toBe('');
   });
 
-  it.each([
+  const quicklyFound = [
     ['sendBeforePersist', { crashBeforePersist: 20 }],
     ['keepWhatIsGiven', {}],
     ['acceptSpent', { replayRecord: 60, crash: 20 }],
@@ -25,7 +26,8 @@ describe('mutants', () => {
     ['answerBeforeStored', { crash: 20, writeError: 0.3 }],
     ['lowestAccepted', { lose: 0.3, crash: 20 }],
     ['reclaimTwice', undefined],
-  ])('%s is found and shortened', async (name, faults) => {
+  ] as const;
+  it.each(sample(quicklyFound, 7))('%s is found and shortened', async (name, faults) => {
     const mutant = mutants.find((each) => each.name === name);
     if (mutant === undefined) throw new Error(`no mutant is named ${name}`);
     const limits = { shrinkRuns: 200, shrinkSteps: 1_000_000, lastsMs: 600_000 };
@@ -60,10 +62,13 @@ describe('mutants', () => {
   });
 
   const shown = mutants.filter(({ situation }) => situation !== undefined);
-  it.each(shown.map((each) => [each.name, each] as const))('%s shows', async (_, mutant) => {
-    const limits = { firstSeed: 0, maxSeeds: 0, nodes: 5, shrinkRuns: 0 };
-    const { message } = await kill(mutant, limits);
-    expect(message).toBeDefined();
-    expect(message).not.toContain('does not come about');
-  });
+  it.each(sample(shown, 8).map((each) => [each.name, each] as const))(
+    '%s shows',
+    async (_, mutant) => {
+      const limits = { firstSeed: 0, maxSeeds: 0, nodes: 5, shrinkRuns: 0 };
+      const { message } = await kill(mutant, limits);
+      expect(message).toBeDefined();
+      expect(message).not.toContain('does not come about');
+    },
+  );
 });

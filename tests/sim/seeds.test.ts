@@ -8,10 +8,12 @@ import {
   simulate,
 } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
+import { sample } from '../support/sample.ts';
 import { claimsRunDir } from './claimsRunDir.ts';
 
 const batches = 10;
 const perBatch = 20;
+const firstSeeds = Array.from({ length: batches }, (_, at) => at * perBatch);
 
 /** Every so many seeds run with the real claims and the agent's own block keeper: `npm run sim -- --claims`. */
 const realEvery = 10;
@@ -36,14 +38,11 @@ function told({ violation }: Outcome, seed: number): string {
 }
 
 describe('no promise is broken', () => {
-  it.each(Array.from({ length: batches }, (_, at) => at * perBatch))(
-    'seeds from %i on',
-    (first) => {
-      for (let seed = first; seed < first + perBatch; seed += 1) {
-        expect(told(run(seed), seed)).toBe('');
-      }
-    },
-  );
+  it.each(sample(firstSeeds, batches))('seeds from %i on', (first) => {
+    for (let seed = first; seed < first + perBatch; seed += 1) {
+      expect(told(run(seed), seed)).toBe('');
+    }
+  });
 });
 
 describe('a run is a function of its script', () => {

@@ -1,0 +1,41 @@
+// Assigns every test file to one of three tiers: quick (`npm test`), system and soak.
+
+import { globSync, readFileSync } from 'node:fs';
+import { join, matchesGlob } from 'node:path';
+import { root } from '../setup/paths.mjs';
+
+/** The first tier with a matching pattern gets a file. A file that matches none is in the quick tier. */
+const PATTERNS = {
+  soak: [
+    '**/*.soak.test.ts',
+    'tests/model/register/*.test.ts',
+    'tests/sim/{deadMembers,generated,guide,longLived,partialMesh,regressions,replaced,replica,scattered,wiped}.test.ts',
+  ],
+  system: [
+    '**/*.system.test.ts',
+    'tests/{browser,callers,conformance,kubernetes,network,packages,redteam}/**',
+    'tests/cni/{arm64,fileSystems,interrupted,upheaval}.test.ts',
+    'tests/system/{crash,demo,diskFull,monitoring}.test.ts',
+  ],
+};
+
+/** The tier of a test file, given its path from the top of the tree. */
+export function tierOf(file) {
+  const tiers = Object.keys(PATTERNS);
+  return tiers.find((tier) => PATTERNS[tier].some((glob) => matchesGlob(file, glob))) ?? 'quick';
+}
+
+/**
+ * The test files that a tier runs, or all of them without a tier. The soak tier also runs every
+ * file that samples its cases in its own tier (see tests/support/sample.ts).
+ */
+export function testFiles(tier) {
+  const patterns = ['packages/*/{src,page}/**/*.test.ts', 'tests/*/**/*.test.ts'];
+  const all = globSync(patterns, { cwd: root, exclude: ['**/node_modules'] }).sort();
+  if (tier === undefined) return all;
+  return all.filter((file) => tierOf(file) === tier || (tier === 'soak' && isSampled(file)));
+}
+
+function isSampled(file) {
+  return readFileSync(join(root, file), 'utf8').includes('/support/sample.ts');
+}

@@ -1,0 +1,36 @@
+// No test file falls between the tiers.
+
+import { execFileSync } from 'node:child_process';
+import { afterEach, expect, it, vi } from 'vitest';
+import { root } from '../../scripts/setup/paths.mjs';
+import { testFiles, tierOf } from '../../scripts/test/tiers.mjs';
+import { sample } from '../support/sample.ts';
+
+afterEach(() => vi.unstubAllEnvs());
+
+it('every test file of the project runs in its tier', () => {
+  const args = ['ls-files', '--cached', '--others', '--exclude-standard', '*.test.ts'];
+  const files = execFileSync('git', args, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+  const own = ['quick', 'system', 'soak'].flatMap((tier) =>
+    testFiles(tier).filter((file) => tierOf(file) === tier),
+  );
+  expect(own.sort()).toEqual(files.sort());
+});
+
+it.each([
+  ['packages/core/src/pool/pool.test.ts', 'quick'],
+  ['tests/compat/new.system.test.ts', 'system'],
+  ['tests/network/new.test.ts', 'system'],
+  ['tests/network/new.soak.test.ts', 'soak'],
+])('%s is in the %s tier', (file, tier) => {
+  expect(tierOf(file)).toBe(tier);
+});
+
+it('the soak tier runs all cases of a file that samples them', () => {
+  expect(tierOf('tests/sim/seeds.test.ts')).toBe('quick');
+  expect(testFiles('soak')).toContain('tests/sim/seeds.test.ts');
+  vi.stubEnv('TEST_TIER', 'quick');
+  expect(sample([1, 2, 3, 4, 5], 2)).toEqual([1, 3, 5]);
+  vi.stubEnv('TEST_TIER', 'soak');
+  expect(sample([1, 2, 3, 4, 5], 2)).toEqual([1, 2, 3, 4, 5]);
+});

@@ -1,0 +1,7 @@
+// Long lists of cases: a test's own tier runs a fixed sample, and the soak tier runs all of them.
+
+/** Every `step`-th case, starting with the first. In the soak tier, all cases. */
+export function sample<T>(cases: readonly T[], step: number): readonly T[] {
+  if (process.env['TEST_TIER'] === 'soak') return cases;
+  return cases.filter((_, at) => at % step === 0);
+}
