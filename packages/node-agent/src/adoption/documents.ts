@@ -1,4 +1,5 @@
 /** Files of JSON or YAML as runtimes and kubectl have them: one object, a list, or several YAML documents. */
+import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { parseAllDocuments } from 'yaml';
 import { fileErrorText, type InputKind, readInputText } from '../report/index.ts';
@@ -22,20 +23,25 @@ interface Parsed {
   replaced(keys: readonly (string | number)[], text: string): string;
 }
 
+/** A pipe can be read only once, and import plans several times in one run. */
+const pipes = new Map<string, string>();
+
 /** The text of a file. Code: `input`. */
 export function readText(path: string, kind: InputKind): Result<string> {
   try {
-    return ok(readInputText(path, kind));
+    const text = pipes.get(path) ?? readInputText(path, kind);
+    if (!statSync(path).isFile()) pipes.set(path, text);
+    return ok(text);
   } catch (error) {
     return refuse('input', `${path} cannot be read: ${fileErrorText(error)}. Nothing was changed.`);
   }
 }
 
-/** Text that begins like JSON must be JSON; any other is YAML. Code: `input`. */
+/** Text that begins like JSON, or like a comment or code fence around it, must be JSON; any other is YAML. Code: `input`. */
 export function readDocuments(path: string, kind: InputKind): Result<Documents> {
   const text = readText(path, kind);
   if (!text.ok) return text;
-  const isJson = /^\s*[{[]/.test(text.value);
+  const isJson = /^\s*[{[/`]/.test(text.value);
   const parsed = isJson ? fromJson(path, text.value) : fromYaml(path, text.value);
   if (!parsed.ok) return parsed;
   const items: Item[] = [];
@@ -88,7 +94,10 @@ function replacedIn(value: unknown, keys: readonly (string | number)[], by: stri
 function fromYaml(path: string, text: string): Result<readonly Parsed[]> {
   try {
     // The check for repeated keys takes quadratic time, and an IPPool has a key for each address.
-    const all = parseAllDocuments(text, { uniqueKeys: false, merge: true });
+    const all = parseAllDocuments(text.replaceAll(/\r\n?/g, '\n'), {
+      uniqueKeys: false,
+      merge: true,
+    });
     const [error] = all.flatMap(({ errors }) => errors);
     if (error !== undefined) return notYaml(path, error);
     const parsed = all.map((document): Parsed => {

@@ -38,7 +38,7 @@ const environment = z.object({
     (text) => (/^\d+$/.test(text) ? Number(text) : undefined),
     'a number',
   ).optional(),
-  FLANNEL_IPMASQ: z.string().optional(),
+  FLANNEL_IPMASQ: z.enum(['true', 'false'], 'must be true or false').optional(),
 });
 
 /** A flannel network as the plugin that flannel delegates to sees it. */
@@ -55,6 +55,8 @@ export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<D
   const read = readAs(plugin, file.main, path, 'flannel');
   if (!read.ok) return read;
   const { subnetFile, delegate, capabilities, runtimeConfig } = read.value;
+  if ('ipam' in delegate)
+    return badFile(path, 'flannel rejects delegate.ipam: write it beside delegate');
   const hasFile = existsSync(subnetFile);
   const env = readEnvironment(subnetFile, hasFile);
   if (!env.ok) return env;
@@ -69,6 +71,8 @@ export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<D
         ? `flannel's ${subnetFile} has no FLANNEL_SUBNET`
         : `flannel takes the subnet from ${subnetFile}, which does not exist: pass this node's subnet with --subnet`,
     );
+  if (hasFile && (mtu === undefined || FLANNEL_IPMASQ === undefined))
+    return badFile(path, `flannel's ${subnetFile} must have FLANNEL_MTU and FLANNEL_IPMASQ`);
   const clusterSubnets = [...env.value.FLANNEL_NETWORK, ...env.value.FLANNEL_IPV6_NETWORK];
   const own = respell(file.ipam, ['routes', 'ranges']);
   if (!own.ok) return badFile(path, `ipam ${own.error.message}`);
@@ -97,6 +101,6 @@ export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<D
 function readEnvironment(path: string, exists: boolean): Result<z.output<typeof environment>> {
   const text = exists ? readText(path, 'configuration file') : ok('');
   if (!text.ok) return text;
-  const pairs = text.value.split('\n').map((line) => line.trim().split(/=(.*)/, 2));
+  const pairs = text.value.split(/[\r\n]/).map((line) => line.trim().split(/=(.*)/, 2));
   return readAs(environment, Object.fromEntries(pairs), path, '');
 }

@@ -240,7 +240,7 @@ function subnetOf(text: string, given: readonly Prefix[]): Result<Prefix> {
 function readResolvConf(path: string): Result<Fields> {
   const text = readText(path, 'configuration file');
   if (!text.ok) return refuse('input', `ipam.resolvConf: ${text.error.message}`);
-  const lines = text.value.split('\n').map((line) => line.trim().split(/\s+/));
+  const lines = text.value.split(/[\r\n]/).map((line) => line.trim().split(/\s+/));
   const of = (key: string): string[][] =>
     lines.filter((words) => words[0] === key && words.length > 1).map((words) => words.slice(1));
   const dns = {

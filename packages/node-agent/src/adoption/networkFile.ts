@@ -2,7 +2,8 @@
  * The file of a CNI network: one plugin, a list of plugins, or a NetworkAttachmentDefinition that contains either.
  * https://www.cni.dev/docs/spec/#section-1-network-configuration-format
  */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkNetworkName } from '@hedgerow/core/claims';
 import { type Item, jsonText, parseJson, readDocuments } from './documents.ts';
@@ -82,7 +83,16 @@ function respelled(path: string, value: unknown): Result<Fields> {
   if (!isFields(value))
     return badFile(path, 'a network and each of its plugins must be a JSON object');
   const fields = respell(value, keys);
-  return fields.ok ? fields : badFile(path, `it ${fields.error.message}`);
+  const whole = fields.ok ? respelledAlong(fields.value, ['args', 'cni', 'ips']) : fields;
+  return whole.ok ? whole : badFile(path, `it ${whole.error.message}`);
+}
+
+function respelledAlong(fields: Fields, [key = '', ...rest]: readonly string[]): Result<Fields> {
+  const outer = respell(fields, [key]);
+  const value = outer.ok ? outer.value[key] : undefined;
+  if (!outer.ok || rest.length === 0 || !isFields(value)) return outer;
+  const inner = respelledAlong(value, rest);
+  return inner.ok ? ok({ ...outer.value, [key]: inner.value }) : inner;
 }
 
 function nameOf(path: string, own: string, { name, object }: Config): Result<string> {
@@ -156,6 +166,12 @@ function mainIn(path: string, plugins: readonly unknown[], type: string): Result
   if (first.ipam['type'] === type) return ok(first);
   const has = `The ipam of ${path} is ${JSON.stringify(first.ipam['type'])}, not ${type}`;
   return refuse('other-ipam', `${has}. Nothing was changed.`);
+}
+
+/** False for a pipe, a device, or a name such as `/dev/stdin`: import can read these but not replace them. */
+export function isRewritable(path: string): boolean {
+  const isAlias = /^\/(dev\/(std|fd\/)|proc\/[^/]+\/fd\/)/.test(resolve(path));
+  return !isAlias && statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
 /** Where the file of a network is kept as it was: runtimes read no file with such an ending. */

@@ -17,6 +17,7 @@ import {
 import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Allocator, OpenPoolInfo } from '../allocator/index.ts';
 import { type Fields, isFields } from './goJson.ts';
+import { isRewritable } from './networkFile.ts';
 import type { OldNetwork } from './oldNetwork.ts';
 import { type Range, shifted, single, spaceOf } from './ranges.ts';
 
@@ -285,6 +286,9 @@ function fileObjections({ file, space }: OldNetwork): readonly string[] {
       : [
           `hedgerow-ipam does not support cniVersion ${JSON.stringify(file.cniVersion)}: write 1.0.0 into the file`,
         ]),
+    ...(isRewritable(file.path)
+      ? []
+      : [`${file.path} is not a regular file and cannot be rewritten: save it as one`]),
     ...(space.length > 0 ? [] : ['the ranges and exclusions of the file leave no address']),
   ];
 }

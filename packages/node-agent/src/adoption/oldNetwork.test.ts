@@ -1,4 +1,6 @@
 /** Files as people have them. tests/cni/importedFiles.test.ts compares host-local's ranges with the real plugin. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -174,6 +176,7 @@ describe('a dump of IPPools', () => {
     ['JSON', { kind: 'List', items }],
     ['YAML', stringify({ kind: 'List', items })],
     ['YAML documents', items.map((each) => `---\n${stringify(each)}`).join('')],
+    ['YAML with CR', stringify({ items }).replaceAll('\n', '\r')],
     ['UTF-16', Buffer.from(`\uFEFF${JSON.stringify({ items })}`, 'utf16le')],
   ])('in %s gives the allocations of this network', (_, dump) => {
     expect(must(leases(dump))).toMatchObject({
@@ -278,6 +281,27 @@ describe('the file of a network', () => {
     });
   });
 
+  it('can be a pipe, which is read once and not rewritten', async () => {
+    const pipe = join(home, 'pipe');
+    execFileSync('mkfifo', [pipe]);
+    const writer = spawn('cp', [saved(where({})), pipe]);
+    const old = must(readOldNetwork(pipe, 'whereabouts'));
+    await once(writer, 'exit');
+    expect(must(readOldNetwork(pipe, 'whereabouts')).space).toEqual(old.space);
+    expect(must(newIpam(allocator, old)).objections).toEqual([
+      expect.stringContaining('not a regular file'),
+    ]);
+  });
+
+  it('keeps requested addresses in any letter case', () => {
+    const ips = ['192.0.2.9'];
+    const { text } = imported(
+      'host-local',
+      local({ subnet: range }, { Args: { CNI: { IPs: ips } } }),
+    );
+    expect(JSON.parse(text).args).toEqual({ cni: { ips } });
+  });
+
   it('is read from the kept copy once it is rewritten', () => {
     const path = saved(config);
     writeFileSync(`${path}.before-hedgerow`, JSON.stringify(unnamed));
@@ -375,6 +399,12 @@ describe("a node's own subnet", () => {
       },
       { type: 'portmap' },
     ]);
+    const odd = flannel(
+      saved('FLANNEL_SUBNET=10.244.7.1/24\nFLANNEL_MTU=1450\nFLANNEL_IPMASQ=True'),
+    );
+    expect(refusal(readOldNetwork(saved(odd), 'host-local'))).toContain(
+      'FLANNEL_IPMASQ must be true or false',
+    );
     const without = flannel(join(home, 'none'));
     expect(refusal(readOldNetwork(saved(without), 'host-local'))).toMatch(/flannel.*--subnet/);
     expect(imported('host-local', without, { subnets: [subnet] }).ipam).toEqual(own);
