@@ -58,3 +58,16 @@ test.each<[string, readonly string[], readonly string[] | undefined, string]>([
 test('a new passphrase is typed twice', async () => {
   expect(await newPassphrase(asking([], ['green', 'green']))).toEqual({ ok: true, value: 'green' });
 });
+
+test.each(['green', '\uFEFFgreen'])(
+  'a file with a byte order mark opens a key sealed with %j',
+  async (value) => {
+    const [path, file] = [join(home, 'authority.key'), join(home, 'words')];
+    must(sealKey(path, createKey(), value));
+    writeFileSync(file, '\uFEFFgreen\r\n');
+    expect(await passphraseOf(asking(['--passphrase-file', file]), path)).toEqual({
+      ok: true,
+      value,
+    });
+  },
+);
