@@ -159,7 +159,9 @@ describe('the simulator', () => {
   it('plays `deeds` as it plays `faultEvents`', () => {
     expect(allDeeds).toBe(allFaultEvents);
     expect(survivableDeeds).toBe(survivableFaultEvents);
-    const { hash } = simulate(script, { deeds: [mine] });
+    const { hash, listed } = simulate(script, { deeds: [mine] });
+    expect(listed.events.actions?.[0]?.deed).toBe('mine');
+    expect(JSON.stringify(listed)).not.toContain('deed');
     expect(played.length).toBeGreaterThan(0);
     expect(simulate(script, { faultEvents: [mine] }).hash).toBe(hash);
     expect(() => simulate(script, { deeds: [], faultEvents: [] })).toThrow('pass only faultEvents');
@@ -176,7 +178,9 @@ describe('the simulator', () => {
     const options = { deeds: [mine], checkers: () => [never] };
     expect(simulate(stored, options).violation?.invariant).toBe('P');
     expect(played.at(-1)).toBe(7);
-    expect(shrink(stored, options)?.script.events.actions).toMatchObject([{ name: 'mine' }]);
+    expect(shrink(stored, options)?.script.events.actions?.map(({ deed }) => deed)).toEqual([
+      'mine',
+    ]);
   });
 });
 

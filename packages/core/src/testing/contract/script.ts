@@ -7,6 +7,8 @@ export interface Action {
   readonly atMs: number;
   /** Name of the fault event. */
   readonly name: string;
+  /** @deprecated Use `name`. The scripts that `simulate` and `shrink` return have both. */
+  readonly deed?: string;
   /** What its `play` gets: each event gives its own meaning to the numbers. */
   readonly args: readonly number[];
 }

@@ -23,7 +23,7 @@ export interface DeedScript extends Omit<Script, 'events'> {
   /** Exactly what happens in the run. */
   readonly events: {
     /** In order of time. */
-    readonly actions: readonly (Omit<Action, 'name'> & {
+    readonly actions: readonly (Omit<Action, 'name' | 'deed'> & {
       /** The name of the fault event. */
       readonly deed: string;
     })[];
@@ -41,6 +41,14 @@ export function withActionNames(script: Script | DeedScript): Script {
   if (given.every((action) => 'name' in action)) return script as Script;
   const actions = given.map((action) =>
     'name' in action ? action : { atMs: action.atMs, name: action.deed, args: action.args },
+  );
+  return { ...script, events: { ...script.events, actions } };
+}
+
+/** The script with a `deed` in each action. It is not enumerable, so stored scripts do not repeat the name. */
+export function withDeedNames(script: Script): Script {
+  const actions = (script.events.actions ?? []).map((action) =>
+    Object.defineProperty({ ...action }, 'deed', { value: action.name, enumerable: false }),
   );
   return { ...script, events: { ...script.events, actions } };
 }

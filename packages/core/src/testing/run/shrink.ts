@@ -7,7 +7,7 @@
  * Bounded by runs and by steps, not by a clock: the same script shrinks to the same end everywhere.
  */
 import type { Action, ClusterOptions, NetFault, Script, Violation } from '../contract/index.ts';
-import { type DeedScript, faultEventsOf, withActionNames } from './deprecated.ts';
+import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 import { type Fails, isListed, type Listed } from './listed.ts';
 import { simulate } from './simulate.ts';
 import { withSmallNumbers } from './smaller.ts';
@@ -78,7 +78,7 @@ export function shrink(
   const short = shortest(listed, fails);
   const faultEvents = faultEventsOf(options);
   const script = numbers ? simpler(withSmallNumbers(short, faultEvents, fails), fails) : short;
-  return { script, violation, events: eventsOf(script).length, runs };
+  return { script: withDeedNames(script), violation, events: eventsOf(script).length, runs };
 }
 
 function shortest(listed: Listed, fails: Fails): Listed {

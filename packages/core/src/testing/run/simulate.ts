@@ -12,7 +12,7 @@ import type {
 } from '../contract/index.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type ActionSource, listedActions, randomActions } from './actions.ts';
-import { type DeedScript, faultEventsOf, withActionNames } from './deprecated.ts';
+import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 
 /** What came out of a run. */
 export interface Outcome {
@@ -54,7 +54,7 @@ export function simulate(given: Script | DeedScript, options: ClusterOptions = {
     steps: cluster.steps,
     simulatedMs: cluster.nowMs,
     get listed() {
-      return list(script, options);
+      return withDeedNames(list(script, options));
     },
     cluster,
   };
