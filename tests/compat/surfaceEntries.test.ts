@@ -12,14 +12,14 @@ const programs = [
 ];
 
 /** The files that `tsc -b` compiles into a package's dist/. */
-function compiled(name) {
+function compiled(name: string) {
   const folder = join(root, 'packages', name);
   const { config } = ts.readConfigFile(join(folder, 'tsconfig.json'), ts.sys.readFile);
   const { fileNames } = ts.parseJsonConfigFileContent(config, ts.sys, folder);
   return fileNames.filter((file) => !file.endsWith('.d.ts'));
 }
 
-function reachedFrom(entries) {
+function reachedFrom(entries: readonly string[]) {
   const reached = new Set<string>(entries);
   for (const file of reached) {
     for (const { fileName } of ts.preProcessFile(readFileSync(file, 'utf8')).importedFiles) {

@@ -4,11 +4,11 @@
 export type Shape = string | Reference | Union | Container | Structure;
 
 /** A named type in `Surface.types`. */
-export interface Reference {
+interface Reference {
   readonly ref: string;
 }
 
-export interface Union {
+interface Union {
   readonly union: readonly Shape[];
 }
 
