@@ -18,6 +18,7 @@ import {
   unmarkedText,
   unwritableText,
 } from '@hedgerow/core/claims';
+import { withoutFence } from '@hedgerow/core/internal/fencedPool';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { badField, type JsonObject, readObject } from '../contract/fields.ts';
 import { type IpamConfig, readIpam } from '../contract/ipam.ts';
@@ -114,7 +115,8 @@ function checkPool(
   options: CheckOptions,
 ): CniResult<undefined> {
   // What the pool itself excludes an operator may be changing: that evicts nobody.
-  if (isAllExcluded(pool, options.excluded) && !isAllExcluded(pool, []))
+  const unfenced = withoutFence(pool);
+  if (isAllExcluded(unfenced, options.excluded) && !isAllExcluded(unfenced, []))
     return badField('ipam.exclude', `less than all of pool ${pool.name}`);
   const blocks = blockUsage(files, place, pool.name);
   if (typeof blocks === 'string') return ioError(`read pool ${pool.name}`, blocks);

@@ -27,7 +27,8 @@ export function reservedReason(
 ): ReservedReason | undefined {
   const role = rolesIn(pool, block).get(address.value);
   if (role) return role;
-  if (pool.excluded?.some((prefix) => contains(prefix, address))) return 'pool-excluded';
+  const first = pool.excluded?.find((prefix) => contains(prefix, address));
+  if (first !== undefined) return pool.fenced?.includes(first) ? 'fenced' : 'pool-excluded';
   return excluded.some((prefix) => contains(prefix, address)) ? 'excluded' : undefined;
 }
 

@@ -118,6 +118,8 @@ export function explainReserved(pool: BookPool, block: Prefix, reason: ReservedR
     return 'it is excluded here; request another, or change what is excluded';
   const whole = `pool ${pool.name} (${formatPrefix(pool.prefix)})`;
   if (reason === 'pool-excluded') return `${whole} excludes it for all networks; request another`;
+  if (reason === 'fenced')
+    return `it is fenced, because ${whole} is being migrated and the old allocator may use it; request another, or see \`hedgerow migration status\``;
   if (reason === 'perhaps-router')
     return `many routers are there, and ${whole} names no gateway: run \`hedgerow pool set ${pool.name} gateway=ADDRESS\`, or request another`;
   const owner = pool.subnet === 'pool' ? whole : `block ${formatPrefix(block)} of ${whole}`;

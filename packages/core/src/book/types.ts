@@ -10,6 +10,8 @@ export interface BookPool {
   readonly gateway?: Address | 'none';
   /** What no pod may have on any network. */
   readonly excluded?: readonly Prefix[];
+  /** The last prefixes of `excluded`, where these are the fence of a migration. */
+  readonly fenced?: readonly Prefix[];
 }
 
 /**
@@ -17,7 +19,7 @@ export interface BookPool {
  * is the first address of an IPv6 subnet (RFC 4291 section 2.6.1), `last` the last address of an IPv6
  * block where every block is a subnet of its own. `perhaps-router` is the last usable address of a pool that does not name its
  * gateway. `pool-excluded` is what the pool excludes, `excluded` what
- * one network does.
+ * one network does. `fenced` is what another allocator may still use during a migration.
  */
 export type ReservedReason =
   | 'network'
@@ -27,6 +29,7 @@ export type ReservedReason =
   | 'gateway'
   | 'perhaps-router'
   | 'pool-excluded'
+  | 'fenced'
   | 'excluded';
 
 /** One address with the block and the pool that it is in. */

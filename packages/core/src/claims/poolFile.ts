@@ -11,6 +11,8 @@ export interface PoolFile extends Pool {
   readonly layout: number;
   /** How long a freed address is not given again: the pool's own time, or the agent's. Milliseconds, 0 to a day. */
   readonly restMs: number;
+  /** So many prefixes at the end of `exclude` are the fence of a migration. */
+  readonly fenced?: number;
 }
 
 /** A pool as the plugin works with it. */
@@ -51,7 +53,7 @@ export function parsePoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (gateway === undefined && exclude === undefined) return ok(pool);
   const router = readGateway(gateway);
   if (router === undefined) return bad('gateway');
-  const excluded = readExclude(exclude);
+  const excluded = readExclude(exclude, object.value.fenced);
   return excluded === undefined ? bad('exclude') : ok({ ...pool, ...router, ...excluded });
 }
 
@@ -62,7 +64,10 @@ function readGateway(value: unknown): Pick<OpenPool, 'gateway'> | undefined {
   return parsed.ok ? { gateway: parsed.value } : undefined;
 }
 
-function readExclude(value: unknown): Pick<OpenPool, 'excluded'> | undefined {
+function readExclude(
+  value: unknown,
+  fenced: unknown,
+): Pick<OpenPool, 'excluded' | 'fenced'> | undefined {
   if (value === undefined) return {};
   if (!Array.isArray(value)) return undefined;
   const excluded: Prefix[] = [];
@@ -71,7 +76,14 @@ function readExclude(value: unknown): Pick<OpenPool, 'excluded'> | undefined {
     if (!parsed.ok) return undefined;
     excluded.push(parsed.value);
   }
-  return { excluded };
+  if (!isWhole(fenced, 1, excluded.length)) return { excluded };
+  return { excluded, fenced: excluded.slice(-fenced) };
+}
+
+/** The pool as an import sees it: its own exclusions count, and the fence does not. */
+export function withoutFence(pool: OpenPool): OpenPool {
+  const { fenced, excluded = [], ...rest } = pool;
+  return fenced === undefined ? pool : { ...rest, excluded: excluded.slice(0, -fenced.length) };
 }
 
 function isWhole(value: unknown, min: number, max: number): value is number {

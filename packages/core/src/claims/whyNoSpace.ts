@@ -8,7 +8,7 @@ import type { Host } from './host.ts';
 import type { RunPlace } from './layout.ts';
 import { unmarkedBlocks, unmarkedText } from './marks.ts';
 import { readPools } from './openPools.ts';
-import type { OpenPool } from './poolFile.ts';
+import { type OpenPool, withoutFence } from './poolFile.ts';
 
 /** What mends a block whose links were removed. The agent finds it too, and says so until then. */
 export const rebootAdvice: string =
@@ -67,7 +67,10 @@ function whyExcluded(
   const read = readPools(files, place, [name], undefined);
   const pool = read.ok ? read.value[0] : undefined;
   if (pool === undefined || !isAllExcluded(pool, excluded)) return undefined;
-  return isAllExcluded(pool, [])
+  if (!isAllExcluded(withoutFence(pool), excluded)) {
+    return `all remaining addresses of pool ${name} are fenced, because it is being migrated and the old allocator may use them: \`hedgerow migration status\` shows what is left to do`;
+  }
+  return isAllExcluded(withoutFence(pool), [])
     ? `pool ${name} excludes all of its addresses: change its exclude`
     : `all addresses of pool ${name} are excluded here: exclude fewer, or name another pool`;
 }

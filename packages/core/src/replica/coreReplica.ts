@@ -3,6 +3,7 @@
 import type { MemberId } from '../crypto/types.ts';
 import { type RecordId, recordId, type SignedEntry } from '../entries/index.ts';
 import type { MemberBody } from '../entries/types.ts';
+import type { Fences } from '../fence/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import type { Pools } from '../membership/pools.ts';
 import type { Rulings } from '../membership/rulings.ts';
@@ -44,6 +45,10 @@ export abstract class CoreReplica implements Replica {
 
   get rulings(): Rulings {
     return this.core.set.ledger.rulings;
+  }
+
+  get fences(): Fences {
+    return this.core.set.ledger.fences;
   }
 
   get members(): ReadonlyMap<MemberId, MemberBody> {

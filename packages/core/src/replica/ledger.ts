@@ -2,7 +2,8 @@
 // the certificates that the book can check, and what authorities ruled. All are functions of the set of entries alone.
 import type { Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
-import type { MembershipEntry, RecordBody, SignedEntry } from '../entries/index.ts';
+import type { MembershipEntry, RecordBody, SignedEntry, SignedRegister } from '../entries/index.ts';
+import { Fences, isStatement } from '../fence/index.ts';
 import { Admissions, type TrustRoots } from '../membership/admissions.ts';
 import { Pools } from '../membership/pools.ts';
 import { Rulings } from '../membership/rulings.ts';
@@ -17,6 +18,7 @@ export interface Ledger {
   readonly admissions: Admissions;
   readonly pools: Pools;
   readonly rulings: Rulings;
+  readonly fences: Fences;
 }
 
 /** What a ledger is made of. */
@@ -39,7 +41,9 @@ export function createLedger({ network, roots, verify, trust }: LedgerOptions): 
   const certified = registers.vouchedBy.bind(registers);
   const view = createView({ network, roots, certified });
   const pools = new Pools(trust.pools, admissions.authorities, view);
-  return { view, registers, admissions, pools, rulings: new Rulings(admissions.authorities) };
+  const rulings = new Rulings(admissions.authorities);
+  const fences = new Fences(admissions, registers, verify);
+  return { view, registers, admissions, pools, rulings, fences };
 }
 
 /**
@@ -51,12 +55,12 @@ export function enter(
   entry: SignedEntry,
   place: Readonly<{ entry: SignedEntry }> = { entry },
 ): ViewChange {
-  const { view, registers, pools, rulings } = ledger;
+  const { view, pools, rulings } = ledger;
   switch (entry.type) {
     case 'ownership':
       return view.add(entry);
     case 'register':
-      return registers.add(entry, place) ? view.recheck() : unchanged;
+      return enterProof(ledger, entry, place);
     case 'member':
       return unchanged;
     case 'properties':
@@ -72,12 +76,28 @@ export function enter(
   }
 }
 
+/** A proof about a register, or the statement about a migration that travels as one. */
+function enterProof(
+  { view, registers, fences }: Ledger,
+  entry: SignedRegister,
+  place: Readonly<{ entry: SignedEntry }>,
+): ViewChange {
+  if (isStatement(entry)) {
+    fences.add(entry);
+    return unchanged;
+  }
+  if (!registers.add(entry, place)) return unchanged;
+  fences.recheck();
+  return view.recheck();
+}
+
 /** Others may be members and authorities now: who may rule, and whose orders count. */
 function enterMembership(ledger: Ledger, entry: MembershipEntry): ViewChange {
   const { view, registers, admissions, rulings } = ledger;
   const { ever } = admissions.authorities;
   const before = ever.size;
   admissions.add(entry);
+  ledger.fences.recheck();
   view.uphold(rulings.standing);
   if (ever.size === before) return unchanged;
   registers.recheck();

@@ -1,5 +1,6 @@
 import type { MemberId } from '../crypto/types.ts';
 import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
+import type { Fences } from '../fence/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
 import type { Pools } from '../membership/pools.ts';
 import type { Rulings } from '../membership/rulings.ts';
@@ -107,6 +108,8 @@ export interface Replica {
   readonly pools: Pools;
   /** How disputes ended, or will. */
   readonly rulings: Rulings;
+  /** What members state about migrations from other allocators. Not stable. */
+  readonly fences: Fences;
   /** Number of distinct entries (by entry id). */
   readonly size: number;
   has(id: RecordId): boolean;

@@ -27,7 +27,15 @@ import {
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
-import { allocationOf, attachmentOf, enter, type Ground, type Refused, told } from './ground.ts';
+import {
+  allocationOf,
+  attachmentOf,
+  enter,
+  forRequests,
+  type Ground,
+  type Refused,
+  told,
+} from './ground.ts';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from './types.ts';
 
 const lookAgainMs = 20;
@@ -113,7 +121,7 @@ function attempt(
   const found = lookUp(ground, asked);
   if (!found.ok) return { ...told(found.error), mayCome: later.has(found.error.code) };
   const { place, pools } = found.value;
-  const wishes = wishesOf(pools, asked);
+  const wishes = wishesOf(ground, pools, asked);
   if (!wishes.ok) return { ...wishes, mayCome: false };
   let mayCome = false;
   const held = attach(
@@ -168,15 +176,21 @@ function lookUp(ground: Ground, { attachment, pools: names }: Asked) {
 
 /** One wish for each pool, with the address that is requested of it. */
 function wishesOf(
+  ground: Ground,
   pools: readonly OpenPool[],
   { excluded, requested }: Asked,
 ): Result<readonly PoolWish[], AllocationRefusal> {
-  const checked = checkRequested(pools, requested, excluded);
+  const checked = checkRequested(
+    pools.map((pool) => forRequests(ground, pool)),
+    requested,
+    excluded,
+  );
   if (!checked.ok) return checked;
   return ok(
     pools.map((pool) => {
       const place = checked.value.find((one) => one.pool.name === pool.name);
-      return { pool, excluded, ...(place === undefined ? {} : { requested: place.address }) };
+      if (place === undefined) return { pool, excluded };
+      return { pool: forRequests(ground, pool), excluded, requested: place.address };
     }),
   );
 }

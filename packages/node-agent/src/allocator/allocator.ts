@@ -15,14 +15,18 @@ import type { Allocator, AllocatorOptions } from './types.ts';
 export function openAllocator(
   options: AllocatorOptions,
 ): Result<Allocator, Refusal<'bad-option' | 'bad-name' | 'relative-path'>> {
-  const given = checkOptions(options, { network: 'a text', runDir: 'a text?' });
+  const given = checkOptions(options, {
+    network: 'a text',
+    runDir: 'a text?',
+    isAdopting: 'true or false?',
+  });
   if (!given.ok) return given;
-  const { network, runDir = defaultRunDir } = options;
+  const { network, runDir = defaultRunDir, isAdopting = false } = options;
   const name = checkNetworkName(network);
   if (!name.ok) return name;
   const root = checkAbsolute('runDir', runDir);
   if (!root.ok) return root;
-  const ground = { host: nodeHost, root: root.value, network };
+  const ground = { host: nodeHost, root: root.value, network, isAdopting };
   return ok({
     runDir: root.value,
     allocate: (wish) => allocate(ground, wish),

@@ -13,6 +13,7 @@ import {
   type RunPlace,
   refuseHost,
 } from '@hedgerow/core/claims';
+import { withoutFence } from '@hedgerow/core/internal/fencedPool';
 import type { Allocation, AllocationRefusal, AttachmentId } from './types.ts';
 
 /** Where to look, and under which name. */
@@ -21,6 +22,12 @@ export interface Ground {
   /** The run directory. */
   readonly root: string;
   readonly network: string;
+  readonly isAdopting?: boolean;
+}
+
+/** The pool as it counts for a requested address. */
+export function forRequests({ isAdopting }: Ground, pool: OpenPool): OpenPool {
+  return isAdopting === true ? withoutFence(pool) : pool;
 }
 
 /** A refusal as a result. */

@@ -29,7 +29,7 @@ import {
   wayToAttachment,
   whyNotGiven,
 } from '@hedgerow/core/claims';
-import { allocationOf, attachmentOf, enter, type Ground, told } from './ground.ts';
+import { allocationOf, attachmentOf, enter, forRequests, type Ground, told } from './ground.ts';
 import type {
   AllocationRefusal,
   Allocator,
@@ -95,12 +95,13 @@ export function locate(
   const entered = enter(ground);
   if (!entered.ok) return told(entered.error);
   const place = entered.value;
-  const pools = allPools(ground, place);
-  if (!pools.ok) return pools;
-  const checked = checkRequested(pools.value, [text]);
+  const all = allPools(ground, place);
+  if (!all.ok) return all;
+  const pools = all.value.map((pool) => forRequests(ground, pool));
+  const checked = checkRequested(pools, [text]);
   if (!checked.ok) return checked;
   const [found] = checked.value;
-  const pool = pools.value.find(({ name }) => name === found?.pool.name);
+  const pool = pools.find(({ name }) => name === found?.pool.name);
   if (found === undefined || pool === undefined)
     return refuse('bad-request', `${text} is no address`);
   return ok({ place, pool, address: found.address });

@@ -104,6 +104,11 @@ export interface AllocatorOptions {
   readonly network: string;
   /** The run directory of the machine's agent. Default `/run/hedgerow`. */
   readonly runDir?: string;
+  /**
+   * For imports: requested addresses may lie in the fence of a migration. Request only addresses that containers of this machine
+   * already have. Default: false.
+   */
+  readonly isAdopting?: boolean;
 }
 
 /** Gives and frees addresses under one name. Several processes may have one each. */

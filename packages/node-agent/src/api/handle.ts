@@ -26,6 +26,8 @@ export type AgentHandle = Pick<
   | 'pools'
   | 'planPool'
   | 'planAddition'
+  | 'migrations'
+  | 'migrate'
   | 'disputes'
   | 'planRuling'
   | 'publishMembership'

@@ -12,6 +12,7 @@ import { admitting } from './admitting.ts';
 import { departures } from './departures.ts';
 import { disputes } from './disputes.ts';
 import { journal } from './journal.ts';
+import { migrations } from './migrations.ts';
 import { nodesSchema } from './nodeSchemas.ts';
 import { nothing, type Operation, operation } from './operation.ts';
 import { pools } from './pools.ts';
@@ -127,6 +128,7 @@ export const operations: readonly Operation[] = [
   ...journal,
   ...admitting,
   ...pools,
+  ...migrations,
   ...disputes,
   ...departures,
 ];

@@ -1,6 +1,12 @@
 /** The shapes of all answers, for the OpenAPI description. Their types are those of the reports. */
 import * as z from 'zod';
-import type { AddressReport, MapReport, Status, StatusAlarm } from '../report/index.ts';
+import type {
+  AddressReport,
+  MapReport,
+  MigrationReport,
+  Status,
+  StatusAlarm,
+} from '../report/index.ts';
 
 /** What every refusal of the API says. */
 interface ErrorAnswer {
@@ -54,6 +60,27 @@ const poolStatus = z.object({
   free: z.object({ committed: count, reserve: count }),
 });
 
+/** One of `GET /v1/migrations`. */
+export const migrationSchema: z.ZodType<MigrationReport> = z.object({
+  pool: z.string(),
+  state: z.enum(['open', 'ended']),
+  generation: count,
+  range: z.array(z.string()),
+  fenced: z.array(z.string()),
+  fencedAddresses: count,
+  members: z.array(
+    z.object({
+      member: z.string(),
+      name: z.string(),
+      stage: z.enum(['none', 'importing', 'imported', 'returned']),
+      isConfirmed: z.boolean(),
+      isGone: z.boolean(),
+      own: z.array(z.string()),
+      held: z.array(z.string()),
+    }),
+  ),
+});
+
 /** `GET /v1/status` */
 export const statusSchema: z.ZodType<Status> = z.object({
   member: z.string(),
@@ -96,6 +123,7 @@ export const statusSchema: z.ZodType<Status> = z.object({
     }),
   ),
   warnings: z.array(z.string()).exactOptional(),
+  migrations: z.array(migrationSchema).exactOptional(),
 });
 
 const poolMap = z.object({

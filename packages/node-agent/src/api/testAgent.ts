@@ -188,6 +188,17 @@ export const testAgent: AgentHandle = {
           rulings: [ruling],
         }),
   pools: () => [lan],
+  migrations: () => [],
+  migrate: async ({ pool }) =>
+    ok({
+      pool,
+      state: 'ended',
+      generation: 1,
+      range: [],
+      fenced: [],
+      fencedAddresses: 0,
+      members: [],
+    }),
   planPool: (name) =>
     name === lan.name
       ? ok({ change, before: lan, after: { ...lan, routes: 'none' }, warnings: ['look'] })

@@ -32,6 +32,19 @@ export async function addressesHere(): Promise<Result<ReadonlyMap<string, string
   }
 }
 
+/** The same together with the addresses in this process' own namespace. Code: `blind`. */
+export async function addressesAnywhere(): Promise<Result<ReadonlySet<string>>> {
+  const here = await addressesHere();
+  if (!here.ok) return here;
+  const own = [...ofTrie(read('self', 'fib_trie')), ...ofList(read('self', 'if_inet6'))].flatMap(
+    (text) => {
+      const address = parseAddress(text);
+      return address.ok ? [formatAddress(address.value)] : [];
+    },
+  );
+  return ok(new Set([...here.value.keys(), ...own]));
+}
+
 /**
  * The same for who goes by what there is: where not everything can be seen, what processes show. A container may have its
  * namespace and no process for a moment, as a pod between two containers.

@@ -118,6 +118,12 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
       it.set({ pool }, holdings.filter(({ use }) => use === 'committed').length);
     }
   });
+  gauge(registry, 'fenced_addresses', 'Addresses that a migration fences here', ['pool'], (it) => {
+    const { pools, migrations = [] } = look.status;
+    for (const { name: pool } of pools) {
+      it.set({ pool }, migrations.find((each) => each.pool === pool)?.fencedAddresses ?? 0);
+    }
+  });
   gauge(registry, 'members', 'Members of the cluster, this node too', ['heard'], (it) => {
     const members = look.status.peers.filter(({ gone }) => gone !== true);
     const heard = members.filter(({ connected }) => connected).length;

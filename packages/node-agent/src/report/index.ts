@@ -43,6 +43,8 @@ export type { EntryCode, JournalEntry, News } from './journalTypes.ts';
 export { acceptedLossText, lossPlanText } from './lossText.ts';
 export { mapReport, reportedSize } from './mapReport.ts';
 export { mapLine, mapText } from './mapText.ts';
+export { migrationsText, migrationText } from './migrationText.ts';
+export type { MigratingMember, MigrationReport, MigrationStep } from './migrationTypes.ts';
 export type { BlockUse, NodeReport, NodeTold, PoolUse, UseTold } from './nodeTypes.ts';
 export { changedPoolText, poolsText } from './poolText.ts';
 export type { AdditionPlan, PoolPlan, PoolReport } from './poolTypes.ts';

@@ -1,5 +1,6 @@
 /** The status of a node for people: what is wrong first, then what it has and whom it hears. */
 
+import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import type { NodeReport } from './nodeTypes.ts';
 import { scatteredText } from './scattered.ts';
@@ -40,6 +41,7 @@ export function statusText(
     ...troubles(status, colour),
     selfText(status),
     ...status.pools.map((pool) => poolText(pool, status.nodes)),
+    ...(status.migrations ?? []).map(migrationText),
     guardianText(status, colour),
     nodesText(status, status.nodes, screen),
   ].join('\n\n');

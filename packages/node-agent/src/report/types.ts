@@ -6,6 +6,7 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { Alarm, Phase, Waiting } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Use } from '@hedgerow/core/estate';
+import type { MigrationReport } from './migrationTypes.ts';
 
 /** `GET /v1/status`; `hedgerow status --json` has `nodes` beside it. */
 export interface Status {
@@ -35,6 +36,8 @@ export interface Status {
   readonly alarms: readonly StatusAlarm[];
   /** What may not do what was meant, and goes on: pools that meet networks of this host. Missing when all is well. */
   readonly warnings?: readonly string[];
+  /** Migrations from other allocators that still fence addresses. Missing when there are none. */
+  readonly migrations?: readonly MigrationReport[];
 }
 
 /** One pool as this node has it. */

@@ -9,7 +9,7 @@ import { type WantedWatch, watchWanted } from './wantedWatch.ts';
 /** The watch over wishes, and what may change of pools. */
 export interface LaidOut extends WantedWatch {
   /** See `RunDirectory.setPools`. */
-  setPools(pools: readonly Pool[]): void;
+  setPools(pools: readonly Pool[]): boolean;
 }
 
 /**
@@ -38,10 +38,11 @@ export function keepLaidOut(
       watch = start();
     },
     setPools(pools) {
-      if (isDeepStrictEqual(pools, layout.pools)) return;
+      if (isDeepStrictEqual(pools, layout.pools) && isWritten) return true;
       layout = { ...layout, pools };
       noteRests();
       isWritten = layOut(layout).ok;
+      return isWritten;
     },
     stop: () => watch.stop(),
   };

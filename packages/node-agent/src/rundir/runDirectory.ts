@@ -78,8 +78,8 @@ export interface RunDirectory extends RunAddresses {
   withdraw(block: BlockRef): void;
   /** For agent.json: what a plugin that found nothing tells. */
   setReadiness(readiness: Readiness): void;
-  /** Tells plugins of pools that are new, or give other addresses from now on. */
-  setPools(pools: readonly Pool[]): void;
+  /** Tells plugins of pools that are new, or give other addresses from now on. False where that could not be written yet. */
+  setPools(pools: readonly Pool[]): boolean;
   /** Looks for leaks and garbage now. */
   collect(isDry: boolean): Promise<GcReport>;
   /** What was lost here while containers may have lived, and the operator's word that none of them does. */

@@ -5,7 +5,7 @@ import { hostOf } from './dial.ts';
 import type { Gate } from './gate.ts';
 import { answerJoin } from './joinExchange.ts';
 import { takeNotices } from './notices.ts';
-import { joinProtocol, keyProtocol, leaveProtocol } from './protocols.ts';
+import { fenceProtocol, joinProtocol, keyProtocol, leaveProtocol } from './protocols.ts';
 import type { TransportOptions } from './types.ts';
 
 /** Registers all of them. */
@@ -21,5 +21,8 @@ export async function answerStreams(
   });
   await takeNotices(node, keyProtocol(network), gate, handlers.onKeys);
   await takeNotices(node, leaveProtocol(network), gate, (_, order) => handlers.onOrdered?.(order));
+  await node.handle(fenceProtocol(network), (stream) => {
+    stream.abort(new Error('this protocol carries nothing'));
+  });
   await handleAbout(node, network, gate, () => handlers.onAsked?.());
 }

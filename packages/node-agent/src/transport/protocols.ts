@@ -26,6 +26,11 @@ export function leaveProtocol(network: NetworkId): string {
   return `/hedgerow/${shortOf(network)}/leave/1`;
 }
 
+/** Carries nothing: an agent that accepts it obeys migration fences. */
+export function fenceProtocol(network: NetworkId): string {
+  return `/hedgerow/${shortOf(network)}/fence/1`;
+}
+
 /** How a member is, asked for people who look. */
 export function aboutProtocol(network: NetworkId): string {
   return `/hedgerow/${shortOf(network)}/about/2`;

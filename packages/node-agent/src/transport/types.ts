@@ -171,6 +171,8 @@ export interface Transport {
   tellKeys(told: Uint8Array, to?: MemberId): void;
   /** Passes an order to leave, or the word that it was taken out, on to a connected member. False where it did not take it. */
   orderLeave(to: MemberId, order: Uint8Array): Promise<boolean>;
+  /** Whether a member's agent obeys migration fences. Undefined where it is not connected or does not answer. */
+  knowsFences(member: MemberId): Promise<boolean | undefined>;
   /** How a connected member is, in its own bytes; undefined when it does not say within a second. */
   ask(member: MemberId): Promise<Uint8Array | undefined>;
   /** Dials these addresses now and until they are connected; the outcome of the first attempt. */

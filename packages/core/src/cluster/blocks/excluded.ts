@@ -3,7 +3,7 @@ import { prefixOf } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, without } from '../../estate/index.ts';
-import type { NodeState, Turn } from '../state/index.ts';
+import { fencedIn, type NodeState, type Turn } from '../state/index.ts';
 import { shut } from './shut.ts';
 import { writable } from './writable.ts';
 
@@ -55,6 +55,6 @@ export function recount(turn: Turn): void {
       shut(turn, 'doubt', block.pool, block.prefix);
       continue;
     }
-    block.usable = usableCount(bookPool(pool), prefixOf(block.prefix));
+    block.usable = usableCount(bookPool(pool), prefixOf(block.prefix), fencedIn(state, pool.name));
   }
 }

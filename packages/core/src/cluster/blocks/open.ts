@@ -5,7 +5,7 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Durable, Turn } from '../state/index.ts';
-import { blockKey, estateOf, type NodeState } from '../state/index.ts';
+import { blockKey, estateOf, fencedIn, type NodeState } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
 import { watchDisputes } from './disputes.ts';
 import { writable } from './writable.ts';
@@ -55,7 +55,7 @@ export function openBlock(turn: Turn, _: Durable, pool: Pool, prefix: Cidr, isNe
     phase: 'opening',
     openedAtMs: env.nowMs,
     isAwaited: state.wanted.has(pool.name),
-    usable: usableCount(bookPool(pool), prefixOf(prefix)),
+    usable: usableCount(bookPool(pool), prefixOf(prefix), fencedIn(state, pool.name)),
     used: found?.used ?? 0,
     isCounted: isNew || found !== undefined,
     emptySinceMs: found === undefined ? env.nowMs : found.emptySinceMs,

@@ -5,6 +5,7 @@ import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { ClusterEntry, MemberBody, RecordId, SignedRecord } from '../../entries/types.ts';
 import type { Estate } from '../../estate/types.ts';
+import type { FenceStep } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Versioned } from '../../register/types.ts';
@@ -93,6 +94,8 @@ export type Input =
     }
   /** Who is a member, what a pool is like, or how a dispute ends, signed here or elsewhere, for the set. */
   | { readonly type: 'membership'; readonly entries: readonly ClusterEntry[] }
+  /** A step in the migration of a pool from another allocator. Not stable: programs call `Agent.migrate`. */
+  | { readonly type: 'migration'; readonly pool: string; readonly step: FenceStep }
   /** Use of all blocks that hold anything; one that is not listed is empty. Sent when it changed, at most once a second. */
   | { readonly type: 'usage'; readonly blocks: readonly BlockUsage[] }
   /** Somebody found nothing free in this pool and waits. */
@@ -131,6 +134,8 @@ export type ClusterEvent =
   | { readonly type: 'members'; readonly members: readonly MemberBody[] }
   /** An authority changed these pools: so they are now. Told before anything that follows from it. */
   | { readonly type: 'pools'; readonly pools: readonly Pool[] }
+  /** The migration fences may have changed. Plugins must have them before the next effect is carried out. */
+  | { readonly type: 'fences' }
   | { readonly type: 'alarm'; readonly alarm: Alarm }
   /** How a `forget` ended. `refused` changed nothing; `heir` has everything when it is done. */
   | {

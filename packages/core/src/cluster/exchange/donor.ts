@@ -1,7 +1,7 @@
 /**
  * The giving side: a member asks for space. Numbered cases, in the order in which they are tried:
  *
- *  1. The pool is not known, this node cannot write now, or the asker is gone: refused.
+ *  1. The pool is not known, this node cannot write now, or the asker is gone or has not confirmed a migration fence: refused.
  *  2. The asker says that it took more than this node knows of giving. It may be the heir of reserve that was taken
  *     over while this node was silent: the register is read again, and the asker asks again.
  *  3. The asker has forgotten grants, or claims too many: refused, since one of the two disks went back in time.
@@ -18,6 +18,7 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { acknowledgedCounter, mayTrade, mostTraded } from '../../estate/index.ts';
+import { mayReceive } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { isHalfFull } from '../../replica/limits.ts';
 import type { Message, RefusalReason } from '../contract/index.ts';
@@ -60,6 +61,10 @@ export function refuseGrant(
   refuseRequest(turn, to, block === undefined ? { pool } : { pool, block }, 'no-reserve', message);
 }
 
+/** An agent that is too old for migrations shows this text in its status. */
+const unconfirmedText =
+  'the pool is being migrated, and this node has not confirmed the fence; if that lasts, upgrade its agent';
+
 /** A member asks for space. */
 export function onRequest(turn: Turn, from: MemberId, message: Request): void {
   const { state } = turn;
@@ -73,6 +78,9 @@ export function onRequest(turn: Turn, from: MemberId, message: Request): void {
   }
   if (turn.env.replica.registers.isGone(from) || isGivenUp(state, from)) {
     return refuse('not-ready', 'the asker was forgotten or has left: it gets nothing any more');
+  }
+  if (!mayReceive(state.fences.get(pool.name), from)) {
+    return refuse('not-ready', unconfirmedText);
   }
   if (
     state.register.proposing !== undefined &&

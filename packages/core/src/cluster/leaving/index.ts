@@ -1,6 +1,6 @@
 /**
  * Owns: the way out of this node.
- * May call: blocks, guarding, members, proposing, register, writes.
+ * May call: blocks, fences, guarding, members, proposing, register, writes.
  * Tells by: the event `left`.
  * Never: go while somebody counts on what it keeps.
  */

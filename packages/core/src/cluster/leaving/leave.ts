@@ -6,8 +6,10 @@ import { bitsOf, formatPrefix, prefixOf, sizeOf, supernet } from '../../address/
 import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { wholeReserve } from '../../estate/index.ts';
+import { mayReceive } from '../../fence/index.ts';
 import { certify, encodeCertificate } from '../../register/index.ts';
 import { grantable, hasBlocks, shutAll } from '../blocks/index.ts';
+import { heldHere } from '../fences/index.ts';
 import { keptNow, publishProof } from '../guarding/index.ts';
 import { isReachable, livingMembers, seemsAlive } from '../members/index.ts';
 import { isBusy } from '../proposing/index.ts';
@@ -42,7 +44,7 @@ export function leaveDue(turn: Turn): void {
   if (handOver(turn) || estateOf(state).holdings.length > 0) return;
   if (estateOf(state).outbox.length > 0 || state.inFlight !== undefined) return;
   // Sealed last: a node that finds its register sealed, and blocks in its run directory, takes it for a forget by others.
-  if (!hasBlocks(state) && !isAboutToBeGuarded(turn)) seal(turn);
+  if (!hasBlocks(state) && !isAboutToBeGuarded(turn) && heldHere(state) === 0) seal(turn);
 }
 
 /**
@@ -76,7 +78,9 @@ function handOver(turn: Turn): boolean {
   for (const { pool, prefix } of given) {
     const beside = env.replica.view.lookup(pool, besideOf(prefixOf(prefix)))?.owner;
     if (beside !== undefined && isComing(turn, beside)) continue;
-    const to = heirs.find((heir) => heir === beside) ?? poorer(turn, pool, heirs);
+    const able = heirs.filter((heir) => mayReceive(state.fences.get(pool), heir));
+    if (able.length === 0) continue;
+    const to = able.find((heir) => heir === beside) ?? poorer(turn, pool, able);
     const { length } = prefixOf(prefix);
     intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix });
   }

@@ -36,6 +36,7 @@ export function hear(turn: Turn, happening: Happening): void {
       membersChanged(turn);
       return retryWaiting(turn);
     case 'pools':
+    case 'fences':
       // Fewer addresses may be left than containers need.
       recount(turn);
       return ensureAll(turn);

@@ -5,6 +5,7 @@ import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/index.ts';
 import { freeCommitted, isServing } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
+import { heldHere } from '../fences/index.ts';
 import { isReachable, type Knowledge } from '../members/index.ts';
 import { heardReason, hearers } from '../recovery/index.ts';
 import { guardiansOf, isConfirmed, missingGuardians } from '../register/index.ts';
@@ -109,6 +110,10 @@ function waitingForRegister(state: NodeState): readonly Waiting[] {
     waiting.push({ code: 'forget', member: owner, message });
   }
   if (!state.isLeaving || state.hasLeft) return waiting;
+  if (heldHere(state) > 0) {
+    const message = `for ${heldHere(state)} addresses of the old allocator to be released on this node; \`hedgerow migration status\` lists them`;
+    return [...waiting, { code: 'leaving', message }];
+  }
   const { holdings } = estateOf(state);
   const inUse = holdings.filter(({ use }) => use === 'committed').length;
   const resting = holdings.filter(({ use }) => use === 'resting').length;
@@ -200,6 +205,11 @@ function waitingForSpace(
   if ([...state.alarms.values()].some(({ code }) => code === 'storage')) {
     const why =
       "this node's database refuses writes, so it can open no block: make room on its disk, or mend it";
+    return [{ code: 'space', pool: name, message: `${need}; ${why}` }];
+  }
+  if (state.fences.get(name)?.state === 'open') {
+    const why =
+      'the pool is being migrated, and addresses that the old allocator may use are fenced: run `hedgerow migration status`';
     return [{ code: 'space', pool: name, message: `${need}; ${why}` }];
   }
   const words = [...answers].map(([member, { left, message }]) =>

@@ -13,6 +13,7 @@ import {
   resendTo,
   roundsDue,
 } from '../exchange/index.ts';
+import { onMigration } from '../fences/index.ts';
 import { feed, keptKey, onAsk, onHeartbeat, onStillHeard, onStillUsed } from '../guarding/index.ts';
 import { beginLeaving } from '../leaving/index.ts';
 import { heard, onAnnounce, onMembership } from '../members/index.ts';
@@ -76,6 +77,8 @@ export function route(turn: Turn, input: Input): void {
       return onAnnounce(turn, input);
     case 'membership':
       return onMembership(turn, input);
+    case 'migration':
+      return onMigration(turn, input);
     case 'usage':
       return onUsage(turn, input);
     case 'wanted':

@@ -15,6 +15,7 @@ import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts
 import { flush } from '../commit/index.ts';
 import type { Effect, Env, Input } from '../contract/index.ts';
 import { addWanted } from '../exchange/index.ts';
+import { fencesDue } from '../fences/index.ts';
 import { leaveDue } from '../leaving/index.ts';
 import { announce } from '../members/index.ts';
 import { peersDue } from '../peering/index.ts';
@@ -76,6 +77,10 @@ const stages: readonly Stage[] = [
   {
     does: revokedDue,
     because: 'a node that is no member any more closes its blocks before it opens another one',
+  },
+  {
+    does: fencesDue,
+    because: 'the stages below open blocks for addresses that are not fenced',
   },
   {
     does: takeBackGiven,

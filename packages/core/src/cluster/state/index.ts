@@ -35,6 +35,7 @@ export {
   blockKey,
   createNode,
   estateOf,
+  fencedIn,
   isLargeCluster,
   mayOpen,
   type NodeOptions,

@@ -10,6 +10,7 @@
 import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
+import type { FencesByPool } from '../../fence/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { AcceptorState, Ask, Rules, Seed, Seen } from '../../register/index.ts';
@@ -57,6 +58,12 @@ export interface Slices {
   readonly pools: {
     /** As this node acts on them. */
     pools: PoolsByName;
+  };
+  readonly fences: {
+    /** As this node obeys them. */
+    fences: FencesByPool;
+    /** The pools that existed when this node last confirmed `fences`; undefined until it has. */
+    confirmedFor: PoolsByName | undefined;
   };
   readonly blocks: {
     /** By `pool prefix`. */

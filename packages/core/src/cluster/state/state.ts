@@ -2,9 +2,10 @@
  * The state of one node, changed in place by the rooms of the reducer alone. The estate inside is an immutable value: the
  * last one that the register decided.
  */
-import type { Cidr } from '../../address/types.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
+import { noFences } from '../../fence/index.ts';
 import { networkIdOf } from '../../membership/genesis.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Genesis } from '../../membership/types.ts';
@@ -35,6 +36,7 @@ export interface NodeState
     ReadOnly<Slices['writes']>,
     ReadOnly<Slices['members']>,
     ReadOnly<Slices['pools']>,
+    ReadOnly<Slices['fences']>,
     ReadOnly<Slices['blocks']>,
     ReadOnly<Slices['replication']>,
     ReadOnly<Slices['guarding']>,
@@ -73,6 +75,8 @@ export function createNode(options: NodeOptions): NodeState {
     genesis,
     pools: options.pools ?? born,
     tuning: completeTuning(tuning),
+    fences: noFences,
+    confirmedFor: undefined,
     said: tuning ?? {},
     store,
     register: ownRegister(register),
@@ -242,6 +246,11 @@ export function mayOpen({ booted, isInDoubt }: NodeState): boolean {
 /** The estate that the register decided last. */
 export function estateOf(state: NodeState): Estate {
   return state.register.value.estate;
+}
+
+/** The addresses of a pool that a migration keeps this node from allocating. */
+export function fencedIn(state: Pick<NodeState, 'fences'>, pool: string): readonly Prefix[] {
+  return state.fences.get(pool)?.fenced ?? [];
 }
 
 /** Key of a block in `state.blocks`. */

@@ -21,6 +21,8 @@ export type Happening =
   | { readonly type: 'members' }
   /** Pools are not as they were: containers may have other addresses. */
   | { readonly type: 'pools' }
+  /** Migration fences may have changed. */
+  | { readonly type: 'fences' }
   /** Records that are new in the set. */
   | { readonly type: 'records'; readonly records: readonly SignedRecord[] }
   /** Other guardians keep this node's register now. */

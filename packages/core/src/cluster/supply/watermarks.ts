@@ -8,8 +8,8 @@
  * without it.
  */
 import { prefixOf } from '../../address/index.ts';
-import type { Prefix } from '../../address/types.ts';
-import { pickCommit, reserveBlocks } from '../../estate/index.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
+import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   freeCommitted,
@@ -28,6 +28,7 @@ import type { Intent, Pace, Turn } from '../state/index.ts';
 import {
   blockKey,
   estateOf,
+  fencedIn,
   idlePace,
   mayOpen,
   type NodeState,
@@ -36,6 +37,7 @@ import {
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { leadMs, lowMark, quicken } from './pace.ts';
 import { seek, soughtDue } from './sought.ts';
+import { seekUnfenced } from './unfenced.ts';
 import { excludedOf, hasPlenty, helps, noteWish, pickFor } from './wishes.ts';
 import { writable } from './writable.ts';
 
@@ -52,6 +54,29 @@ function isCommitting(state: NodeState, pool: string): boolean {
   return false;
 }
 
+/** Why a block is opened. `isFree`: few addresses are free, so a block is of use even if it has none outside `excluded`. */
+interface Occasion {
+  readonly excluded: readonly Prefix[];
+  readonly isDue: boolean;
+  readonly isFree: boolean;
+}
+
+/** The block to open next, if any. */
+function nextBlock(
+  state: NodeState,
+  usable: Estate,
+  pool: Pool,
+  { excluded, isDue, isFree }: Occasion,
+): Cidr | undefined {
+  const fenced = fencedIn(state, pool.name);
+  const picked = isDue ? pickFor(usable, pool, [...excluded, ...fenced]) : undefined;
+  const block = picked ?? (isFree ? pickFor(usable, pool, fenced) : undefined);
+  if (block !== undefined || fenced.length === 0 || hasOpen(state, pool)) return block;
+  // A node without any block is not ready, so it opens a fenced one: if possible, one that no other node needs.
+  const { othersOwn = [] } = state.fences.get(pool.name) ?? {};
+  return pickFor(usable, pool, othersOwn) ?? pickCommit(usable, pool);
+}
+
 /** Sees to it that a pool has enough: commit, else ask. */
 function ensureSpace(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
@@ -65,17 +90,19 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   const isNeedy = state.wanted.has(pool.name) || !hasOpen(state, pool);
   const isShort = isNeedy || (free < marks.lowFree && !isScarce);
   const isBrisk = free < lowMark(paceOf(state, pool.name), marks, env.nowMs) && !isScarce;
-  const picked = isShort || isBrisk ? pickFor(usable, pool, excluded) : undefined;
   const isFree = excluded.length > 0 && free < marks.lowFree;
-  const block = picked ?? (isFree ? pickCommit(usable, pool) : undefined);
+  const block = nextBlock(state, usable, pool, { excluded, isDue: isShort || isBrisk, isFree });
   const left = reserveBlocks(usable.holdings, pool.name, pool.blockLength);
   if (block !== undefined) {
     intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
   }
   // Its run directory was wiped: it goes on with what it has.
   if (state.quarantined) return;
-  const needed =
-    isShort && block === undefined && (excluded.length === 0 || !hasPlenty(usable, pool));
+  const isLacking = isShort && block === undefined;
+  const fence = state.fences.get(pool.name);
+  const isFenced = fence?.state === 'open' && hasOpen(state, pool);
+  if (isLacking && isFenced) seekUnfenced(turn, pool, fence, excluded);
+  const needed = isLacking && !isFenced && (excluded.length === 0 || !hasPlenty(usable, pool));
   const isLow = (block === undefined ? left : left - 1) < marks.reserveBlocks && !isScarce;
   const isChoosy = needed && excluded.length > 0;
   if (needed || isLow) askForSpace(turn, pool, { needed, isChoosy });

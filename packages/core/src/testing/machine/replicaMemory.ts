@@ -63,8 +63,8 @@ export class ReplicaMemory implements Handover {
     this.losses += 1;
     const { durable } = this;
     if (durable === undefined || durable.updates > disk.updates.length) return this.forget();
-    const { view, registers, admissions, pools, rulings } = replica;
-    const ledger = { view, registers, admissions, pools, rulings };
+    const { view, registers, admissions, pools, rulings, fences } = replica;
+    const ledger = { view, registers, admissions, pools, rulings, fences };
     const others = placesInLedger(updates).map(({ id }) => id);
     const next = others.length === 0 ? ledger : this.ledgerOf(durable, disk);
     this.kept = durable.replica.reopened(durable.snapshot, next);

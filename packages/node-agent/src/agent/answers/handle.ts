@@ -20,8 +20,16 @@ import {
 } from '../admitting/index.ts';
 import type { Agent } from '../contract/index.ts';
 import { aboutForget, forget, leave, leaveReport, orderLeave } from '../departures/index.ts';
+import { migrate } from '../migrations/index.ts';
 import { type Parts, placeOf } from '../parts/index.ts';
-import { askNode, countsOf, nodesOf, readinessOf, statusOf } from '../status/index.ts';
+import {
+  askNode,
+  countsOf,
+  migrationsOf,
+  nodesOf,
+  readinessOf,
+  statusOf,
+} from '../status/index.ts';
 import { releaseAddress, showAddress } from './addressDetail.ts';
 import { allocate, release } from './allocate.ts';
 import { showBlock } from './blockDetail.ts';
@@ -55,6 +63,12 @@ export function agentHandle(parts: Parts, outlet: Outlet, stop: () => Promise<vo
     ...reportsOf(parts),
     ...withDeprecatedCalls(guarded(ending.signal, verbsOf(parts))),
     acceptLoss: async () => (ending.signal.aborted ? stopped() : runDirectory.loss.accept()),
+    migrate: async (step) => {
+      const given = checkOptions({ step }, { step: 'an object' });
+      if (!given.ok) return given;
+      const taken = ending.signal.aborted ? stopped() : await migrate(parts, step, ending.signal);
+      return ending.signal.aborted && !taken.ok ? stopped() : taken;
+    },
     untilReady: async (options = {}) => {
       const given = checkOptions(options, { signal: 'an AbortSignal?' });
       return given.ok ? untilReady({ status, on, off }, ending.signal, given.value.signal) : given;
@@ -87,6 +101,7 @@ type Reports =
   | 'members'
   | 'authorities'
   | 'disputes'
+  | 'migrations'
   | 'leaving';
 
 /** What is answered from memory, and so by an agent that was stopped as well. */
@@ -111,6 +126,7 @@ function reportsOf(parts: Parts): Pick<Agent, Reports> {
     members: () => listMembers(parts),
     authorities: () => listAuthorities(parts),
     disputes: () => listDisputes(parts),
+    migrations: () => migrationsOf(parts),
     leaving: () => leaveReport(parts),
   };
 }

@@ -3,7 +3,7 @@
  */
 import { must, ok, type Result } from '@hedgerow/core';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
-import type { MembershipEntry } from '@hedgerow/core/entries';
+import type { SignedEntry } from '@hedgerow/core/entries';
 import { firstEstate } from '@hedgerow/core/estate';
 import {
   decodeGenesis,
@@ -37,8 +37,8 @@ interface Birthright {
   readonly psk: Uint8Array;
   /** Multiaddrs of members. */
   readonly dial: readonly string[];
-  /** Entries that show that it is a member; none for a founder. */
-  readonly proof: readonly MembershipEntry[];
+  /** Its first entries: those that show that it is a member, or a founder's fences. */
+  readonly proof: readonly SignedEntry[];
 }
 
 /** Makes the state of a member. Nothing is left behind when it fails. */
@@ -87,7 +87,7 @@ function firstWords(
   genesis: Genesis,
   key: AgentKey,
   storeId: string,
-  proof: readonly MembershipEntry[],
+  proof: readonly SignedEntry[],
 ): Uint8Array {
   const network = networkIdOf(genesis);
   const ledger = createLedger({ network, roots: genesisRecords(genesis), verify, trust: genesis });

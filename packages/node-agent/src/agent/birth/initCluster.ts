@@ -5,10 +5,17 @@ import { join } from 'node:path';
 import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { fencesAtBirth } from '@hedgerow/core/internal/fence';
 import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/membership';
 import { checkPools, ownable, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { checkAbsolute } from '../../config/absolute.ts';
-import { type AgentKey, createKey, loadAuthorityKey, writeKey } from '../../keys/index.ts';
+import {
+  type AgentKey,
+  createKey,
+  loadAuthorityKey,
+  signerOf,
+  writeKey,
+} from '../../keys/index.ts';
 import { birthKey, checkUnused, prepareStateDirectory } from '../../store/index.ts';
 import { type Born, beBorn } from './born.ts';
 
@@ -31,6 +38,8 @@ export interface InitOptions {
   readonly passphrase?: string;
   /** Other keys that are authorities from the start. Default: none. */
   readonly authorities?: readonly MemberId[];
+  /** Another allocator still uses the pools: each starts with an open migration that fences all of it. Default: false. */
+  readonly isMigrating?: boolean;
 }
 
 /** A cluster that was just made. */
@@ -52,6 +61,7 @@ const optionKinds: OptionKinds<InitOptions> = {
   authorityKey: 'a text?',
   passphrase: 'a text?',
   authorities: 'a list of texts?',
+  isMigrating: 'true or false?',
 };
 
 /**
@@ -87,7 +97,9 @@ export function initCluster(options: InitOptions): Result<Founded> {
   const kept = former.ok ? ok(undefined) : keep(stateDir, path, authority);
   if (!kept.ok) return kept;
   const psk = new Uint8Array(randomBytes(32));
-  const born = beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial: [], proof: [] });
+  const proof =
+    options.isMigrating === true ? fencesAtBirth(signerOf(key.value), genesis.value) : [];
+  const born = beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial: [], proof });
   if (born.ok) return ok({ ...born.value, authorityKey: path });
   if (!former.ok) rmSync(path, { force: true });
   return born;

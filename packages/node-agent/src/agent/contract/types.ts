@@ -23,6 +23,8 @@ import type {
   LossReport,
   MapReport,
   MemberReport,
+  MigrationReport,
+  MigrationStep,
   NamedMember,
   NodeReport,
   NodeTold,
@@ -201,6 +203,13 @@ export interface Agent {
    * `pools-overlap`, `not-authority`, and `same` once it is there.
    */
   planAddition(pool: string, writer: MemberId): Result<AdditionPlan>;
+  /** The latest migration from another allocator of each pool that has had one. */
+  migrations(): readonly MigrationReport[];
+  /**
+   * Takes one step in the migration of a pool, within 10 s. Codes: `bad-option`, `unknown-pool`, `not-ready`, `not-operator`,
+   * `too-old`, `unconfirmed`, `not-migrating`, `not-imported`, `used-elsewhere`, `too-many`.
+   */
+  migrate(step: MigrationStep): Promise<Result<MigrationReport>>;
   /** Addresses that a member gave away more than once. */
   disputes(): DisputesReport;
   /**

@@ -62,6 +62,10 @@ export interface Parts {
   hostWarnings: readonly string[];
   /** False where more hosts lie in a pool than plugins are told of: which ones they need then depends on the blocks. */
   areAllHostsTold: boolean;
+  /** False while the run directory lacks a fence that this node knows of: its pool files could not be written. */
+  isFencePublished: boolean;
+  /** Why this node cannot see whether its held addresses are still in use. */
+  heldProblem: string | undefined;
 }
 
 /** How a `forget` ended. */
@@ -86,6 +90,8 @@ export function nothingYet(): Pick<
   | 'routeProblems'
   | 'hostWarnings'
   | 'areAllHostsTold'
+  | 'isFencePublished'
+  | 'heldProblem'
 > {
   return {
     startedMs: performance.now(),
@@ -97,5 +103,7 @@ export function nothingYet(): Pick<
     routeProblems: [],
     hostWarnings: [],
     areAllHostsTold: false,
+    isFencePublished: true,
+    heldProblem: undefined,
   };
 }

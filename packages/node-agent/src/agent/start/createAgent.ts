@@ -2,7 +2,7 @@
  * One live node: the reducer in its shell, the database, the network, the run directory and the
  * routes. What was stored before something was sent or used stays true over crashes at any point.
  */
-import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core';
+import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { ClusterEvent } from '@hedgerow/core/cluster';
 import { recordId, type SignedRecord } from '@hedgerow/core/entries';
 import { checkAbsolute } from '../../config/absolute.ts';
@@ -19,6 +19,7 @@ import {
   onForgotten,
   onLeft,
 } from '../departures/index.ts';
+import { watchHeld } from '../migrations/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { assemble, bytesOf, placeOf, runBlock } from '../parts/index.ts';
 import type { ShellPorts } from '../shell/index.ts';
@@ -89,10 +90,12 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   greet(parts, start.value, found.value);
   const watch = watchHost(parts);
   const stopAnnouncing = startAnnouncing(parts);
+  const stopWatchingHeld = watchHeld(parts);
   outlet.open();
   return ok(
     agentHandle(parts, outlet, async () => {
       stopAnnouncing();
+      stopWatchingHeld();
       telling.stop();
       hints.stop();
       watch.stop();
@@ -109,10 +112,20 @@ function checkPlaces(options: AgentOptions): Result<unknown> {
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
 }
 
+const unpublishedFence =
+  'the fence of a migration must be in the run directory first, which cannot be written';
+
+/** True once plugins have the fence. Until then this node stores nothing, and so does not confirm the fence to others. */
+function publishFence(parts: Parts): boolean {
+  if (!parts.isFencePublished) tellPools(parts);
+  return parts.isFencePublished;
+}
+
 function portsOf(parts: Parts, telling: Telling): ShellPorts {
   const { state, lateStore, transport, runDirectory, log, events } = parts;
   return {
     persist: ({ register, update }) => {
+      if (!publishFence(parts)) return refuse('run-directory', unpublishedFence);
       const own = update === undefined ? [] : [bytesOf(update)];
       // With what others published before: a register may stand on that.
       const stored = lateStore.storeWith((waiting) =>
@@ -184,6 +197,8 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
       events.emit('pools', event.pools);
       routes?.update();
       return;
+    case 'fences':
+      return tellPools(parts);
     case 'alarm':
       noteEnd(parts, event.alarm);
       events.emit('alarm', event.alarm);

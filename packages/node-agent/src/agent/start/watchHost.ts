@@ -26,8 +26,11 @@ const soonMs = 100;
 /** Plugins of this host know pools as they are from now on. */
 export function tellPools(parts: Parts): void {
   const pools = poolsHere(parts, parts.shell.state.register.value.estate.holdings);
-  parts.areAllHostsTold = pools.every(({ exclude = [] }) => exclude.length < maxHeldBack);
-  parts.runDirectory.setPools(pools);
+  parts.areAllHostsTold = pools.every(
+    ({ exclude = [], fenced }) => exclude.length < maxHeldBack && fenced === undefined,
+  );
+  const isWritten = parts.runDirectory.setPools(pools);
+  parts.isFencePublished = isWritten || pools.every(({ fenced }) => fenced === undefined);
 }
 
 /**

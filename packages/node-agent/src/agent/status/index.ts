@@ -6,6 +6,7 @@
  */
 export { aboutOf } from './about.ts';
 export { givesAddresses } from './givesAddresses.ts';
+export { migrationOf, migrationsOf } from './migrations.ts';
 export { askNode, nodesOf } from './nodes.ts';
 export { countsOf, readinessOf, statusOf, withNames } from './reports.ts';
 export { silentFor } from './silence.ts';

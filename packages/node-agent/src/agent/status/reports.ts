@@ -30,6 +30,7 @@ import { isApart } from './apart.ts';
 import { withCounts } from './counted.ts';
 import { dialsOf } from './dials.ts';
 import { givesAddresses } from './givesAddresses.ts';
+import { migrationsInForce } from './migrations.ts';
 import { silentFor } from './silence.ts';
 
 /** What `hedgerow status` shows. `among`: of its peers only these are wanted. */
@@ -53,6 +54,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     ...files,
     ...routes,
     ...forwarding(parts),
+    ...waitingForHeld(parts),
   ];
   return {
     member: node.member,
@@ -78,13 +80,14 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
       ...(records === undefined ? {} : { records }),
     })),
     ...(parts.hostWarnings.length === 0 ? {} : { warnings: parts.hostWarnings }),
+    ...migrationsInForce(parts),
   };
 }
 
 function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
   const { name, prefix, blockLength, exclude = [] } = pool;
   const { blocks, isLeaving, quarantined } = shell.state;
-  const excluded = exclude.map(prefixOf);
+  const excluded = [...exclude.map(prefixOf), ...(shell.state.fences.get(name)?.fenced ?? [])];
   const holdings = shownHoldings(shell.state, env.nowMs)
     .filter((holding) => holding.pool === name)
     .map(({ prefix, version, use }) => {
@@ -141,6 +144,12 @@ function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStat
     };
     return [{ member, name, connected, lastHeardMs, ...more }];
   });
+}
+
+function waitingForHeld({ heldProblem }: Parts): Status['waiting'] {
+  if (heldProblem === undefined) return [];
+  const message = `to see whether old containers still use their fenced addresses. ${heldProblem} Release those of ended containers with "hedgerow migration release ADDRESS"`;
+  return [{ code: 'migration', message }];
 }
 
 function forwarding({ options, pools }: Parts): Status['waiting'] {

@@ -16,6 +16,7 @@ import { kubernetesInit, kubernetesRenew } from './kubernetes.ts';
 import { leave } from './leave.ts';
 import { map } from './map.ts';
 import { memberLs, memberRevoke } from './member.ts';
+import { migrationBegin, migrationEnd, migrationRelease, migrationStatus } from './migration.ts';
 import { poolLs, poolSet } from './pool.ts';
 import { poolAdd } from './poolAdd.ts';
 import { rejoin } from './rejoin.ts';
@@ -65,6 +66,10 @@ export const commands: readonly CommandSpec[] = [
   importHostLocal,
   importWhereabouts,
   importDocker,
+  migrationStatus,
+  migrationBegin,
+  migrationEnd,
+  migrationRelease,
   leave,
   forget,
 ];

@@ -23,7 +23,10 @@ export const init: CommandSpec = {
   options: [...initOptions, ...nodeOptions],
   setUp: (command) => {
     withAuthorityKey(
-      command,
+      command.option(
+        '--migrating',
+        'another allocator still uses the pools: fence them until `migration end`',
+      ),
       'where to write the key that says who is a member (default: authority.key in the state directory)',
     );
     ignoreLiveOption(command);
@@ -41,7 +44,10 @@ export const init: CommandSpec = {
     const { checkBeforeInit } = await import('../earlierCluster.ts');
     const clear = checkBeforeInit(context, pools.value);
     if (!clear.ok) return clear;
-    const { authorityKey } = command.opts<{ authorityKey?: string }>();
+    const { authorityKey, migrating = false } = command.opts<{
+      authorityKey?: string;
+      migrating?: boolean;
+    }>();
     const passphrase =
       authorityKey === undefined ? ok(undefined) : await passphraseOf(context, authorityKey);
     if (!passphrase.ok) return passphrase;
@@ -51,6 +57,7 @@ export const init: CommandSpec = {
       pools: pools.value,
       founders: founders.value,
       authorities,
+      isMigrating: migrating,
       ...(authorityKey === undefined ? {} : { authorityKey }),
       ...(passphrase.value === undefined ? {} : { passphrase: passphrase.value }),
     });

@@ -1,15 +1,26 @@
 /** `hedgerow pool add`: one more pool, on all nodes, while they run. */
-import { ok, refuse } from '@hedgerow/core';
-import { poolWarnings } from '@hedgerow/core/pool';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { type Pool, poolWarnings } from '@hedgerow/core/pool';
 import { askAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
-import { type AdditionPlan, type PoolReport, poolsText } from '../../report/index.ts';
+import {
+  type AdditionPlan,
+  type MigrationStep,
+  type PoolReport,
+  poolsText,
+} from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { confirm } from '../confirm.ts';
 import { hostWarnings } from '../hostWarnings.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import type { CommandSpec } from './types.ts';
+
+interface Flags {
+  readonly timeout: string;
+  readonly yes?: boolean;
+  readonly migrating?: boolean;
+}
 
 /** Publishes the wish of the authority, and waits until the pool is there. */
 export const poolAdd: CommandSpec = {
@@ -20,6 +31,7 @@ export const poolAdd: CommandSpec = {
   setUp: (command) => {
     command
       .option('--yes', 'do not ask, whatever speaks against it')
+      .option('--migrating', 'another allocator still uses it: fence it until `migration end`')
       .option('--timeout <time>', 'how long to wait until it is there: 30s, 5m', '30s');
     withAuthorityKey(
       command,
@@ -28,7 +40,7 @@ export const poolAdd: CommandSpec = {
   },
   async run(context) {
     const { config, command, io } = context;
-    const { timeout, yes = false } = command.opts<{ timeout: string; yes?: boolean }>();
+    const { timeout, yes = false, migrating = false } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
     const signer = await authorityOf(context);
@@ -50,6 +62,8 @@ export const poolAdd: CommandSpec = {
         const meant = await confirm(io, pool.name);
         if (!meant.ok) return meant;
       }
+      const fenced = migrating ? await fence(config.run, pool) : ok(undefined);
+      if (!fenced.ok) return fenced;
       const { signAddition } = await import('@hedgerow/core/entries');
       const published = await publish(config, [signAddition(signer.value, addition)]);
       if (!published.ok) return published;
@@ -71,3 +85,9 @@ export const poolAdd: CommandSpec = {
     return ok(undefined);
   },
 };
+
+/** All members confirm the fence before the pool exists, so none ever allocates there without it. */
+function fence(run: string, { name, prefix }: Pool): Promise<Result<unknown>> {
+  const step: MigrationStep = { pool: name, step: 'begin', range: [prefix], isNewPool: true };
+  return askAgent(run, '/v1/migrations', step);
+}

@@ -1,0 +1,83 @@
+/** Guarantee: the event that puts a fence into the run directory comes before the write of the statement that confirms it. */
+import { prefixOf } from '../../address/index.ts';
+import {
+  afterStep,
+  confirmation,
+  isStatement,
+  type Position,
+  signStatement,
+} from '../../fence/index.ts';
+import type { Statement } from '../../fence/statement.ts';
+import type { Env, Input } from '../contract/index.ts';
+import type { NodeState, Turn } from '../state/index.ts';
+import { intend, isOnItsWay } from '../writes/index.ts';
+import { writable } from './writable.ts';
+
+/** Takes the fences as the set has them, and confirms those that this node has not confirmed yet. Called in every step. */
+export function fencesDue(turn: Turn): void {
+  const { state, env } = turn;
+  const slice = writable(state);
+  const fences = env.replica.fences.of(state.member);
+  if (fences !== state.fences) {
+    slice.fences = fences;
+    slice.confirmedFor = undefined;
+    turn.effects.push({ type: 'event', event: { type: 'fences' } });
+    turn.happens(turn, { type: 'fences' });
+  }
+  if (fences.size === 0 || state.confirmedFor === state.pools || !mayState(state)) return;
+  slice.confirmedFor = state.pools;
+  for (const pool of fences.keys()) publish(turn, confirmation(positionOf(state, env, pool)));
+}
+
+/** Takes a step of a migration. A step that `afterStep` refuses, or that comes while `isStating`, changes nothing. */
+export function onMigration(turn: Turn, input: Extract<Input, { type: 'migration' }>): void {
+  const { state, env } = turn;
+  if (!mayState(state)) return;
+  const next = afterStep(positionOf(state, env, input.pool), input.step);
+  if (next.ok) publish(turn, next.value);
+}
+
+/** True while a statement of this node is not stored yet. Each statement builds on the one before. */
+export function isStating(state: NodeState): boolean {
+  return isOnItsWay(state, (each) => each.kind === 'publish' && each.entries.some(isStatement));
+}
+
+/** How many addresses are fenced because old containers on this node have them. */
+export function heldHere({ fences, member }: NodeState): number {
+  return [...fences.values()].reduce((sum, { held }) => sum + (held.get(member)?.length ?? 0), 0);
+}
+
+/** Until it has booted, a node may be a clone or have an old disk. */
+function mayState(state: NodeState): boolean {
+  return state.booted && !state.isInDoubt && !isStating(state);
+}
+
+/** What this node knows about the migration of a pool. */
+export function positionOf(
+  state: NodeState,
+  { replica }: Pick<Env, 'replica'>,
+  name: string,
+): Position {
+  const { member: self, pools, blocks } = state;
+  const pool = pools.get(name);
+  const { standings } = replica.fences;
+  const others = (): readonly string[] => [
+    ...replica.present.keys(),
+    ...(pool === undefined ? [] : replica.view.shares(name).keys()),
+  ];
+  return {
+    ...standings,
+    self,
+    pool: name,
+    prefix: pool && prefixOf(pool.prefix),
+    fence: replica.fences.of(self).get(name),
+    hasAllocations: [...blocks.values()].some((block) => block.pool === name && block.used > 0),
+    members: () => [...new Set([self, ...others()])].filter((each) => !standings.hasDeparted(each)),
+  };
+}
+
+function publish(turn: Turn, statement: Statement | undefined): void {
+  if (statement === undefined) return;
+  const entry = signStatement(turn.env.signer, turn.state.network, statement);
+  intend(turn, { kind: 'publish', entries: [entry] });
+}

@@ -1,0 +1,120 @@
+/**
+ * What one node may not allocate in one pool, derived from the statements of all members.
+ *
+ * Guarantees: the result depends on the set of entries alone, not on their order. An end counts only once this node has every
+ * held address that the operator knew of. A member that is no operator can fence a range only in the first migration of a pool
+ * that no member had allocations in. See docs/explanation/migration-fence.md.
+ */
+import { mergePrefixes, type Prefix, subtract } from '../address/index.ts';
+import type { MemberId } from '../crypto/types.ts';
+import { type Statement, tagOf } from './statement.ts';
+
+/** The latest statement of each member about one pool. */
+export type Statements = ReadonlyMap<MemberId, Statement>;
+
+/** What the rest of the set says about members. */
+export interface Standings {
+  readonly isOperator: (member: MemberId) => boolean;
+  /** Forgotten, left or revoked. */
+  readonly hasDeparted: (member: MemberId) => boolean;
+}
+
+/** The migration of one pool, as one node acts on it. */
+export interface Fence {
+  /** `none`: no statement that begins or ends a migration counts. */
+  readonly state: 'none' | 'open' | 'ended';
+  readonly generation: number;
+  /** Any member may begin or widen this migration, not only an operator. */
+  readonly isOpenToAll: boolean;
+  /** What the old allocator may allocate. Empty unless the state is `open`. */
+  readonly range: readonly Prefix[];
+  /** The part of `range` that an operator, or this node itself, vouches for. */
+  readonly ordered: readonly Prefix[];
+  /** The part of `range` in which this node may allocate. */
+  readonly own: readonly Prefix[];
+  /** Ranges that other nodes have as their own. */
+  readonly othersOwn: readonly Prefix[];
+  /** The held addresses that count, by member; members without any are left out. */
+  readonly held: ReadonlyMap<MemberId, readonly Prefix[]>;
+  /** Everything that this node does not allocate, merged. */
+  readonly fenced: readonly Prefix[];
+  /** Tags of the members whose held addresses an operator dropped. */
+  readonly dropped: readonly string[];
+  readonly statements: Statements;
+}
+
+/** The addresses of `prefixes` that are not in `others`. */
+export function minus(prefixes: readonly Prefix[], others: readonly Prefix[]): readonly Prefix[] {
+  return prefixes.flatMap((prefix) => subtract(prefix, others));
+}
+
+/** True where every address of `inner` lies in `outer`. */
+export function coversAll(outer: readonly Prefix[], inner: readonly Prefix[]): boolean {
+  return minus(inner, outer).length === 0;
+}
+
+/** `isInUse`: some member has stated, at any time, that it had allocations in the pool before the first migration. */
+export function fenceOf(
+  self: MemberId,
+  { statements, isInUse }: { readonly statements: Statements; readonly isInUse: boolean },
+  { isOperator, hasDeparted }: Standings,
+): Fence {
+  const all = [...statements];
+  // A node believes its own statement, so revoking an operator undoes nothing that the node has confirmed.
+  const trusted = all.flatMap(([member, each]) =>
+    member === self || isOperator(member) ? [each] : [],
+  );
+  const generation = trusted.reduce((most, each) => Math.max(most, each.generation), 1);
+  const isCurrent = (each: Statement): boolean => each.generation === generation;
+  const orders = trusted.filter(isCurrent);
+  const isEnded = orders.some((each) => each.isEnded && hasHolders(statements, each));
+  const isOpenToAll = generation === 1 && !isInUse && !isEnded;
+  const current = isEnded ? [] : all.filter(([, each]) => isCurrent(each));
+  const ordered = isEnded ? [] : mergePrefixes(orders.flatMap((each) => each.ordered));
+  const proposed = isOpenToAll ? current.flatMap(([, each]) => each.range) : [];
+  const range = mergePrefixes([...ordered, ...proposed]);
+  const state = isEnded ? 'ended' : range.length > 0 ? 'open' : 'none';
+  const othersOwn = current.flatMap(([member, each]) =>
+    member === self || hasDeparted(member) ? [] : each.own,
+  );
+  const own = minus(current.find(([member]) => member === self)?.[1].own ?? [], othersOwn);
+  const dropped = [...new Set(trusted.flatMap((each) => each.dropped))].sort();
+  const isDropped = (member: MemberId): boolean =>
+    hasDeparted(member) && dropped.includes(tagOf(member));
+  const holders = all.filter(([member, each]) => each.held.length > 0 && !isDropped(member));
+  const held = new Map(state === 'none' ? [] : holders.map(([member, { held }]) => [member, held]));
+  const fenced = mergePrefixes([...minus(range, own), ...[...held.values()].flat()]);
+  const ranges = { range, ordered, own, othersOwn, fenced };
+  return { state, generation, isOpenToAll, ...ranges, held, dropped, statements };
+}
+
+function hasHolders(statements: Statements, { holders }: Statement): boolean {
+  if (holders.length === 0) return true;
+  const known = new Map([...statements].map(([member, { sequence }]) => [tagOf(member), sequence]));
+  return holders.every(([tag, sequence]) => (known.get(tag) ?? 0) >= sequence);
+}
+
+/** True where the member has stated that it obeys the fence as this node has it. */
+export function hasConfirmed(fence: Fence, member: MemberId): boolean {
+  const statement = fence.statements.get(member);
+  if (statement?.generation !== fence.generation) return false;
+  if (fence.state === 'ended') return statement.isEnded;
+  return !statement.isEnded && coversAll(statement.range, fence.range);
+}
+
+/** True while the pool has fenced addresses on any node. */
+export function isInForce(fence: Fence | undefined): fence is Fence {
+  return fence !== undefined && (fence.state === 'open' || fence.held.size > 0);
+}
+
+/** True where the member may be granted space of the pool: only an owner allocates, so every owner must obey the fence. */
+export function mayReceive(fence: Fence | undefined, member: MemberId): boolean {
+  return !isInForce(fence) || hasConfirmed(fence, member);
+}
+
+/** True where the operator has stated that it knows of the member's last return to its old allocator. */
+export function knowsOfReturn(fence: Fence, operator: MemberId, member: MemberId): boolean {
+  const { returnsSeen = [] } = fence.statements.get(operator) ?? {};
+  const seen = returnsSeen.find(([tag]) => tag === tagOf(member))?.[1] ?? 0;
+  return seen >= (fence.statements.get(member)?.returns ?? 0);
+}

@@ -1,0 +1,21 @@
+/** The migration fence: addresses of a pool that another allocator may still use. See docs/explanation/migration-fence.md. */
+export {
+  coversAll,
+  type Fence,
+  hasConfirmed,
+  isInForce,
+  knowsOfReturn,
+  mayReceive,
+  minus,
+} from './fence.ts';
+export { Fences, type FencesByPool, noFences } from './fences.ts';
+export { type FencedPool, withFence, within } from './published.ts';
+export { isStatement, type Stage, signStatement } from './statement.ts';
+export {
+  afterStep,
+  confirmation,
+  type FenceStep,
+  fencesAtBirth,
+  type Position,
+  stageOf,
+} from './steps.ts';

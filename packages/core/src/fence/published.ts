@@ -1,0 +1,76 @@
+/**
+ * The fence as plugins get it: appended to `exclude` in `pool.json`, which every released plugin obeys.
+ *
+ * Guarantee: what is published covers the whole fence, also outside this node's blocks. An ADD reads the file before it looks for
+ * blocks, so it may find a block that was opened after the file was written.
+ */
+import {
+  bitsOf,
+  covers,
+  enclosingPrefix,
+  formatPrefix,
+  mergePrefixes,
+  overlaps,
+  type Prefix,
+  prefixOf,
+} from '../address/index.ts';
+import { formatPoolFile, maxPoolFileBytes } from '../claims/poolFile.ts';
+import type { Pool } from '../pool/types.ts';
+import { minus } from './fence.ts';
+
+/** A pool for `pool.json`. */
+export interface FencedPool extends Pool {
+  /** So many prefixes at the end of `exclude` are the fence. */
+  readonly fenced?: number;
+}
+
+/** A plugin parses every prefix at each ADD. Past this number, those outside this node's blocks are published in less detail. */
+const maxExact = 128;
+
+/** Room in the file for the keys that the fence adds, and for a longer cooldown. Bytes. */
+const spareBytes = 64;
+
+/** The parts of these prefixes that lie in the pool. */
+export function within(pool: Prefix, prefixes: readonly Prefix[]): readonly Prefix[] {
+  const inside = prefixes.filter((each) => overlaps(each, pool));
+  return inside.some((each) => covers(each, pool)) ? [pool] : inside;
+}
+
+/** The pool with the fence among its exclusions. `blocks`: those that this node has committed. The same pool where nothing is fenced. */
+export function withFence(
+  pool: Pool,
+  fenced: readonly Prefix[],
+  blocks: readonly Prefix[],
+): FencedPool {
+  const exact = within(prefixOf(pool.prefix), fenced);
+  if (exact.length === 0) return pool;
+  const room = maxPoolFileBytes - formatPoolFile(pool, 0).length - spareBytes;
+  const fits = (list: readonly Prefix[]): boolean =>
+    list.reduce((bytes, each) => bytes + formatPrefix(each).length + 3, 0) <= room;
+  const told = coarsen(pool, exact.length > maxExact ? exactIn(pool, exact, blocks) : exact, fits);
+  const exclude = [...(pool.exclude ?? []), ...told.map(formatPrefix)];
+  return { ...pool, exclude, fenced: told.length };
+}
+
+function exactIn(
+  pool: Pool,
+  fenced: readonly Prefix[],
+  blocks: readonly Prefix[],
+): readonly Prefix[] {
+  const near = fenced.filter((each) => blocks.some((block) => overlaps(block, each)));
+  const far = coarsen(pool, fenced, ({ length }) => length <= maxExact);
+  return mergePrefixes([...near, ...minus(far, blocks)]);
+}
+
+/** Replaces the longest prefixes by those that enclose them, until the list is small enough or is the pool. */
+function coarsen(
+  pool: Pool,
+  prefixes: readonly Prefix[],
+  isSmall: (list: readonly Prefix[]) => boolean,
+): readonly Prefix[] {
+  const whole = prefixOf(pool.prefix);
+  let list = prefixes;
+  for (let length = bitsOf(whole.family) - 1; length >= whole.length && !isSmall(list); length--)
+    list = mergePrefixes(list.map((each) => enclosingPrefix(each, Math.min(each.length, length))));
+  return list;
+}

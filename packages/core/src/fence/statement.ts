@@ -1,0 +1,179 @@
+/**
+ * What one member states about the migration of one pool, and how that travels in the replicated set.
+ *
+ * A statement is the certificate of a register proof whose owner is no member. Agents that know no fences cannot decode that
+ * certificate, so they store it, relay it and otherwise ignore it; a new type of entry would make them refuse the whole update.
+ * The id of a proof leaves out its writer, so the statement has a signature of its own inside.
+ */
+import { decode, encode } from 'cborg';
+import * as z from 'zod';
+import { bitsOf, enclosingPrefix, type Family, type Prefix } from '../address/index.ts';
+import { concat, signatureLength, utf8 } from '../crypto/bytes.ts';
+import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
+import { maxCertificateBytes } from '../entries/entryShape.ts';
+import { signRegister } from '../entries/names.ts';
+import { poolShape } from '../entries/propertiesShape.ts';
+import { maxVersion, memberShape } from '../entries/shapeFields.ts';
+import type { SignedEntry, SignedRegister } from '../entries/types.ts';
+
+/** How far a node is: `returned` means that its old allocator runs again after an undo. */
+export type Stage = 'none' | 'importing' | 'imported' | 'returned';
+
+/** A number for each of some members, by `tagOf` the member. */
+export type Marks = readonly (readonly [tag: string, count: number])[];
+
+/** The whole position of one member. Its statement with the highest sequence replaces all earlier ones. */
+export interface Statement {
+  readonly pool: string;
+  readonly sequence: number;
+  /** Counts the migrations of the pool, from 1. */
+  readonly generation: number;
+  /** What the member fences on behalf of the old allocator. This is both how a member begins a migration and how it confirms one. */
+  readonly range: readonly Prefix[];
+  /** The part of `range` that does not depend on the pool being unused. Other members believe it only of an operator. */
+  readonly ordered: readonly Prefix[];
+  /** Other members believe it only of an operator. */
+  readonly isEnded: boolean;
+  /** The member had allocations in the pool before it learned of any migration. */
+  readonly isInUse: boolean;
+  readonly stage: Stage;
+  /** Ranges that only this node's old allocator used. This node alone allocates there until the migration ends. */
+  readonly own: readonly Prefix[];
+  /** Single addresses that are live on this node without a claim. */
+  readonly held: readonly Prefix[];
+  /** How often this node has returned to its old allocator. */
+  readonly returns: number;
+  /** Of an operator: the `returns` of others that it knows of. It cannot end the migration unaware of these. */
+  readonly returnsSeen: Marks;
+  /** Of an operator that ended it: the sequences of the statements with held addresses. A node lifts the range once it has them. */
+  readonly holders: Marks;
+  /** Of an operator: departed members whose held addresses are fenced no longer. */
+  readonly dropped: readonly string[];
+}
+
+/** Most held addresses of one node in one pool. */
+export const maxHeld = 800;
+/** Most prefixes in a range. */
+export const maxRangePrefixes = 256;
+/** Operators answer every return with a statement, so a member may cause only this many. */
+export const maxReturns = 1000;
+
+const carrier = 'migration-fence';
+const signingTag = utf8('hedgerow/fence-statement/1\n');
+
+/** The end of a member id: short enough for a thousand in one statement, and too long to make a matching key for. */
+export function tagOf(member: MemberId): string {
+  return member.slice(-10);
+}
+
+/** True for an entry that carries a statement, valid or not. */
+export function isStatement(entry: SignedEntry): boolean {
+  return entry.type === 'register' && entry.body.owner === carrier;
+}
+
+/** Each prefix as its family, its length and its address, most significant byte first. */
+function pack(prefixes: readonly Prefix[]): Uint8Array {
+  const bytes: number[] = [];
+  for (const { family, length, value } of prefixes) {
+    bytes.push(family, length);
+    for (let shift = bitsOf(family) - 8; shift >= 0; shift -= 8)
+      bytes.push(Number((value >> BigInt(shift)) & 0xffn));
+  }
+  return Uint8Array.from(bytes);
+}
+
+function unpack(bytes: Uint8Array): readonly Prefix[] | undefined {
+  const prefixes: Prefix[] = [];
+  for (let at = 0; at < bytes.length; ) {
+    const [family, length = 0] = [bytes[at] as Family, bytes[at + 1]];
+    if (family !== 4 && family !== 6) return undefined;
+    const end = at + 2 + bitsOf(family) / 8;
+    if (end > bytes.length || length > bitsOf(family)) return undefined;
+    const value = bytes.subarray(at + 2, end).reduce((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
+    prefixes.push(enclosingPrefix({ family, value }, length));
+    at = end;
+  }
+  return prefixes;
+}
+
+const bytes: z.ZodType<Uint8Array> = z.custom<Uint8Array>((value) => value instanceof Uint8Array);
+const count = z.int().min(1).max(maxVersion);
+const tag = z.string().max(10);
+
+function prefixList(most: number, fits: (prefix: Prefix) => boolean = () => true) {
+  return bytes
+    .transform(unpack)
+    .pipe(z.custom<readonly Prefix[]>(Array.isArray))
+    .refine((list) => list.length <= most && list.every(fits));
+}
+
+/** Fields that a later version adds are ignored. */
+const statementShape: z.ZodType<Statement> = z.object({
+  pool: z.string().regex(poolShape),
+  sequence: count,
+  generation: count,
+  range: prefixList(maxRangePrefixes),
+  ordered: prefixList(maxRangePrefixes),
+  isEnded: z.boolean(),
+  isInUse: z.boolean(),
+  stage: z.enum(['none', 'importing', 'imported', 'returned']),
+  own: prefixList(maxRangePrefixes),
+  held: prefixList(maxHeld, ({ family, length }) => length === bitsOf(family)),
+  returns: z.int().min(0).max(maxReturns),
+  returnsSeen: z.array(z.tuple([tag, count])),
+  holders: z.array(z.tuple([tag, count])),
+  dropped: z.array(tag),
+});
+
+const envelopeShape = z.tuple([
+  z.string().regex(memberShape),
+  bytes,
+  bytes.refine(({ length }) => length === signatureLength),
+]);
+
+function encodeStatement(statement: Statement): Uint8Array {
+  const { range, ordered, own, held } = statement;
+  const packed = { range: pack(range), ordered: pack(ordered), own: pack(own), held: pack(held) };
+  return encode({ ...statement, ...packed });
+}
+
+function signingBytes(network: NetworkId, body: Uint8Array): Uint8Array {
+  return concat(signingTag, concat(utf8(network), body));
+}
+
+/** Room for the writer's id, the signature and the CBOR around them. Bytes. */
+const envelopeBytes = 256;
+
+/** True where other members would accept the statement, and one entry has room for it. */
+export function fitsInEntry(statement: Statement): boolean {
+  const body = encodeStatement(statement);
+  return (
+    body.length + envelopeBytes <= maxCertificateBytes &&
+    statementShape.safeParse(decode(body)).success
+  );
+}
+
+/** The signer's statement as an entry of the set. Check `fitsInEntry` first. */
+export function signStatement(
+  signer: Signer,
+  network: NetworkId,
+  statement: Statement,
+): SignedRegister {
+  const body = encodeStatement(statement);
+  const certificate = encode([signer.member, body, signer.sign(signingBytes(network, body))]);
+  return signRegister(signer, { network, owner: carrier, certificate });
+}
+
+/** The statement in an entry and the member that signed it. Undefined for anything malformed or forged. */
+export function readStatement(
+  { body: { network, certificate } }: SignedRegister,
+  verify: Verify,
+): { readonly writer: MemberId; readonly statement: Statement } | undefined {
+  try {
+    const [writer, body, signature] = envelopeShape.parse(decode(certificate, { strict: true }));
+    if (!verify(writer, signingBytes(network, body), signature)) return undefined;
+    return { writer, statement: statementShape.parse(decode(body, { strict: true })) };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,310 @@
+/** The next statement of a node: its confirmation of what others stated, and the steps of a migration that it takes itself. */
+import { mergePrefixes, type Prefix, prefixOf } from '../address/index.ts';
+import type { MemberId, Signer } from '../crypto/types.ts';
+import type { SignedRegister } from '../entries/types.ts';
+import { networkIdOf } from '../membership/genesis.ts';
+import type { Genesis } from '../membership/types.ts';
+import { ok, type Refusal, type Result, refuse } from '../result.ts';
+import {
+  coversAll,
+  type Fence,
+  fenceOf,
+  hasConfirmed,
+  isInForce,
+  knowsOfReturn,
+  minus,
+  type Standings,
+} from './fence.ts';
+import {
+  fitsInEntry,
+  type Marks,
+  maxHeld,
+  maxRangePrefixes,
+  type Statement,
+  signStatement,
+  tagOf,
+} from './statement.ts';
+
+/** What a node can be told to do. */
+export type FenceStep =
+  | {
+      readonly step: 'begin';
+      readonly range: readonly Prefix[];
+      /** Other nodes have ranges that this one does not know: fence the whole pool, unless `range` is fenced already. */
+      readonly isPartial?: boolean;
+      readonly isImport?: boolean;
+    }
+  | { readonly step: 'imported'; readonly own: readonly Prefix[]; readonly held: readonly Prefix[] }
+  | { readonly step: 'hold' | 'release'; readonly held: readonly Prefix[] }
+  | { readonly step: 'undo'; readonly range: readonly Prefix[] }
+  | { readonly step: 'end'; readonly force?: boolean };
+
+/** What a node knows when it writes a statement about one pool. */
+export interface Position extends Standings {
+  readonly self: MemberId;
+  readonly pool: string;
+  /** Undefined for a pool that has not been added yet. */
+  readonly prefix: Prefix | undefined;
+  /** Undefined where no member has stated anything. */
+  readonly fence: Fence | undefined;
+  /** This node has allocations in the pool. */
+  readonly hasAllocations: boolean;
+  /** The members that have not departed, this one included. */
+  readonly members: () => readonly MemberId[];
+}
+
+/** Why a step is not taken. Messages name members by id. */
+export type StepRefusal = Refusal<'not-operator' | 'not-migrating' | 'not-imported' | 'too-many'>;
+
+type Known = Position & { readonly fence: Fence };
+type Outcome = Result<Statement, StepRefusal>;
+
+/** A member that widens the range again and again makes all others confirm each time. Past this sequence they fence the whole pool. */
+const maxPatientSequence = 1000;
+
+/** The statement by which this node confirms the fence as it is now. Undefined where its last statement still does. */
+export function confirmation(position: Position): Statement | undefined {
+  const known = withFence(position);
+  if (!isConfirmationDue(known)) return undefined;
+  const { fence, self, hasAllocations } = known;
+  const isInUse = !fence.statements.has(self) && hasAllocations;
+  const next = { ...restated(known), isInUse };
+  // In use, this node rejects what no operator ordered.
+  const statement = isInUse ? { ...next, range: next.ordered } : next;
+  return fitsInEntry(statement) ? statement : undefined;
+}
+
+/** The statements by which a founder fences all pools of a new cluster. */
+export function fencesAtBirth(signer: Signer, genesis: Genesis): readonly SignedRegister[] {
+  return genesis.pools.map(({ name, prefix }) => {
+    const range = [prefixOf(prefix)];
+    const statement = { ...firstStatement(name), sequence: 1, range, ordered: range };
+    return signStatement(signer, networkIdOf(genesis), statement);
+  });
+}
+
+function isConfirmationDue({ fence, self, prefix, isOperator }: Known): boolean {
+  // Any member can make up names of pools.
+  if (prefix === undefined && fence.ordered.length === 0) return false;
+  const last = fence.statements.get(self);
+  if (fence.state === 'none') return last !== undefined && !last.isEnded && last.range.length > 0;
+  if (last === undefined) return isInForce(fence) || isOperator(self);
+  if (!hasConfirmed(fence, self) || !coversAll(last.ordered, fence.ordered)) return true;
+  if (!isOperator(self)) return false;
+  const isUnseen = (member: MemberId): boolean => !knowsOfReturn(fence, self, member);
+  return last.dropped.length < fence.dropped.length || returned(fence).some(isUnseen);
+}
+
+/** This node's statement after a step, or why it may not take it. Undefined where the step changes nothing. */
+export function afterStep(
+  position: Position,
+  step: FenceStep,
+): Result<Statement | undefined, StepRefusal> {
+  const known = withFence(position);
+  const next = take(known, restated(known), step);
+  if (!next.ok) return next;
+  if (!fitsInEntry(next.value)) {
+    return refuse(
+      'too-many',
+      `The migration of pool ${known.pool} does not fit into one signed entry: a node may hold ${maxHeld} addresses, and a range may have ${maxRangePrefixes} prefixes. End some old containers on this node, or name a simpler range.`,
+    );
+  }
+  const last = known.fence.statements.get(known.self);
+  return ok(last !== undefined && textOf(last) === textOf(next.value) ? undefined : next.value);
+}
+
+function take(known: Known, base: Statement, step: FenceStep): Outcome {
+  switch (step.step) {
+    case 'begin':
+      return begin(known, base, step);
+    case 'undo':
+      return undo(known, base, step.range);
+    case 'end':
+      return end(known, base, step.force === true);
+    case 'release':
+      return ok({ ...base, held: minus(base.held, step.held) });
+    default:
+      return report(known, base, step);
+  }
+}
+
+function begin(
+  known: Known,
+  base: Statement,
+  { range, isPartial, isImport }: Extract<FenceStep, { step: 'begin' }>,
+): Outcome {
+  const { fence, prefix } = known;
+  const isWidened = isPartial === true && prefix !== undefined && !coversAll(fence.range, range);
+  const begun = widen(known, base, isWidened ? [prefix] : range);
+  if (!begun.ok || isImport !== true || begun.value.stage === 'imported') return begun;
+  return ok({ ...begun.value, stage: 'importing' });
+}
+
+/** The statement with `range` fenced too: in the open migration, or in the next one. */
+function widen(
+  { fence, self, pool, isOperator }: Known,
+  base: Statement,
+  range: readonly Prefix[],
+): Outcome {
+  if (!isOperator(self) && !fence.isOpenToAll && !coversAll(fence.range, range)) {
+    const why = fence.state === 'ended' ? 'its last migration has ended' : 'it is already in use';
+    return refuse(
+      'not-operator',
+      `Only an operator may fence pool ${pool}, because ${why}. Run "hedgerow migration begin ${pool}" on an operator node, then repeat this command.`,
+    );
+  }
+  const next = fence.state === 'ended' ? inGeneration(base, fence.generation + 1) : base;
+  const all = mergePrefixes([...next.range, ...range]);
+  return ok({ ...next, range: all, ordered: isOperator(self) ? all : next.ordered });
+}
+
+function undo(known: Known, base: Statement, range: readonly Prefix[]): Outcome {
+  const widened = widen(known, base, range);
+  if (!widened.ok) return widened;
+  const { own, stage, returns } = widened.value;
+  const count = stage === 'returned' ? returns : returns + 1;
+  return ok({ ...widened.value, own: minus(own, range), stage: 'returned', returns: count });
+}
+
+function report(
+  { fence, pool }: Known,
+  base: Statement,
+  step: Extract<FenceStep, { held: unknown }>,
+): Outcome {
+  if (fence.state === 'none') return notMigrating(pool);
+  const held = [...base.held, ...minus(distinct(step.held), base.held)];
+  if (step.step !== 'imported' || fence.state === 'ended') return ok({ ...base, held });
+  const own = mergePrefixes([...base.own, ...step.own]);
+  // From here on this node relies on the range, whatever another member states about the pool later.
+  return ok({ ...base, held, own, ordered: base.range, stage: 'imported' });
+}
+
+/** Without repeats. Neighbours are not merged: a held prefix is always one address. */
+function distinct(addresses: readonly Prefix[]): readonly Prefix[] {
+  return [...new Map(addresses.map((each) => [each.value, each])).values()];
+}
+
+function end(known: Known, base: Statement, isForced: boolean): Outcome {
+  const { fence, self, pool, isOperator, hasDeparted } = known;
+  if (!isOperator(self)) {
+    return refuse(
+      'not-operator',
+      `Only an operator may end the migration of pool ${pool}. Run this command on an operator node: "hedgerow member ls" lists them.`,
+    );
+  }
+  if (fence.state === 'none' && !isForced) return notMigrating(pool);
+  const behind = fence.state === 'open' ? notImported(known) : [];
+  if (behind.length > 0 && !isForced) {
+    const names = behind.map((member) => `${member} (${stageText[stageOf(fence, member)]})`);
+    return refuse(
+      'not-imported',
+      `The old allocator of pool ${pool} may still run on ${names.join(', ')}. Run "hedgerow import" there. If no container there has or can get an address from it, add --force.`,
+    );
+  }
+  const departed = [...fence.held.keys()].filter(hasDeparted).map(tagOf);
+  const dropped = [...new Set([...base.dropped, ...departed])].sort();
+  return ok({ ...(base.isEnded ? base : ended(known, base)), dropped });
+}
+
+const stageText = {
+  none: 'has not imported',
+  importing: 'import not finished',
+  imported: 'imported',
+  returned: 'import undone',
+} as const;
+
+/** How far a member is in the present migration. */
+export function stageOf(fence: Fence, member: MemberId): Statement['stage'] {
+  const statement = fence.statements.get(member);
+  return statement?.generation === fence.generation ? statement.stage : 'none';
+}
+
+function notImported({ fence, members }: Known): readonly MemberId[] {
+  return members().filter((member) => stageOf(fence, member) !== 'imported');
+}
+
+function notMigrating(pool: string): Outcome {
+  return refuse(
+    'not-migrating',
+    `Pool ${pool} has no migration. "hedgerow import" or "hedgerow migration begin ${pool}" begins one.`,
+  );
+}
+
+function withFence(position: Position): Known {
+  const nothing = { statements: new Map(), isInUse: false };
+  return { ...position, fence: position.fence ?? fenceOf(position.self, nothing, position) };
+}
+
+/** The last statement of this node under the next sequence, brought up to date with the fence. */
+function restated(known: Known): Statement {
+  const { fence, self, pool, isOperator } = known;
+  const last = fence.statements.get(self) ?? firstStatement(pool);
+  const current =
+    last.generation === fence.generation ? last : inGeneration(last, fence.generation);
+  const dropped = isOperator(self) ? fence.dropped : [];
+  const next = { ...current, sequence: last.sequence + 1, dropped };
+  if (fence.state === 'ended') return next.isEnded ? next : ended(known, next);
+  const returnsSeen = isOperator(self) ? returnsOf(fence, next.returnsSeen) : [];
+  return { ...next, range: rangeOf(known, next), ordered: fence.ordered, returnsSeen };
+}
+
+function rangeOf({ fence, prefix }: Known, { sequence, range }: Statement): readonly Prefix[] {
+  const isDrawnOut =
+    fence.isOpenToAll && sequence > maxPatientSequence && !coversAll(range, fence.range);
+  const isWhole = isDrawnOut || fence.range.length > maxRangePrefixes;
+  return isWhole && prefix !== undefined ? [prefix] : fence.range;
+}
+
+/** `ordered` stays: a node that sees the end before the held addresses that it names fences the range until they arrive. */
+function ended({ fence, self, isOperator }: Known, base: Statement): Statement {
+  const holders: Marks = [...fence.held.keys()]
+    .filter((member) => member !== self && isOperator(self))
+    .map((member) => [tagOf(member), fence.statements.get(member)?.sequence ?? 1]);
+  return { ...base, isEnded: true, ordered: base.range, own: [], returnsSeen: [], holders };
+}
+
+function returned(fence: Fence): readonly MemberId[] {
+  const members = fence.state === 'open' ? [...fence.statements.keys()] : [];
+  return members.filter((member) => stageOf(fence, member) === 'returned');
+}
+
+/** Marks only rise, so a member that changes its stage back and forth causes no further statements. */
+function returnsOf(fence: Fence, before: Marks): Marks {
+  const seen = new Map(before);
+  for (const member of returned(fence)) {
+    const returns = fence.statements.get(member)?.returns ?? 0;
+    if (returns > (seen.get(tagOf(member)) ?? 0)) seen.set(tagOf(member), returns);
+  }
+  return [...seen];
+}
+
+/** Held addresses and counters outlast a migration; the rest does not. */
+function inGeneration(last: Statement, generation: number): Statement {
+  const { pool, sequence, held, returns, dropped } = last;
+  return { ...firstStatement(pool), sequence, generation, held, returns, dropped };
+}
+
+function firstStatement(pool: string): Statement {
+  return {
+    pool,
+    sequence: 0,
+    generation: 1,
+    range: [],
+    ordered: [],
+    isEnded: false,
+    isInUse: false,
+    stage: 'none',
+    own: [],
+    held: [],
+    returns: 0,
+    returnsSeen: [],
+    holders: [],
+    dropped: [],
+  };
+}
+
+/** Equal for two statements that differ in nothing but their sequence. */
+function textOf(statement: Statement): string {
+  const fields = Object.entries({ ...statement, sequence: 0 }).sort(([a], [b]) => (a < b ? -1 : 1));
+  return JSON.stringify(fields, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
+}

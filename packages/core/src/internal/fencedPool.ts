@@ -1,0 +1,2 @@
+/** The part of the migration fence that plugins and allocators need, without the protocol. */
+export { withoutFence } from '../claims/poolFile.ts';

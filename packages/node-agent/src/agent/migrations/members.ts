@@ -1,0 +1,128 @@
+/** What a step of a migration needs of the other members, and the refusals that name those in its way. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { isLargeCluster } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
+import {
+  coversAll,
+  hasConfirmed,
+  knowsOfReturn,
+  type Position,
+} from '@hedgerow/core/internal/fence';
+import type { Parts } from '../parts/index.ts';
+import { askNode } from '../status/index.ts';
+
+/**
+ * Refuses before anything is published where a member could not confirm a fence over `range`. This is a courtesy: safety rests on
+ * the confirmations. Codes: `too-old`, `not-operator`.
+ */
+export async function checkMembers(
+  parts: Parts,
+  { fence, self, pool, members, isOperator }: Position,
+  range: readonly Prefix[],
+): Promise<Result<void>> {
+  const isFenced = fence !== undefined && coversAll(fence.range, range);
+  const others = members().filter(
+    (member) => member !== self && !(isFenced && hasConfirmed(fence, member)),
+  );
+  const unheard = others.filter((member) => fence?.statements.has(member) !== true);
+  const answers = await Promise.all(unheard.map((member) => probe(parts, pool, member)));
+  const those = (answer: Answer): string =>
+    unheard.filter((_, at) => answers[at] === answer).join(', ');
+  if (those('old') !== '') {
+    return refuse(
+      'too-old',
+      `The agent on ${those('old')} is too old to fence pool ${pool}, and could allocate addresses that the old allocator uses. Upgrade it, then repeat this command. Nothing was changed.`,
+    );
+  }
+  if (those('busy') !== '' && !isFenced && !isOperator(self)) {
+    return refuse(
+      'not-operator',
+      `Only an operator may fence pool ${pool}, because it is already in use on ${those('busy')}. Run "hedgerow migration begin ${pool}" on an operator node, then repeat this command. Nothing was changed.`,
+    );
+  }
+  return ok(undefined);
+}
+
+type Answer = 'old' | 'busy' | 'other';
+
+async function probe(parts: Parts, pool: string, member: MemberId): Promise<Answer> {
+  const told = await askNode(parts, member);
+  if (told === undefined) return 'other';
+  if ((await parts.transport.knowsFences(member)) === false) return 'old';
+  return told.pools.some((each) => each.pool === pool && each.used > 0) ? 'busy' : 'other';
+}
+
+/** Members that are not connected and would have to confirm a new fence over `range`. In a large cluster most are not connected, so none count. */
+export function unreachable(
+  parts: Parts,
+  position: Position,
+  range: readonly Prefix[],
+): readonly MemberId[] {
+  const { fence, self, members } = position;
+  const { state } = parts.shell;
+  if (isLargeCluster(state) || (fence !== undefined && coversAll(fence.range, range))) return [];
+  return members().filter((each) => each !== self && state.peers.get(each)?.connected !== true);
+}
+
+/** Members that have not confirmed the fence. `isUndo`: also operators that do not know yet of this node's return. */
+export function awaited(
+  { fence, self, members, isOperator }: Position,
+  isUndo: boolean,
+): readonly MemberId[] {
+  if (fence === undefined) return members();
+  const isUnaware = (member: MemberId): boolean =>
+    isUndo && member !== self && isOperator(member) && !knowsOfReturn(fence, member, self);
+  return members().filter((member) => !hasConfirmed(fence, member) || isUnaware(member));
+}
+
+/** `consequence`: what is in force by now, as a sentence. */
+export function unconfirmed(
+  pool: string,
+  members: readonly MemberId[],
+  consequence: string,
+): Result<never> {
+  return refuse(
+    'unconfirmed',
+    `No confirmation of the fence of pool ${pool} from ${members.join(', ')}: plugins there could allocate addresses that the old allocator uses. Start, reconnect or upgrade the agent there, or run "hedgerow forget" for a node that is permanently off. Then repeat this command. ${consequence}`,
+  );
+}
+
+/**
+ * Refuses where another node may have allocations in a range that the old allocator is about to get back: that allocator would not
+ * know of them. Code: `used-elsewhere`.
+ */
+export async function checkUnused(
+  parts: Parts,
+  { fence, self, pool, members }: Position,
+  range: readonly Prefix[],
+): Promise<Result<void>> {
+  const { view } = parts.env.replica;
+  const inRange = (prefix: Prefix): boolean => range.some((each) => overlaps(each, prefix));
+  const owners = new Set(
+    [...view.pieces(pool)].flatMap(({ prefix, owner }) =>
+      inRange(prefixOf(prefix)) ? [owner] : [],
+    ),
+  );
+  const asked = members().filter((member) => member !== self && owners.has(member));
+  const findings = await Promise.all(
+    asked.map(async (member) => {
+      const told = await askNode(parts, member);
+      if (told === undefined) return [`${member} owns part of it and does not answer`];
+      // In a block that the two ranges share, that member allocates only in its own.
+      const { own = [] } = fence?.statements.get(member) ?? {};
+      const isShared = (block: Prefix): boolean => own.some((each) => overlaps(each, block));
+      return (told.pools.find((each) => each.pool === pool)?.blocks ?? [])
+        .filter(
+          ({ prefix, used }) =>
+            used > 0 && inRange(prefixOf(prefix)) && !isShared(prefixOf(prefix)),
+        )
+        .map(({ prefix, used }) => `${member} has allocated ${used} in ${prefix}`);
+    }),
+  );
+  if (findings.flat().length === 0) return ok(undefined);
+  return refuse(
+    'used-elsewhere',
+    `The old allocator cannot have its range of pool ${pool} back yet: ${findings.flat().join('; ')}. The range is fenced now, so it gets no new containers. Restart those that "hedgerow addr ls" lists there, then repeat this command.`,
+  );
+}

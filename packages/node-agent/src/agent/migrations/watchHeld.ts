@@ -1,0 +1,54 @@
+/**
+ * Releases this node's held addresses once their containers have ended.
+ *
+ * Guarantee: an address is released only after it was on no interface of this machine at every look for a whole cooldown, and at two
+ * looks at least. Where some namespace cannot be seen, nothing is released.
+ */
+import type { Result } from '@hedgerow/core';
+import { formatAddress, type Prefix } from '@hedgerow/core/address';
+import { addressesAnywhere } from '../../leaks/index.ts';
+import { type Parts, restMsOf } from '../parts/index.ts';
+
+/** Between two looks, while this node holds addresses. Milliseconds. */
+const lookEveryMs = 5_000;
+
+/** Returns what stops it. `look`: the addresses on all interfaces of this machine. */
+export function watchHeld(
+  parts: Parts,
+  look: () => Promise<Result<ReadonlySet<string>>> = addressesAnywhere,
+): () => void {
+  let absentSinceMs = new Map<string, number>();
+  let isLooking = false;
+  async function check(): Promise<void> {
+    const holding = parts.pools.filter(({ name }) => heldIn(parts, name).length > 0);
+    const seen = holding.length === 0 ? undefined : await look();
+    parts.heldProblem = seen?.ok === false ? seen.error.message : undefined;
+    const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
+    absentSinceMs = new Map();
+    if (seen?.ok !== true) return;
+    for (const pool of holding) {
+      const held = heldIn(parts, pool.name).filter((address) => {
+        const text = formatAddress(address);
+        if (seen.value.has(text)) return false;
+        const sinceMs = before.get(text);
+        absentSinceMs.set(text, sinceMs ?? nowMs);
+        return sinceMs !== undefined && nowMs - sinceMs >= restMsOf(parts.options, pool);
+      });
+      if (held.length === 0) continue;
+      parts.shell.dispatch({ type: 'migration', pool: pool.name, step: { step: 'release', held } });
+    }
+  }
+  // The operator has said that a container which cannot be seen from here may still run.
+  if (parts.options.leakCollection === 'off') return () => undefined;
+  const timer = setInterval(async () => {
+    if (isLooking) return;
+    isLooking = true;
+    await check();
+    isLooking = false;
+  }, lookEveryMs).unref();
+  return () => clearInterval(timer);
+}
+
+function heldIn({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
+  return state.fences.get(pool)?.held.get(state.member) ?? [];
+}

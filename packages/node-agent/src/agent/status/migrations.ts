@@ -1,0 +1,68 @@
+/** The migrations of pools, read from the parts of a running agent. Changes nothing. */
+import { formatAddress, formatPrefix, type Prefix, sizeNumber } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import {
+  type Fence,
+  hasConfirmed,
+  isInForce,
+  positionOf,
+  stageOf,
+  within,
+} from '@hedgerow/core/internal/fence';
+import type { MigratingMember, MigrationReport } from '../../report/index.ts';
+import type { Parts } from '../parts/index.ts';
+
+type Known = Pick<Parts, 'env' | 'shell'>;
+
+/** See `Agent.migrations`. */
+export function migrationsOf(parts: Known): readonly MigrationReport[] {
+  return [...parts.shell.state.fences.keys()].flatMap((pool) => migrationOf(parts, pool) ?? []);
+}
+
+/** Those that still fence addresses, as a field of the status. */
+export function migrationsInForce(parts: Known): { migrations?: readonly MigrationReport[] } {
+  const migrations = [...parts.shell.state.fences].flatMap(([pool, fence]) =>
+    isInForce(fence) ? (migrationOf(parts, pool) ?? []) : [],
+  );
+  return migrations.length === 0 ? {} : { migrations };
+}
+
+/** Undefined for a pool that has had no migration. */
+export function migrationOf({ env, shell }: Known, pool: string): MigrationReport | undefined {
+  const { fence, prefix, members, hasDeparted } = positionOf(shell.state, env, pool);
+  if (fence === undefined || fence.state === 'none') return undefined;
+  // Any member can make up the name of a pool.
+  if (prefix === undefined && fence.ordered.length === 0) return undefined;
+  const inPool = (all: readonly Prefix[]): readonly Prefix[] =>
+    prefix === undefined ? all : within(prefix, all);
+  const fenced = inPool(fence.fenced);
+  const size = fenced.reduce((sum, each) => sum + sizeNumber(each), 0);
+  return {
+    pool,
+    state: fence.state,
+    generation: fence.generation,
+    range: inPool(fence.range).map(formatPrefix),
+    fenced: fenced.map(formatPrefix),
+    fencedAddresses: Math.min(size, Number.MAX_SAFE_INTEGER),
+    members: [...new Set([...members(), ...fence.held.keys()])].map((member) => ({
+      member,
+      name: env.replica.members.get(member)?.name ?? '',
+      isGone: hasDeparted(member),
+      ...progressOf(fence, member),
+    })),
+  };
+}
+
+function progressOf(
+  fence: Fence,
+  member: MemberId,
+): Pick<MigratingMember, 'stage' | 'isConfirmed' | 'own' | 'held'> {
+  const statement = fence.statements.get(member);
+  const isCurrent = fence.state === 'open' && statement?.generation === fence.generation;
+  return {
+    stage: stageOf(fence, member),
+    isConfirmed: !isInForce(fence) || hasConfirmed(fence, member),
+    own: isCurrent ? statement.own.map(formatPrefix) : [],
+    held: (fence.held.get(member) ?? []).map(formatAddress),
+  };
+}

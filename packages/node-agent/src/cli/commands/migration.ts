@@ -1,0 +1,115 @@
+/** `hedgerow migration`: the fence that keeps Hedgerow away from addresses of another allocator. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatAddress, parseAddress } from '@hedgerow/core/address';
+import { askAgent } from '../../api/index.ts';
+import {
+  type MigrationReport,
+  type MigrationStep,
+  migrationsText,
+  migrationText,
+} from '../../report/index.ts';
+import { say } from '../answer.ts';
+import { show } from './ask.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
+
+const group = 'migration';
+const path = '/v1/migrations';
+
+/** `hedgerow migration status` */
+export const migrationStatus: CommandSpec = {
+  group,
+  usage: 'status',
+  help: 'show what is fenced in each pool, why, and what is left to do',
+  options: [],
+  run: (context) => show<readonly MigrationReport[]>(context, path, migrationsText),
+};
+
+/** `hedgerow migration begin` */
+export const migrationBegin: CommandSpec = {
+  group,
+  usage: 'begin <pool>',
+  help: 'fence a pool on all nodes before the first import; a pool that is in use needs an operator',
+  options: [],
+  setUp: (command) => {
+    command.option(
+      '--range <cidr...>',
+      'what the old allocator may allocate (default: the whole pool)',
+    );
+  },
+  run(context) {
+    const { range } = context.command.opts<{ range?: readonly string[] }>();
+    const pool = context.command.args[0] ?? '';
+    return take(context, { pool, step: 'begin', ...(range === undefined ? {} : { range }) });
+  },
+};
+
+/** `hedgerow migration end` */
+export const migrationEnd: CommandSpec = {
+  group,
+  usage: 'end [pool]',
+  help: 'lift the fence on all nodes, once no machine uses the old allocator; run it on an operator',
+  options: [],
+  setUp: (command) => {
+    command.option(
+      '--force',
+      'also where members have not imported: addresses are duplicated if the old allocator still runs there',
+    );
+  },
+  async run(context) {
+    const { force = false } = context.command.opts<{ force?: boolean }>();
+    const [named] = context.command.args;
+    const pool = named === undefined ? await onlyPool(context) : ok(named);
+    return pool.ok ? take(context, { pool: pool.value, step: 'end', force }) : pool;
+  },
+};
+
+/** `hedgerow migration release` */
+export const migrationRelease: CommandSpec = {
+  group,
+  usage: 'release <address...>',
+  help: 'stop fencing addresses that old containers of this node held; the containers must have ended',
+  options: [],
+  async run(context) {
+    const all = await askAgent<readonly MigrationReport[]>(context.config.run, path);
+    if (!all.ok) return all;
+    const byPool = new Map<string, string[]>();
+    for (const text of context.command.args) {
+      const parsed = parseAddress(text);
+      if (!parsed.ok) return refuse('address', parsed.error.message);
+      const address = formatAddress(parsed.value);
+      const holder = all.value.find(({ members }) => members[0]?.held.includes(address));
+      if (holder === undefined) return notHeld(address);
+      byPool.set(holder.pool, [...(byPool.get(holder.pool) ?? []), address]);
+    }
+    const reports: MigrationReport[] = [];
+    for (const [pool, held] of byPool) {
+      const step: MigrationStep = { pool, step: 'release', held };
+      const released = await askAgent<MigrationReport>(context.config.run, path, step);
+      if (!released.ok) return released;
+      reports.push(released.value);
+    }
+    return say(context, reports, migrationsText);
+  },
+};
+
+function notHeld(address: string): Result<never> {
+  return refuse(
+    'address',
+    `This node does not hold ${address}. "hedgerow migration status" shows which node does. Nothing was changed.`,
+  );
+}
+
+function take(context: CommandContext, step: MigrationStep): Promise<Result<unknown>> {
+  return show<MigrationReport>(context, path, migrationText, step);
+}
+
+/** The pool that `end` means where none is named: the only one with anything fenced, or the only one that had a migration. */
+async function onlyPool({ config }: CommandContext): Promise<Result<string>> {
+  const all = await askAgent<readonly MigrationReport[]>(config.run, path);
+  if (!all.ok) return all;
+  const fencing = all.value.filter((each) => each.state === 'open' || each.fencedAddresses > 0);
+  const [first, ...others] = (fencing.length > 0 ? fencing : all.value).map(({ pool }) => pool);
+  if (first === undefined) return refuse('not-migrating', 'No pool has a migration.');
+  if (others.length === 0) return ok(first);
+  return refuse('usage', `Name the pool: ${[first, ...others].join(' or ')}.`);
+}

@@ -1,0 +1,81 @@
+/** A migration for people: what is fenced, why, and what to run next. */
+import type { MigratingMember, MigrationReport } from './migrationTypes.ts';
+import { amount, shortId, table } from './terminal.ts';
+
+/** Of a longer list only so many are printed. */
+const maxListed = 6;
+
+const stages: Readonly<Record<MigratingMember['stage'], string>> = {
+  none: 'not imported',
+  importing: 'import not finished',
+  imported: 'imported',
+  returned: 'import undone',
+};
+
+/** Text of `hedgerow migration status`, without a final newline. */
+export function migrationsText(reports: readonly MigrationReport[]): string {
+  return reports.map(migrationText).join('\n\n') || 'No pool has had a migration.';
+}
+
+/** Text of one migration, without a final newline. */
+export function migrationText(report: MigrationReport): string {
+  const { pool, state, range, fencedAddresses, members } = report;
+  const count = fencedAddresses === 1 ? '1 address is' : `${amount(fencedAddresses)} addresses are`;
+  const fenced = fencedAddresses === 0 ? 'nothing is' : count;
+  const isOpen = state === 'open';
+  const rows = members
+    .filter(({ held }) => isOpen || held.length > 0)
+    .map((each) => rowOf(each, isOpen));
+  return [
+    `migration of pool ${pool}  ${state}: ${fenced} fenced on this node`,
+    ...(isOpen ? [`  The old allocator may still use ${listed(range)}.`] : []),
+    ...(rows.length === 0 ? [] : [table(rows)]),
+    ...adviceFor(report).map((line) => `  ${line}`),
+  ].join('\n');
+}
+
+function rowOf(member: MigratingMember, isOpen: boolean): readonly string[] {
+  const { stage, isConfirmed, isGone, own, held } = member;
+  const facts = [
+    ...(isGone ? ['no longer a member'] : isOpen ? [stages[stage]] : []),
+    ...(isConfirmed || isGone ? [] : ['has not confirmed the fence']),
+    ...(own.length === 0 ? [] : [`allocates in ${listed(own)}`]),
+    ...(held.length === 0 ? [] : [`old containers hold ${listed(held)}`]),
+  ];
+  return [nameOf(member), facts.join('; ')];
+}
+
+function adviceFor({ pool, state, members }: MigrationReport): readonly string[] {
+  const end = `"hedgerow migration end ${pool}" on an operator node`;
+  const names = (matches: (member: MigratingMember) => boolean): string =>
+    listed(members.filter(matches).map(nameOf));
+  const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
+  const behind = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
+  const gone = names(({ isGone }) => isGone);
+  const isHeld = members.some(({ held, isGone }) => held.length > 0 && !isGone);
+  if (state === 'ended' && !isHeld && gone === '') return [];
+  const next =
+    behind === '' ? 'When no other machine uses' : `Import on ${behind}. When no machine uses`;
+  const lines: readonly (readonly [boolean, string])[] = [
+    [
+      unconfirmed !== '',
+      `Start or upgrade the agent on ${unconfirmed}: it gets no space of this pool until it confirms.`,
+    ],
+    [state === 'open', `${next} the old allocator, run ${end}.`],
+    [
+      isHeld,
+      'Held addresses are released when their containers end, or by "hedgerow migration release ADDRESS" on their node.',
+    ],
+    [state === 'ended' && gone !== '', `If the containers of ${gone} have ended, run ${end}.`],
+  ];
+  return lines.filter(([applies]) => applies).map(([, line]) => line);
+}
+
+function nameOf({ member, name }: MigratingMember): string {
+  return name || shortId(member);
+}
+
+function listed(items: readonly string[]): string {
+  const more = items.length - maxListed;
+  return `${items.slice(0, maxListed).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}

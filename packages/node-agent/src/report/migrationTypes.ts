@@ -1,0 +1,77 @@
+/** Migrations of pools from other allocators, as JSON on the command line and the local API. Fields are only ever added. */
+import type { Cidr } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+
+/** `POST /v1/migrations`: one step in the migration of a pool. Every step may be repeated. */
+export type MigrationStep = { readonly pool: string } & (
+  | {
+      /** Fences `range` on all nodes. Returns once every member has confirmed that. */
+      readonly step: 'begin';
+      /** What the old allocator may allocate. Default: the whole pool. */
+      readonly range?: readonly Cidr[];
+      /** Other nodes have ranges that are unknown here: the whole pool is fenced, unless `range` is fenced already. */
+      readonly isPartial?: boolean;
+      /** This node is about to import: `end` is refused until it has finished. */
+      readonly isImport?: boolean;
+      /** The pool is about to be added, and is to be fenced from the start. Needs `range` and an operator. */
+      readonly isNewPool?: boolean;
+    }
+  | {
+      /** The old allocator no longer runs on this node. Both lists are added to what the node has. */
+      readonly step: 'imported';
+      /** Ranges that only this node's old allocator used: this node may allocate there at once. */
+      readonly own?: readonly Cidr[];
+      /** Addresses that are live on this node without a claim. */
+      readonly held?: readonly string[];
+    }
+  | {
+      /** Adds held addresses of this node, or releases them. The agent releases those that are on no interface by itself. */
+      readonly step: 'hold' | 'release';
+      readonly held: readonly string[];
+    }
+  | {
+      /** The old allocator is about to run on this node again. Returns once no node allocates in `range`. */
+      readonly step: 'undo';
+      readonly range: readonly Cidr[];
+      /** Go on although other nodes have allocations in `range`. */
+      readonly force?: boolean;
+    }
+  | {
+      /** Lifts the range on all nodes, and drops the held addresses of departed members. Operators only. */
+      readonly step: 'end';
+      /** Go on although some members have not imported. */
+      readonly force?: boolean;
+    }
+);
+
+/** `GET /v1/migrations`: the latest migration of one pool. */
+export interface MigrationReport {
+  readonly pool: string;
+  readonly state: 'open' | 'ended';
+  /** Counts the migrations of the pool, from 1. */
+  readonly generation: number;
+  /** What the old allocator may allocate. Empty once the migration has ended. */
+  readonly range: readonly Cidr[];
+  /** What this node does not allocate: the range without its own part, and all held addresses. */
+  readonly fenced: readonly Cidr[];
+  /** How many addresses that is; at most 2^53 - 1. */
+  readonly fencedAddresses: number;
+  /** This node first. Departed members are listed only while they hold addresses. */
+  readonly members: readonly MigratingMember[];
+}
+
+/** One member in a migration. */
+export interface MigratingMember {
+  readonly member: MemberId;
+  readonly name: string;
+  /** `returned`: its import was undone. */
+  readonly stage: 'none' | 'importing' | 'imported' | 'returned';
+  /** Its plugins obey the fence. Until then it is granted no space of the pool. */
+  readonly isConfirmed: boolean;
+  /** It has left, or was forgotten or revoked. */
+  readonly isGone: boolean;
+  /** Ranges in which only this member allocates until the migration ends. */
+  readonly own: readonly Cidr[];
+  /** Addresses of its old containers, fenced until these end. */
+  readonly held: readonly string[];
+}
