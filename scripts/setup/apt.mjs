@@ -37,6 +37,8 @@ export async function openApt(folder, { type, suite, arch }) {
     'Dir::Etc::SourceParts': '/dev/null',
     'Dir::Etc::sourcelist': list,
     'Dir::State::Lists': join(folder, 'lists'),
+    // Otherwise apt prefers an installed version that is newer than the suite's, and cannot download it.
+    'Dir::State::status': '/dev/null',
     'Dir::Cache': join(folder, 'archives'),
     'APT::Sandbox::User': userInfo().username,
     'Acquire::Languages': 'none',
