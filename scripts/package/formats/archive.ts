@@ -41,7 +41,9 @@ export async function writeArchive(
   });
   const plain = createHash('sha256');
   const packed = createHash('sha256');
-  const pack = compression === undefined ? new PassThrough() : createGzip({ level: compression });
+  // Each chunk is a round trip to another thread: the default of 16 KiB makes thousands of them.
+  const gzip = { level: compression, chunkSize: 1024 * 1024 };
+  const pack = compression === undefined ? new PassThrough() : createGzip(gzip);
   await pipeline(tar.stdout, hashing(plain), pack, hashing(packed), createWriteStream(file));
   if ((await ended) !== 0) throw new Failure(`tar could not pack ${folder}; its words are above.`);
   return { plain: plain.digest('hex'), packed: packed.digest('hex') };
