@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { formatPrefix, halves, prefixOf } from '../../address/index.ts';
+import { formatPrefix, halves, prefixOf, subtract } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
 import { type Use, wholeReserve } from '../../estate/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
@@ -26,6 +26,13 @@ it('the block of a requested address comes from whoever has it in reserve, and i
   cluster.pass(5_000);
   expect(cluster.of('c').replica.view.lookup(pool.name, block)?.owner).toBe('b');
   expect(cluster.of('b').turn().state.sought.size).toBe(0);
+});
+
+it('a network that is confined to a small part of the pool gets a block of that part from its owner', () => {
+  const { cluster, block } = clusterWith('reserve');
+  const excluded = subtract(prefixOf(pool.prefix), [prefixOf(block)]).map(formatPrefix);
+  cluster.does('b', { type: 'wanted', pool: pool.name, excluded });
+  expect(cluster.of('b').holds).toContain(`${block} committed`);
 });
 
 it('a block that another node uses stays there, and is not sought for long', () => {

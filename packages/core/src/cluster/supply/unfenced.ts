@@ -2,11 +2,11 @@
  * Space for a node whose reserve is all fenced. A donor does not know what is fenced for the requester, so the requester names a
  * block, as it does for a requested address.
  */
-import { bitsOf, formatPrefix, type Prefix, prefixOf } from '../../address/index.ts';
+import { bitsOf, formatPrefix, type Prefix, prefixOf, sizeOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { type Fence, minus, within } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import type { Turn } from '../state/index.ts';
+import { fencedIn, type Turn } from '../state/index.ts';
 import { seek } from './sought.ts';
 import { helps } from './wishes.ts';
 
@@ -26,9 +26,8 @@ export function seekUnfenced(
   fence: Fence,
   excluded: readonly Prefix[],
 ): void {
-  const { state, env } = turn;
-  for (const each of state.sought.values())
-    if (each.pool.name === pool.name && env.nowMs - each.atMs < pauseMs) return;
+  const { state } = turn;
+  if (isPausing(turn, pool)) return;
   const whole = prefixOf(pool.prefix);
   const unusable = [...excluded, ...(pool.exclude ?? []).map(prefixOf)];
   const isWanted = state.wanted.has(pool.name);
@@ -40,6 +39,26 @@ export function seekUnfenced(
     const block = draw(turn, pool, minus(area, unusable), [...fence.fenced, ...excluded]);
     if (block !== undefined) return seek(turn, pool, block);
   }
+}
+
+/**
+ * The same for a waiting ADD whose network uses less than half of the pool, such as one node's former subnet. An ordinary
+ * request brings a block of that part only by chance.
+ */
+export function seekConfined(turn: Turn, pool: Pool, excluded: readonly Prefix[]): void {
+  if (excluded.length === 0 || isPausing(turn, pool)) return;
+  const whole = prefixOf(pool.prefix);
+  const allowed = minus([whole], excluded);
+  if (2n * allowed.reduce((sum, each) => sum + sizeOf(each), 0n) >= sizeOf(whole)) return;
+  const unusable = [...excluded, ...fencedIn(turn.state, pool.name)];
+  const block = draw(turn, pool, minus(allowed, (pool.exclude ?? []).map(prefixOf)), unusable);
+  if (block !== undefined) seek(turn, pool, block);
+}
+
+function isPausing({ state, env }: Turn, pool: Pool): boolean {
+  return [...state.sought.values()].some(
+    (each) => each.pool.name === pool.name && env.nowMs - each.atMs < pauseMs,
+  );
 }
 
 /** A block of another node that overlaps `area` and has an address outside `unusable`. */

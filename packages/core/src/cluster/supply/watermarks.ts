@@ -37,7 +37,7 @@ import {
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { leadMs, lowMark, quicken } from './pace.ts';
 import { seek, soughtDue } from './sought.ts';
-import { seekUnfenced } from './unfenced.ts';
+import { seekConfined, seekUnfenced } from './unfenced.ts';
 import { excludedOf, hasPlenty, helps, noteWish, pickFor } from './wishes.ts';
 import { writable } from './writable.ts';
 
@@ -102,6 +102,7 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   const fence = state.fences.get(pool.name);
   const isFenced = fence?.state === 'open' && hasOpen(state, pool);
   if (isLacking && isFenced) seekUnfenced(turn, pool, fence, excluded);
+  if (isLacking && !isFenced) seekConfined(turn, pool, excluded);
   const needed = isLacking && !isFenced && (excluded.length === 0 || !hasPlenty(usable, pool));
   const isLow = (block === undefined ? left : left - 1) < marks.reserveBlocks && !isScarce;
   const isChoosy = needed && excluded.length > 0;
