@@ -43,7 +43,27 @@ interface Placed extends Range {
 const raisedVersion = '0.3.1';
 
 /** hedgerow-ipam rejects these beside `ipam`. */
-const onlyInside = ['pools', 'poolsByNamespace', 'allowedPools', 'exclude'];
+const onlyInside = [
+  'pools',
+  'poolsByNamespace',
+  'allowedPools',
+  'exclude',
+  'staticAddresses',
+  'fallbackPools',
+];
+
+/** hedgerow-ipam obeys these beside `ipam`, where the old allocators ignore them. */
+const routingKey = /^(gateway|gw|routes?)$/i;
+
+/** Main plugins that are known to ignore them too. */
+const standardPlugins: readonly unknown[] = [
+  'bridge',
+  'ptp',
+  'macvlan',
+  'ipvlan',
+  'vlan',
+  'host-device',
+];
 
 /** Changes nothing. Codes: those of `Allocator.pools`. */
 export function newIpam(
@@ -276,7 +296,14 @@ function setObjections(sets: readonly (readonly Placed[])[]): readonly string[] 
 
 function fileObjections({ file, space }: OldNetwork): readonly string[] {
   const misplaced = onlyInside.filter((key) => file.main[key] !== undefined);
+  const routing = standardPlugins.includes(file.main['type'])
+    ? []
+    : Object.keys(file.main).filter((key) => routingKey.test(key));
   return [
+    ...routing.map(
+      (key) =>
+        `"${key}" stands beside ipam, where the old allocator ignores it and hedgerow-ipam would obey it: move or remove it`,
+    ),
     ...misplaced.map(
       (key) =>
         `"${key}" stands beside ipam, where it has no effect and hedgerow-ipam rejects it: move or remove it`,
@@ -302,6 +329,12 @@ function rewrite({ file }: OldNetwork, ipam: Fields): Pick<NewNetwork, 'text' | 
     if (!isFields(fields) || !('ipRanges' in fields)) continue;
     main[key] = { ...fields, ipRanges: undefined };
     notes.push(`${key}.ipRanges is removed: the runtime no longer chooses the subnet`);
+  }
+  for (const key of Object.keys(main).filter((each) => routingKey.test(each))) {
+    main[key] = undefined;
+    notes.push(
+      `"${key}" beside ipam is removed: it had no effect, and hedgerow-ipam would obey it`,
+    );
   }
   const isOld = ['', '0.1.0', '0.2.0'].includes(file.cniVersion);
   if (isOld)

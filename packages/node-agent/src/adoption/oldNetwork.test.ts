@@ -293,6 +293,19 @@ describe('the file of a network', () => {
     ]);
   });
 
+  it('loses a gateway beside ipam, which had no effect, unless the main plugin may read it', () => {
+    const beside = (type: string) =>
+      imported('whereabouts', where({ dataDir: '/x' }, { type, gateway: '192.0.2.9' }));
+    const { text, notes } = beside('macvlan');
+    expect(JSON.parse(text)).toEqual(network({ ...lan, gateway: 'none' }));
+    expect(notes.join()).toMatch(
+      /ipam.dataDir is not carried over.*"gateway" beside ipam is removed/,
+    );
+    expect(beside('other').objections).toEqual([
+      expect.stringContaining('"gateway" stands beside ipam'),
+    ]);
+  });
+
   it('keeps requested addresses in any letter case', () => {
     const ips = ['192.0.2.9'];
     const { text } = imported(

@@ -70,6 +70,7 @@ const section = goObject({
     options: texts,
   }).optional(),
   addresses: z.array(goObject({ address: cidr, gateway: optionalAddress })).optional(),
+  dataDir: z.unknown().optional(),
   configuration_path: z.string().optional(),
   network_name: z.string().optional(),
   node_slice_size: z.string().optional(),
@@ -122,6 +123,7 @@ function unusedIn(all: Section, written: readonly Written[]): readonly string[] 
   );
   if (own.length > 0)
     notes.push(`not carried over, because only whereabouts itself needs them: ${own.join(', ')}`);
+  if (all.dataDir) notes.push('ipam.dataDir is not carried over: whereabouts ignores it');
   if (all.network_name)
     notes.push(
       'network_name only selects the IPPools to read: Hedgerow allocates each address once over all networks',
