@@ -15,6 +15,7 @@ export const versionPlaces: Readonly<Record<string, RegExp>> = {
   'packages/cni/package.json': manifest,
   'packages/core/package.json': manifest,
   'packages/node-agent/package.json': manifest,
+  'package-lock.json': /(?<="name": "hedgerow",\n +"version": ")[^"]+/g,
   'pnpm-lock.yaml': /(?<='@hedgerow\/[\w-]+':\n +specifier: )\d\S*/g,
   'packages/cni/src/contract/about.ts': constant,
   'packages/node-agent/src/report/version.ts': constant,

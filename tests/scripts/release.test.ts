@@ -33,6 +33,12 @@ describe('the version', () => {
   });
 });
 
+it('package-lock.json has the development dependencies of package.json', () => {
+  const advice = 'run `npm install --package-lock-only --ignore-scripts`';
+  const locked = JSON.parse(read('package-lock.json')).packages[''];
+  expect(locked.devDependencies, advice).toEqual(JSON.parse(read('package.json')).devDependencies);
+});
+
 describe('the changelog', () => {
   const changelog = (entries: string) =>
     `# Changelog\n\n## Unreleased\n\n${entries}## 0.1.0\n\n- First.\n`;
