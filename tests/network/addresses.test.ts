@@ -89,8 +89,8 @@ describe.skipIf(blocked)('hosts whose addresses nobody names', () => {
     await cutOff(c, moved);
     await c.node.join(token);
     await c.start();
-    await untilSaid(at(1).agent, /guardians of this node's register.* no connection to c\./);
-    await untilSaid(c.agent, /guardians of this node's register.* no connection to b\./);
+    await untilMisses(at(1).agent, (await c.agent.status()).member);
+    await untilMisses(c.agent, (await at(1).agent.status()).member);
   });
 });
 
@@ -106,9 +106,11 @@ function dialOf(token: string): readonly string[] {
   return read.ok ? read.value.dial : [];
 }
 
-function untilSaid(agent: AgentProcess, words: RegExp): Promise<boolean> {
-  return until(`it says ${words}`, async () => {
+function untilMisses(agent: AgentProcess, member: string): Promise<boolean> {
+  return until(`it misses ${member} as a guardian`, async () => {
     const { waiting } = await agent.status();
-    return waiting.some(({ message }) => words.test(message));
+    return waiting.some(
+      ({ code, args }) => code === 'guardians' && `${args['members']}` === member,
+    );
   });
 }

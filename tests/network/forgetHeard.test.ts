@@ -1,5 +1,6 @@
 // Five agents, each on a host of its own. Only the cable between the operator's node and another one is cut.
 
+import { notForgotten } from '@hedgerow/core/internal/diagnostics';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
@@ -46,8 +47,9 @@ describe.skipIf(blocked)('a member that only the operator does not hear', () => 
     for (const words of [[], ['--now']]) {
       const { code, stderr } = await operator.node.cli('forget', victim.name, '--yes', ...words);
       expect(code).toBe(1);
-      expect(stderr).toMatch(/Not forgotten: (n\d, )*n\d hears? n4: /);
-      expect(stderr).toContain('it runs, and may be cut off from this node only. Run leave there');
+      const seenBy = stderr.split('Not forgotten: ')[1]?.match(/\bn[^4\D]\b/g) ?? [];
+      expect(seenBy).not.toEqual([]);
+      expect(stderr).toContain(notForgotten('still-running', { member: victim.name, seenBy }));
       expect(stderr).toContain('Nothing was changed.');
     }
   });

@@ -124,7 +124,7 @@ describe.skipIf(blocked)('five agents that keep the registers of each other', ()
     expect(alarms).toMatchObject([{ code: 'clone' }]);
     const status = await until('the clone says what it is', async () => {
       const found = await clone.agent.status();
-      return found.waiting.some(({ message }) => message.includes('is a copy')) && found;
+      return found.waiting.some(({ cause }) => cause === 'write-refused') && found;
     });
     expect(status.state).toBe('joining');
     expect((await clone.node.cni('ADD', 'on-the-clone', { waitMs: 0 })).ok).toBe(false);

@@ -1,4 +1,4 @@
-// docs/OPERATIONS.md on who belongs, followed by somebody who types what it says: who comes in, who is taken out, what changes
+// docs/OPERATIONS.md and the runbooks on who belongs, typed as they stand: who comes in, who is taken out, what changes
 // while all run, and what is left to do when the operators are lost with most of the machines.
 
 import { copyFileSync, rmSync } from 'node:fs';
@@ -11,14 +11,17 @@ import { until } from '../support/until.ts';
 import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './typedHost.ts';
 
 const page = 'docs/OPERATIONS.md';
+const compromised = 'docs/runbooks/compromised-node-or-key.md';
+const lostQuorum = 'docs/runbooks/lost-quorum.md';
+const unreachable = 'docs/runbooks/unreachable-peers.md';
 const names = ['alder', 'birch', 'maple', 'oak'] as const;
 const config = 'heartbeat: 1s\nreclaim-delay: 6s\nrest: 10s\n';
 const kept = '/run/authority.key';
 const ready = 'hedgerow status --wait ready --timeout 3m';
 
 /** A line of the page, with the file where the key of the authority is kept, and the id of a member for one that is cut there. */
-function line(start: string, id = ''): string {
-  const typed = pageLine(page, start).replace(/^\$ /, '');
+function line(start: string, id = '', from = page): string {
+  const typed = pageLine(from, start).replace(/^\$ /, '');
   return typed.replace('FILE', kept).replace(/12D3KooW\w+\.\.\./, id);
 }
 
@@ -73,14 +76,16 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
 
     it('takes out a stolen node, and changes the key that it had', async () => {
       const { alder, birch, maple } = hosts;
-      await alder.type(`${line('hedgerow member revoke birch')} --yes`);
+      await alder.type(`${line('hedgerow member revoke birch', '', compromised)} --yes`);
       const alarm = await until('birch knows', async () => {
         const { alarms } = JSON.parse((await birch.type('hedgerow status --json')).stdout);
-        return alarms[0]?.message as string | undefined;
+        return alarms[0]?.runbook as string | undefined;
       });
-      expect(alarm).toSatisfy(isShown);
-      await maple.type(line('hedgerow key rotate '));
-      await until('all have the new key', () => maple.type(line('hedgerow key rotate --end')));
+      expect(alarm).toBe(`${compromised}#a-compromised-node`);
+      await maple.type(line('hedgerow key rotate ', '', compromised));
+      await until('all have the new key', () =>
+        maple.type(line('hedgerow key rotate --end', '', compromised)),
+      );
     });
 
     it('adds a pool and changes one, and reads what the page shows', async () => {
@@ -98,10 +103,10 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
     it('gives up all others, and lets in a new operator though none is left', async () => {
       const { alder, birch, maple, oak } = hosts;
       await Promise.all([birch, maple, oak].map(({ kill }) => kill()));
-      const forget = `${line('hedgerow forget birch oak maple')} --yes`;
+      const forget = `${line('hedgerow forget birch oak maple', '', lostQuorum)} --yes`;
       const forgotten = await until('they are given up', () => alder.type(forget));
       const told = forgotten.stdout.trim().split('\n');
-      expect([told.length, told.filter((row) => !isShown(row))]).toEqual([3, []]);
+      expect([told.length, told.filter((row) => !shows(lostQuorum, row))]).toEqual([3, []]);
       // A token for one member names its new key, so the old state goes before it is made.
       await birch.type('mv /var/lib/hedgerow /var/lib/hedgerow.old');
       const create = 'hedgerow token create --role operator --for';
@@ -116,7 +121,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
         await host.must('ip', ['address', 'add', `198.51.100.${at + 11}/24`, 'dev', 'eth0']);
       }
       alder.start('hedgerow agent');
-      birch.start(line('hedgerow agent --peer'));
+      birch.start(line('hedgerow agent --peer', '', unreachable));
       await until('alder hears birch', async () =>
         /birch +operator +connected/.test((await alder.type('hedgerow member ls')).stdout),
       );

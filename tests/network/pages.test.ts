@@ -1,4 +1,4 @@
-// docs/CNI.md and docs/OPERATIONS.md, followed by somebody who types what they say: three hosts on one link, with the
+// docs/CNI.md, docs/OPERATIONS.md and runbooks, typed as they stand: three hosts on one link, with the
 // paths that programs are built with, Debian's plugins, and nothing arranged but shorter times.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -16,6 +16,8 @@ const binaries = [...needed, 'ping', 'npm', 'ptp', 'bridge', 'macvlan'];
 const config = 'heartbeat: 1s\nreclaim-delay: 6s\nrest: 10s\n';
 const cni = 'docs/CNI.md';
 const operations = 'docs/OPERATIONS.md';
+const deadNode = 'docs/runbooks/dead-node.md';
+const returning = 'docs/runbooks/returning-node.md';
 const files = ['10-pods', '20-bridged', '30-lan'].map((name) => `/etc/cni/net.d/${name}.conflist`);
 const ready = 'hedgerow status --wait ready';
 
@@ -58,24 +60,25 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
     it('forgets a dead node, brings its machine back, and retires another, and reads what the page shows', async () => {
       const [alder, birch, elm] = all;
       await elm.kill();
-      const forget = `${pageLine(operations, 'hedgerow forget elm')} --yes`;
+      const forget = `${pageLine(deadNode, 'hedgerow forget elm')} --yes`;
       const forgotten = await until('nobody hears elm', () => alder.type(forget));
       const sentences = forgotten.stderr.split('\n').filter((line) => !line.startsWith('  '));
-      expect(sentences.filter((line) => !isShown(line))).toEqual([]);
-      expect(lastLine(forgotten.stdout)).toSatisfy(isShown);
+      expect(sentences.filter((line) => !shows(deadNode, line))).toEqual([]);
+      expect(lastLine(forgotten.stdout)).toSatisfy((line: string) => shows(deadNode, line));
 
       elm.start(agent);
       const alarm = await until('elm knows', async () => {
         const { alarms } = JSON.parse((await elm.type('hedgerow status --json')).stdout);
-        return alarms[0]?.message as string | undefined;
+        return alarms[0]?.runbook as string | undefined;
       });
-      expect(alarm.split(/(?<=directory)/)[0]).toSatisfy(isShown);
+      expect(alarm).toBe(returning);
       await elm.kill();
-      await elm.type('mv /var/lib/hedgerow /var/lib/hedgerow.old');
-      await join(
-        elm,
-        lastLine((await alder.type(pageLine(operations, 'hedgerow token create'))).stdout),
+      const token = lastLine(
+        (await alder.type(pageLine(returning, 'hedgerow token create'))).stdout,
       );
+      await elm.type(pageLine(returning, 'hedgerow rejoin').replace('TOKEN', token));
+      elm.start(agent);
+      await elm.type(ready);
 
       const left = await birch.type(pageLine(operations, 'hedgerow leave'));
       expect(lastLine(left.stdout)).toSatisfy(isShown);

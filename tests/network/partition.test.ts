@@ -1,6 +1,7 @@
 // A partition of five agents, each on a host of its own, with an operator on both sides who forgets the same member.
 
 import { join } from 'node:path';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
@@ -64,7 +65,9 @@ describe.skipIf(blocked)('a member that both sides of a partition forget while i
     });
     expect(await forget(minority)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('is connected to this node; nothing was changed'),
+      stderr: expect.stringContaining(
+        refusal('connected', 'forget', { member: victim.name }).error.message,
+      ),
     });
   });
 
@@ -77,13 +80,13 @@ describe.skipIf(blocked)('a member that both sides of a partition forget while i
       [heir, minority].map((each) => forget(each, '--timeout', '15s', '--authority-key', key)),
     );
     // Two of the heir's own guardians are on the other side: it takes what it won once they are back.
-    expect(sealed).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining('it is forgotten, and this node takes what it owned'),
-    });
-    expect(stuck).toMatchObject({
-      code: 1,
-      stderr: expect.stringContaining('3 of the 4 guardians of its register, 1 are reachable'),
+    expect([sealed?.code, stuck?.code]).toEqual([1, 1]);
+    const forgetting = async ({ agent }: HostNode) =>
+      (await agent.status()).waiting.find(({ code }) => code === 'forget');
+    expect(await forgetting(heir)).toMatchObject({ cause: 'no-own-quorum' });
+    expect(await forgetting(minority)).toMatchObject({
+      cause: 'no-quorum',
+      args: { quorum: 3, guardians: 4, reachable: 1 },
     });
     await until('its side counts it out', async () => {
       const all = await Promise.all(others.map(({ agent }) => agent.status()));
@@ -103,13 +106,11 @@ describe.skipIf(blocked)('a member that both sides of a partition forget while i
       'the victim hears of it, and counts what lives there',
       async () => {
         const status = await victim.agent.status();
-        const isCounted = status.alarms.some(({ message }) => message.includes('2 addresses are'));
+        const isCounted = status.alarms.some(({ args }) => args['inUse'] === 2);
         return status.state === 'quarantined' && isCounted && status;
       },
     );
-    expect(alarms).toMatchObject([
-      { code: 'forgotten', message: expect.stringContaining('still in use here') },
-    ]);
+    expect(alarms).toMatchObject([{ code: 'forgotten' }]);
     await minority.agent.untilReady();
     await until('the heir has what it won', async () => {
       const map = await untilOneMap(members);

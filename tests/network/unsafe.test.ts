@@ -4,6 +4,7 @@
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
@@ -86,7 +87,8 @@ describe.skipIf(blocked)('three of five machines are lost for good', () => {
     const words = ['forget', 'n1', '--yes', '--timeout', '5s'];
     const ordinary = await heir().node.cli(...words, '--authority-key', key);
     expect(ordinary).toMatchObject({ code: 1 });
-    expect(ordinary.stderr).toContain('for 3 of the 4 guardians of its register');
+    const forgetting = (await heir().agent.status()).waiting.find(({ code }) => code === 'forget');
+    expect(forgetting).toMatchObject({ cause: 'no-quorum', args: { quorum: 3, guardians: 4 } });
   });
 
   test('nothing happens without a typed word, the key of an authority, or all who are lost', async () => {
@@ -102,7 +104,12 @@ describe.skipIf(blocked)('three of five machines are lost for good', () => {
     const two = await forget('n1', 'n4', '--yes');
     expect(two).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot be reached') });
     const alive = await forget('n3', 'n1', 'n4', 'n5', '--yes');
-    expect(alive).toMatchObject({ code: 1, stderr: expect.stringContaining('is connected') });
+    expect(alive).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(
+        refusal('connected', 'forget', { member: 'n3' }).error.message,
+      ),
+    });
     for (const { id } of lost) {
       expect(ownersOf(await heir().agent.map(), pool)).toContain(id);
     }

@@ -1,4 +1,6 @@
 // What an operator says of members that live, or whose blocks were resting, each played on purpose.
+
+import { notForgotten } from '@hedgerow/core/internal/diagnostics';
 import type { SimNode } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import {
@@ -32,10 +34,12 @@ describe('a member that only the operator does not hear', () => {
     expect(operator.forgotten).toMatchObject([{ outcome: 'refused' }]);
     const message = operator.forgotten[0]?.message ?? '';
     const set = victim.state?.register.proposing?.proposer.set.members ?? [];
-    const hearing = set.map(({ member }) => member).filter((member) => message.includes(member));
+    const hearing = set
+      .map(({ member }) => member)
+      .filter((member) => member !== victim.member && message.includes(member));
     expect(hearing.length).toBeGreaterThan(0);
-    expect(message).toMatch(
-      /^node-[^:]+ hears? node-2: it runs, and may be cut off from this node only\. Run leave there/,
+    expect(message).toBe(
+      notForgotten('still-running', { member: victim.member, seenBy: hearing.sort() }),
     );
     // Nothing of it waits at a guardian for the owner's next write to finish it.
     write(victim);

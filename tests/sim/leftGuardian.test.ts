@@ -1,4 +1,6 @@
 // A member that has left stays as guardian until others keep what it keeps.
+
+import { notForgotten } from '@hedgerow/core/internal/diagnostics';
 import type { SimNode } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { at, clusterOf, die, forget, isSealed, minute, reclaimMs } from './forgets.ts';
@@ -37,9 +39,7 @@ describe('a node that has left and stays as guardian', () => {
     forget(leaver, dead, false);
     leaver.cluster.runUntil(leaver.cluster.nowMs + minute);
     expect(leaver.forgotten).toMatchObject([{ outcome: 'refused' }]);
-    expect(leaver.forgotten[0]?.message).toBe(
-      'this node left its cluster, or was forgotten, and can take nothing any more: run it on another member',
-    );
+    expect(leaver.forgotten[0]?.message).toBe(notForgotten('ended', {}));
     expect(isSealed(dead)).toBe(false);
   });
 });

@@ -153,7 +153,7 @@ it('whose run directory was wiped while it runs is heard by its guardians: who i
   tellForget(heir, victim.member, true);
   world.pass(60);
   const outcomes = heir.forgotten.map(({ outcome, message }) => `${outcome}: ${message}`);
-  expect(outcomes.join()).toMatch(/^refused: .* hears? /);
+  expect(outcomes.join()).toMatch(/^refused: .* is still running/);
   expect(cluster.violation).toBe(undefined);
 });
 

@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { createWriteStream, readFileSync } from 'node:fs';
 import { request } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
 
 /** What starts a program: itself, or `ip netns exec NAME` before it. */
 export type Prefix = readonly string[];
@@ -47,8 +48,8 @@ export interface AgentStatus {
     readonly connected: boolean;
     readonly gone?: boolean;
   }[];
-  readonly waiting: readonly { readonly code: string; readonly message: string }[];
-  readonly alarms: readonly { readonly code: string; readonly message: string }[];
+  readonly waiting: readonly Diagnostic[];
+  readonly alarms: readonly Diagnostic[];
 }
 
 /** The parts of `map --json` that tests look at. */

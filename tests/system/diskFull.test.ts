@@ -3,6 +3,7 @@
 
 import { rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
@@ -51,7 +52,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
         return found.alarms.some(({ code }) => code === 'storage') && found;
       });
       expect(status.waiting.map(({ code }) => code)).toContain('storage');
-      expect((await a.cli('status')).stdout).toMatch(/make room or repair the disk/);
+      expect((await a.cli('status')).stdout).toContain(
+        `Runbook: ${adviceFor('alarm', 'storage')?.runbook}`,
+      );
       // Nothing was granted: both maps are as before, and the donor still owns what it could not give.
       expect((await a.json<{ pools: unknown }>('map')).pools).toEqual(before.pools);
       expect((await b.json<{ pools: unknown }>('map')).pools).toEqual(before.pools);

@@ -81,7 +81,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     ];
     await running.kill();
     const words = ['forget', 'alder', '--yes', '--now', '--timeout', '20s'];
-    const why = 'only an operator or an authority may order';
+    const why = 'only an operator or an authority may forget';
     await until('nobody hears it, and its word is not enough', async () => {
       const { code, stderr } = await birch.cli(...words);
       return code === 1 && stderr.includes(why);

@@ -22,7 +22,7 @@ it('leaves although its agent stopped half-way', async () => {
   await until('it knows the other', () => before.leave().ok);
   await until('it waits for its container', () => {
     const { waiting } = before.leaving();
-    return waiting.some(({ message }) => message.includes('containers'));
+    return waiting.some(({ cause }) => cause === 'containers');
   });
   await before.stop();
 

@@ -145,7 +145,7 @@ it('says what it waits for, and why, to people and to the plugin', async () => {
   expect(status.state).toBe('joining');
   const said = status.waiting.map(({ code, message }) => `${code}: ${message}`).join('\n');
   expect(said).toMatch(/connection: .*nothing listens at/);
-  expect(said).toMatch(/space: no free address here; no other member is reachable/);
+  expect(said).toMatch(/space: no free address on this node; no other member is reachable/);
   const shown = await b.cli('status');
   expect(shown.stdout).toMatch(/no other member is reachable/);
   await until('the plugin can read it', () =>
@@ -172,8 +172,7 @@ it('gives no address of a block that it had open when the run directory was wipe
   });
   expect(status.pools[0]?.holdings.find(({ prefix }) => prefix === before[0])?.closed).toBe(true);
   const shown = await a.cli('status');
-  // An agent that looks while the removal is half done finds the block there and its links gone.
-  expect(shown.stdout).toMatch(/(is gone from|has lost links in) the run directory.*reboot/s);
+  expect(shown.stdout).toMatch(/! wiped: .*hedgerow run-dir accept-loss/);
   expect(await heldBlocks(first)).toEqual(expect.arrayContaining([...before]));
   const isNew = (address: string): boolean =>
     before.every((block) => !contains(prefixOf(block), prefixOf(`${address}/32`)));
@@ -185,7 +184,7 @@ it('gives no address of a block that it had open when the run directory was wipe
   const again = a.start();
   await until('it says so after a restart too', async () => {
     const alarms = (await again.status()).alarms.filter(({ code }) => code === 'wiped');
-    return alarms.some(({ message }) => message.includes('is gone from the run directory'));
+    return alarms.some(({ cause }) => cause === 'block');
   });
   expect(isNew(addressOf(await a.cni('ADD', 'third')))).toBe(true);
 });

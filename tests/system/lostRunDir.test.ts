@@ -28,7 +28,7 @@ it.each(['runs', 'is stopped'])('a word brings it back while the agent %s', asyn
       const { alarms } = await agent.status();
       return alarms.find(({ code }) => code === 'wiped')?.message;
     });
-    expect(alarm).toContain('run "hedgerow run-dir accept-loss" here');
+    expect(alarm).toContain('hedgerow run-dir accept-loss');
     // Of another block: that of before is lost.
     const [early, before] = [await node.cni('ADD', 'early'), blocked].map(addressOf);
     expect(blockOf(early)).not.toBe(blockOf(before));

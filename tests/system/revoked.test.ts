@@ -1,6 +1,7 @@
 // An authority takes a member out, by the command line: what it says, what changes, and what the member reads that comes back.
 import { chmodSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { alarm } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
@@ -103,7 +104,7 @@ it('one that was off while the authority changed, and took it out, gives no addr
     return state === 'quarantined' && alarms.some(({ code }) => code === 'revoked');
   });
   const refused = await c.cni('ADD', 'c1', { waitMs: 0 });
-  expect(JSON.stringify(refused.answer)).toContain('an authority took this node out');
+  expect(JSON.stringify(refused.answer)).toContain(alarm('revoked', 'revoked', {}).message);
 });
 
 it('where no founder is left the authority lets in a member by any node', async () => {

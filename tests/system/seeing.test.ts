@@ -58,7 +58,9 @@ it('a node shows its pods by name and is well; once it has left, its agent has e
   expect((await callCni({ ...call, verb: 'DEL' })).ok).toBe(true);
   expect(await b.cli('leave')).toMatchObject({ code: 0, stdout: expect.stringMatching(/stopped/) });
   // Who asks later is not sent to start an agent that has nothing to run for.
-  expect((await b.cli('status')).stderr).toMatch(/last one said: This node has left its cluster/);
+  expect((await b.cli('status')).stderr).toMatch(
+    /last agent reported: This node has left its cluster/,
+  );
   const again = await b.cli('agent');
   expect(again.stderr).toMatch(/This node has left its cluster/);
 });

@@ -53,7 +53,7 @@ it.each(['runs', 'is down'])('no address is given twice when the agent %s', asyn
     const found = await agent.status();
     return found.alarms.some(({ code }) => code === 'wiped') && found;
   });
-  expect(status.alarms.map(({ message }) => message).join()).toContain('has lost links');
+  expect(status.alarms.map(({ cause }) => cause)).toContain('entries');
 
   const elsewhere = await useUp(b, 'b');
   expect(elsewhere.length).toBeGreaterThan(0);

@@ -40,10 +40,22 @@ function unknownIn(line: string): string | undefined {
 }
 
 it('pages show no command and no option that is not there', () => {
-  const pages = ['README.md', ...globSync('docs/*.md', { cwd: root })];
+  const pages = ['README.md', ...globSync('docs/{,runbooks/}*.md', { cwd: root })];
   const typed = pages.flatMap((page) => typedIn(page).map((line) => ({ page, line })));
   expect(typed.length).toBeGreaterThan(30);
   expect(typed.filter(({ line }) => unknownIn(line) !== undefined)).toEqual([]);
+});
+
+it('diagnostics and runbooks quote no command and no option that is not there', () => {
+  const pages = ['docs/reference/diagnostics.md', ...globSync('docs/runbooks/*.md', { cwd: root })];
+  const quoted = pages.flatMap((page) =>
+    Array.from(
+      readFileSync(root + page, 'utf8').matchAll(/`(hedgerow [^`]+)`/g),
+      ([, line = '']) => line,
+    ),
+  );
+  expect(quoted.length).toBeGreaterThan(100);
+  expect(quoted.filter((line) => unknownIn(line) !== undefined)).toEqual([]);
 });
 
 it('pages name every `npm run` that is there, in CONTRIBUTING.md, and no other', () => {

@@ -68,6 +68,7 @@ export type {
   RevocationPlan,
   RulingPlan,
   Status,
+  StatusAdvice,
   StatusAlarm,
   TokenReport,
 } from './report/index.ts';

@@ -86,8 +86,8 @@ export const believing: readonly Mutant[] = [
       'rolledBackGoesOn',
       'a store that has what its owner signed away goes on, though nobody else keeps its register',
       'cluster/register/doubts.ts',
-      '  quarantine(turn, member, {\n',
-      "  if (what === '')\n    quarantine(turn, member, {\n",
+      '  quarantine(turn, member, evidence);\n',
+      "  if (member === '') quarantine(turn, member, evidence);\n",
     ),
   ),
   shownIn(

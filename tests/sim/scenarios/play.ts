@@ -8,7 +8,7 @@
 //   show                                                       what each node has, and its alarms
 //   settled                                                    asks every checker about the settled cluster
 
-import { phaseOf, waitingOf } from '@hedgerow/core/cluster';
+import { phaseOf, type Waiting, waitingOf } from '@hedgerow/core/cluster';
 import {
   allCheckers,
   allFaultEvents,
@@ -157,12 +157,17 @@ function describe(node: SimNode): readonly string[] {
   const phase = state === undefined ? 'down' : phaseOf(state, replica?.members.size ?? 1);
   const live = `${containers.running.length} containers`;
   const lines = [`${node.name} ${phase}, ${live} ${estateText(disk.register.estate)}`];
-  for (const alarm of state?.alarms.values() ?? [])
-    lines.push(`   alarm ${alarm.code}: ${alarm.message}`);
+  for (const alarm of state?.alarms.values() ?? []) lines.push(`   alarm ${factsOf(alarm)}`);
   if (state === undefined || replica === undefined) return lines;
-  for (const { code, message } of waitingOf(state, { replica, nowMs: node.cluster.nowMs }))
-    lines.push(`   waits (${code}): ${message}`);
+  for (const waiting of waitingOf(state, { replica, nowMs: node.cluster.nowMs }))
+    lines.push(`   waits ${factsOf(waiting)}`);
   return lines;
+}
+
+/** A diagnostic without its wording. */
+function factsOf({ code, cause, args = {} }: Waiting): string {
+  const values = Object.entries(args).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
+  return [`${code}/${cause}`, ...values].join(' ');
 }
 
 function milliseconds(text: string): number {

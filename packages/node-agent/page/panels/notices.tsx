@@ -1,7 +1,7 @@
 /** What somebody should look at, with what to do: alarms first, then who is not heard, then what is waited for. */
 import type { MemberId } from '@hedgerow/core/crypto';
+import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/history/index.ts';
-import { advice } from '../words/advice.ts';
 import { clockText, nameOf } from '../words/names.ts';
 
 export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
@@ -20,32 +20,45 @@ export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
         <Alarm key={key} {...notice} />
       ))}
       {silent.length > 0 && <Unheard snapshot={snapshot} silent={silent} reasons={reasons} />}
-      {others.map(([key, { kind, message }]) => (
-        <article key={key} class={kind}>
-          <h3>{kind === 'waiting' ? 'Waiting' : 'Note'}</h3>
-          <p>{message}</p>
-        </article>
+      {others.map(([key, notice]) => (
+        <Note key={key} {...notice} />
       ))}
     </section>
   );
 }
 
-function Alarm(notice: NoticeRow) {
-  if (notice.kind !== 'alarm') return null;
-  const { steps, command, heading } = advice[notice.code];
+function Alarm({ code, message }: NoticeRow) {
+  const advice = adviceFor('alarm', code);
   return (
     <article class="alarm" aria-live="assertive">
-      <h3>Alarm: {notice.code}</h3>
-      <p>{notice.message}</p>
+      <h3>
+        Alarm {code}: {advice?.title}
+      </h3>
+      <p>{withCommands(message)}</p>
       <ol>
-        {steps.map((step) => (
-          <li key={step}>{step}</li>
+        {advice?.steps.map((step) => (
+          <li key={step}>{withCommands(step)}</li>
         ))}
       </ol>
-      {command !== undefined && <code>{command}</code>}
-      <p class="more">OPERATIONS.md: {heading}</p>
+      <p class="more">Runbook: {advice?.runbook}</p>
     </article>
   );
+}
+
+function Note({ kind, code, message }: NoticeRow) {
+  const advice = kind === 'waiting' ? adviceFor(kind, code) : undefined;
+  return (
+    <article class={kind}>
+      <h3>{advice?.title ?? (kind === 'waiting' ? 'Waiting' : 'Note')}</h3>
+      <p>{withCommands(message)}</p>
+      {advice !== undefined && <p class="more">Runbook: {advice.runbook}</p>}
+    </article>
+  );
+}
+
+/** Shows what stands in backquotes as a command. */
+function withCommands(text: string) {
+  return text.split('`').map((part, at) => (at % 2 === 0 ? part : <kbd key={at}>{part}</kbd>));
 }
 
 /** So many are named, and so many reasons given. */
@@ -77,7 +90,7 @@ function Unheard({ snapshot, silent, reasons }: UnheardProps) {
       </p>
       {reasons.slice(0, mostReasons).map((reason) => (
         <p key={reason} class="more">
-          Waiting {reason}
+          {withCommands(reason)}
         </p>
       ))}
       <p>Only if a machine is off for good:</p>

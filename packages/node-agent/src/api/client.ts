@@ -3,6 +3,7 @@ import { request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { readAgentFile } from '@hedgerow/core/claims';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { nodeFiles, ordinaryReasons } from '../rundir/index.ts';
 import { apiSocketPath } from './handle.ts';
 
@@ -24,7 +25,10 @@ export function askAgent<T>(runDir: string, path: string, body?: unknown): Promi
       });
       response.on('end', () => resolve(readAnswer(response.statusCode ?? 0, text)));
     });
-    call.on('timeout', () => call.destroy(new Error(`no answer within ${timeoutMs / 1000} s`)));
+    call.on('timeout', () => {
+      const error = new Error(`no answer within ${timeoutMs / 1000} s`);
+      call.destroy(Object.assign(error, { code: 'ETIMEDOUT' }));
+    });
     call.on('error', (error: NodeJS.ErrnoException) => resolve(explain(runDir, error)));
     call.end(body === undefined ? undefined : JSON.stringify(body));
   });
@@ -45,9 +49,7 @@ export function followAgent<T>(
       createInterface(response).on('line', (line) => {
         if (line.startsWith('data: ')) read(JSON.parse(line.slice('data: '.length)));
       });
-      response.on('close', () =>
-        resolve(refuse('agent-down', 'The agent ended, and with it what it tells.')),
-      );
+      response.on('close', () => resolve(refusal('agent-down', 'ended', {})));
     });
     call.on('error', (error: NodeJS.ErrnoException) => resolve(explain(runDir, error)));
     call.end();
@@ -68,31 +70,23 @@ function readAnswer<T>(status: number, text: string): Result<T> {
   }
 }
 
-const howToStart =
-  'Start it with "hedgerow agent", after "hedgerow init" or "hedgerow join" on a node that is in no cluster yet, or name its run directory with --run.';
-
 /** What to do where none runs. The last one may have left word for plugins: that it could not start, or that its node left. */
-function adviceFrom(runDir: string): string {
+function notRunning(runDir: string, socket: string): Result<never> {
   const read = readAgentFile(nodeFiles, runDir);
   const { ready = false, reasons = [] } = typeof read !== 'string' && read.ok ? read.value : {};
   const [reason] = reasons;
-  if (ready || reason === undefined || ordinaryReasons.includes(reason)) return howToStart;
-  return `The last one said: ${reason.replace(/\.?$/, '.')} When that is settled, start it with "hedgerow agent"; or name another run directory with --run.`;
+  if (ready || reason === undefined || ordinaryReasons.includes(reason))
+    return refusal('agent-down', 'not-running', { socket });
+  return refusal('agent-down', 'failed', { socket, detail: reason });
 }
 
 function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
   const socketPath = apiSocketPath(runDir);
   if (error.code === 'ENOENT' || error.code === 'ECONNREFUSED') {
-    return refuse(
-      'agent-down',
-      `No agent runs here: nothing answers on ${socketPath}. ${adviceFrom(runDir)}`,
-    );
+    return notRunning(runDir, socketPath);
   }
   if (error.code === 'EACCES') {
-    return refuse(
-      'agent-down',
-      `Only the agent's user may use ${socketPath}. Run this as that user.`,
-    );
+    return refusal('agent-down', 'no-permission', { socket: socketPath });
   }
   if (error.code === 'ENOTDIR') {
     return refuse(
@@ -100,7 +94,7 @@ function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
       `There can be no ${socketPath}: a part of that path is a file. Name the run directory of the agent with --run.`,
     );
   }
-  const isSlow = error.message.startsWith('no answer');
+  const isSlow = error.code === 'ETIMEDOUT';
   const advice = isSlow
     ? ' It hangs, or is very busy: `hedgerow status` shows later whether anything was done.'
     : '';

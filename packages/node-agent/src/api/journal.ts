@@ -29,6 +29,9 @@ const entry: z.ZodType<JournalEntry> = z.object({
   member: z.string().exactOptional(),
   pool: z.string().exactOptional(),
   prefix: z.string().exactOptional(),
+  diagnostic: z.string().exactOptional(),
+  cause: z.string().exactOptional(),
+  runbook: z.string().exactOptional(),
 });
 
 // A query is text.

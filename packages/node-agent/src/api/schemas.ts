@@ -1,4 +1,6 @@
 /** The shapes of all answers, for the OpenAPI description. Their types are those of the reports. */
+
+import { alarms } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
 import type {
   AddressReport,
@@ -14,18 +16,18 @@ interface ErrorAnswer {
   readonly message: string;
 }
 
-const alarmCodes = {
-  dispute: 'dispute',
-  'rolled-back': 'rolled-back',
-  wiped: 'wiped',
-  storage: 'storage',
-  clone: 'clone',
-  frozen: 'frozen',
-  forgotten: 'forgotten',
-  abstains: 'abstains',
-  strays: 'strays',
-  revoked: 'revoked',
-} as const satisfies { readonly [Code in StatusAlarm['code']]: Code };
+const alarmCodes = Object.keys(alarms) as readonly StatusAlarm['code'][];
+
+/** What an alarm and a waiting entry have beside code and message. */
+const diagnostic = {
+  cause: z.string().exactOptional(),
+  args: z.record(z.string(), z.unknown()).exactOptional(),
+  title: z.string().exactOptional(),
+  severity: z.enum(['critical', 'warning', 'info']).exactOptional(),
+  impact: z.string().exactOptional(),
+  steps: z.array(z.string()).exactOptional(),
+  runbook: z.string().exactOptional(),
+};
 
 /** How many of something. */
 export const count: z.ZodType<number> = z.int().min(0);
@@ -37,6 +39,7 @@ export const waiting: z.ZodType<Status['waiting']> = z.array(
     pool: z.string().exactOptional(),
     member: z.string().exactOptional(),
     message: z.string(),
+    ...diagnostic,
   }),
 );
 
@@ -120,6 +123,7 @@ export const statusSchema: z.ZodType<Status> = z.object({
       code: z.enum(alarmCodes),
       message: z.string(),
       records: z.array(z.string()).exactOptional(),
+      ...diagnostic,
     }),
   ),
   warnings: z.array(z.string()).exactOptional(),

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { isGiveUpOrdered } from '@hedgerow/core/entries';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
@@ -121,7 +122,7 @@ describe('forget', () => {
     const asked = await serve({ forgets: [ok({ ...plan, isConnected: true })] });
     expect(await hedgerow('forget birch --yes')).toMatchObject({
       code: 1,
-      err: expect.stringMatching(/^hedgerow: birch runs and is connected.*"hedgerow leave" there/),
+      err: `hedgerow: ${refusal('connected', 'forget', { member: 'birch' }).error.message}`,
     });
     expect(asked).toEqual(['about birch']);
   });
@@ -136,8 +137,11 @@ describe('forget', () => {
     await serve({ forgets: [ok(plan), ok(running)] });
     expect(await hedgerow('forget birch --yes --timeout 0s')).toMatchObject({
       code: 1,
-      err: expect.stringMatching(
-        /Not done within 0s; it waits for its guardians\. The agent goes on with it/,
+      err: expect.stringContaining(
+        refusal('timeout', 'forget', {
+          timeout: '0s',
+          detail: 'its guardians have not answered yet',
+        }).error.message,
       ),
     });
   });

@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { type Diagnostic, refusal, waiting } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
@@ -41,20 +42,18 @@ function hedgerow(args: string): Promise<Ran> {
 }
 
 describe('leave', () => {
-  const waiting = (message: string): LeaveReport => ({
-    state: 'leaving',
-    waiting: [{ code: 'leaving', message }],
-  });
+  const leaving = (one: Diagnostic): LeaveReport => ({ state: 'leaving', waiting: [one] });
+  const handover = waiting('leaving', 'handover', {});
   const left: LeaveReport = { state: 'left', waiting: [] };
 
   test('tells each thing that it waits for once, and ends when the node has left', async () => {
-    const pods = waiting('for the containers in 2 blocks to end');
-    const fewer = waiting('for the containers in 1 blocks to end');
-    await serve([pods, pods, fewer, waiting('for others'), left]);
+    const pods = waiting('leaving', 'containers', { blocks: 2 });
+    const fewer = waiting('leaving', 'containers', { blocks: 1 });
+    await serve([...[pods, pods, fewer, handover].map(leaving), left]);
     const ran = await hedgerow('leave');
     expect(ran.err.split('\n')).toEqual([
-      'waiting for the containers in 2 blocks to end',
-      'waiting for others',
+      `waiting: ${pods.message}`,
+      `waiting: ${handover.message}`,
     ]);
     expect(ran).toMatchObject({ code: 0, out: expect.stringMatching(/has left.* has stopped/) });
     expect(existsSync(join(base, 'run', 'api.sock'))).toBe(false);
@@ -62,15 +61,18 @@ describe('leave', () => {
 
   test('ends with what is wrong where the node was forgotten meanwhile', async () => {
     const message = 'This node was forgotten: 3 addresses are still in use here';
-    await serve([waiting('for others'), { state: 'quarantined', waiting: [], message }]);
+    await serve([leaving(handover), { state: 'quarantined', waiting: [], message }]);
     const ran = await hedgerow('leave');
     expect(ran).toMatchObject({ code: 1, out: '', err: expect.stringContaining(message) });
   });
 
   test('says that it goes on when it takes longer, and why it cannot begin', async () => {
-    await serve([waiting('for others')]);
+    await serve([leaving(handover)]);
     const late = await hedgerow('leave --timeout 0s');
-    expect(late).toMatchObject({ code: 1, err: expect.stringMatching(/goes on leaving/) });
+    expect(late).toMatchObject({
+      code: 1,
+      err: `waiting: ${handover.message}\nhedgerow: ${refusal('timeout', 'leave', { timeout: '0s' }).error.message}`,
+    });
     await server?.close();
     await serve([], refuse('alone', 'No other member is there.'));
     expect(await hedgerow('leave')).toMatchObject({

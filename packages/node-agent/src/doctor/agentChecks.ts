@@ -31,7 +31,7 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     ...status.alarms.map(({ message }) => problem(message)),
     ...status.waiting
       .filter(({ code }) => !elsewhere.has(code))
-      .map(({ message }) => warning(`waiting ${message}`)),
+      .map(({ message }) => warning(`waiting: ${message}`)),
   ];
   if (status.version !== version) {
     troubles.push(

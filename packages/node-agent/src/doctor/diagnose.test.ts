@@ -83,7 +83,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     { agent: { status: { ...status, alarms: [{ code: 'clone', message: 'a copy runs' }] } } },
     /^problem a copy runs/,
   ],
-  ['agent', { agent: waiting('quorum') }, /^warning waiting for a route/],
+  ['agent', { agent: waiting('quorum') }, /^warning waiting: for a route/],
   ['agent', { version: '1.1.0' }, /^warning the agent has version 1\.0\.0, .* do: restart/],
   ['directories', { state: { isThere: true, problem: 'mode 0755' } }, /^problem mode 0755/],
   [
@@ -143,7 +143,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^problem cannot run ip .*iproute2/,
   ],
   ['routes', { agent: down, routes: { count: 0 } }, /^skipped/],
-  ['routes', { agent: waiting('route') }, /^problem waiting for a route to 10\.0\.1\.0\/24/],
+  ['routes', { agent: waiting('route') }, /^problem for a route to 10\.0\.1\.0\/24/],
   [
     'routes',
     { agent: { status: { ...status, routes: 'none' }, nodes }, routes: { count: 0 } },

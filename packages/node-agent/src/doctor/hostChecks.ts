@@ -49,7 +49,7 @@ export function checkRoutes({ agent, config, routes }: Facts): readonly Finding[
   if (routes.problem !== undefined) return [problem(routes.problem, 'install iproute2')];
   const others = agent.nodes?.filter(({ state, owned }) => state !== 'here' && owned.length > 0);
   const missing = agent.status?.waiting.filter(({ code }) => code.startsWith('route')) ?? [];
-  if (missing.length > 0) return missing.map(({ message }) => problem(`waiting ${message}`));
+  if (missing.length > 0) return missing.map(({ message }) => problem(message));
   const mode = agent.status?.routes ?? config.routes;
   if (mode === 'host-gw' || routes.count > 0) {
     return [fine(`containers of other nodes are reached by ${plural(routes.count, 'route')}`)];

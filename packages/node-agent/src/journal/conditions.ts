@@ -1,5 +1,7 @@
 /** What lasts: somebody is not heard, something is waited for, an alarm stands. It has a beginning and an end. */
-import { type News, type Status, shortId, withoutCounts } from '../report/index.ts';
+
+import { identityOf } from '@hedgerow/core/internal/diagnostics';
+import { type News, type Status, shortId } from '../report/index.ts';
 
 /** Something that lasts, while it does. */
 export interface Condition {
@@ -20,9 +22,10 @@ const waitingPatienceMs = 30_000;
 /** All that lasts now, each by a name that stays while it does. */
 export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
   const found = new Map<string, Condition>();
-  for (const { code, message, records } of status.alarms) {
-    const about = records === undefined ? {} : { records };
-    found.set(`alarm ${code} ${withoutCounts(message)}`, {
+  for (const alarm of status.alarms) {
+    const { code, message, records } = alarm;
+    const about = { ...referenceOf(alarm), ...(records === undefined ? {} : { records }) };
+    found.set(`alarm ${identityOf(alarm)}`, {
       begins: { level: 'error', code: 'alarm', message: `${code}: ${message}`, ...about },
       ends: `the alarm is over: ${code}`,
       patienceMs: 0,
@@ -34,25 +37,40 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
       begins: {
         level: 'warn',
         code: 'peer',
-        message: `${name || shortId(member)} is not heard`,
+        message: `${name || shortId(member)} is unreachable`,
         member,
       },
-      ends: `${name || shortId(member)} is heard again`,
+      ends: `${name || shortId(member)} is reachable again`,
       isEnded: ({ peers }) => peers.some((peer) => peer.member === member && peer.connected),
       patienceMs: peerPatienceMs,
     });
   }
-  for (const { code, pool, member, message } of status.waiting) {
+  for (const waiting of status.waiting) {
+    const { pool, member, message } = waiting;
     const about = {
+      ...referenceOf(waiting),
       ...(pool === undefined ? {} : { pool }),
       ...(member === undefined ? {} : { member }),
     };
     const where = pool === undefined ? '' : `${pool}: `;
-    found.set(`waiting ${code} ${pool} ${member} ${withoutCounts(message)}`, {
+    found.set(`waiting ${pool} ${member} ${identityOf(waiting)}`, {
       begins: { level: 'warn', code: 'waiting', message: `waiting: ${where}${message}`, ...about },
-      ends: `no longer waiting: ${where}${message}`,
+      ends: `no longer waiting (was: ${where}${message})`,
       patienceMs: waitingPatienceMs,
     });
   }
   return found;
+}
+
+/** The fields of a log line that lead to the catalogue and the runbook. */
+function referenceOf({
+  code,
+  cause,
+  runbook,
+}: Status['waiting'][number]): Pick<News, 'diagnostic' | 'cause' | 'runbook'> {
+  return {
+    diagnostic: code,
+    ...(cause === undefined ? {} : { cause }),
+    ...(runbook === undefined ? {} : { runbook }),
+  };
 }

@@ -1,4 +1,5 @@
 import type { SignedRecord } from '@hedgerow/core/entries';
+import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { describe, expect, test } from 'vitest';
 import type { JournalEntry, Status } from '../report/index.ts';
 import { Journal } from './journal.ts';
@@ -49,9 +50,9 @@ describe('what lasts is told once, and its end', () => {
     for (const nowMs of [1000, 10_999]) journal.look(lost, nowMs);
     expect(lines).toEqual([]);
     for (const nowMs of [11_000, 12_000]) journal.look(lost, nowMs);
-    expect(lines).toEqual(['warn peer: birch is not heard']);
+    expect(lines).toEqual(['warn peer: birch is unreachable']);
     journal.look(calm, 13_000);
-    expect(lines.slice(1)).toEqual(['info peer: birch is heard again']);
+    expect(lines.slice(1)).toEqual(['info peer: birch is reachable again']);
   });
 
   test('a restart that nobody would notice is no news', () => {
@@ -64,17 +65,43 @@ describe('what lasts is told once, and its end', () => {
 
   test('an alarm at once; a count that changes in it is no other alarm, another prefix is', () => {
     const { journal, lines } = opened();
-    const alarmed = (message: string): Status => ({
+    const alarmed = (prefix: string, inUse: number): Status => ({
       ...calm,
-      alarms: [{ code: 'dispute', message }],
+      alarms: [
+        {
+          code: 'dispute',
+          cause: 'granted-twice',
+          args: { prefix, inUse },
+          message: `${prefix} has two owners; ${inUse} containers live there.`,
+          runbook: 'docs/runbooks/dispute.md',
+        },
+      ],
     });
-    journal.look(alarmed('10.0.0.0/26 has two owners; 2 containers live there.'), 1);
-    journal.look(alarmed('10.0.0.0/26 has two owners; 3 containers live there.'), 2);
+    journal.look(alarmed('10.0.0.0/26', 2), 1);
+    journal.look(alarmed('10.0.0.0/26', 3), 2);
     expect(lines).toHaveLength(1);
-    journal.look(alarmed('10.0.0.64/26 has two owners; 3 containers live there.'), 3);
+    journal.look(alarmed('10.0.0.64/26', 3), 3);
     expect(lines).toHaveLength(3);
     expect(lines[1]).toMatch(/^error alarm: dispute: 10.0.0.64/);
-    expect(lines[2]).toBe('info alarm: the alarm is over: dispute');
+    expect(journal.after(0).at(-1)).toMatchObject({
+      code: 'alarm',
+      isOver: true,
+      diagnostic: 'dispute',
+      cause: 'granted-twice',
+      runbook: 'docs/runbooks/dispute.md',
+    });
+  });
+
+  test('a shortage is logged once it has lasted, whichever donor is being asked', () => {
+    const { journal } = opened();
+    const shortage = { pool: 'default', free: 0, donors: 'reachable', answers: [] } as const;
+    for (const [at, asking] of ['a', 'b', 'c', 'd'].entries()) {
+      const short = waiting('space', 'requesting', { ...shortage, asking });
+      journal.look({ ...calm, waiting: [short] }, at * 15_000);
+    }
+    expect(journal.after(0).filter(({ code }) => code === 'waiting')).toMatchObject([
+      { diagnostic: 'space', pool: 'default' },
+    ]);
   });
 });
 

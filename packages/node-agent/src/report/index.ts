@@ -57,7 +57,6 @@ export {
   type Tone,
   timeText,
   tint,
-  withoutCounts,
 } from './terminal.ts';
 export type {
   ForgetReport,
@@ -73,6 +72,7 @@ export type {
   PoolMap,
   PoolStatus,
   Status,
+  StatusAdvice,
   StatusAlarm,
 } from './types.ts';
 export { version } from './version.ts';

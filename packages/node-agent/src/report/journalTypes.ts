@@ -36,6 +36,10 @@ export interface JournalEntry {
   readonly prefix?: string;
   /** Of a dispute: the records that contradict each other. */
   readonly records?: readonly RecordId[];
+  /** Of an `alarm` or `waiting` entry: its code and cause in the diagnostics catalogue, and the page that says what to do. */
+  readonly diagnostic?: string;
+  readonly cause?: string;
+  readonly runbook?: string;
 }
 
 /** An entry before it is written. */

@@ -179,3 +179,18 @@ test('a status with a thousand disputes tells three, and how many more there are
     '\n    997 more of the kind dispute: hedgerow status --json has all\n  ! wiped:',
   );
 });
+
+test('steps follow the alarms of one code, and each runbook is named once', () => {
+  const advice = { steps: ['Stop it.', 'Start it.'], runbook: 'clone.md' };
+  const alarms = ['one', 'two'].map((message) => ({ code: 'clone' as const, message, ...advice }));
+  const waiting = [
+    { code: 'route', message: 'a', severity: 'warning', runbook: 'routes.md' },
+    { code: 'route', message: 'b', severity: 'warning', runbook: 'routes.md' },
+    { code: 'leaving', message: 'c', severity: 'info', runbook: 'leave.md' },
+  ] as const;
+  const paragraphs = statusText({ ...status, alarms, waiting }, plain).split('\n\n');
+  expect(paragraphs.slice(1, 3)).toEqual([
+    'ALARMS\n  ! clone: one\n  ! clone: two\n    1. Stop it.\n    2. Start it.\n    Runbook: clone.md',
+    'waiting\n  - a\n  - b\n  - c\n    Runbook: routes.md',
+  ]);
+});

@@ -14,7 +14,7 @@ import {
   timeText,
   tint,
 } from './terminal.ts';
-import type { HoldingStatus, PoolStatus, Status } from './types.ts';
+import type { HoldingStatus, PoolStatus, Status, StatusAdvice } from './types.ts';
 
 /** Pieces of reserve that are listed one by one. */
 const maxReserveRows = 4;
@@ -51,11 +51,7 @@ export function statusText(
 function troubles({ alarms, waiting, warnings = [] }: Status, colour: boolean): readonly string[] {
   const said: readonly (readonly [string, Tone, readonly string[]])[] = [
     ['ALARMS', 'bad', alarmLines(alarms)],
-    [
-      'waiting',
-      'doubtful',
-      waiting.map(({ pool, message }) => `  - ${pool === undefined ? '' : `${pool}: `}${message}`),
-    ],
+    ['waiting', 'doubtful', waitingLines(waiting)],
     ['warnings', 'doubtful', warnings.map((warning) => `  - ${warning}`)],
   ];
   return said
@@ -69,10 +65,24 @@ function alarmLines(alarms: Status['alarms']): readonly string[] {
     const alike = alarms.filter((one) => one.code === code);
     const left = alike.length - maxAlike;
     const lines = alike.slice(0, maxAlike).map(({ message }) => `  ! ${code}: ${message}`);
-    return left <= 0
-      ? lines
-      : [...lines, `    ${left} more of the kind ${code}: hedgerow status --json has all`];
+    if (left > 0)
+      lines.push(`    ${left} more of the kind ${code}: hedgerow status --json has all`);
+    const steps = (alike[0]?.steps ?? []).map((step, at) => `    ${at + 1}. ${step}`);
+    return [...lines, ...steps, ...runbookLines(alike)];
   });
+}
+
+/** The runbooks follow the list, each once. An entry that normally clears without action needs none. */
+function waitingLines(waiting: Status['waiting']): readonly string[] {
+  return [
+    ...waiting.map(({ pool, message }) => `  - ${pool === undefined ? '' : `${pool}: `}${message}`),
+    ...runbookLines(waiting.filter(({ severity }) => severity !== 'info')),
+  ];
+}
+
+function runbookLines(all: readonly StatusAdvice[]): readonly string[] {
+  const pages = new Set(all.flatMap(({ runbook }) => runbook ?? []));
+  return [...pages].map((page) => `    Runbook: ${page}`);
 }
 
 function selfText({ member, cluster, network, zone, version, upMs, listen }: Status): string {

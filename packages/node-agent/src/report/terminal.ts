@@ -85,8 +85,3 @@ function visibleLength(text: string): number {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
   return text.replaceAll(/\u001b\[[\d;]*m/g, '').length;
 }
-
-/** "2 containers live" and "3 containers live" are one condition; addresses and prefixes tell two apart. */
-export function withoutCounts(message: string): string {
-  return message.replaceAll(/(?<![\w.:/])\d+(?:\.\d+)?(?=[\s,;)]|\.?$|\.\s)/g, '#');
-}

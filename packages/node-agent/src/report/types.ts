@@ -31,7 +31,7 @@ export interface Status {
   readonly guardians: GuardianStatus;
   readonly peers: readonly PeerStatus[];
   /** What this node waits for, and why. */
-  readonly waiting: readonly Waiting[];
+  readonly waiting: readonly (Waiting & StatusAdvice)[];
   /** What a human should look at. */
   readonly alarms: readonly StatusAlarm[];
   /** What may not do what was meant, and goes on: pools that meet networks of this host. Missing when all is well. */
@@ -90,8 +90,20 @@ export interface PeerStatus {
   readonly revoked?: boolean;
 }
 
+/** What the diagnostics catalogue says about a code. Agents of earlier releases send none of it. */
+export interface StatusAdvice {
+  readonly title?: string;
+  readonly severity?: 'critical' | 'warning' | 'info';
+  readonly impact?: string;
+  /** What to do, in order. Commands stand in backquotes. */
+  readonly steps?: readonly string[];
+  /** A page of the documentation, such as `docs/runbooks/dispute.md`. */
+  readonly runbook?: string;
+}
+
 /** An alarm without its proof. */
-export type StatusAlarm = Pick<Alarm, 'code' | 'message' | 'records'>;
+export type StatusAlarm = Pick<Alarm, 'code' | 'cause' | 'args' | 'message' | 'records'> &
+  StatusAdvice;
 
 /** `hedgerow map --json`: who owns what, as far as this node knows. */
 export interface MapReport {
@@ -163,7 +175,7 @@ export interface ForgetReport {
 export interface LeaveReport {
   /** `quarantined`: it was leaving, and is not any more. */
   readonly state: 'no' | 'leaving' | 'left' | 'quarantined';
-  readonly waiting: readonly Waiting[];
+  readonly waiting: Status['waiting'];
   /** Why it leaves no more, and what still runs there. */
   readonly message?: string;
 }

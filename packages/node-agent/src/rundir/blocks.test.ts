@@ -63,7 +63,7 @@ describe('a block', () => {
     run.withdraw(block);
     expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
     expect(existsSync(join(pods, 'draining/10.0.1.0_26/10.0.1.5'))).toBe(true);
-    expect(run.problems().join()).toContain('addresses still in use: 1');
+    expect(run.problems()).toMatchObject([heldUp('addresses still in use: 1')]);
     free('10.0.1.5', 'draining');
     run.poll();
     expect(await told()).toContainEqual(withdrawn);
@@ -99,7 +99,7 @@ describe('a block', () => {
     notes.full = true;
     run.close(block);
     expect(existsSync(join(pods, 'blocks/10.0.1.0_26'))).toBe(false);
-    expect(run.problems()).toEqual([expect.stringContaining('disk full')]);
+    expect(run.problems()).toMatchObject([heldUp('disk full')]);
     run.stop();
     notes.full = false;
     start().publish(block);
@@ -156,7 +156,7 @@ describe('a block', () => {
     const run = start();
     notes.full = true;
     run.publish(block);
-    expect(run.problems()).toEqual([expect.stringContaining('disk full')]);
+    expect(run.problems()).toMatchObject([heldUp('disk full')]);
     run.poll();
     expect((await told()).filter((event) => Array.isArray(event))).toEqual([]);
     notes.full = false;
@@ -174,11 +174,11 @@ describe('a block', () => {
     run.close(block);
     run.withdraw(block);
     run.withdraw(block);
-    expect(run.problems()[0]).toMatch(/addresses still in use: 1/);
+    expect(run.problems()).toMatchObject([heldUp('addresses still in use: 1')]);
     free('10.0.1.5', 'draining');
     mkdirSync(join(pods, 'resting/10.0.1.5'));
     run.poll();
-    expect(run.problems()[0]).toMatch(/freed a moment ago/);
+    expect(run.problems()).toMatchObject([heldUp('freed a moment ago')]);
     expect((await told()).filter((event) => Array.isArray(event))).toEqual([]);
     now += 31_000;
     run.poll();
@@ -223,7 +223,7 @@ describe('a block', () => {
     again.publish(block);
     expect(await told()).toEqual([]);
     expect(again.addresses()).toMatchObject([{ address: '10.0.1.5', container: 'c1' }]);
-    expect(again.problems().join()).toContain('addresses still in use: 1');
+    expect(again.problems()).toMatchObject([heldUp('addresses still in use: 1')]);
   });
 });
 
@@ -246,3 +246,7 @@ test('after a wipe blocks open that come from reserve just now, unless a note sa
   const doubtful = ['wiped', 'withdrawn'].map((what) => [what, noted]);
   expect(events).toEqual([wiped, ['published', empty], ['published', fresh], ...doubtful]);
 });
+
+function heldUp(detail: string): object {
+  return { cause: 'block', args: { detail: expect.stringContaining(detail) } };
+}

@@ -10,6 +10,7 @@ import {
   poolPath,
 } from '@hedgerow/core/claims';
 import type { BlockUsage, Input } from '@hedgerow/core/cluster';
+import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import {
   type BlockContext,
   type BlockOutcome,
@@ -49,7 +50,7 @@ export interface BlockKeeper {
   /** An operator vouched for these lost blocks, and that is durable: they leave, to be opened anew when they are needed. */
   lossAccepted(lost: readonly BlockRef[]): void;
   poll(): void;
-  problems(): readonly string[];
+  problems(): readonly Diagnostic[];
 }
 
 type Goal = 'publish' | 'reopen' | 'close' | 'withdraw';
@@ -184,8 +185,10 @@ function isHalfClosed({ notes }: BlockContext, { pool, prefix, area }: Lying): b
   return area === 'blocks' && (notes.get(pool, prefix) ?? 'open') !== 'open';
 }
 
-function problemOf({ pool, prefix, goal, outcome }: Kept): readonly string[] {
-  return outcome.kind === 'waiting' ? [`${goal} ${prefix} of ${pool}: ${outcome.reason}`] : [];
+function problemOf({ pool, prefix, goal, outcome }: Kept): readonly Diagnostic[] {
+  if (outcome.kind !== 'waiting') return [];
+  const args = { action: goal, pool, prefix, detail: outcome.reason };
+  return [waiting('run-directory', 'block', args)];
 }
 
 /** The count that led to a withdrawal may be a second old: an open block that is in use stays open. */

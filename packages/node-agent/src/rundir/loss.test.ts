@@ -122,7 +122,7 @@ describe('addresses whose records somebody removed', () => {
     run.publish(block);
     await run.collect(false);
     expect(isTaken()).toBe(true);
-    expect(run.problems().join()).toContain('run "hedgerow run-dir accept-loss"');
+    expect(run.problems().map(({ cause }) => cause)).toContain('records-lost');
     expect(await run.loss.accept()).toEqual({ ok: true, value: { lost: [stray] } });
     expect(isTaken()).toBe(false);
     expect(run.problems()).toEqual([]);

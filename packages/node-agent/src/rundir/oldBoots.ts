@@ -4,26 +4,29 @@
  */
 import { rm } from 'node:fs/promises';
 import { type Files, readAgentFile, runPlace } from '@hedgerow/core/claims';
+import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 
 const aside = 'old-';
 
 /**
  * Moves directories of other boots aside at once and deletes them in the background; resolves when they are
  * gone. Call it before the first heartbeat: agent.json tells whose directories these are. What a crash left
- * aside is deleted by the next call. Problems are answered as texts.
+ * aside is deleted by the next call. Problems are returned.
  */
 export async function removeOldBoots(
   files: Files,
   root: string,
   current: { readonly member: string; readonly bootId: string },
-): Promise<readonly string[]> {
+): Promise<readonly Diagnostic[]> {
   const doomed = moveAside(files, root, current);
-  const problems: string[] = [];
+  const problems: Diagnostic[] = [];
   for (const path of doomed) {
     try {
       await rm(path, { recursive: true, force: true });
     } catch (error) {
-      problems.push(`cannot remove ${path}: ${(error as Error).message}`);
+      problems.push(
+        waiting('run-directory', 'old-boot', { path, detail: (error as Error).message }),
+      );
     }
   }
   return problems;

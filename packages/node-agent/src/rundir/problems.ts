@@ -1,5 +1,6 @@
 /** What is wrong with the run directory beside its blocks: for the status and the log. */
 import { areRecordsComplete, unwritableText } from '@hedgerow/core/claims';
+import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { BlockContext } from './blocks.ts';
 import type { Heartbeat } from './heartbeat.ts';
 import { rootProblem } from './prepareRoot.ts';
@@ -10,22 +11,20 @@ type Where = Pick<BlockContext, 'files' | 'place'>;
 function writingProblems(
   { files, place: { root } }: Where,
   { failure }: Heartbeat,
-): readonly string[] {
-  if (failure !== undefined) return [unwritableText(failure)];
+): readonly Diagnostic[] {
+  if (failure !== undefined)
+    return [waiting('run-directory', 'unwritable', { detail: unwritableText(failure) })];
   const problem = rootProblem(files, root);
   if (problem === undefined) return [];
-  return [`containers get no addresses here: the run directory ${root} ${problem}`];
+  return [waiting('run-directory', 'unsafe', { path: root, detail: problem })];
 }
 
 /** What does not work in the run directory, in words. */
-export function fileProblems({ files, place }: Where, heartbeat: Heartbeat): readonly string[] {
+export function fileProblems({ files, place }: Where, heartbeat: Heartbeat): readonly Diagnostic[] {
   const problems = writingProblems({ files, place }, heartbeat);
   // Addresses whose records are gone are never freed: their containers may live.
   if (areRecordsComplete(files, place)) return problems;
-  const what = 'records of who holds which address were removed from the run directory';
-  const end = 'where no container of this node lives that had an address before';
-  const meaning = 'those addresses stay taken until this machine reboots';
-  return [...problems, `${what}: ${meaning}; ${end}, run "hedgerow run-dir accept-loss" instead`];
+  return [...problems, waiting('run-directory', 'records-lost', {})];
 }
 
 /** Tells when it can be written no more, and when it can again: then with an empty text. */
@@ -35,8 +34,9 @@ export function troubleTeller(
 ): (heartbeat: Heartbeat) => void {
   let last = '';
   return (heartbeat) => {
-    const now = writingProblems(where, heartbeat).join();
-    if (now !== last) onTrouble?.(now);
+    const [problem] = writingProblems(where, heartbeat);
+    const now = JSON.stringify(problem?.args) ?? '';
+    if (now !== last) onTrouble?.(problem?.message ?? '');
     last = now;
   };
 }

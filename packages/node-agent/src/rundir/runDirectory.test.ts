@@ -90,7 +90,9 @@ test('pools that change are told to plugins, with their rest; what cannot be wri
   mkdirSync(join(pods, 'resting/10.0.1.5'));
   run.withdraw(block);
   run.poll();
-  expect(run.problems()).toContainEqual(expect.stringContaining('freed a moment ago'));
+  expect(run.problems().map(({ args }) => args['detail'])).toContainEqual(
+    expect.stringContaining('freed a moment ago'),
+  );
   run.setPools([{ ...pool, restMs: 0 }]);
   run.poll();
   expect(run.problems()).toEqual([]);
@@ -101,7 +103,7 @@ test('a directory that plugins cannot write to is told, by the status and once t
   const mkdir: typeof nodeFiles.mkdir = (path) => (isReadOnly ? 'EROFS' : nodeFiles.mkdir(path));
   const logged: string[] = [];
   const run = start({ files: { ...nodeFiles, mkdir }, onTrouble: (text) => logged.push(text) });
-  const look = (reason: string): readonly string[] => {
+  const look = (reason: string) => {
     run.setReadiness({ ready: true, confirmed: true, reasons: [reason], pools: {} });
     run.poll();
     run.poll();
@@ -109,7 +111,7 @@ test('a directory that plugins cannot write to is told, by the status and once t
   };
   expect(look('well')).toEqual([]);
   isReadOnly = true;
-  const [problem = ''] = look('remounted');
+  const problem = look('remounted')[0]?.message;
   expect(problem).toMatch(/containers get no addresses here: its file system is read-only/);
   expect(logged).toEqual([problem]);
   isReadOnly = false;
@@ -122,7 +124,7 @@ test('a run directory that others may write to is told too: no plugin uses it', 
   const run = start({ onTrouble: (text) => logged.push(text) });
   chmodSync(runDir, 0o777);
   run.poll();
-  const [problem = ''] = run.problems();
+  const problem = run.problems()[0]?.message;
   expect(problem).toMatch(/^containers get no addresses here: .* \(mode 777\)\. Run: chmod 0755/);
   expect(logged).toEqual([problem]);
   chmodSync(runDir, 0o755);

@@ -6,6 +6,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRestMs, type Files, runPlace, type SpaceWish } from '@hedgerow/core/claims';
 import { type BlockUsage, usageEveryMs } from '@hedgerow/core/cluster';
+import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { addressesSeen, machineNamespaces, type Namespaces } from '../leaks/index.ts';
 import type { GcReport } from '../report/index.ts';
@@ -85,7 +86,7 @@ export interface RunDirectory extends RunAddresses {
   /** What was lost here while containers may have lived, and the operator's word that none of them does. */
   readonly loss: Loss;
   /** What does not work or is not done yet, in words. */
-  problems(): readonly string[];
+  problems(): readonly Diagnostic[];
   /** Looks now instead of at the next poll. */
   poll(): void;
   /** `why`: what plugins that find nothing tell from now on; default: that the agent is stopped. */
@@ -124,7 +125,7 @@ function start(
       if (!stopped) options.onEvent(event);
     });
   };
-  const uncleaned: string[] = [];
+  const uncleaned: Diagnostic[] = [];
   void removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all));
   const identity = { member, name, bootId, forgetRestMs, ...(cluster && { cluster }) };
   const heartbeat = createHeartbeat(files, runDir, identity, uptimeSeconds, options.onStoodStill);

@@ -3,6 +3,7 @@
  * committed blocks there. Addresses that are live stay; nothing is decided by a tie-break.
  */
 import { overlaps, prefixOf } from '../../address/index.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import { type Estate, without } from '../../estate/index.ts';
 import type { Dispute, OwnershipView } from '../../ownership/types.ts';
 import { estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
@@ -51,12 +52,9 @@ export function watchDisputes(turn: Turn): void {
   lowerEnded(turn, disputes);
   if (disputes.length === 0) return;
   for (const dispute of disputes) {
-    raise(turn, dispute.records.join(' '), {
-      code: 'dispute',
-      member: dispute.signer,
-      records: dispute.records,
-      message: `${dispute.signer} gave ${dispute.prefix} of pool ${dispute.pool} away twice (records ${dispute.records.join(' and ')}): these addresses are disputed, no new ones are given out there; live addresses stay. See "hedgerow dispute ls"; an authority ends it with "hedgerow dispute end"`,
-    });
+    const { signer: member, pool, prefix, records } = dispute;
+    const args = { member, pool, prefix, records };
+    raise(turn, records.join(' '), alarm('dispute', 'granted-twice', args));
     for (const holding of estateOf(turn.state).holdings) {
       if (holding.use !== 'committed' || holding.pool !== dispute.pool) continue;
       if (!overlaps(prefixOf(holding.prefix), prefixOf(dispute.prefix))) continue;

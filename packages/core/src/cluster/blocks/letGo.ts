@@ -5,6 +5,8 @@
  * Guarantee: as soon as the decided estate is known, every block that is not in it closes. Until then a run directory
  * that survived goes on serving.
  */
+
+import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { BlockUsage } from '../contract/index.ts';
 import { blockKey, estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
@@ -50,12 +52,7 @@ export function watchStrays(turn: Turn): void {
   const blocks = [...turn.state.blocks.values()];
   if (!blocks.some(({ phase, used }) => phase === 'lost' && used > 0))
     return lower(turn, 'strays', '');
-  raise(turn, '', {
-    code: 'strays',
-    countsLive: true,
-    message:
-      'containers live in blocks that lay in the run directory and that this node does not own: it was another member before, its disk is from the past, or an authority ruled so. Nothing new is given out there',
-  });
+  raise(turn, '', { ...alarm('strays', 'blocks-not-owned', {}), countsLive: true });
 }
 
 /**
@@ -64,11 +61,7 @@ export function watchStrays(turn: Turn): void {
  */
 function letGoOfAll(turn: Turn): void {
   if (turn.state.isLeaving && !hasBlocks(turn.state)) return;
-  quarantine(turn, '', {
-    code: 'forgotten',
-    message:
-      'this node was forgotten: all that it owned belongs to others now. Stop the agent; `hedgerow rejoin TOKEN` brings the machine back, as a new member',
-  });
+  quarantine(turn, '', alarm('forgotten', 'forgotten', {}));
 }
 
 /** At a start, before anybody was asked: what the disk and the set say of a seal is true for ever. */

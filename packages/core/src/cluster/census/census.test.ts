@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { covers, prefixOf } from '../../address/index.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import { tellForget, tellGiveUp } from '../../testing/events/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { giveUp, grown, lose, problemsOf } from '../../testing/run/lossFixtures.ts';
@@ -170,9 +171,13 @@ describe('a census', () => {
     const cluster = grown(4);
     const [first, second, third] = cluster.nodes as [SimNode, SimNode, SimNode];
     lose(cluster, [third]);
-    expect(giveUp(first, [third])[0]).toMatch(/forget it without `unsafe`/);
+    expect(giveUp(first, [third])[0]).toContain(
+      notForgotten('quorum-reachable', { member: third.member }),
+    );
     lose(cluster, [second]);
-    expect(giveUp(first, [third])[0]).toMatch(/node-1 cannot be reached, and every living member/);
+    expect(giveUp(first, [third])[0]).toContain(
+      notForgotten('census-incomplete', { members: [second.member] }),
+    );
     expect(giveUp(first, [second, third])).toEqual([done, done]);
   });
 

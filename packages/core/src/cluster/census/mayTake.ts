@@ -1,6 +1,7 @@
 /** When an operator may give members up by a census, and who must answer it. */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
 import { isShut } from '../../estate/index.ts';
 import { quorumOf } from '../../register/index.ts';
@@ -19,28 +20,28 @@ export function unsafeProblem(
 ): string | undefined {
   const { state, env } = turn;
   if (!areOrdered(turn, state.member, owners, orders)) {
-    return 'no authority of the cluster ordered that this node gives them up: sign that with the key of one, for this node';
+    return notForgotten('not-signed', {});
   }
-  if (owners.includes(state.member)) return 'a node cannot forget itself';
-  if (state.quarantined) return 'this node is in quarantine: run it on another member';
-  if (isOwnSealed(turn)) return 'this node left its cluster and can take nothing any more';
-  if (state.censuses.taken !== undefined)
-    return 'another census is under way here: wait for its end';
+  if (owners.includes(state.member)) return notForgotten('self', {});
+  if (state.quarantined) return notForgotten('quarantined', {});
+  if (isOwnSealed(turn)) return notForgotten('ended', {});
+  if (state.censuses.taken !== undefined) return notForgotten('census-running', {});
   if (!state.booted && !isStuck(turn, owners) && !isLast(turn, owners)) {
-    return 'this node has not read its own register yet: try again later, or, if it waits for the word of a member that is lost, name that too';
+    return notForgotten('starting', {});
   }
   for (const owner of owners) {
-    if (!env.replica.admissions.wasAdmitted(owner)) return `no member ${owner} is known here`;
+    if (!env.replica.admissions.wasAdmitted(owner))
+      return notForgotten('unknown', { member: owner });
     if (!env.replica.registers.isGone(owner) && isReachable(state, owner)) {
-      return `${owner} is connected right now: stop it first, or run leave there`;
+      return notForgotten('connected', { member: owner });
     }
     if (canBeForgotten(turn, owner)) {
-      return `a quorum of the guardians of ${owner} is in reach: forget it without \`unsafe\` first`;
+      return notForgotten('quorum-reachable', { member: owner });
     }
   }
   const absent = countedMembers(turn, owners).filter((each) => !isInReach(turn, each));
   if (absent.length === 0) return undefined;
-  return `${absent.join(', ')} cannot be reached, and every living member must answer: wait until they are back, forget them first, or name them too where their guardians are lost as well`;
+  return notForgotten('census-incomplete', { members: absent });
 }
 
 /** True when no member would be left but this one: nobody could confirm its register then. */

@@ -1,5 +1,6 @@
 /** This member was given up, and it comes back: all that it had belongs to others, so it stops. */
 
+import { alarm } from '../../diagnostics/index.ts';
 import { quarantine } from '../blocks/index.ts';
 import { dropRecovery } from '../recovery/index.ts';
 import { endOwn } from '../register/index.ts';
@@ -13,9 +14,5 @@ export function overruledDue(turn: Turn): void {
   dropQueue(turn);
   if (!endOwn(turn)) return;
   dropRecovery(turn);
-  quarantine(turn, '', {
-    code: 'forgotten',
-    message:
-      'this node was given up by an operator: all that it owned belongs to others now. Stop the agent; `hedgerow rejoin TOKEN` brings the machine back, as a new member',
-  });
+  quarantine(turn, '', alarm('forgotten', 'force-forgotten', {}));
 }

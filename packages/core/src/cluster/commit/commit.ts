@@ -11,6 +11,8 @@
  * Guarantees: at most one persist and one proposal are in flight; nothing that follows from a write is emitted before
  * its `persisted`; after a failed persist or a conflict the same intents are applied afresh.
  */
+
+import { alarm } from '../../diagnostics/index.ts';
 import { entryId } from '../../entries/names.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import type { SelfState, Versioned } from '../../register/index.ts';
@@ -224,8 +226,5 @@ export function persistFailed(turn: Turn, input: Extract<Input, { type: 'persist
   const again = flight.applied.filter((each) => !isDecided.has(each)).map((each) => each.intent);
   putBack(turn, again);
   own.retryAtMs = env.nowMs + state.tuning.persistRetryMs;
-  raise(turn, '', {
-    code: 'storage',
-    message: `the database refused a write (${input.reason}): nothing that follows from it was sent or used; make room or repair the disk, the agent tries again by itself`,
-  });
+  raise(turn, '', alarm('storage', 'write-failed', { detail: input.reason }));
 }

@@ -220,6 +220,9 @@ export type Phase = 'joining' | 'ready' | 'isolated' | 'quarantined' | 'leaving'
 /** Something that the node waits for, and why, in words. */
 export interface Waiting {
   readonly code: string;
+  /** Which of the code's causes applies, and the values in the message: see docs/reference/diagnostics.md. */
+  readonly cause?: string;
+  readonly args?: Readonly<Record<string, unknown>>;
   readonly pool?: string;
   /** Whom it is about. */
   readonly member?: MemberId;
@@ -245,6 +248,9 @@ export interface Alarm {
     | 'revoked'
     /** this store suspects itself and keeps no registers in their present epochs any more */
     | 'abstains';
+  /** Which of the code's causes applies, and the values in the message: see docs/reference/diagnostics.md. */
+  readonly cause?: string;
+  readonly args?: Readonly<Record<string, unknown>>;
   /** Whom it is about, when that is another member. */
   readonly member?: MemberId;
   readonly message: string;

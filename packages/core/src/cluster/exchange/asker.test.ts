@@ -36,7 +36,7 @@ describe('who has nothing left asks', () => {
   it('nobody while nobody is connected, and says so', () => {
     const node = newcomer([]);
     expect(requests(node.waits(60_000))).toEqual([]);
-    expect(node.waitsFor).toContain('no other member is reachable');
+    expect(node.waiting).toMatchObject([{ code: 'space', args: { donors: 'unreachable' } }]);
   });
 
   it('one donor at a time, and the next one after a refusal', () => {
@@ -49,7 +49,7 @@ describe('who has nothing left asks', () => {
     const node = newcomer(['a', 'c']);
     expect(node.waits(999)).toEqual([]);
     expect(node.waits(1)).toEqual(['c: request /17 needed']);
-    expect(node.waitsFor).toContain('a: no answer');
+    expect(node.waiting).toMatchObject([{ args: { asking: 'c', answers: [{ member: 'a' }] } }]);
   });
 
   it('the next one at once when a donor is gone', () => {
@@ -114,7 +114,7 @@ describe('a round without success', () => {
   it('leaves the words of the donors as the reason that status shows', () => {
     const node = newcomer(['a']);
     node.hears('a', refusal({ hint: { left: 3, better: [] } }));
-    expect(node.waitsFor).toContain('a has 3 blocks free: nothing left');
+    expect(node.waiting).toMatchObject([{ args: { answers: [{ member: 'a', freeBlocks: 3 }] } }]);
   });
 });
 

@@ -1,6 +1,7 @@
 /** A certain block, for a container that wants an address of it: asked for beside the rounds, and given if nobody uses it. */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
+import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { heldPrefixes, reserveBlocks, reservedBlock } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { grantable, shutEmpty, withoutExcluded } from '../blocks/index.ts';
@@ -22,21 +23,25 @@ export function askForThis(turn: Turn, pool: Pool, block: Cidr): void {
 }
 
 /** Why this very block is not given, if anything speaks against it. An open one that nobody uses is closed, and given when it is asked for again. */
-export function whyNotThis(turn: Turn, pool: Pool, block: Cidr): string | undefined {
+export function whyNotThis(
+  turn: Turn,
+  pool: Pool,
+  block: Cidr,
+): Diagnostic<'no-reserve'> | undefined {
   const { state, env } = turn;
   const estate = estateOf(state);
   const prefix = prefixOf(block);
   const usable = withoutExcluded(state, grantable(state, env.replica.view, estate));
   const isBlock = prefix.length === pool.blockLength;
-  if (!isBlock) return 'it is no block of this pool';
+  if (!isBlock) return grantRefusal('no-reserve', 'not-a-block', {});
   if (reservedBlock(usable, pool, prefix) === undefined) {
     const hasReserve = reserveBlocks(usable.holdings, pool.name, pool.blockLength) > 0;
     shutEmpty(turn, { pool: pool.name, prefix: block }, graceMs, hasReserve);
-    return 'it is in use there, or was until now';
+    return grantRefusal('no-reserve', 'in-use', {});
   }
   // What is left around it are pieces, and each of these is counted in a census.
   const depth = pool.blockLength - prefixOf(pool.prefix).length;
   const most = (maxCounted * 3) / 4 - depth;
   const isCrumbled = estate.holdings.length > most && heldPrefixes(estate).length > most;
-  return isCrumbled ? 'the space there is in too many pieces' : undefined;
+  return isCrumbled ? grantRefusal('no-reserve', 'fragmented', {}) : undefined;
 }

@@ -17,6 +17,7 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm, type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { acknowledgedCounter, mayTrade, mostTraded } from '../../estate/index.ts';
 import { mayReceive } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -35,14 +36,14 @@ import { withinQuota } from './quota.ts';
 import { isHungry, isScarce, makeRoom } from './scarce.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
+type Why = Diagnostic<RefusalReason>;
 
 /** Answers a request with nothing. */
 function refuseRequest(
   turn: Turn,
   to: MemberId,
   { pool, block }: Pick<Request, 'pool' | 'block'>,
-  reason: RefusalReason,
-  message: string,
+  { code: reason, message }: Why,
   acknowledged?: number,
 ): void {
   const hint = hintFor(turn, pool, to);
@@ -57,58 +58,55 @@ export function refuseGrant(
   { to, pool, prefix: block }: Extract<Intent, { kind: 'grant' }>,
 ): void {
   const { left } = hintFor(turn, pool, to);
-  const message = left > 0 ? 'the donor keeps what it has left' : 'nothing left in reserve';
-  refuseRequest(turn, to, block === undefined ? { pool } : { pool, block }, 'no-reserve', message);
+  const why = grantRefusal('no-reserve', left > 0 ? 'kept' : 'empty', {});
+  refuseRequest(turn, to, block === undefined ? { pool } : { pool, block }, why);
 }
-
-/** An agent that is too old for migrations shows this text in its status. */
-const unconfirmedText =
-  'the pool is being migrated, and this node has not confirmed the fence; if that lasts, upgrade its agent';
 
 /** A member asks for space. */
 export function onRequest(turn: Turn, from: MemberId, message: Request): void {
   const { state } = turn;
-  const refuse = (reason: RefusalReason, why: string, acknowledged?: number): void =>
-    refuseRequest(turn, from, message, reason, why, acknowledged);
+  const refuse = (why: Why, acknowledged?: number): void =>
+    refuseRequest(turn, from, message, why, acknowledged);
   const pool = state.pools.get(message.pool);
-  if (pool === undefined) return refuse('unknown-pool', `no pool is named ${message.pool} here`);
+  if (pool === undefined)
+    return refuse(grantRefusal('unknown-pool', 'name', { pool: message.pool }));
   const isReady = state.booted && !state.quarantined && !state.isLeaving;
   if (!isReady || state.retryAtMs !== undefined) {
-    return refuse('not-ready', 'the donor is not ready to write');
+    return refuse(grantRefusal('not-ready', 'donor', {}));
   }
   if (turn.env.replica.registers.isGone(from) || isGivenUp(state, from)) {
-    return refuse('not-ready', 'the asker was forgotten or has left: it gets nothing any more');
+    return refuse(grantRefusal('not-ready', 'requester-removed', {}));
   }
   if (!mayReceive(state.fences.get(pool.name), from)) {
-    return refuse('not-ready', unconfirmedText);
+    return refuse(grantRefusal('not-ready', 'fence-unconfirmed', {}));
   }
   if (
     state.register.proposing !== undefined &&
     message.inCounter > (estateOf(state).out[from] ?? 0)
   ) {
     readOwn(turn);
-    return refuse('not-ready', 'the donor looks again at what it gave');
+    return refuse(grantRefusal('not-ready', 'rereading', {}));
   }
   const problem = checkCounters(turn, from, message);
-  if (problem !== undefined) return refuse('rolled-back', problem.message, problem.acknowledged);
+  if (problem !== undefined) return refuse(problem.why, problem.acknowledged);
   // What is on its way to it may be of no use to a container that wants a certain address.
   if (message.block === undefined && isOutstanding(state, from, pool.name)) {
     return resendTo(turn, from, message.inCounter);
   }
   if (!mayTrade(estateOf(state), from)) {
-    return refuse('quota', `the donor has dealt with ${mostTraded} members, and gives to no other`);
+    return refuse(grantRefusal('quota', 'partners', { limit: mostTraded }));
   }
   // What others have it sign counts as its own, and whoever has signed too much is not heard any more.
   if (isHalfFull(turn.env.replica.published(state.member))) {
-    return refuse('quota', 'the donor has signed so many grants that it keeps the rest for itself');
+    return refuse(grantRefusal('quota', 'published', {}));
   }
   const { block } = message;
   const asked = block === undefined ? message.length : pool.blockLength;
   const length = withinQuota(turn, from, pool, asked);
-  if (length === undefined) return refuse('quota', 'the asker has its quota of this pool');
-  const kept = block && whyNotThis(turn, pool, block);
-  if (kept !== undefined) return refuse('no-reserve', kept);
-  if (!takeToken(turn, from)) return refuse('too-fast', 'too many requests in a short time');
+  if (length === undefined) return refuse(grantRefusal('quota', 'pool', {}));
+  const kept = block === undefined ? undefined : whyNotThis(turn, pool, block);
+  if (kept !== undefined) return refuse(kept);
+  if (!takeToken(turn, from)) return refuse(grantRefusal('too-fast', 'rate-limit', {}));
   const grant = { kind: 'grant' as const, to: from, pool: pool.name, length };
   if (block !== undefined) return intend(turn, { ...grant, minLeft: 0, prefix: block });
   if (isHungry(pool, message.length) && hintFor(turn, pool.name, from).left === 0)
@@ -136,22 +134,22 @@ function checkCounters(
   turn: Turn,
   from: MemberId,
   { inCounter, denies }: Request,
-): { readonly message: string; readonly acknowledged?: number } | undefined {
+): { readonly why: Why; readonly acknowledged?: number } | undefined {
   const estate = estateOf(turn.state);
   const acknowledged = acknowledgedCounter(estate, from);
   const given = estate.out[from] ?? 0;
   if (inCounter > given) {
-    const message = `${from} says it accepted ${inCounter} grants from here, but ${given} were given: its state or ours went back in time`;
-    raise(turn, from, { code: 'rolled-back', member: from, message });
-    return { message };
+    const counts = { accepted: inCounter, granted: given };
+    raise(turn, from, alarm('rolled-back', 'peer-ahead', { member: from, ...counts }));
+    return { why: grantRefusal('rolled-back', 'ahead', counts) };
   }
   if (inCounter < acknowledged) {
-    const message = `${from} has forgotten grants that it had acknowledged (${inCounter} of ${acknowledged})`;
+    const counts = { accepted: inCounter, acknowledged };
+    const why = grantRefusal('rolled-back', 'behind', counts);
     const isProven = denies !== undefined && denies <= acknowledged && inCounter < denies;
-    if (!isProven) return { message, acknowledged };
-    const meaning = 'its state went back in time; it gets nothing from here';
-    raise(turn, from, { code: 'rolled-back', member: from, message: `${message}: ${meaning}` });
-    return { message };
+    if (!isProven) return { why, acknowledged };
+    raise(turn, from, alarm('rolled-back', 'peer-behind', { member: from, ...counts }));
+    return { why };
   }
   if (inCounter > acknowledged) onAck(turn, from, { type: 'ack', counter: inCounter });
   return undefined;

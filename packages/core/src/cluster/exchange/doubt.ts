@@ -1,5 +1,6 @@
 /** What this node answers a donor that doubts its disk. */
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import type { Message } from '../contract/index.ts';
 import { mayWriteOwn, readOwn } from '../register/index.ts';
 import { estateOf, raise, send, type Turn } from '../state/index.ts';
@@ -24,11 +25,8 @@ export function answerDoubt(turn: Turn, from: MemberId, message: Refusal): boole
     const denial = { inCounter, denies: acknowledged };
     send(turn, from, { type: 'request', pool, length, needed: false, ...denial });
   }
-  raise(turn, from, {
-    code: 'rolled-back',
-    member: from,
-    message: `${from} refuses to give us addresses: ${message.message}; one of the two nodes was restored from an old state`,
-  });
+  const args = { member: from, detail: message.message };
+  raise(turn, from, alarm('rolled-back', 'donor-refuses', args));
   return true;
 }
 

@@ -13,6 +13,7 @@
  */
 import { covers, overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type Change, type Estate, heldPrefixes } from '../../estate/index.ts';
 import type { Update } from '../../replica/types.ts';
@@ -82,11 +83,8 @@ function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepte
   // This node's set may be behind: then it proves nothing against the sender.
   if (verdict === 'pending') return void askForDiff(turn, from);
   if (verdict !== 'active') {
-    raise(turn, from, {
-      code: 'rolled-back',
-      member: from,
-      message: `${from} sends an old grant counter with another grant (${record.body.prefix}): its state went back in time; stop that node and see what it was restored from`,
-    });
+    const args = { member: from, prefix: record.body.prefix };
+    raise(turn, from, alarm('rolled-back', 'counter-reused', args));
     return;
   }
   if (!known) intend(turn, { kind: 'publish', entries: [record] });
@@ -128,11 +126,15 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
       partner.waitingGrants.delete(counter);
       // An operator gave the sender up while its grant waited here: others have all that it owned, and nobody lied.
       if (env.replica.registers.isGone(from)) return;
-      raise(turn, `${from} ${counter}`, {
-        code: 'dispute',
-        member: from,
-        message: `${from} grants ${record.body.prefix} of pool ${record.body.pool}, which it does not own or has given away already: not accepted`,
-      });
+      raise(
+        turn,
+        `${from} ${counter}`,
+        alarm('dispute', 'invalid-grant', {
+          member: from,
+          pool: record.body.pool,
+          prefix: record.body.prefix,
+        }),
+      );
   }
 }
 

@@ -92,8 +92,8 @@ describe('a node that has dealt with as many members as its register is meant fo
       take(input).flatMap(({ to, message }) => (message.type === 'request' ? [to] : []));
     asked({ type: 'connected', peer: 'new' });
     expect(asked({ type: 'wanted', pool: pool.name })).toEqual([]);
-    const said = waitingOf(state, env()).map(({ message }) => message);
-    expect(said.join()).toContain(`${mostTraded} members`);
+    const space = waitingOf(state, env()).find(({ code }) => code === 'space');
+    expect(space).toMatchObject({ args: { partnerLimit: mostTraded } });
   });
 
   it('goes on asking those that it took from', () => {

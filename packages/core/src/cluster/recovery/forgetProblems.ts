@@ -1,6 +1,7 @@
 /** Why a member is not forgotten though an operator wants it: in words, with what it means and what to do. */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import { isOrdered, type Order } from '../../entries/order.ts';
 import { isOwnSealed, isReachable, mayCome } from '../members/index.ts';
 import { canTake, guardiansOf } from '../register/index.ts';
@@ -9,15 +10,14 @@ import type { ReadOnly, RecoveryCase, Turn } from '../state/index.ts';
 /** What speaks against a forget before anybody is asked. */
 export function forgetProblem(turn: Turn, member: MemberId): string | undefined {
   const { state, env } = turn;
-  if (member === state.member) return 'a node cannot forget itself: run leave instead';
+  if (member === state.member) return notForgotten('self', {});
   // One that never said a word of itself may have been given space all the same.
-  if (!env.replica.admissions.wasAdmitted(member)) return `no member ${member} is known here`;
-  if (isOwnSealed(turn)) return endedHere;
-  if (!state.booted)
-    return 'this node has not read its own register yet: try again later, or, where that waits for members that are off for good, give all of them up at once with `unsafe`';
-  if (state.quarantined) return 'this node is in quarantine: run it on another member';
+  if (!env.replica.admissions.wasAdmitted(member)) return notForgotten('unknown', { member });
+  if (isOwnSealed(turn)) return notForgotten('ended', {});
+  if (!state.booted) return notForgotten('starting', {});
+  if (state.quarantined) return notForgotten('quarantined', {});
   if (isReachable(state, member)) {
-    return `${member} is connected right now: stop it first, or run leave there`;
+    return notForgotten('connected', { member });
   }
   return undefined;
 }
@@ -26,7 +26,8 @@ export function forgetProblem(turn: Turn, member: MemberId): string | undefined 
 export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undefined {
   if (canTake(state) || env.replica.registers.isGone(owner)) return undefined;
   const { quorum, members, reachable } = guardiansOf(state);
-  return `${state.member} cannot take what ${owner} owns: that needs ${quorum} of the ${members.length} guardians of its own register, and ${reachable} are in reach. Once others are forgotten that are off for good it may; or forget all of them at once with \`unsafe\``;
+  const counts = { quorum, guardians: members.length, reachable };
+  return notForgotten('no-heir', { member: owner, heir: state.member, ...counts });
 }
 
 /**
@@ -34,9 +35,9 @@ export function whyNoHeir({ state, env }: Turn, owner: MemberId): string | undef
  * enough: the owner lives.
  */
 export function sealProblem(turn: Turn, recovery: RecoveryCase): string | undefined {
-  if (isOwnSealed(turn)) return endedHere;
+  if (isOwnSealed(turn)) return notForgotten('ended', {});
   if (isReachable(turn.state, recovery.owner)) {
-    return `${recovery.owner} is connected again: stop it first, or run leave there`;
+    return notForgotten('connected', { member: recovery.owner });
   }
   return hearers(recovery).length > 0 ? heardReason(recovery) : undefined;
 }
@@ -65,8 +66,7 @@ export function unordered({ env }: Turn, owner: MemberId): string {
     .filter(
       (member) => member !== owner && admissions.mayOrder(member) && !registers.isGone(member),
     );
-  const there = operators.length === 0 ? '' : `run it on ${operators.join(' or ')}, or `;
-  return `only an operator or an authority may order that a member is forgotten: ${there}have an authority sign it, with \`authorityKey\``;
+  return notForgotten('not-operator', { operators });
 }
 
 /** True with the word of somebody whom guardians believe. */
@@ -83,14 +83,7 @@ export function hearers({ hearing }: Pick<ReadOnly<RecoveryCase>, 'hearing'>): r
   return [...hearing].flatMap(([member, { isHeard }]) => (isHeard ? [member] : [])).sort();
 }
 
-const endedHere =
-  'this node left its cluster, or was forgotten, and can take nothing any more: run it on another member';
-
 /** Says who hears the owner, and what the operator can do. */
 export function heardReason(recovery: Pick<ReadOnly<RecoveryCase>, 'owner' | 'hearing'>): string {
-  const { owner } = recovery;
-  const all = hearers(recovery);
-  const who = all.join(', ');
-  const verb = all.length === 1 ? 'hears' : 'hear';
-  return `${who} ${verb} ${owner}: it runs, and may be cut off from this node only. Run leave there, or power it off; once nobody hears it, three heartbeats after its end at the latest, forget it again`;
+  return notForgotten('still-running', { member: recovery.owner, seenBy: hearers(recovery) });
 }

@@ -6,7 +6,7 @@
  */
 export { dropRecovery } from './cases.ts';
 export { errandsDue, onErrandDone } from './errands.ts';
-export { heardReason, hearers } from './forgetProblems.ts';
+export { hearers } from './forgetProblems.ts';
 export { onErrand, reportEnd } from './serving.ts';
 export { unpublishedDue } from './unpublished.ts';
 export { onCollect, onForget, watchKept } from './watchKept.ts';

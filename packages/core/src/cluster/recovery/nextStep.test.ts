@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { notForgotten } from '../../diagnostics/index.ts';
 import type { Holding, OutboxEntry } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import { silentHeartbeats } from '../../register/index.ts';
@@ -39,12 +40,16 @@ describe('an operator gave the owner up:', () => {
   it('not while it is connected here', () => {
     const node = heir();
     node.meets(owner);
-    expect(nextFor(node.turn(), 'forget', told())).toMatch(/^refused: x is connected again/);
+    expect(nextFor(node.turn(), 'forget', told())).toBe(
+      `refused: ${notForgotten('connected', { member: owner })}`,
+    );
   });
 
   it('not while one of its guardians hears it', () => {
     const next = nextFor(heir().turn(), 'forget', told(), ['h']);
-    expect(next).toMatch(/^refused: h hears x: it runs/);
+    expect(next).toBe(
+      `refused: ${notForgotten('still-running', { member: owner, seenBy: ['h'] })}`,
+    );
   });
 
   it('not before a guardian in reach has said within a heartbeat whether it hears the owner', () => {

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import { signOrder } from '../../entries/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Effect, Errand } from '../contract/index.ts';
@@ -68,7 +69,9 @@ describe('a member that wants something of a register is told at once', () => {
   it('that the owner is heard, where it wants it forgotten', () => {
     const node = new TestCluster(['a', 'b', 'c']).of('a');
     const [answer] = asked(node.turn(), 'b', forget);
-    expect(answer).toMatch(/^d: refused: a hears b: it runs/);
+    expect(answer).toBe(
+      `d: refused: ${notForgotten('still-running', { member: 'b', seenBy: ['a'] })}`,
+    );
     // One that has ended may run on for as long as others need it.
     node.knows(ended('b'));
     const [other] = asked(node.turn(), 'b', forget);
@@ -83,7 +86,7 @@ describe('a member that wants something of a register is told at once', () => {
       estate: { ...register.value.estate, sealed: true as const },
     };
     const left = { ...turn, state: { ...turn.state, register: { ...register, value } } };
-    expect(asked(left, 'b', forget)[0]).toMatch(/^d: failed: this node left its cluster/);
+    expect(asked(left, 'b', forget)[0]).toBe(`d: failed: ${notForgotten('ended', {})}`);
   });
 });
 

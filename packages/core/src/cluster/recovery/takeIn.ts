@@ -4,6 +4,7 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { OutboxEntry } from '../../estate/index.ts';
 import { dropPassedOn, isTakeable } from '../exchange/index.ts';
@@ -64,11 +65,8 @@ export function collect(
     if (isPoolUnknown || status === 'pending')
       return `what ${record.body.prefix} follows from has not arrived`;
     if (status !== 'active' && !(status === 'disputed' && isRuledLater(turn, owner, record))) {
-      raise(turn, `${owner} ${counter}`, {
-        code: 'dispute',
-        member: owner,
-        message: `${record.body.prefix} of pool ${record.body.pool} waits for this node in the register of ${owner}, which did not own it: not accepted`,
-      });
+      const args = { member: owner, pool: record.body.pool, prefix: record.body.prefix };
+      raise(turn, `${owner} ${counter}`, alarm('dispute', 'invalid-recovered-grant', args));
       return 'it is disputed';
     }
     dropPassedOn(turn, record);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { fakeSigner } from '../../crypto/index.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import { signAdmission } from '../../entries/clusterEntry.ts';
 import type { Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
@@ -58,24 +59,24 @@ describe('an operator who forgets a member is refused, and told why,', () => {
   };
 
   it.each([
-    ['a', /^a node cannot forget itself: run leave/],
-    ['unknown', /^no member unknown is known here/],
-    ['b', /^b is connected right now: stop it first/],
-    ['c', /^no guardians are known for c: it kept its register itself/],
-    ['d', /^d was let in and has never started.*`hedgerow member revoke` takes it out/],
-  ])('for %s: %s', (member, expected) => {
+    ['a', 'self'],
+    ['unknown', 'unknown'],
+    ['b', 'connected'],
+    ['c', 'no-guardians'],
+    ['d', 'never-started'],
+  ] as const)('for %s: %s', (member, cause) => {
     const node = running();
     node.learns(...announced('b', 'c'));
     const admitted = { network, member: 'd', sequence: 1, salt: '0'.repeat(32) };
     node.learns(signAdmission(fakeSigner(founder), { ...admitted, role: 'member' }));
     node.meets('b');
-    expect(refusal(node, member)).toMatch(expected);
+    expect(refusal(node, member)).toBe(notForgotten(cause, { member }));
   });
 
   it('by a node that has not booted', () => {
     const node = new TestNode();
     node.knows(...announced('b'));
-    expect(refusal(node, 'b')).toMatch(/^this node has not read its own register yet/);
+    expect(refusal(node, 'b')).toBe(notForgotten('starting', {}));
   });
 });
 

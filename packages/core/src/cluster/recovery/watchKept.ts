@@ -5,6 +5,7 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import { recordId } from '../../entries/names.ts';
 import { type Order, signOrder } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
@@ -188,10 +189,8 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
 }
 
 function unguardedReason({ env }: Turn, member: MemberId): string {
-  if (!env.replica.members.has(member)) {
-    return `${member} was let in and has never started, as far as this node knows, so it owns nothing; \`hedgerow member revoke\` takes it out`;
-  }
-  return `no guardians are known for ${member}: it kept its register itself, so only its own disk says what it owned; start it again and let it leave, or, where that disk is lost, forget it with \`unsafe\``;
+  const cause = env.replica.members.has(member) ? 'no-guardians' : 'never-started';
+  return notForgotten(cause, { member });
 }
 
 /** This node's own word, where guardians take that. */

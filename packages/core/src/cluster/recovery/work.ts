@@ -7,6 +7,7 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import type { Answer, DecidedCell, Seen } from '../../register/index.ts';
 import { isGuardian, patience } from '../../register/index.ts';
@@ -152,11 +153,7 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
     }
     case 'frozen':
       writable(turn.state).failedForgets.add(recovery.owner);
-      return closeCase(
-        turn,
-        recovery,
-        'its register is frozen: two values were signed under one ballot',
-      );
+      return closeCase(turn, recovery, notForgotten('frozen', { member: recovery.owner }));
   }
 }
 

@@ -72,21 +72,24 @@ test('a start whose guardians stopped keeping its register names them, and blame
       { ...start, register: { ...register, abstaining } },
       { replica, nowMs: 0 },
     );
-    return waiting.find(({ code }) => code === 'start')?.message ?? '';
+    return waiting.find(({ code }) => code === 'start');
   };
-  expect(why(one)).toMatch(/another process with this node's key/);
-  expect(why(one, two)).toContain(`${one.member}, ${two.member} answer and do not keep it`);
+  expect(why(one)).toMatchObject({ cause: 'write-refused' });
+  expect(why(one, two)).toMatchObject({
+    cause: 'guardians-lost',
+    args: { members: [one.member, two.member] },
+  });
 });
 
 test('a member that is connected and never says who it is has a path that drops long packets: that is said', () => {
   const node = running();
   node.meets('b');
-  const waits = (): string => node.waitsFor;
-  expect(waits()).not.toContain('MTU');
+  const waits = () => node.waiting.filter(({ code }) => code === 'words');
+  expect(waits()).toEqual([]);
   node.waits(31_000);
-  expect(waits()).toMatch(/what b should have said of itself .* MTU/);
+  expect(waits()).toMatchObject([{ args: { members: ['b'] } }]);
   node.learns(...announced('b'));
-  expect(waits()).not.toContain('MTU');
+  expect(waits()).toEqual([]);
 });
 
 test('who owns a whole pool that is full does not look for others', () => {
@@ -94,7 +97,7 @@ test('who owns a whole pool that is full does not look for others', () => {
   if (state === undefined || replica === undefined) throw new Error('it does not run');
   const [pool = ''] = state.pools.keys();
   const full = { ...state, wanted: new Set([pool]) };
-  const [{ message } = { message: '' }] = waitingOf(full, { replica, nowMs: 0 });
-  expect(message).toMatch(/this node owns the whole pool/);
-  expect(message).not.toMatch(/reachable/);
+  expect(waitingOf(full, { replica, nowMs: 0 })).toMatchObject([
+    { code: 'space', args: { donors: 'none' } },
+  ]);
 });

@@ -1,4 +1,6 @@
 /** An authority took this node out of the cluster. */
+
+import { alarm } from '../../diagnostics/index.ts';
 import { quarantine } from '../blocks/index.ts';
 import { alarmOf, type Turn } from '../state/index.ts';
 
@@ -10,9 +12,5 @@ export function revokedDue(turn: Turn): void {
   const { state, env } = turn;
   const isTold = alarmOf(turn, 'revoked', '') !== undefined;
   if (isTold || !env.replica.admissions.isRevoked(state.member)) return;
-  quarantine(turn, '', {
-    code: 'revoked',
-    message:
-      'an authority took this node out of the cluster: containers keep their addresses, and no new ones are given here. Stop the agent; to bring the machine back, move the state directory away and join by a new token',
-  });
+  quarantine(turn, '', alarm('revoked', 'revoked', {}));
 }

@@ -12,7 +12,7 @@ import { genesisHoldings } from '../../membership/genesis.ts';
 import type { Versioned } from '../../register/index.ts';
 import type { PlainReplica } from '../../replica/index.ts';
 import type { Update } from '../../replica/types.ts';
-import type { Effect, Env, Input, Message, Tuning } from '../contract/index.ts';
+import type { Effect, Env, Input, Message, Tuning, Waiting } from '../contract/index.ts';
 import { latestKept } from '../guarding/index.ts';
 import { createNode, estateOf, type Intent, type NodeState, type Turn } from '../state/index.ts';
 import { hear } from './happenings.ts';
@@ -190,10 +190,8 @@ export class TestNode {
   }
 
   /** What `status` says that it waits for. */
-  get waitsFor(): string {
-    return waitingOf(this.#state, this.#env())
-      .map(({ message }) => message)
-      .join('; ');
+  get waiting(): readonly Waiting[] {
+    return waitingOf(this.#state, this.#env());
   }
 
   #env(): Env {
@@ -242,6 +240,7 @@ export class TestNode {
 export function running(situation: Situation = {}): TestNode {
   const node = new TestNode(situation);
   node.start({ isAlone: true });
-  if (!node.isBooted) throw new Error(`${node.member} did not boot: it waits ${node.waitsFor}`);
+  if (!node.isBooted)
+    throw new Error(`${node.member} did not boot: it waits ${JSON.stringify(node.waiting)}`);
   return node;
 }

@@ -2,6 +2,8 @@
  * What guardians have decided becomes what this node owns: its own write, or what an heir, a guardian or another start
  * of this node put there.
  */
+
+import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import { type DecidedCell, sameBallot, seedBallot, type Versioned } from '../../register/index.ts';
 import { letGo, quarantine, valueChanged } from '../blocks/index.ts';
@@ -48,10 +50,8 @@ function isBornFrom(
 function watchForClone(turn: Turn, { bootNonce }: Estate): void {
   const { state } = turn;
   if (bootNonce === state.bootNonce) return;
-  quarantine(turn, '', {
-    code: 'clone',
-    message: `another process with this node's key has started and writes to its register (start ${bootNonce}, this one is ${state.bootNonce}): this one gives out no new addresses and takes no more space; stop one of the two, and give the copy a new key with a new state directory`,
-  });
+  const args = { start: bootNonce, ownStart: state.bootNonce };
+  quarantine(turn, '', alarm('clone', 'register-written', args));
 }
 
 /**
@@ -63,10 +63,7 @@ function checkNonce(turn: Turn, { bootNonce }: Estate): void {
   if (bootNonce === '' || nonces.length === 0 || nonces.includes(bootNonce)) return;
   const reason = `the register was written by a start (${bootNonce}) that this store knows nothing of`;
   feedAll(turn, { type: 'suspect', reason });
-  raise(turn, '', {
-    code: 'abstains',
-    message: `${reason}: the disk went back in time, or a copy of it ran elsewhere. What this node owns was read from its guardians; the registers of others that it kept are given to other guardians. Make sure that no copy of this node runs`,
-  });
+  raise(turn, '', alarm('abstains', 'unknown-start', { start: bootNonce }));
 }
 
 /** What this node proposed is decided. It is stored next, and what follows from it comes after that. */

@@ -8,9 +8,11 @@
  */
 import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { overlapping } from '../../estate/index.ts';
 import { quarantine } from '../blocks/index.ts';
+import type { Alarm } from '../contract/index.ts';
 import type { PeerCounters, Turn } from '../state/index.ts';
 import { estateOf } from '../state/index.ts';
 
@@ -60,11 +62,11 @@ export function learnGiven(turn: Turn, records: readonly SignedRecord[]): void {
   );
   if (forgotten === undefined) return learnPublished(turn);
   const { owner, prefix, pool, kind } = forgotten.body;
-  const what =
+  const evidence =
     kind === 'pool'
-      ? 'added a pool, and its own database does not have it'
-      : `gave ${prefix} of pool ${pool} to ${owner}, and its own database has it still`;
-  stopForGood(turn, owner, what);
+      ? alarm('rolled-back', 'own-pool-lost', { member: owner })
+      : alarm('rolled-back', 'own-grant-lost', { member: owner, pool, prefix });
+  stopForGood(turn, owner, evidence);
 }
 
 /**
@@ -76,14 +78,9 @@ export function learnPublished(turn: Turn): void {
   const [by] = state.register.doubtedBy;
   if (by === undefined || state.quarantined) return;
   if (!env.replica.isFromPast || !isKeptHere(turn)) return;
-  const what = `traded with ${by}, which has what it published then, and its own database knows nothing of that`;
-  stopForGood(turn, by, what);
+  stopForGood(turn, by, alarm('rolled-back', 'own-transfers-lost', { member: by }));
 }
 
-function stopForGood(turn: Turn, member: MemberId, what: string): void {
-  quarantine(turn, member, {
-    code: 'rolled-back',
-    member,
-    message: `this node ${what}: its disk went back in time. It gives out no new addresses, and takes and gives no space; find out what it was restored from, and join again with an empty state directory`,
-  });
+function stopForGood(turn: Turn, member: MemberId, evidence: Alarm): void {
+  quarantine(turn, member, evidence);
 }

@@ -3,6 +3,7 @@
  * guardian whether a second process of this node may start, and whose reserve may be taken over.
  */
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import { isServing } from '../blocks/index.ts';
 import { feedAll } from '../guarding/index.ts';
 import { raise, send, type Turn } from '../state/index.ts';
@@ -42,9 +43,5 @@ export function onHeartbeatReply(turn: Turn, from: MemberId, bootNonce: string):
     ({ member }) => member === from,
   );
   if (!isGuardian || bootNonce === state.bootNonce || state.nonces.includes(bootNonce)) return;
-  raise(turn, '', {
-    code: 'clone',
-    member: from,
-    message: `${from}, who keeps this node's register, hears another process with this node's key (start ${bootNonce}): stop one of the two, and give the copy a new key with a new state directory`,
-  });
+  raise(turn, '', alarm('clone', 'seen-by-guardian', { member: from, start: bootNonce }));
 }

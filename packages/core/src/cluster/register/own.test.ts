@@ -26,7 +26,9 @@ describe('a change of a register that others keep', () => {
     expect(cluster.does('a', wanted)).toEqual(asks('accept'));
     expect(new Set(cluster.pass(5_000))).toEqual(new Set(['b: accept', 'c: accept']));
     expect(cluster.of('a').estate).toBe(before);
-    expect(cluster.of('a').waitsFor).toMatch(/for 3 of the 4 guardians .* 2 are reachable/);
+    expect(cluster.of('a').waiting.find(({ code }) => code === 'quorum')).toMatchObject({
+      args: { quorum: 3, guardians: 4, reachable: 2 },
+    });
     cluster.up('b');
     expect(cluster.pass(20_000)).toContain('publishBlock 10.0.0.64/26');
   });

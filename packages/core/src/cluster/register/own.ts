@@ -6,6 +6,7 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
 import { type Answer, bornRecord, type Goal, openSelf } from '../../register/index.ts';
 import { quarantine } from '../blocks/index.ts';
@@ -209,10 +210,11 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
     case 'unreachable':
       return stayWithGuardians(turn);
     case 'frozen':
-      quarantine(turn, '', {
-        code: 'frozen',
-        message: `two values of this node's register were signed under one ballot by ${outcome.proof.ballot.proposer}: the register takes nothing any more, and no new addresses are given out here; stop this node, find out which two processes run with its key, and start it under a new key`,
-      });
+      quarantine(
+        turn,
+        '',
+        alarm('frozen', 'conflicting-writes', { proposer: outcome.proof.ballot.proposer }),
+      );
   }
 }
 

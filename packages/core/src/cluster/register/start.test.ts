@@ -85,7 +85,7 @@ describe('a start on a register of its own store', () => {
     node.hears('c', hello());
     expect([node.isBooted, node.isQuarantined, node.alarms]).toEqual([false, false, []]);
     const [waiting] = waitingOf(node.turn().state, node.turn().env);
-    expect(waiting?.message).toMatch(/^for what proves or disproves the word of b/);
+    expect(waiting).toMatchObject({ code: 'start', cause: 'doubted', args: { members: ['b'] } });
     node.hears('b', hello({ taken: 2 }));
     expect(node.isBooted).toBe(false);
     node.waits(2_000);
@@ -105,15 +105,15 @@ describe('a start on a register of its own store', () => {
     node.start();
     const told = (): string =>
       [...alarmsOf(node.turn().state), ...waitingOf(node.turn().state, node.turn().env)]
-        .map(({ code, message }) => `${code}: ${message}`)
+        .map(({ code, cause }) => `${code}: ${cause}`)
         .join();
-    expect(told()).toMatch(/^start: .*Only where all others are off for good.*`alone`/);
+    expect(told()).toBe('start: confirmation');
     node.take({ type: 'connected', peer: 'b' });
     expect(told()).not.toMatch(/clone/);
     for (let beats = 0; beats < 5; beats += 1) node.waits(defaultTuning.heartbeatMs * 1.1);
-    expect(told()).toMatch(/^clone: .*is a copy.*Do not start this one with `alone`/);
+    expect(told()).toBe('clone: no-hello,start: no-hello');
     node.hears('b', hello({ taken: 2 }));
-    expect(told()).not.toMatch(/clone|alone/);
+    expect(told()).not.toMatch(/no-hello|confirmation/);
   });
 
   it('goes on waiting where one says that others keep the register by now, and asks these once they are proven', () => {

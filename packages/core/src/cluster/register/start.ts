@@ -7,6 +7,7 @@
  *  3. It writes the boot nonce of this start. Once that is stored the node has booted, and opens its blocks.
  */
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import {
   learnSeal,
@@ -66,10 +67,7 @@ function othersOf(turn: Turn): readonly MemberId[] {
  */
 function suspect(turn: Turn, reason: string): void {
   feedAll(turn, { type: 'suspect', reason });
-  quarantine(turn, '', {
-    code: 'clone',
-    message: `${reason}: this may be a copy of a node that still runs. It gives out no new addresses, takes no space and keeps no registers. If this machine is the rightful one, start the agent once with \`adopt\`; else stop it, and join again with an empty state directory`,
-  });
+  quarantine(turn, '', alarm('clone', 'machine-changed', { detail: reason }));
 }
 
 /**

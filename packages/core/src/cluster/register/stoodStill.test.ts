@@ -25,7 +25,7 @@ it('a node that stood still says of no block that it is its own before another m
   const node = awake();
   expect(isSure(node)).toBe(false);
   const { state, env } = node.turn();
-  expect(waitingOf(state, env)[0]?.message).toMatch(/^for a word of others that its blocks/);
+  expect(waitingOf(state, env)[0]).toMatchObject({ code: 'start', cause: 'suspended' });
   // Who has given it up greets it too, and what proves that is still to come.
   node.hears('b', hello('another set'));
   expect(isSure(node)).toBe(false);

@@ -14,7 +14,9 @@ export function withLiveCount(state: NodeState, alarm: Alarm): Alarm {
     ({ phase }) => code !== 'strays' || phase === 'lost',
   );
   const live = stillUsed(blocks, code === 'forgotten' || code === 'strays');
-  return live === '' ? alarm : { ...alarm, message: `${alarm.message}. ${live}` };
+  if (live === '') return alarm;
+  const inUse = blocks.reduce((sum, { used }) => sum + used, 0);
+  return { ...alarm, args: { ...alarm.args, inUse }, message: `${alarm.message}. ${live}` };
 }
 
 /** How many addresses of these blocks are in use; empty when none is. `areLost`: others own them for certain. */

@@ -9,6 +9,7 @@
  */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
@@ -201,24 +202,9 @@ export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn
   intend(turn, { kind: 'change', change });
 }
 
-/** Rebooting is no way back where the node is itself a container: there the boot stays the same. */
-const whatToDo =
-  'new containers get addresses of other blocks, as long as this node has some; to use this one again, and to take and give space: where all containers of this node are gone, as after a restart of a node that is itself a container, run "hedgerow run-dir accept-loss" here; where some may live, stop them all first, then run it, or reboot the machine';
-
-const whatWasLost = {
-  block:
-    'is gone from the run directory, and this agent did not remove it: containers may still use its addresses, so it is not opened again',
-  entries:
-    'has lost links in the run directory that say which addresses are taken, and this agent did not remove them: containers may still use addresses of it that look free, so it gives no new ones and is not given away; keep whatever tidies up there away from the run directory',
-  notes:
-    'is not opened, because the run directory was removed or replaced since this machine started, and containers may use its addresses',
-} as const;
-
 /** Somebody wiped the run directory, or links in it, while containers may live: that block stops, and the alarm says so. */
 export function onWiped(turn: Turn, input: Extract<Input, { type: 'wiped' }>): void {
   noteWiped(turn, input.pool, input.prefix);
-  quarantine(turn, blockKey(input.pool, input.prefix), {
-    code: 'wiped',
-    message: `block ${input.prefix} of pool ${input.pool} ${whatWasLost[input.lost]}; ${whatToDo}`,
-  });
+  const { pool, prefix, lost } = input;
+  quarantine(turn, blockKey(pool, prefix), alarm('wiped', lost, { pool, prefix }));
 }

@@ -3,6 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Alarm, alarmsOf, stillUsed, waitingOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { isOrdered, type Order } from '@hedgerow/core/entries';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { type ForgetReport, type LeaveReport, reportedSize } from '../../report/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Unsafe } from '../contract/index.ts';
@@ -18,9 +19,7 @@ const endNote = 'ended';
 /** Note of a node that was told to leave: a start goes on with it. */
 const leavingNote = 'leaving';
 
-const leftText =
-  'This node has left its cluster, and others have all that it owned. `hedgerow rejoin TOKEN` ' +
-  'brings this machine back, as a new member.';
+const leftText = refusal('left', 'start', {}).error.message;
 
 /** What a stopping agent leaves to say for whoever asks later, if its member ended; see `checkNotLeft`. */
 export function lastWords({ departures }: Pick<Parts, 'departures'>): string | undefined {
@@ -176,13 +175,7 @@ export function leave(parts: Parts): Result<LeaveReport> {
   const others = [...members.keys()].filter(
     (member) => member !== state.key.member && !registers.isGone(member),
   );
-  if (others.length === 0) {
-    return refuse(
-      'alone',
-      'No other member is there to take what this node owns; nothing was changed. To end the whole cluster, ' +
-        'stop the agent and remove its state directory.',
-    );
-  }
+  if (others.length === 0) return refusal('alone', 'leave', {});
   if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
   if (departures.own === 'no') {
     const noted = state.store.putNotes({ [leavingNote]: 'yes' });
@@ -198,8 +191,7 @@ function whyNotLeaving(parts: Parts): string {
   const standing = alarmsOf(parts.shell.state);
   const alarms = standing.map(({ message }) => withNames(parts, message));
   const isForgotten = standing.some(({ code }) => code === 'forgotten');
-  const advice = ' Stop it for good and run "hedgerow forget" on another member.';
-  return `This node is in quarantine, so it hands nothing over and has not left: ${alarms.join('; ')}.${isForgotten ? '' : advice}`;
+  return refusal('quarantined', 'leave', { detail: alarms.join('; '), isForgotten }).error.message;
 }
 
 /** True for a `leave` that a stop or a crash of the agent interrupted: the start goes on with it. */

@@ -9,8 +9,8 @@ test('only a 0 of a family that has pools is a problem', () => {
   expect(forwardingProblems([four], (path) => (path.includes('ipv4') ? '1' : '0'))).toEqual([]);
   // What cannot be read is not known.
   expect(forwardingProblems([four, six], () => '')).toEqual([]);
-  expect(forwardingProblems([four, four, six], () => '0\n')).toEqual([
-    expect.stringMatching(/sysctl -w net\.ipv4\.ip_forward=1/),
-    expect.stringMatching(/sysctl -w net\.ipv6\.conf\.all\.forwarding=1/),
+  expect(forwardingProblems([four, four, six], () => '0\n')).toMatchObject([
+    { code: 'forwarding', args: { setting: 'net.ipv4.ip_forward' } },
+    { code: 'forwarding', args: { setting: 'net.ipv6.conf.all.forwarding' } },
   ]);
 });

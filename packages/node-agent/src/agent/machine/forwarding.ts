@@ -1,5 +1,6 @@
 /** Whether this host forwards packets, without which routes to other hosts' pods lead nowhere. */
 import { readFileSync } from 'node:fs';
+import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 
 const switches = {
@@ -11,14 +12,12 @@ const switches = {
 export function forwardingProblems(
   pools: readonly Pick<Pool, 'prefix'>[],
   read: (path: string) => string = readSwitch,
-): readonly string[] {
+): readonly Diagnostic[] {
   const families = new Set(pools.map(({ prefix }) => (prefix.includes(':') ? 6 : 4)));
   return [...families].sort().flatMap((family) => {
     const { name, path } = switches[family];
     if (read(path).trim() !== '0') return [];
-    return [
-      `for ${name} to be 1: this host does not forward, so pods of other nodes cannot reach those here; run: sysctl -w ${name}=1`,
-    ];
+    return [waiting('forwarding', 'off', { setting: name })];
   });
 }
 

@@ -7,16 +7,14 @@ function dial(member: string, code: 'unreachable' | 'no-answer' | 'refused'): Di
   return { member, addresses: [], connected: false, failures: 1, refusal: { code, message: code } };
 }
 
-function told(...dials: readonly Dial[]): readonly string[] {
-  return dialsOf(dials).map(({ message }) => message);
-}
+const told = (...dials: readonly Dial[]) => dialsOf(dials);
 
 it('where nobody is at a known address, says how to name a new one', () => {
   const [birch, cedar] = [dial('birch', 'unreachable'), dial('cedar', 'no-answer')];
-  expect(told(birch, cedar)).toEqual([
-    expect.stringMatching(/new addresses, start this agent once with `peers`/),
-    'for a connection to birch: unreachable',
-    'for a connection to cedar: no-answer',
+  expect(told(birch, cedar)).toMatchObject([
+    { cause: 'all-moved' },
+    { cause: 'failed', args: { target: 'birch', fault: 'unreachable' } },
+    { cause: 'failed', args: { target: 'cedar', fault: 'no-answer' } },
   ]);
   expect(told(birch, dial('cedar', 'refused'))).toHaveLength(2);
   expect(told(birch, { ...cedar, connected: true })).toHaveLength(1);

@@ -1,5 +1,6 @@
 import { createNode } from '@hedgerow/core/cluster';
 import { firstEstate } from '@hedgerow/core/estate';
+import { adviceFor, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, it } from 'vitest';
 import { version } from '../../report/index.ts';
@@ -116,20 +117,26 @@ describe('the status of a node', () => {
           { member: 'Kc', addresses: [], connected: false, refusal: undefined },
         ],
       },
-      runDirectory: { problems: () => ['for the disk'] },
+      runDirectory: { problems: () => [waiting('run-directory', 'records-lost', {})] },
       routeProblems: [
         { prefix: '10.0.1.0/24', reason: 'Kc has no address' },
-        { prefix: '', reason: 'for the right to write routes' },
+        { prefix: '', reason: 'not permitted', isRefused: true },
       ],
     } as unknown as Parts;
-    const told = statusOf(parts).waiting.map(({ code, message }) => `${code}: ${message}`);
-    expect(told.slice(-5)).toEqual([
-      'connection: for a connection to birch: nobody listens',
-      'connection: for a connection to /dns4/x/tcp/1: nobody listens',
-      'run-directory: for the disk',
-      'route: for a route to 10.0.1.0/24: cedar has no address',
-      'route: for the right to write routes',
+    const told = statusOf(parts).waiting.slice(-5);
+    expect(told).toMatchObject([
+      { code: 'connection', args: { target: 'Kb', fault: 'refused' } },
+      { code: 'connection', args: { target: '/dns4/x/tcp/1' } },
+      { code: 'run-directory', cause: 'records-lost' },
+      { code: 'route', args: { prefix: '10.0.1.0/24' } },
+      { code: 'route-refused', cause: 'all' },
     ]);
+    // Messages name members; arguments keep their ids.
+    const named = { target: 'birch', fault: 'refused', detail: refusal.message };
+    expect(told[0]).toMatchObject({
+      ...adviceFor('waiting', 'connection'),
+      message: waiting('connection', 'failed', named).message,
+    });
   });
 });
 
@@ -158,8 +165,8 @@ describe('what plugins are told', () => {
   const space = { code: 'space', pool: 'six', message: 'for a block of six' } as const;
 
   it('is why a pool has nothing free, apart from all else', () => {
-    const waiting = [space, { code: 'storage', message: 'for the disk' } as const];
-    expect(readinessOf(node(), { ...status, state: 'ready', waiting })).toEqual({
+    const both = [space, { code: 'storage', message: 'for the disk' } as const];
+    expect(readinessOf(node(), { ...status, state: 'ready', waiting: both })).toEqual({
       ready: true,
       confirmed: true,
       reasons: ['for the disk'],

@@ -9,9 +9,11 @@ import {
   phaseOf,
   shownHoldings,
   turnedAway,
+  type Waiting,
   waitingOf,
 } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { adviceFor, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import {
   type Counts,
@@ -20,6 +22,7 @@ import {
   type PoolStatus,
   reportedSize,
   type Status,
+  type StatusAdvice,
   shortId,
   version,
 } from '../../report/index.ts';
@@ -39,20 +42,11 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const { present } = env.replica;
   const node = shell.state;
   const others = present.size - (present.has(node.member) ? 1 : 0);
-  const routes = routeProblems.map(({ prefix, reason, isRefused }) => ({
-    code: isRefused ? 'route-refused' : 'route',
-    ...(prefix === ''
-      ? { message: reason }
-      : { message: `for a route to ${prefix}: ${reason}`, many: `routes: ${reason}` }),
-  }));
-  const files = parts.runDirectory
-    .problems()
-    .map((message) => ({ code: 'run-directory', message }));
-  const waiting = [
+  const pending = [
     ...waitingOf(node, env),
     ...dialsOf(parts.transport.dials(), isLast(parts)),
-    ...files,
-    ...routes,
+    ...parts.runDirectory.problems(),
+    ...routeProblems.map(routeWaiting),
     ...forwarding(parts),
     ...waitingForHeld(parts),
   ];
@@ -70,18 +64,31 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     pools: pools.map((pool) => poolStatus(parts, pool)),
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),
-    waiting: withCounts(waiting).map((each) => ({
-      ...each,
-      message: withNames(parts, each.message),
-    })),
-    alarms: alarmsOf(node).map(({ code, message, records }) => ({
-      code,
-      message: withNames(parts, message),
-      ...(records === undefined ? {} : { records }),
-    })),
+    waiting: withCounts(pending).map((each) => described(parts, 'waiting', each)),
+    alarms: alarmsOf(node).map(({ member, countsLive, ...each }) =>
+      described(parts, 'alarm', each),
+    ),
     ...(parts.hostWarnings.length === 0 ? {} : { warnings: parts.hostWarnings }),
     ...migrationsInForce(parts),
   };
+}
+
+/** With names in its message, and with the advice of the catalogue. */
+function described<Told extends Waiting>(
+  parts: Parts,
+  kind: 'alarm' | 'waiting',
+  told: Told,
+): Told & StatusAdvice {
+  return { ...told, message: withNames(parts, told.message), ...adviceFor(kind, told.code) };
+}
+
+function routeWaiting({
+  prefix,
+  reason: detail,
+  isRefused,
+}: Parts['routeProblems'][number]): Waiting {
+  if (prefix === '') return waiting('route-refused', 'all', { detail });
+  return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
 }
 
 function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
@@ -148,14 +155,13 @@ function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStat
 
 function waitingForHeld({ heldProblem }: Parts): Status['waiting'] {
   if (heldProblem === undefined) return [];
-  const message = `to see whether old containers still use their fenced addresses. ${heldProblem} Release those of ended containers with "hedgerow migration release ADDRESS"`;
-  return [{ code: 'migration', message }];
+  return [waiting('migration', 'cannot-observe', { detail: heldProblem })];
 }
 
 function forwarding({ options, pools }: Parts): Status['waiting'] {
   if (options.routes !== 'host-gw') return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
-  return forwardingProblems(routed).map((message) => ({ code: 'forwarding', message }));
+  return forwardingProblems(routed);
 }
 
 /** A member id, whoever has it. */

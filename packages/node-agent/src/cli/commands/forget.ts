@@ -1,5 +1,6 @@
 /** `hedgerow forget`: the operator's word that a member is off for good. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { askAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
 import {
@@ -60,7 +61,8 @@ export const forget: CommandSpec = {
     if (!plans.ok) return plans;
     const [first] = plans.value;
     const runs = plans.value.find(({ isConnected, isGone }) => isConnected && !(unsafe && isGone));
-    if (runs !== undefined) return refuse('connected', connectedText(runs));
+    if (runs !== undefined)
+      return refusal('connected', 'forget', { member: runs.name || shortId(runs.member) });
     const { member } = first;
     // Before anybody is asked, since a key that is not there ends it.
     const orders = unsafe
@@ -102,13 +104,6 @@ async function ordersOf(
   return ok({ unsafe: { orders: orders.map(inText) } });
 }
 
-function connectedText({ name, member }: ForgetReport): string {
-  return (
-    `${name || shortId(member)} runs and is connected to this node; nothing was changed. ` +
-    'To take it out, run "hedgerow leave" there. If it cannot leave, power it off, then forget it.'
-  );
-}
-
 async function plansOf(
   { config }: CommandContext,
   members: readonly string[],
@@ -147,11 +142,8 @@ async function untilDone(
     return refuse('refused', `Not forgotten: ${report.message}.${after}`);
   }
   if (report.state === 'running') {
-    return refuse(
-      'timeout',
-      `Not done within ${timeout}; it waits ${report.message ?? 'for its guardians'}. The agent goes on with it ` +
-        'for as long as it runs; the same command again waits for the end.',
-    );
+    const detail = report.message ?? 'its guardians have not answered yet';
+    return refusal('timeout', 'forget', { timeout, detail });
   }
   return ok(report);
 }

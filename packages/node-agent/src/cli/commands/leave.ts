@@ -1,6 +1,7 @@
 /** `hedgerow leave`: takes this node, or another one, out of the cluster for good. */
 import { existsSync } from 'node:fs';
 import { type Result, refuse } from '@hedgerow/core';
+import { identityOf, refusal } from '@hedgerow/core/internal/diagnostics';
 import { askAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type LeaveReport,
   type NamedMember,
   shortId,
-  withoutCounts,
 } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
@@ -64,11 +64,7 @@ export const leave: CommandSpec = {
     if (!last.ok) return last;
     if (last.value.message !== undefined) return refuse('quarantined', last.value.message);
     if (last.value.state !== 'left') {
-      return refuse(
-        'timeout',
-        `Not done within ${timeout}. The node goes on leaving while its agent runs; the same command again ` +
-          'waits for the end.',
-      );
+      return refusal('timeout', 'leave', { timeout });
     }
     if (!(await untilEnded(config, endingMs))) {
       io.err('warning: the agent of this node still runs. Stop it before another one is started.');
@@ -107,9 +103,9 @@ function progress({ config, io }: CommandContext): () => Promise<Result<LeaveRep
   const told = new Set<string>();
   return async () => {
     const answer = await askAgent<LeaveReport>(config.run, '/v1/leave');
-    for (const { message } of answer.ok ? answer.value.waiting : []) {
-      const about = withoutCounts(message);
-      if (!told.has(about)) io.err(`waiting ${message}`);
+    for (const each of answer.ok ? answer.value.waiting : []) {
+      const about = identityOf(each);
+      if (!told.has(about)) io.err(`waiting: ${each.message}`);
       told.add(about);
     }
     return answer;

@@ -1,5 +1,6 @@
 /** `hedgerow rejoin TOKEN`: the way back of a machine that was forgotten, or has left. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { askAgent } from '../../api/index.ts';
 import { nodeOptions } from '../../config/index.ts';
 import type { Status } from '../../report/index.ts';
@@ -9,9 +10,6 @@ import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
 import { ignoreLiveOption } from './init.ts';
 import { otherCluster, revokedText, sayJoined } from './join.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
-
-const leavingText =
-  'This node is leaving its cluster, and its agent stops once others have all that it owns: "hedgerow status" shows what it waits for. Say this again after that.';
 
 /** May be said at each start of a machine: a member that lives is left alone. */
 export const rejoin: CommandSpec = {
@@ -33,7 +31,7 @@ export const rejoin: CommandSpec = {
     if (!usable.ok) return usable;
     const status = await askAgent<Status>(config.run, '/v1/status');
     if (status.ok) {
-      if (status.value.state === 'leaving') return refuse('leaving', leavingText);
+      if (status.value.state === 'leaving') return refusal('leaving', 'rejoin', {});
       const other = await otherCluster(context, status.value.network, token);
       return other ?? sayRunning(context, status.value);
     }
@@ -73,21 +71,9 @@ function sayRunning(context: CommandContext, { member, network, alarms }: Status
   const end = alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
   if (end?.code === 'revoked') return refuse('revoked', revokedText);
   if (alarms.some(({ code }) => code === 'rolled-back'))
-    return refuse('rolled-back', wentBack(member));
+    return refusal('rolled-back', 'rejoin', { member });
   if (end === undefined) return sayWell(context, { member, network });
-  return refuse(
-    'agent-runs',
-    `The agent of this node still runs, and says: ${end.message}. Stop it, then say this again. An agent that is started with ` +
-      '--rejoin does all that by itself.',
-  );
-}
-
-/** To somebody whose node has the disk of an earlier time, and was not forgotten. */
-function wentBack(member: string): string {
-  return (
-    `The disk of this node went back in time, and nobody forgot it yet. Stop its agent, move its state directory away, say "hedgerow join" with a ` +
-    `new token, and "hedgerow forget ${member} --unsafe" on another member.`
-  );
+  return refusal('agent-runs', 'rejoin', { detail: end.message });
 }
 
 function sayWell(

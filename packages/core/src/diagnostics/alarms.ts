@@ -1,0 +1,244 @@
+/** Alarms: conditions that need an operator. Each stays raised until its cause is gone. */
+import { forceForget, joinAnew } from './phrases.ts';
+import type { Catalogue, None } from './types.ts';
+
+type Block = { readonly pool: string; readonly prefix: string };
+type Peer = { readonly member: string };
+
+/** The arguments of each cause of each alarm. `start` is the random id of one start of an agent. */
+export interface AlarmArguments {
+  dispute: {
+    'granted-twice': Peer & Block & { readonly records: readonly string[] };
+    'invalid-grant': Peer & Block;
+    'invalid-recovered-grant': Peer & Block;
+  };
+  'rolled-back': {
+    'own-grant-lost': Peer & Block;
+    'own-pool-lost': Peer;
+    'own-transfers-lost': Peer;
+    'peer-ahead': Peer & { readonly accepted: number; readonly granted: number };
+    'peer-behind': Peer & { readonly accepted: number; readonly acknowledged: number };
+    'counter-reused': Peer & { readonly prefix: string };
+    'donor-refuses': Peer & { readonly detail: string };
+  };
+  wiped: { block: Block; entries: Block; notes: Block };
+  storage: { 'write-failed': { readonly detail: string } };
+  clone: {
+    'seen-by-guardian': Peer & { readonly start: string };
+    'register-written': { readonly start: string; readonly ownStart: string };
+    'no-hello': None;
+    'machine-changed': { readonly detail: string };
+  };
+  frozen: { 'conflicting-writes': { readonly proposer: string } };
+  forgotten: { forgotten: None; 'force-forgotten': None };
+  abstains: { 'unknown-start': { readonly start: string } };
+  strays: { 'blocks-not-owned': None };
+  revoked: { revoked: None };
+}
+
+const checkPeer = (member: string): string =>
+  `Check whether ${member} was cloned or restored from a snapshot. If it cannot be trusted, run \`hedgerow member revoke ${member} --authority-key FILE\``;
+
+const rolledBack = (evidence: string): string =>
+  `this node's state was rolled back: ${evidence}. It allocates no new addresses. Stop its containers and agent, ${joinAnew}; then force-forget its old id on another member`;
+
+const replaceRestored = `Stop the restored node's containers and agent, ${joinAnew}`;
+
+const acceptLoss =
+  'The block is closed; new containers get addresses only while this node has other blocks. Stop all containers on this node, then run `hedgerow run-dir accept-loss` or reboot';
+
+const stopCopy = `Stop the copy, ${joinAnew}`;
+
+const rejoin =
+  'other nodes now own its address space, and it allocates no new addresses. Stop its containers and agent, then run `hedgerow rejoin TOKEN` to add the machine as a new member';
+
+/** All alarms. */
+export const alarms: Catalogue<AlarmArguments> = {
+  dispute: {
+    title: 'Address ownership is disputed',
+    severity: 'critical',
+    impact:
+      'No node allocates from the disputed addresses. Running containers keep theirs; do not request fixed addresses there.',
+    steps: [
+      'Run `hedgerow dispute ls` to see which member granted the addresses twice, and to whom.',
+      'If that member is compromised, run `hedgerow member revoke NAME --authority-key FILE`.',
+      'Run `hedgerow dispute end --authority-key FILE` on any node.',
+    ],
+    runbook: 'docs/runbooks/dispute.md',
+    messages: {
+      'granted-twice': ({ member, pool, prefix }) =>
+        `${member} granted ${prefix} of pool ${pool} twice. No node allocates from these addresses; running containers keep theirs. Run \`hedgerow dispute ls\`, then \`hedgerow dispute end --authority-key FILE\``,
+      'invalid-grant': ({ member, pool, prefix }) =>
+        `${member} granted ${prefix} of pool ${pool}, which it does not own or has already granted. This node rejected the grant. ${checkPeer(member)}`,
+      'invalid-recovered-grant': ({ member, pool, prefix }) =>
+        `the register of ${member} holds a grant of ${prefix} of pool ${pool}, which ${member} did not own. This node rejected the grant. ${checkPeer(member)}`,
+    },
+  },
+  'rolled-back': {
+    title: "A node's state was rolled back",
+    severity: 'critical',
+    impact:
+      'The restored node may hold addresses that it has since granted to others. It stops allocating once it detects this, and the two nodes transfer no space.',
+    steps: [
+      'Find the node whose state directory was restored from a snapshot or backup: this one, or the member that the message names.',
+      `${replaceRestored}.`,
+      `On another member, remove its old id: ${forceForget}.`,
+    ],
+    runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
+    messages: {
+      'own-grant-lost': ({ member, pool, prefix }) =>
+        rolledBack(
+          `it granted ${prefix} of pool ${pool} to ${member}, but its database still holds it`,
+        ),
+      'own-pool-lost': () => rolledBack('it added a pool that its database does not have'),
+      'own-transfers-lost': ({ member }) =>
+        rolledBack(`${member} has records of transfers that this node's database lacks`),
+      'peer-ahead': ({ member, accepted, granted }) =>
+        `${member} reports ${accepted} grants accepted from this node, which has made only ${granted}: the state of one of the two was rolled back. This node grants it no more space. ${replaceRestored}`,
+      'peer-behind': ({ member, accepted, acknowledged }) =>
+        `the state of ${member} was rolled back: it acknowledged ${acknowledged} grants from this node and now knows of ${accepted}. This node grants it no more space. ${replaceRestored}`,
+      'counter-reused': ({ member, prefix }) =>
+        `the state of ${member} was rolled back: it reused the number of an earlier grant for ${prefix}. This node rejected the grant. ${replaceRestored}`,
+      'donor-refuses': ({ member, detail }) =>
+        `${member} refuses to grant space to this node (${detail}): the state of one of the two was rolled back. ${replaceRestored}`,
+    },
+  },
+  wiped: {
+    title: 'The run directory lost allocation records',
+    severity: 'critical',
+    impact:
+      'The affected blocks are closed and the node transfers no space. Running containers keep their addresses; new ones get addresses until the reserve is used up.',
+    steps: [
+      'Stop all containers on this node, or drain it.',
+      'Run `hedgerow run-dir accept-loss`, or reboot the machine.',
+      'Exclude the run directory from cleanup jobs such as systemd-tmpfiles.',
+    ],
+    runbook: 'docs/runbooks/lost-run-directory.md',
+    messages: {
+      block: ({ pool, prefix }) =>
+        `block ${prefix} of pool ${pool} was deleted from the run directory, and containers may still use its addresses. ${acceptLoss}`,
+      entries: ({ pool, prefix }) =>
+        `allocation records of block ${prefix} of pool ${pool} were deleted from the run directory, so addresses in use may look free. ${acceptLoss}`,
+      notes: ({ pool, prefix }) =>
+        `the run directory was removed or replaced since boot, and containers may still use addresses of block ${prefix} of pool ${pool}. ${acceptLoss}`,
+    },
+  },
+  storage: {
+    title: 'The state database cannot be written',
+    severity: 'critical',
+    impact:
+      'The node cannot open blocks or transfer space. It still allocates from its open blocks, and nothing that depends on the failed write was sent or used.',
+    steps: [
+      'Check the file system of the state directory: `df -h /var/lib/hedgerow`.',
+      'Free space or repair the disk. Do not delete or restore files in the state directory.',
+      'The agent retries automatically; confirm with `hedgerow status`.',
+    ],
+    runbook: 'docs/runbooks/storage-failure.md',
+    messages: {
+      'write-failed': ({ detail }) =>
+        `a write to the state database failed (${detail}). This node cannot open blocks or transfer space. Free space on the disk of the state directory, or repair it; the agent retries automatically`,
+    },
+  },
+  clone: {
+    title: "Two agents may be using this node's key",
+    severity: 'critical',
+    impact:
+      'Two agents with one key could allocate the same addresses, so the later or suspect one allocates none.',
+    steps: [
+      'Find the other machine with this state directory, such as a cloned VM or a copied disk.',
+      `${stopCopy}.`,
+      'Restart the agent of the original to clear the alarm.',
+      'If only the machine id changed and the old machine is permanently off, run `hedgerow agent --adopt` once instead.',
+    ],
+    runbook: 'docs/runbooks/clone.md#alarm-clone',
+    messages: {
+      'seen-by-guardian': ({ member, start }) =>
+        `guardian ${member} is in contact with another agent that uses this node's key (start ${start}). Both could allocate the same addresses. ${stopCopy}`,
+      'register-written': ({ start, ownStart }) =>
+        `another agent with this node's key wrote to its register (start ${start}; this one is ${ownStart}). This agent allocates no new addresses. ${stopCopy}`,
+      'no-hello': () =>
+        `a connected member ignores this agent, probably because it is talking to another agent with this node's key. This agent cannot become ready. ${stopCopy}. Do not start it with \`alone\`: that would duplicate addresses`,
+      'machine-changed': ({ detail }) =>
+        `${detail}: this may be a copy of a running node, so it allocates no new addresses. If the original is permanently off, start the agent once with \`adopt\`. Otherwise stop this agent, ${joinAnew}`,
+    },
+  },
+  frozen: {
+    title: "This node's register is frozen",
+    severity: 'critical',
+    impact: 'The register accepts no more writes, and the node allocates no new addresses.',
+    steps: [
+      "Find both agents that use the proposer's key. Stop them, and the containers and agent of this node.",
+      `On another member, remove this node: \`hedgerow forget NAME\`, and when that is refused, ${forceForget}.`,
+      `On this machine, ${joinAnew}.`,
+    ],
+    runbook: 'docs/runbooks/clone.md#alarm-frozen',
+    messages: {
+      'conflicting-writes': ({ proposer }) =>
+        `${proposer} signed two values for this node's register under one ballot, so two agents probably share its key. The register is frozen and this node allocates no new addresses. Stop the copy; then stop this node, ${joinAnew}`,
+    },
+  },
+  forgotten: {
+    title: 'This node was removed from the cluster',
+    severity: 'critical',
+    impact:
+      'Other nodes own its address space and may allocate addresses that its containers still use. It allocates no new addresses.',
+    steps: [
+      'Stop the containers of this node, then its agent. `hedgerow addr ls` lists them.',
+      'On another member, run `hedgerow token create`.',
+      'On this machine, run `hedgerow rejoin TOKEN` and start the agent.',
+    ],
+    runbook: 'docs/runbooks/returning-node.md',
+    messages: {
+      forgotten: () => `this node was forgotten (removed from the cluster): ${rejoin}`,
+      'force-forgotten': () => `this node was force-forgotten by an operator: ${rejoin}`,
+    },
+  },
+  abstains: {
+    title: 'This node has stopped voting as a guardian',
+    severity: 'warning',
+    impact:
+      'The node allocates normally. The registers that it guarded have one vote fewer until their owners move them to a new epoch.',
+    steps: [
+      'Make sure that no copy of this node is running.',
+      'Restart the agent to clear the alarm.',
+      'Wait 10 minutes before you restore another node.',
+    ],
+    runbook: 'docs/runbooks/restored-disk.md#alarm-abstains',
+    messages: {
+      'unknown-start': ({ start }) =>
+        `this node's disk was rolled back, or a copy of it ran elsewhere: an unknown start (${start}) wrote its register. It reloaded its state from its guardians and stopped voting for other nodes. Make sure that no copy is running, then restart the agent`,
+    },
+  },
+  strays: {
+    title: 'Containers use addresses that this node does not own',
+    severity: 'critical',
+    impact:
+      'The owner of these blocks may allocate the same addresses. This node allocates no new addresses from them.',
+    steps: [
+      'Run `hedgerow addr ls` to find the containers.',
+      'Stop them. When restarted, they get addresses that this node owns.',
+      'Until then, do not run `hedgerow forget NAME --now` for the previous owner.',
+    ],
+    runbook: 'docs/runbooks/orphaned-allocations.md',
+    messages: {
+      'blocks-not-owned': () =>
+        'containers use addresses in blocks that this node does not own, after a rejoin, a disk rollback or a dispute resolution. The owner may allocate them again. Find the containers with `hedgerow addr ls` and restart them',
+    },
+  },
+  revoked: {
+    title: "This node's membership was revoked",
+    severity: 'critical',
+    impact:
+      'Other members reject its connections and remove their routes to it. Running containers keep their addresses; it allocates no new ones.',
+    steps: [
+      'Stop the containers of this node, then its agent.',
+      'On the node of an operator, run `hedgerow forget NAME` to reclaim its address space.',
+      `If the machine can be trusted again, ${joinAnew} with a new token.`,
+    ],
+    runbook: 'docs/runbooks/compromised-node-or-key.md#a-compromised-node',
+    messages: {
+      revoked: () =>
+        `an authority revoked this node's membership. Running containers keep their addresses; it allocates no new ones. Stop its containers and agent. To add the machine again, ${joinAnew} with a new token`,
+    },
+  },
+};

@@ -1,0 +1,99 @@
+/** Why a donor refuses a request for space. The text travels to the requester, which shows it under the waiting code `space`. */
+import type { Catalogue, None } from './types.ts';
+
+/** The arguments of each cause of each reason. */
+export interface GrantRefusalArguments {
+  'no-reserve': { empty: None; kept: None; 'not-a-block': None; 'in-use': None; fragmented: None };
+  quota: { pool: None; partners: { readonly limit: number }; published: None };
+  'too-fast': { 'rate-limit': None };
+  'not-ready': {
+    donor: None;
+    'requester-removed': None;
+    'fence-unconfirmed': None;
+    rereading: None;
+  };
+  'unknown-pool': { name: { readonly pool: string } };
+  'rolled-back': {
+    ahead: { readonly accepted: number; readonly granted: number };
+    behind: { readonly accepted: number; readonly acknowledged: number };
+  };
+}
+
+const runbook = 'docs/runbooks/full-pool.md#why-a-donor-refuses';
+const impact = 'The requester asks other members and retries later.';
+
+/** All of them. */
+export const grantRefusals: Catalogue<GrantRefusalArguments> = {
+  'no-reserve': {
+    title: 'The donor has no space to grant',
+    severity: 'info',
+    impact,
+    steps: ['If all donors answer this, run `hedgerow pool add NAME=CIDR --authority-key FILE`.'],
+    runbook,
+    messages: {
+      empty: () => 'nothing left in reserve',
+      kept: () => 'the donor needs its remaining reserve',
+      'not-a-block': () => 'the requested prefix is not a block of this pool',
+      'in-use': () => 'the requested block is in use on the donor, or was until now',
+      fragmented: () => "the donor's space is too fragmented",
+    },
+  },
+  quota: {
+    title: 'The grant would exceed a limit',
+    severity: 'warning',
+    impact,
+    steps: [
+      'To lift the quota of a pool, run `hedgerow pool set NAME quota=100% --authority-key FILE`.',
+    ],
+    runbook,
+    messages: {
+      pool: () => 'the requester has reached its quota of this pool',
+      partners: ({ limit }) => `the donor has reached its limit of ${limit} trading partners`,
+      published: () => 'the donor has used half of its publishing limit and makes no more grants',
+    },
+  },
+  'too-fast': {
+    title: 'The requester is rate-limited',
+    severity: 'info',
+    impact,
+    steps: ['No action is needed.'],
+    runbook,
+    messages: { 'rate-limit': () => 'too many requests in a short time' },
+  },
+  'not-ready': {
+    title: 'The donor cannot grant now',
+    severity: 'info',
+    impact,
+    steps: ['If it lasts, run `hedgerow status` on both nodes.'],
+    runbook,
+    messages: {
+      donor: () => 'the donor is not ready to write',
+      'requester-removed': () => 'the requester was forgotten or has left',
+      // An agent that is too old for migrations shows this text in its status.
+      'fence-unconfirmed': () =>
+        'the pool is being migrated, and this node has not confirmed the fence; if that lasts, upgrade its agent',
+      rereading: () => 'the donor is reading its register again',
+    },
+  },
+  'unknown-pool': {
+    title: 'The donor does not know the pool yet',
+    severity: 'info',
+    impact,
+    steps: ['If it lasts, compare `hedgerow pool ls` on both nodes.'],
+    runbook,
+    messages: { name: ({ pool }) => `the donor has no pool named ${pool}` },
+  },
+  'rolled-back': {
+    title: 'The two nodes count different grants',
+    severity: 'warning',
+    impact,
+    steps: ['Run `hedgerow status` on both nodes and look for the alarm `rolled-back`.'],
+    runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
+    messages: {
+      ahead: ({ accepted, granted }) =>
+        `the requester reports ${accepted} accepted grants, but the donor has made only ${granted}`,
+      behind: ({ accepted, acknowledged }) =>
+        `the requester knows of ${accepted} grants, but has acknowledged ${acknowledged}`,
+    },
+  },
+};

@@ -1,0 +1,19 @@
+/**
+ * The catalogue of alarms, waiting codes and refusals. Status, logs, the live map, the alert rules and the reference page render from it.
+ * The CNI plugin must not import it: the agent passes finished messages to the plugin through the run directory.
+ * @module
+ */
+export { type AlarmArguments, alarms } from './alarms.ts';
+export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
+export { type RefusalArguments, refusals } from './refusals.ts';
+export {
+  adviceFor,
+  alarm,
+  grantRefusal,
+  identityOf,
+  notForgotten,
+  refusal,
+  waiting,
+} from './render.ts';
+export type { Advice, Catalogue, Diagnostic } from './types.ts';
+export { type Allocation, type WaitingArguments, waits } from './waiting.ts';

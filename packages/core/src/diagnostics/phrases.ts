@@ -1,0 +1,26 @@
+/** Phrases that several messages share. */
+
+/** The most members that one message names. */
+const maxNamed = 8;
+
+/** "a, b", or "a, b, ... and 3 more". */
+export function names(members: readonly string[]): string {
+  const more = members.length - maxNamed;
+  return members.slice(0, maxNamed).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+/** "1 block", "2 blocks". */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** How a machine becomes a new member when its state cannot be used any more. */
+export const joinAnew: string = 'move its state directory away and run `hedgerow join TOKEN`';
+
+/** The command that removes members whose registers have lost their quorum. */
+export const forceForget: string = '`hedgerow forget NAME --unsafe --authority-key FILE`';
+
+/** Why a member that guardians can still reach is not forgotten. */
+export function stillRunning(member: string, guardians: readonly string[]): string {
+  return `${member} is still running: it is in contact with ${names(guardians)}, and may be partitioned from this node only. Run \`hedgerow leave\` on it, or power it off, wait three heartbeats (3 minutes by default) and run \`hedgerow forget ${member}\` again`;
+}

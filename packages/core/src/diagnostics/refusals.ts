@@ -1,0 +1,210 @@
+/**
+ * Refusals of operator commands that the state of the node or the cluster causes. A refusal of bad input is worded by the parser
+ * that finds it.
+ */
+import { forceForget, joinAnew, names, stillRunning } from './phrases.ts';
+import type { Catalogue, None } from './types.ts';
+
+type Peer = { readonly member: string };
+type Members = { readonly members: readonly string[] };
+type Socket = { readonly socket: string };
+type Timeout = { readonly timeout: string };
+type Detail = { readonly detail: string };
+
+/** The arguments of each cause of each refusal. `detail` is the message of another diagnostic. */
+export interface RefusalArguments {
+  refused: {
+    self: None;
+    unknown: Peer;
+    ended: None;
+    starting: None;
+    quarantined: None;
+    connected: Peer;
+    'still-running': Peer & { readonly seenBy: readonly string[] };
+    'no-heir': Peer & {
+      readonly heir: string;
+      readonly quorum: number;
+      readonly guardians: number;
+      readonly reachable: number;
+    };
+    'not-operator': { readonly operators: readonly string[] };
+    frozen: Peer;
+    'never-started': Peer;
+    'no-guardians': Peer;
+    'not-signed': None;
+    'census-running': None;
+    'quorum-reachable': Peer;
+    'census-incomplete': Members;
+  };
+  connected: { forget: Peer };
+  timeout: { forget: Timeout & Detail; leave: Timeout };
+  alone: { leave: None };
+  quarantined: { leave: Detail & { readonly isForgotten: boolean } };
+  left: { start: None };
+  leaving: { rejoin: None };
+  'agent-runs': { rejoin: Detail };
+  'rolled-back': { rejoin: Peer };
+  'agent-down': {
+    'not-running': Socket;
+    failed: Socket & Detail;
+    'no-permission': Socket;
+    ended: None;
+  };
+}
+
+const orOtherDirectory = 'name its run directory with --run';
+
+/** All of them. Messages of `refused` are embedded in a sentence; the others are whole sentences. */
+export const refusals: Catalogue<RefusalArguments> = {
+  refused: {
+    title: 'The member was not forgotten',
+    severity: 'warning',
+    impact: 'The member keeps its address space.',
+    steps: ['Remove the cause that the message names, then run `hedgerow forget NAME` again.'],
+    runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
+    messages: {
+      self: () => 'a node cannot forget itself: run `hedgerow leave` instead',
+      unknown: ({ member }) =>
+        `no member ${member} is known here: \`hedgerow member ls\` lists them`,
+      ended: () =>
+        'this node has left its cluster or was forgotten, so it cannot take over space: run the command on another member',
+      starting: () =>
+        'this node has not read its own register yet: try again later. If it waits for members that are permanently off, name all of them in one command with `unsafe`',
+      quarantined: () => 'this node is in quarantine: run the command on another member',
+      connected: ({ member }) =>
+        `${member} is connected right now: run \`hedgerow leave\` on it, or power it off first`,
+      'still-running': ({ member, seenBy }) => stillRunning(member, seenBy),
+      'no-heir': ({ member, heir, quorum, guardians, reachable }) =>
+        `${heir} cannot take over the space of ${member}: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Forget the other permanently stopped members first, or all of them at once with \`unsafe\``,
+      'not-operator': ({ operators }) =>
+        `only an operator or an authority may forget a member: ${operators.length === 0 ? '' : `run it on ${operators.join(' or ')}, or `}pass an authority key with \`authorityKey\``,
+      frozen: ({ member }) =>
+        `the register of ${member} is frozen, because two values were signed under one ballot: run ${forceForget}`,
+      'never-started': ({ member }) =>
+        `${member} was admitted but has never started, as far as this node knows, so it owns nothing: remove it with \`hedgerow member revoke\``,
+      'no-guardians': ({ member }) =>
+        `no guardians are known for ${member}, so only its own disk records what it owned: start it and run \`hedgerow leave\` on it, or, if that disk is lost, forget it with \`unsafe\``,
+      'not-signed': () =>
+        "no authority of this cluster signed the order for this node as the heir: pass an authority's key with `authorityKey`",
+      'census-running': () => 'another census is running on this node: wait until it ends',
+      'quorum-reachable': ({ member }) =>
+        `a quorum of the guardians of ${member} is reachable: forget it without \`unsafe\` first`,
+      'census-incomplete': ({ members }) =>
+        `${names(members)} cannot be reached, and every remaining member must answer: bring them back, forget them first, or name them too if their guardians are also lost`,
+    },
+  },
+  connected: {
+    title: 'The member is still connected',
+    severity: 'info',
+    impact: 'Nothing was changed. Forgetting a running node would duplicate its addresses.',
+    steps: [
+      'Run `hedgerow leave` on the member, or power it off and run `hedgerow forget NAME` again.',
+    ],
+    runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
+    messages: {
+      forget: ({ member }) =>
+        `${member} is running and connected to this node; nothing was changed. To remove it, run \`hedgerow leave\` on it. If it cannot leave, power it off, then forget it.`,
+    },
+  },
+  timeout: {
+    title: 'The command stopped waiting',
+    severity: 'info',
+    impact: 'The agent continues the operation for as long as it runs.',
+    steps: [
+      'Run `hedgerow status` to see what it waits for, and repeat the command to wait again.',
+    ],
+    runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
+    messages: {
+      forget: ({ timeout, detail }) =>
+        `Not done within ${timeout}: ${detail}. The agent keeps trying while it runs; repeat the command to wait for the result.`,
+      leave: ({ timeout }) =>
+        `Not done within ${timeout}. The node continues to leave while its agent runs; repeat the command to wait for the result.`,
+    },
+  },
+  alone: {
+    title: 'The last member cannot leave',
+    severity: 'info',
+    impact: 'Nothing was changed.',
+    steps: ['To shut down the cluster, stop the agent and remove its state directory.'],
+    runbook: 'docs/OPERATIONS.md#a-machine-is-retired',
+    messages: {
+      leave: () =>
+        "No other member exists to take over this node's space; nothing was changed. To shut down the whole cluster, stop the agent and remove its state directory.",
+    },
+  },
+  quarantined: {
+    title: 'A quarantined node cannot leave',
+    severity: 'warning',
+    impact: 'The node hands over no space, because other nodes may already own it.',
+    steps: ['Run `hedgerow status` and follow the steps of the alarm.'],
+    runbook: 'docs/runbooks/node-not-ready.md#the-node-is-quarantined',
+    messages: {
+      leave: ({ detail, isForgotten }) =>
+        `This node is in quarantine, so it cannot hand over its space and has not left: ${detail}.${isForgotten ? '' : ' To remove it instead, power it off and run `hedgerow forget NAME` on another member.'}`,
+    },
+  },
+  left: {
+    title: 'The node has left its cluster',
+    severity: 'info',
+    impact: 'The agent does not start with this state directory, and containers get no addresses.',
+    steps: ['Run `hedgerow rejoin TOKEN` with a new token, then start the agent.'],
+    runbook: 'docs/runbooks/returning-node.md',
+    messages: {
+      start: () =>
+        'This node has left its cluster, and other nodes own its address space. Run `hedgerow rejoin TOKEN` to add this machine as a new member.',
+    },
+  },
+  leaving: {
+    title: 'The node has not finished leaving',
+    severity: 'info',
+    impact: 'Nothing was changed.',
+    steps: ['Wait until `hedgerow leave` finishes, then repeat the command.'],
+    runbook: 'docs/OPERATIONS.md#a-machine-is-retired',
+    messages: {
+      rejoin: () =>
+        'This node is leaving its cluster, and its agent stops once others own all of its space. `hedgerow status` shows what it waits for. Repeat this command afterwards.',
+    },
+  },
+  'agent-runs': {
+    title: 'The agent must be stopped first',
+    severity: 'info',
+    impact: 'Nothing was changed.',
+    steps: ['Stop the agent, then run `hedgerow rejoin TOKEN` again.'],
+    runbook: 'docs/runbooks/returning-node.md',
+    messages: {
+      rejoin: ({ detail }) =>
+        `The agent of this node still runs, and reports: ${detail}. Stop it, then repeat this command. With \`hedgerow agent --rejoin FILE\` the agent does this automatically.`,
+    },
+  },
+  'rolled-back': {
+    title: 'A rolled-back node cannot rejoin',
+    severity: 'warning',
+    impact: 'Nothing was changed. The old member still owns its address space.',
+    steps: [`Stop the agent, ${joinAnew}.`, `On another member, run ${forceForget}.`],
+    runbook: 'docs/runbooks/restored-disk.md#alarm-rolled-back',
+    messages: {
+      rejoin: ({ member }) =>
+        `This node's state was rolled back, and the node has not been forgotten yet. Stop its agent, ${joinAnew}. Then run \`hedgerow forget ${member} --unsafe --authority-key FILE\` on another member.`,
+    },
+  },
+  'agent-down': {
+    title: 'The agent does not answer',
+    severity: 'warning',
+    impact:
+      'Running containers keep their addresses. New ones get addresses from the open blocks for half the hold-down (12 h by default).',
+    steps: [
+      'Run `hedgerow doctor`, which works without an agent.',
+      'Start the agent: `systemctl start hedgerow`, or `hedgerow agent`.',
+    ],
+    runbook: 'docs/runbooks/node-not-ready.md#the-agent-is-down',
+    messages: {
+      'not-running': ({ socket }) =>
+        `No agent runs here: nothing answers on ${socket}. Start it with "hedgerow agent", after "hedgerow init" or "hedgerow join" on a node that is in no cluster yet, or ${orOtherDirectory}.`,
+      failed: ({ socket, detail }) =>
+        `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} Resolve that and start it with "hedgerow agent", or ${orOtherDirectory}.`,
+      'no-permission': ({ socket }) =>
+        `Only the agent's user may use ${socket}. Run this as that user.`,
+      ended: () => 'The agent stopped, which ended its event stream.',
+    },
+  },
+};

@@ -1,0 +1,88 @@
+/** Turns a code, a cause and typed arguments into a diagnostic, and finds the advice for a code. */
+import { type Refusal, refuse } from '../result.ts';
+import { type AlarmArguments, alarms } from './alarms.ts';
+import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
+import { type RefusalArguments, refusals } from './refusals.ts';
+import type { Advice, Catalogue, Diagnostic } from './types.ts';
+import { type WaitingArguments, waits } from './waiting.ts';
+
+/** Accepts only a cause of the given code, and only the arguments of that cause. */
+type Render<Codes, More = unknown> = <
+  Code extends keyof Codes & string,
+  Cause extends keyof Codes[Code] & string,
+>(
+  code: Code,
+  cause: Cause,
+  args: Codes[Code][Cause],
+) => Diagnostic<Code> & More;
+
+/** `lifted`: arguments that are also top-level fields of the result, where a cause has them. */
+function renderer<Codes, More>(
+  catalogue: Catalogue<Codes>,
+  lifted: readonly (keyof More & string)[] = [],
+): Render<Codes, More> {
+  return (code, cause, typed) => {
+    const args = typed as Diagnostic['args'];
+    const message = catalogue[code].messages[cause](typed);
+    const fields = lifted.flatMap((name) => (name in args ? [[name, args[name]]] : []));
+    return { code, cause, args, message, ...(Object.fromEntries(fields) as More) };
+  };
+}
+
+/** An alarm. */
+export const alarm: Render<
+  AlarmArguments,
+  { readonly member?: string; readonly records?: readonly string[] }
+> = renderer(alarms, ['member', 'records']);
+
+/** Something that the node waits for. */
+export const waiting: Render<
+  WaitingArguments,
+  { readonly member?: string; readonly pool?: string }
+> = renderer(waits, ['member', 'pool']);
+
+/** A donor's answer to a request that it does not serve. */
+export const grantRefusal: Render<GrantRefusalArguments> = renderer(grantRefusals);
+
+/** The failed result of an operator's command. */
+export function refusal<
+  Code extends keyof RefusalArguments,
+  Cause extends keyof RefusalArguments[Code],
+>(
+  code: Code,
+  cause: Cause,
+  args: RefusalArguments[Code][Cause],
+): { readonly ok: false; readonly error: Refusal<Code> } {
+  return refuse(code, refusals[code].messages[cause](args));
+}
+
+/** Why a member is not forgotten, as the text that travels between nodes and ends in the refusal `refused`. */
+export function notForgotten<Cause extends keyof RefusalArguments['refused']>(
+  cause: Cause,
+  args: RefusalArguments['refused'][Cause],
+): string {
+  return refusal('refused', cause, args).error.message;
+}
+
+/** The advice for an alarm or a waiting code; undefined for a code that this version does not know. */
+export function adviceFor(kind: 'alarm' | 'waiting', code: string): Advice | undefined {
+  const entries: Readonly<Record<string, Advice>> = kind === 'alarm' ? alarms : waits;
+  const entry = Object.hasOwn(entries, code) ? entries[code] : undefined;
+  if (entry === undefined) return undefined;
+  const { title, severity, impact, steps, runbook } = entry;
+  return { title, severity, impact, steps, runbook };
+}
+
+/** Arguments that say what a diagnostic is about. The others are measurements, which change while it lasts. */
+const subjects = ['member', 'pool', 'prefix', 'records', 'target', 'fault', 'path', 'setting'];
+
+/**
+ * A key that stays the same for as long as one condition lasts. A diagnostic without a cause, as agents of earlier releases report
+ * them, has nothing but its message to tell it from others.
+ */
+export function identityOf(
+  diagnostic: Pick<Diagnostic, 'code' | 'message'> & Partial<Diagnostic>,
+): string {
+  const { code, message, cause = message, args = {} } = diagnostic;
+  return JSON.stringify([code, cause, ...subjects.map((name) => args[name])]);
+}

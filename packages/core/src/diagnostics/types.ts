@@ -1,0 +1,40 @@
+/** The shape of a catalogue entry, and of a diagnostic that was rendered from one. */
+
+/** `critical`: act now. `warning`: act if it lasts. `info`: normally clears without action. */
+export type Severity = 'critical' | 'warning' | 'info';
+
+/** What an operator needs to know about a code, whatever its cause. Commands stand in backquotes. */
+export interface Advice {
+  readonly title: string;
+  readonly severity: Severity;
+  readonly impact: string;
+  readonly steps: readonly string[];
+  /** A page of the documentation, from the top of the repository, with an optional anchor. */
+  readonly runbook: string;
+}
+
+/**
+ * One entry for each code. `Codes` maps each code to its causes, and each cause to the type of its arguments.
+ *
+ * A message may be read alone, in a log or a kubelet event, so it says what happened, the impact and what to run. It starts in lower
+ * case and has no final period where callers embed it in a line. It names an option of the agent as the library does (`adopt`); the
+ * command line substitutes its flag.
+ */
+export type Catalogue<Codes> = {
+  readonly [Code in keyof Codes]: Advice & {
+    readonly messages: {
+      readonly [Cause in keyof Codes[Code]]: (args: Codes[Code][Cause]) => string;
+    };
+  };
+};
+
+/** The arguments of a cause that has none. */
+export type None = Readonly<Record<string, never>>;
+
+/** One occurrence of a code. Programs read `code`, `cause` and `args`; `message` is for people. */
+export interface Diagnostic<Code extends string = string> {
+  readonly code: Code;
+  readonly cause: string;
+  readonly args: Readonly<Record<string, unknown>>;
+  readonly message: string;
+}

@@ -1,0 +1,402 @@
+/** Waiting codes: what a node cannot do yet, and why. Most clear without an operator. */
+import { counted, forceForget, joinAnew, names, stillRunning } from './phrases.ts';
+import type { Catalogue, None } from './types.ts';
+
+type Peer = { readonly member: string };
+type Members = { readonly members: readonly string[] };
+type Block = { readonly pool: string; readonly prefix: string };
+type Detail = { readonly detail: string };
+type Quorum = { readonly quorum: number; readonly guardians: number; readonly reachable: number };
+type Shortage = { readonly pool: string; readonly free: number };
+
+/** Whether a node that has lost its quorum still allocates addresses. */
+export type Allocation = 'continues' | 'expires' | 'no-block' | 'quarantined';
+
+type Request = Shortage & {
+  /** The donor whose answer is outstanding. */
+  readonly asking?: string;
+  readonly donors: 'reachable' | 'unreachable' | 'none';
+  /** The bound on trading partners, once this node has reached it. */
+  readonly partnerLimit?: number;
+  readonly answers: readonly (Peer & Detail & { readonly freeBlocks?: number })[];
+};
+
+type RouteArguments = {
+  prefix: Detail & { readonly prefix: string };
+  several: Detail & { readonly count: number };
+};
+
+/** The arguments of each cause of each waiting code. `detail` is the text of a lower layer, or of another node. */
+export interface WaitingArguments {
+  start: {
+    'first-write': None;
+    listening: None;
+    'no-quorum': None;
+    'earlier-start': None;
+    'write-refused': None;
+    'guardians-lost': Members & Omit<Quorum, 'reachable'>;
+    doubted: Members;
+    confirmation: None;
+    'no-hello': None;
+    suspended: None;
+  };
+  storage: { retrying: None };
+  quorum: { unreachable: Quorum & { readonly allocation: Allocation } };
+  guardians: { unreachable: Members };
+  connection: {
+    failed: Detail & { readonly target: string; readonly fault: string };
+    'all-moved': None;
+  };
+  words: { 'no-announcement': Members };
+  space: { requesting: Request; storage: Shortage; migration: Shortage };
+  pieces: { fragmented: { readonly pool: string; readonly fragments: number } };
+  acknowledgement: {
+    grant: Peer & Block & { readonly counter: number; readonly isConnected: boolean };
+    several: Peer & { readonly count: number; readonly isConnected: boolean };
+  };
+  forget: {
+    'no-quorum': Peer & Quorum;
+    'no-own-quorum': Peer & Quorum;
+    'still-running': Peer & { readonly seenBy: readonly string[] };
+    'contact-unknown': Peer;
+    voting: Peer;
+    forwarded: Peer & { readonly guardian?: string };
+  };
+  leaving: {
+    containers: { readonly blocks: number };
+    'hold-down': { readonly blocks: number };
+    migration: { readonly addresses: number };
+    handover: None;
+    'no-recipient': None;
+  };
+  'run-directory': {
+    block: Block & Detail & { readonly action: string };
+    unwritable: Detail;
+    unsafe: Detail & { readonly path: string };
+    'records-lost': None;
+    'old-boot': Detail & { readonly path: string };
+  };
+  migration: { 'cannot-observe': Detail };
+  route: RouteArguments;
+  'route-refused': RouteArguments & { all: Detail };
+  forwarding: { off: { readonly setting: string } };
+}
+
+const aloneIfLast =
+  'Only if all other members are permanently off and no copy of this node runs, start the agent once with `alone`; otherwise that can duplicate addresses';
+
+const allocations: Readonly<Record<Allocation, string>> = {
+  continues: ' It still allocates from its open blocks.',
+  expires:
+    ' It allocates from its open blocks only until half the hold-down (12 h by default) has passed since its last quorum.',
+  'no-block': ' It has no open block, so containers get no addresses.',
+  quarantined: '',
+};
+
+function shortage({ free }: Shortage): string {
+  return free === 0 ? 'no free address on this node' : 'few free addresses on this node';
+}
+
+function request(args: Request): string {
+  const { asking, donors, partnerLimit, answers } = args;
+  const facts = [
+    shortage(args),
+    ...(asking === undefined ? [] : [`requesting space from ${asking}`]),
+    ...(donors === 'unreachable' ? ['no other member is reachable'] : []),
+    ...(donors === 'none' ? ['this node owns the whole pool'] : []),
+    ...answers.map(({ member, freeBlocks, detail }) =>
+      freeBlocks === undefined
+        ? `${member}: ${detail}`
+        : `${member} has ${counted(freeBlocks, 'block')} free: ${detail}`,
+    ),
+  ].join('; ');
+  if (partnerLimit !== undefined) {
+    return `${facts}. This node has reached its limit of ${partnerLimit} trading partners and asks no new one: run \`hedgerow leave\`, then join again`;
+  }
+  if (donors === 'unreachable') return `${facts}. Check the network with \`hedgerow doctor\``;
+  return `${facts}. If this lasts, stop containers or add addresses with \`hedgerow pool add\``;
+}
+
+function unacknowledged(member: string, isConnected: boolean): string {
+  return isConnected
+    ? 'This node resends until it is'
+    : `${member} is not connected: start it, or run \`hedgerow forget ${member}\` if it is permanently off`;
+}
+
+const routeMessages: Catalogue<WaitingArguments>['route']['messages'] = {
+  prefix: ({ prefix, detail }) => `the route to ${prefix} cannot be updated: ${detail}`,
+  several: ({ count, detail }) => `${count} routes cannot be updated: ${detail}`,
+};
+
+/** All waiting codes. */
+export const waits: Catalogue<WaitingArguments> = {
+  start: {
+    title: 'The node is not ready',
+    severity: 'warning',
+    impact:
+      'The node opens no blocks, so new containers may get no addresses. A start normally takes seconds, or three heartbeats after a power loss.',
+    steps: [
+      'Run `hedgerow status` and resolve any alarm, `quorum` or `connection` entry first.',
+      'Make sure that no other machine runs with a copy of this state directory.',
+    ],
+    runbook: 'docs/runbooks/node-not-ready.md',
+    messages: {
+      'first-write': () => 'the agent is starting and has not written its register yet',
+      listening: () => 'the agent is starting and listens briefly for other members',
+      'no-quorum': () =>
+        'the agent cannot finish starting until it reaches a quorum of its guardians. `hedgerow status` lists them',
+      'earlier-start': () =>
+        'the agent is starting, and its guardians have not accepted its first write yet. If they are still in contact with an earlier start of this node, they wait three heartbeats (3 minutes by default) after its last one',
+      'write-refused': () =>
+        "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this node's key, stop the copy",
+      'guardians-lost': ({ members, quorum, guardians }) =>
+        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and its register is no longer kept by ${names(members)} (disk rollback or census). On another member run ${forceForget} for this node; then ${joinAnew}`,
+      doubted: ({ members }) =>
+        `the agent cannot finish starting: more grants are known to ${names(members)} than to this node, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
+      confirmation: () =>
+        `the agent cannot finish starting until another member confirms that its state is current. Start another member or repair the network. ${aloneIfLast}`,
+      'no-hello': () =>
+        "the agent cannot finish starting: a connected member does not confirm its state, probably because another agent uses this node's key. Stop the copy. Do not start this agent with `alone`: that would duplicate addresses",
+      suspended: () =>
+        `this node was suspended and may have been forgotten. It allocates no new addresses until other members confirm its blocks. ${aloneIfLast}`,
+    },
+  },
+  storage: {
+    title: 'A database write is being retried',
+    severity: 'warning',
+    impact: 'The node cannot open blocks or transfer space.',
+    steps: ['Free space on the disk of the state directory, or repair it.'],
+    runbook: 'docs/runbooks/storage-failure.md',
+    messages: {
+      retrying: () =>
+        'the state database rejects writes, so this node cannot open blocks or transfer space. Free space on its disk, or repair it',
+    },
+  },
+  quorum: {
+    title: 'Too few guardians are reachable',
+    severity: 'warning',
+    impact:
+      'The node allocates from its open blocks, but cannot open blocks, transfer space or leave.',
+    steps: [
+      'Run `hedgerow status` to see which guardians are not connected.',
+      'Start their agents or repair the network.',
+      `If they are permanently lost, power them off and run ${forceForget}, naming all of them.`,
+    ],
+    runbook: 'docs/runbooks/lost-quorum.md',
+    messages: {
+      unreachable: ({ quorum, guardians, reachable, allocation }) =>
+        `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation]} Bring back the guardians that \`hedgerow status\` lists as not connected`,
+    },
+  },
+  guardians: {
+    title: 'The register cannot be replicated',
+    severity: 'warning',
+    impact:
+      'The node accepts no more address space until at least two other members guard its register.',
+    steps: [
+      'Open the agent port (TCP 4710 by default) between all nodes.',
+      'Run `hedgerow forget NAME` for each member that is permanently off or was reinstalled.',
+    ],
+    runbook: 'docs/runbooks/unreachable-peers.md#some-nodes-cannot-reach-each-other',
+    messages: {
+      unreachable: ({ members }) =>
+        `this node needs at least two other members as guardians and has no connection to ${names(members)}, so it accepts no more space. Open the agent port between all nodes. Run \`hedgerow forget NAME\` for a member that is permanently off or was reinstalled`,
+    },
+  },
+  connection: {
+    title: 'A member is unreachable',
+    severity: 'warning',
+    impact: 'The member keeps its open blocks. Containers on both sides keep their addresses.',
+    steps: [
+      'Check that its agent runs and that its port (TCP 4710 by default) is open.',
+      'If the machine is permanently off, run `hedgerow forget NAME`.',
+    ],
+    runbook: 'docs/runbooks/unreachable-peers.md',
+    messages: {
+      failed: ({ target, detail }) => `no connection to ${target}: ${detail}`,
+      'all-moved': () =>
+        "no member answers at its known address. If the hosts have new addresses, start this agent once with `peers` and one member's new address, as /ip4/ADDRESS/tcp/PORT",
+    },
+  },
+  words: {
+    title: 'A connected member sends only short messages',
+    severity: 'warning',
+    impact: 'This node does not learn the name, addresses or blocks of that member.',
+    steps: [
+      'Lower the interface MTU, or clamp the TCP MSS on the router.',
+      'Make sure that no other machine runs with a copy of this state directory.',
+    ],
+    runbook: 'docs/runbooks/unreachable-peers.md#large-packets-are-dropped',
+    messages: {
+      'no-announcement': ({ members }) =>
+        `${names(members)} connected over 30 s ago, but no announcement has arrived. The path may drop large packets: lower the interface MTU or clamp the TCP MSS. If another machine uses a copy of this node's key, stop the copy`,
+    },
+  },
+  space: {
+    title: 'The node is running out of addresses',
+    severity: 'warning',
+    impact: 'When no address is free, new containers fail with CNI code 11.',
+    steps: [
+      'Run `hedgerow map` to see which nodes own the pool.',
+      'Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.',
+      'Add addresses with `hedgerow pool add NAME=CIDR --authority-key FILE`.',
+    ],
+    runbook: 'docs/runbooks/full-pool.md',
+    messages: {
+      requesting: request,
+      migration: (args) =>
+        `${shortage(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run \`hedgerow migration status\``,
+      storage: (args) =>
+        `${shortage(args)}, and it cannot open a block because its database rejects writes. Free space on its disk, or repair it`,
+    },
+  },
+  pieces: {
+    title: "The node's address space is too fragmented",
+    severity: 'warning',
+    impact: 'A container that requests an address outside the open blocks does not get it.',
+    steps: [
+      'Stop some containers that have requested addresses. `hedgerow addr ls` lists all allocations.',
+      'Choose requested addresses that lie close together.',
+    ],
+    runbook: 'docs/runbooks/full-pool.md#fragmented-space',
+    messages: {
+      fragmented: ({ fragments }) =>
+        `this node's space is split into ${fragments} fragments because containers requested widely scattered addresses. It opens no more blocks for requested addresses until some of those containers stop. Request addresses that lie close together`,
+    },
+  },
+  acknowledgement: {
+    title: 'A grant is not acknowledged',
+    severity: 'info',
+    impact: 'Neither node allocates from the granted space until the recipient accepts it.',
+    steps: [
+      'If the recipient is down, start it.',
+      'If it is permanently off, run `hedgerow forget NAME`.',
+    ],
+    runbook: 'docs/runbooks/dead-node.md',
+    messages: {
+      grant: ({ member, prefix, counter, isConnected }) =>
+        `grant ${counter} of ${prefix} to ${member} is not acknowledged. ${unacknowledged(member, isConnected)}`,
+      several: ({ member, count, isConnected }) =>
+        `a batch of ${count} grants to ${member} is not acknowledged. ${unacknowledged(member, isConnected)}`,
+    },
+  },
+  forget: {
+    title: 'A member is being forgotten',
+    severity: 'info',
+    impact: "The member's address space stays unavailable until a quorum of its guardians agrees.",
+    steps: [
+      'Run `hedgerow forget NAME` again to wait for the result.',
+      `If its guardians are permanently lost too, run ${forceForget}, naming all of them.`,
+    ],
+    runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
+    messages: {
+      'no-quorum': ({ member, quorum, guardians, reachable }) =>
+        `cannot forget ${member} yet: this node reaches ${reachable} of that member's ${guardians} guardians and needs ${quorum}. In a partition, run the command on the other side. If the guardians are permanently off too, forget all of them at once with \`unsafe\``,
+      'no-own-quorum': ({ member, quorum, guardians, reachable }) =>
+        `${member} is forgotten, but this node cannot take over its space yet: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Bring back the guardians that \`hedgerow status\` lists as not connected`,
+      'still-running': ({ member, seenBy }) => stillRunning(member, seenBy),
+      'contact-unknown': ({ member }) =>
+        `forgetting ${member}: a guardian that has just connected is still checking whether it can reach that member, which takes about 30 s`,
+      voting: ({ member }) => `forgetting ${member}: its guardians have not answered yet`,
+      forwarded: ({ member, guardian = 'one of its guardians' }) =>
+        `forgetting ${member}: the request was forwarded to ${guardian}, which has not answered yet`,
+    },
+  },
+  leaving: {
+    title: 'The node is leaving the cluster',
+    severity: 'info',
+    impact:
+      'The node allocates no new addresses. Its agent stops once others own all of its space.',
+    steps: [
+      'Stop the containers that `hedgerow addr ls` lists.',
+      'Keep at least one other member running and reachable.',
+    ],
+    runbook: 'docs/OPERATIONS.md#a-machine-is-retired',
+    messages: {
+      containers: ({ blocks }) =>
+        `this node is leaving and still has ${counted(blocks, 'block')} to close. Stop the containers that \`hedgerow addr ls\` lists`,
+      'hold-down': ({ blocks }) =>
+        `this node is leaving once the hold-down ends for ${counted(blocks, 'block')} of a forgotten member`,
+      migration: ({ addresses }) =>
+        `this node cannot leave while addresses of the old allocator are in use on it (${addresses} left). \`hedgerow migration status\` lists them`,
+      handover: () =>
+        'this node is leaving: other members are taking over its remaining space and its guardian duties',
+      'no-recipient': () =>
+        'this node cannot leave until it reaches a member that stays and can take its space. To shut down the whole cluster, stop the remaining agents instead',
+    },
+  },
+  'run-directory': {
+    title: 'An operation in the run directory is pending or failing',
+    severity: 'warning',
+    impact:
+      'A block that is closing waits for its containers, which is normal. If the directory is unwritable or insecure, containers get no addresses.',
+    steps: [
+      'Run `hedgerow doctor`, and correct the permissions or the file system that it reports.',
+    ],
+    runbook: 'docs/runbooks/lost-run-directory.md#other-run-directory-problems',
+    messages: {
+      block: ({ action, pool, prefix, detail }) =>
+        `cannot ${action} block ${prefix} of pool ${pool} yet: ${detail}`,
+      unwritable: ({ detail }) => detail,
+      unsafe: ({ path, detail }) =>
+        `containers get no addresses here: the run directory ${path} ${detail}`,
+      'records-lost': () =>
+        'attachment records were deleted from the run directory, so their addresses stay allocated until the next reboot. To release them sooner, stop all containers on this node and run `hedgerow run-dir accept-loss`',
+      'old-boot': ({ path, detail }) =>
+        `cannot remove ${path}, which is left from an earlier boot: ${detail}. Allocation is not affected; remove it manually`,
+    },
+  },
+  migration: {
+    title: 'Fenced addresses cannot be released automatically',
+    severity: 'warning',
+    impact: 'Addresses of the old allocator stay fenced after their containers stop.',
+    steps: [
+      'Run `hedgerow migration status` to list the addresses that this node holds.',
+      'For each one whose container has stopped, run `hedgerow migration release ADDRESS`.',
+    ],
+    runbook: 'docs/runbooks/full-pool.md#during-a-migration',
+    messages: {
+      'cannot-observe': ({ detail }) =>
+        `this node cannot see whether old containers still use their fenced addresses. ${detail} Release those of stopped containers with \`hedgerow migration release ADDRESS\``,
+    },
+  },
+  route: {
+    title: 'A route to another node is missing',
+    severity: 'warning',
+    impact: 'Containers on this node cannot reach the containers in that prefix.',
+    steps: [
+      'Run `hedgerow doctor` to list the routes and the reasons.',
+      'Put all nodes on one link, or start the other agent with `hedgerow agent --node-address ADDRESS`.',
+    ],
+    runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
+    messages: routeMessages,
+  },
+  'route-refused': {
+    title: 'This host rejects routes',
+    severity: 'warning',
+    impact:
+      'Containers on this node cannot reach the containers in that prefix, and /readyz returns 503.',
+    steps: [
+      'Run `hedgerow doctor` to list the routes and the reasons.',
+      'Remove the conflicting route, or run the agent with CAP_NET_ADMIN and iproute2 installed.',
+    ],
+    runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
+    messages: {
+      ...routeMessages,
+      all: ({ detail }) => `routes to other nodes cannot be updated: ${detail}`,
+    },
+  },
+  forwarding: {
+    title: 'IP forwarding is off',
+    severity: 'warning',
+    impact: 'Containers on other nodes cannot reach the containers on this one.',
+    steps: [
+      'Run the `sysctl -w` command in the message, and persist the setting in /etc/sysctl.d.',
+    ],
+    runbook: 'docs/runbooks/unreachable-peers.md#routes-or-forwarding-are-missing',
+    messages: {
+      off: ({ setting }) =>
+        `IP forwarding is off, so containers on other nodes cannot reach those here. Run: sysctl -w ${setting}=1`,
+    },
+  },
+};

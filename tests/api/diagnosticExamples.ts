@@ -1,0 +1,180 @@
+// Sample arguments for every cause in the diagnostics catalogue. The reference page shows the messages that they produce.
+import type {
+  AlarmArguments,
+  GrantRefusalArguments,
+  RefusalArguments,
+  WaitingArguments,
+} from '@hedgerow/core/internal/diagnostics';
+
+/** At least one sample for each cause; several where the wording branches. */
+export type Examples<Codes> = {
+  readonly [Code in keyof Codes]: {
+    readonly [Cause in keyof Codes[Code]]: readonly [Codes[Code][Cause], ...Codes[Code][Cause][]];
+  };
+};
+
+const [member, pool, prefix] = ['birch', 'default', '10.244.1.0/26'];
+const block = { pool, prefix };
+const members = ['birch', 'cedar'];
+const counts = { quorum: 3, guardians: 4, reachable: 2 };
+const seenBy = ['cedar', 'elm'];
+const socket = '/run/hedgerow/api.sock';
+/** Stands for the text of another diagnostic, or of a lower layer. */
+const detail = '<reason>';
+
+export const alarmExamples: Examples<AlarmArguments> = {
+  dispute: {
+    'granted-twice': [{ member, ...block, records: ['47e3', '6aa6'] }],
+    'invalid-grant': [{ member, ...block }],
+    'invalid-recovered-grant': [{ member, ...block }],
+  },
+  'rolled-back': {
+    'own-grant-lost': [{ member, ...block }],
+    'own-pool-lost': [{ member }],
+    'own-transfers-lost': [{ member }],
+    'peer-ahead': [{ member, accepted: 9, granted: 7 }],
+    'peer-behind': [{ member, accepted: 3, acknowledged: 5 }],
+    'counter-reused': [{ member, prefix }],
+    'donor-refuses': [{ member, detail }],
+  },
+  wiped: { block: [block], entries: [block], notes: [block] },
+  storage: { 'write-failed': [{ detail }] },
+  clone: {
+    'seen-by-guardian': [{ member, start: 'dbb2' }],
+    'register-written': [{ start: 'dbb2', ownStart: '731d' }],
+    'no-hello': [{}],
+    'machine-changed': [{ detail: 'the machine id was 3d12 and is 9f41' }],
+  },
+  frozen: { 'conflicting-writes': [{ proposer: member }] },
+  forgotten: { forgotten: [{}], 'force-forgotten': [{}] },
+  abstains: { 'unknown-start': [{ start: '731d' }] },
+  strays: { 'blocks-not-owned': [{}] },
+  revoked: { revoked: [{}] },
+};
+
+const routes = { prefix: [{ prefix, detail }], several: [{ count: 12, detail }] } as const;
+
+export const waitingExamples: Examples<WaitingArguments> = {
+  start: {
+    'first-write': [{}],
+    listening: [{}],
+    'no-quorum': [{}],
+    'earlier-start': [{}],
+    'write-refused': [{}],
+    'guardians-lost': [{ members, quorum: 3, guardians: 4 }],
+    doubted: [{ members: [member] }],
+    confirmation: [{}],
+    'no-hello': [{}],
+    suspended: [{}],
+  },
+  storage: { retrying: [{}] },
+  quorum: {
+    unreachable: [
+      { ...counts, allocation: 'continues' },
+      { ...counts, allocation: 'expires' },
+      { ...counts, allocation: 'no-block' },
+    ],
+  },
+  guardians: { unreachable: [{ members: [member] }] },
+  connection: { failed: [{ target: member, fault: 'refused', detail }], 'all-moved': [{}] },
+  words: { 'no-announcement': [{ members: [member] }] },
+  space: {
+    requesting: [
+      {
+        pool,
+        free: 0,
+        donors: 'reachable',
+        asking: 'cedar',
+        answers: [{ member, freeBlocks: 0, detail }],
+      },
+      { pool, free: 3, donors: 'unreachable', answers: [] },
+      { pool, free: 0, donors: 'none', answers: [] },
+      { pool, free: 0, donors: 'reachable', partnerLimit: 4096, answers: [] },
+    ],
+    storage: [{ pool, free: 0 }],
+    migration: [{ pool, free: 0 }],
+  },
+  pieces: { fragmented: [{ pool, fragments: 3000 }] },
+  acknowledgement: {
+    grant: [{ member, ...block, counter: 7, isConnected: false }],
+    several: [{ member, count: 12, isConnected: true }],
+  },
+  forget: {
+    'no-quorum': [{ member, ...counts }],
+    'no-own-quorum': [{ member, ...counts }],
+    'still-running': [{ member, seenBy }],
+    'contact-unknown': [{ member }],
+    voting: [{ member }],
+    forwarded: [{ member, guardian: 'cedar' }],
+  },
+  leaving: {
+    containers: [{ blocks: 2 }],
+    'hold-down': [{ blocks: 1 }],
+    migration: [{ addresses: 2 }],
+    handover: [{}],
+    'no-recipient': [{}],
+  },
+  'run-directory': {
+    block: [{ action: 'withdraw', ...block, detail }],
+    unwritable: [{ detail }],
+    unsafe: [{ path: '/run/hedgerow', detail }],
+    'records-lost': [{}],
+    'old-boot': [{ path: '/run/hedgerow/old-5c1e', detail }],
+  },
+  migration: { 'cannot-observe': [{ detail }] },
+  route: routes,
+  'route-refused': { ...routes, all: [{ detail }] },
+  forwarding: { off: [{ setting: 'net.ipv4.ip_forward' }] },
+};
+
+export const refusalExamples: Examples<RefusalArguments> = {
+  refused: {
+    self: [{}],
+    unknown: [{ member }],
+    ended: [{}],
+    starting: [{}],
+    quarantined: [{}],
+    connected: [{ member }],
+    'still-running': [{ member, seenBy }],
+    'no-heir': [{ member, heir: 'cedar', ...counts }],
+    'not-operator': [{ operators: ['alder'] }],
+    frozen: [{ member }],
+    'never-started': [{ member }],
+    'no-guardians': [{ member }],
+    'not-signed': [{}],
+    'census-running': [{}],
+    'quorum-reachable': [{ member }],
+    'census-incomplete': [{ members }],
+  },
+  connected: { forget: [{ member }] },
+  timeout: { forget: [{ timeout: '1m', detail }], leave: [{ timeout: '10m' }] },
+  alone: { leave: [{}] },
+  quarantined: { leave: [{ detail, isForgotten: false }] },
+  left: { start: [{}] },
+  leaving: { rejoin: [{}] },
+  'agent-runs': { rejoin: [{ detail }] },
+  'rolled-back': { rejoin: [{ member: '12D3KooWALWR' }] },
+  'agent-down': {
+    'not-running': [{ socket }],
+    failed: [{ socket, detail }],
+    'no-permission': [{ socket }],
+    ended: [{}],
+  },
+};
+
+export const grantRefusalExamples: Examples<GrantRefusalArguments> = {
+  'no-reserve': { empty: [{}], kept: [{}], 'not-a-block': [{}], 'in-use': [{}], fragmented: [{}] },
+  quota: { pool: [{}], partners: [{ limit: 4096 }], published: [{}] },
+  'too-fast': { 'rate-limit': [{}] },
+  'not-ready': {
+    donor: [{}],
+    'requester-removed': [{}],
+    'fence-unconfirmed': [{}],
+    rereading: [{}],
+  },
+  'unknown-pool': { name: [{ pool }] },
+  'rolled-back': {
+    ahead: [{ accepted: 9, granted: 7 }],
+    behind: [{ accepted: 3, acknowledged: 5 }],
+  },
+};

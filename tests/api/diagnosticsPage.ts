@@ -1,0 +1,102 @@
+// Renders docs/reference/diagnostics.md from the diagnostics catalogue.
+import { posix } from 'node:path';
+import {
+  type Advice,
+  alarms,
+  type Catalogue,
+  grantRefusals,
+  refusals,
+  waits,
+} from '@hedgerow/core/internal/diagnostics';
+import { inFlags } from '../../packages/node-agent/src/cli/inFlags.ts';
+import {
+  alarmExamples,
+  type Examples,
+  grantRefusalExamples,
+  refusalExamples,
+  waitingExamples,
+} from './diagnosticExamples.ts';
+
+/** One code with its sample messages, as the command line words them. */
+export interface Rendered extends Advice {
+  readonly code: string;
+  readonly samples: readonly { cause: string; args: readonly string[]; message: string }[];
+}
+
+function rendered<Codes>(catalogue: Catalogue<Codes>, examples: Examples<Codes>): Rendered[] {
+  const keys = <T extends object>(of: T) => Object.keys(of) as (keyof T & string)[];
+  return keys(catalogue).map((code) => {
+    const { messages } = catalogue[code];
+    const samples = keys(messages).flatMap((cause) =>
+      examples[code][cause].map((args) => ({
+        cause,
+        args: Object.keys(args as object),
+        message: inFlags(messages[cause](args)),
+      })),
+    );
+    return { ...catalogue[code], code, samples };
+  });
+}
+
+/** The whole catalogue, in the sections of the page. */
+export const sections: readonly { heading: string; intro: string; entries: Rendered[] }[] = [
+  {
+    heading: 'Alarms',
+    intro:
+      'An alarm needs an operator. If it closed blocks that containers still use, its message ends with the number of addresses in use, which is also the argument `inUse`.',
+    entries: rendered(alarms, alarmExamples),
+  },
+  {
+    heading: 'Waiting codes',
+    intro:
+      'A waiting code says what a node cannot do yet. Short waits are normal; the agent logs those that last 30 s.',
+    entries: rendered(waits, waitingExamples),
+  },
+  {
+    heading: 'Refusals of commands',
+    intro:
+      '`forget`, `leave`, `rejoin` and commands that need the agent fail with these codes because of the state of the node or the cluster. With `--json` they print `code` and `message`. Other refusals, such as those of invalid input, are not listed.',
+    entries: rendered(refusals, refusalExamples),
+  },
+  {
+    heading: 'Refusals between nodes',
+    intro:
+      'A donor refuses a request for space for one of these reasons. The requester shows the message under the waiting code `space`.',
+    entries: rendered(grantRefusals, grantRefusalExamples),
+  },
+];
+
+const head = `# Diagnostics
+
+<!-- Generated from packages/core/src/diagnostics. To update: npx vitest run tests/tidy/diagnostics.test.ts -u -->
+
+\`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) take their texts from this catalogue. Messages are
+shown with sample values. The [glossary](glossary.md) defines the terms.
+
+In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`code\`, \`cause\`, \`args\`, \`message\`, \`title\`, \`severity\`,
+\`impact\`, \`steps\` and \`runbook\`. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
+\`args\` holds their ids. The severity is \`critical\` (act now), \`warning\` (act if it lasts) or \`info\` (normally no action).`;
+
+function entryText({ code, title, severity, impact, steps, runbook, samples }: Rendered): string {
+  const rows = samples.map(({ cause, args, message }) => {
+    const names = args.map((name) => `\`${name}\``).join(', ');
+    return `| \`${cause}\` | ${names} | ${message.replaceAll('<', '\\<')} |`;
+  });
+  const link = posix.relative('docs/reference', runbook);
+  return [
+    `### \`${code}\`: ${title}`,
+    `Severity: ${severity}. ${impact} [Runbook](${link}).`,
+    steps.map((step, at) => `${at + 1}. ${step}`).join('\n'),
+    ['| cause | arguments | message |', '| --- | --- | --- |', ...rows].join('\n'),
+  ].join('\n\n');
+}
+
+/** The text of the page. */
+export function diagnosticsPage(): string {
+  const parts = sections.flatMap(({ heading, intro, entries }) => [
+    `## ${heading}`,
+    intro,
+    ...entries.map(entryText),
+  ]);
+  return `${[head, ...parts].join('\n\n')}\n`;
+}
