@@ -1,16 +1,6 @@
-/** What programs written against release 623671a need: its name for error 102, and its smaller port. */
-import { errorCode as codes } from './contract/errors.ts';
+/** Lets `main` take the smaller port of release 623671a. */
 import { main as run } from './main.ts';
 import type { Port } from './port.ts';
-
-/** The plugin's error codes: `1` to `99` are those of the CNI specification, the others are Hedgerow's. */
-export const errorCode: typeof codes & {
-  /** @deprecated Use `otherLayout`. */
-  readonly newerLayout: typeof codes.otherLayout;
-} = Object.defineProperty({ ...codes, newerLayout: codes.otherLayout }, 'newerLayout', {
-  // A program that lists the codes sees each once.
-  enumerable: false,
-});
 
 /** @deprecated Use `Port`, which adds `nowMs`, `append` and a result of `answer`. */
 export interface MinimalPort extends Omit<Port, 'answer' | 'append' | 'nowMs'> {

@@ -2,9 +2,9 @@
  * The plugin as a function of its port, for embedding and for tests.
  * @module
  */
-export type { CniError } from './contract/errors.ts';
+export { type CniError, errorCode } from './contract/errors.ts';
 export { supportedVersions } from './contract/versions.ts';
-export { errorCode, type MinimalPort, main } from './deprecated.ts';
+export { type MinimalPort, main } from './deprecated.ts';
 export { nodeFiles } from './node/files.ts';
 export { nodePort } from './node/port.ts';
 export type { Port } from './port.ts';

@@ -18,6 +18,8 @@ export const errorCode = {
   unsafeRunDirectory: 101,
   /** The run directory was written by another version. */
   otherLayout: 102,
+  /** @deprecated Use `otherLayout`. */
+  newerLayout: 102,
   /** A requested address cannot be given. */
   requestRefused: 103,
   /** CHECK: what is held is not what the result says. */
@@ -25,6 +27,9 @@ export const errorCode = {
   /** ADD for an attachment that has its addresses already. */
   held: 105,
 } as const;
+
+// A program that lists the codes sees each once.
+Object.defineProperty(errorCode, 'newerLayout', { enumerable: false });
 
 /** An error as CNI has it: a runtime shows it, and its code is in docs/CNI.md. */
 export interface CniError {
