@@ -8,7 +8,9 @@ import type { Port } from '../port.ts';
 import { readCniArgs } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
 import { badField, isObject, type JsonObject, readObject, readText, readTexts } from './fields.ts';
+import { checkIpamKeys } from './ipamKeys.ts';
 import { isPoolList, poolList } from './podPools.ts';
+import { withRouting } from './routing.ts';
 import { type Link, readLinks } from './subnets.ts';
 
 const maxWaitMs = 120_000;
@@ -36,6 +38,14 @@ export interface IpamConfig {
   readonly excluded: readonly Prefix[];
   /** Requested addresses, as they were written. */
   readonly requested: readonly string[];
+}
+
+/** For ADD and STATUS: like `readIpam`, and obeys or refuses keys that are misspelled or misplaced. */
+export function readCheckedIpam(port: Port, config: JsonObject): CniResult<IpamConfig> {
+  const routed = withRouting(config, port.env('CNI_IFNAME') ?? '');
+  if (!routed.ok) return routed;
+  const keys = checkIpamKeys(routed.value);
+  return keys.ok ? readIpam(port, routed.value) : keys;
 }
 
 /** All keys of `ipam` that ADD needs. */

@@ -36,7 +36,7 @@ test.each([
     for (const verb of ['ADD', 'STATUS']) {
       const { answer } = node.call(envOf(verb), config({ [key]: value }));
       expect(answer?.code).toBe(7);
-      expect(answer?.msg).toBe(`ipam.${key} is no key of hedgerow-ipam`);
+      expect(answer?.msg).toBe(`ipam.${key} is not a key of hedgerow-ipam`);
       expect(answer?.details).toMatch(details);
     }
     expect(node.call(envOf('DEL'), config({ [key]: value })).status).toBe(0);

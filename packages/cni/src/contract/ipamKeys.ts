@@ -5,6 +5,7 @@
 import { ok } from '@hedgerow/core';
 import { type CniResult, cniError } from './errors.ts';
 import { isObject, type JsonObject, readObject } from './fields.ts';
+import { isSlip, plain } from './spelling.ts';
 
 const ours = [
   'type',
@@ -38,7 +39,14 @@ const others: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Of our keys those that no main plugin has: beside `ipam` nobody reads them. */
-const onlyInside = ['pools', 'poolsByNamespace', 'allowedPools', 'exclude'] as const;
+const onlyInside = [
+  'pools',
+  'poolsByNamespace',
+  'allowedPools',
+  'exclude',
+  'staticAddresses',
+  'fallbackPools',
+] as const;
 
 /** Refuses the first key that would be ignored to the harm of whoever wrote it. */
 export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
@@ -50,7 +58,7 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
   if (!ipam.ok) return ipam;
   const outside = onlyInside.find((key) => config[key] !== undefined);
   if (outside !== undefined)
-    return cniError('config', `${outside} stands beside ipam`, `write it into \`ipam\``);
+    return cniError('config', `${outside} is outside ipam`, `move it into \`ipam\``);
   // CNI conventions: for host-local, where the network has this capability.
   if (isObject(config.runtimeConfig) && config.runtimeConfig.ipRanges !== undefined)
     return cniError('config', 'runtimeConfig.ipRanges is not for hedgerow-ipam', poolsInstead);
@@ -58,29 +66,18 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
     if (ours.some((known) => known === key)) continue;
     const near = ours.find((known) => isSlip(plain(key), plain(known)));
     const other = others.find(([keys]) => keys.test(plain(key)));
-    const instead = other?.[1] ?? (near && `write \`${near}\``);
+    const instead =
+      other?.[1] ?? (near && `write \`${near}\``) ?? routingAdvice(key, ipam.value[key], config);
     if (instead !== undefined)
-      return cniError('config', `ipam.${key} is no key of hedgerow-ipam`, instead);
+      return cniError('config', `ipam.${key} is not a key of hedgerow-ipam`, instead);
   }
   return ok(undefined);
 }
 
-/** `range_start`, `rangeStart` and `RangeStart` mean one thing. */
-function plain(key: string): string {
-  return key.toLowerCase().replaceAll(/[-_]/g, '');
-}
-
-/** True when the texts are equal, or one letter is missing, too many, wrong, or changed places with the next. */
-function isSlip(text: string, right: string): boolean {
-  if (Math.abs(text.length - right.length) > 1) return false;
-  let at = 0;
-  while (at < text.length && text[at] === right[at]) at++;
-  const [rest, wanted] = [text.slice(at), right.slice(at)];
-  return (
-    rest === wanted ||
-    rest.slice(1) === wanted.slice(1) ||
-    rest.slice(1) === wanted ||
-    rest === wanted.slice(1) ||
-    (rest[0] === wanted[1] && rest[1] === wanted[0] && rest.slice(2) === wanted.slice(2))
-  );
+/** Any other key about routing, unless it is off, a comment, or also stands beside `ipam` for the main plugin. */
+function routingAdvice(key: string, value: unknown, config: JsonObject): string | undefined {
+  const isRouting = /^(?!.*(comment|note))(?=[a-z]).*(gateway|gw$|route|masq)/i.test(key);
+  if (!isRouting || !value || String(value) === '' || config[key] === value) return undefined;
+  if (/^(is|ipmasq)/i.test(key)) return 'the main plugin reads it: move it out of `ipam`';
+  return 'write `gateway`, or `routes` with `dst` and `gw`';
 }

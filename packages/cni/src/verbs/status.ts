@@ -21,8 +21,7 @@ import {
 import { withoutFence } from '@hedgerow/core/internal/fencedPool';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { badField, type JsonObject, readObject } from '../contract/fields.ts';
-import { type IpamConfig, readIpam } from '../contract/ipam.ts';
-import { checkIpamKeys } from '../contract/ipamKeys.ts';
+import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
 import { allChoices, type PoolChoice } from '../contract/podPools.ts';
 import { outsideSubnets } from '../contract/subnets.ts';
 import type { Port } from '../port.ts';
@@ -36,9 +35,7 @@ const codes = { never: 'notAvailable', silent: 'limited' } as const;
 
 export const status: Verb = (request) => {
   const { port, config } = request;
-  const keys = checkIpamKeys(config);
-  if (!keys.ok) return keys;
-  const ipam = readIpam(port, config);
+  const ipam = readCheckedIpam(port, config);
   if (!ipam.ok) return ipam;
   const notReadyWhenFull = readWhenFull(port, config);
   if (!notReadyWhenFull.ok) return notReadyWhenFull;

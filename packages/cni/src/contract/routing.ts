@@ -1,0 +1,116 @@
+/**
+ * Keys that decide where packets go, but have another name or place than the specification's: `via` in a route, `gw` in
+ * `ipam`, `gateway` and `routes` beside `ipam`. One with a single meaning is obeyed rather than refused, so that a network
+ * in which it repeats the default keeps working. One that conflicts, or that no CNI result can express, is refused.
+ */
+import { ok } from '@hedgerow/core';
+import { parseAddress } from '@hedgerow/core/address';
+import { type CniResult, cniError } from './errors.ts';
+import { badField, isObject, type JsonObject } from './fields.ts';
+import { isSlip, plain } from './spelling.ts';
+
+/** Main plugins that are known to have no `gateway` or `routes` key of their own. */
+const reference = ['bridge', 'ptp', 'macvlan', 'ipvlan', 'vlan', 'host-device', 'tap', 'dummy'];
+
+/** A value, and the field in which it was written. */
+type Found = readonly [field: string, value: unknown];
+
+/** The configuration with all such keys moved to `ipam.gateway` and `ipam.routes`. `ifname`: empty if unknown. */
+export function withRouting(config: JsonObject, ifname: string): CniResult<JsonObject> {
+  if (!isObject(config.ipam)) return ok(config);
+  const ipam: Record<string, unknown> = { ...config.ipam };
+  const gateways = take(ipam, 'ipam.', isGatewayKey);
+  const lists: Found[] = [['ipam.routes', ipam.routes ?? []]];
+  // Another main plugin may own such a key: there it counts only if it has the shape of ours.
+  const isOurs = reference.includes(String(config.type));
+  for (const [key, value] of Object.entries(config)) {
+    if (typeof value === 'string' && value !== '' && isGatewayKey(plain(key))) {
+      if (isOurs || parseAddress(value).ok) gateways.push([key, value]);
+    } else if (typeof value === 'object' && value !== null && isSlip(plain(key), 'routes')) {
+      const list: readonly unknown[] = [value].flat();
+      if (isOurs || list.every((each) => isObject(each) && 'dst' in each)) lists.push([key, list]);
+    }
+  }
+  const gateway = agreed(gateways);
+  if (!gateway.ok) return gateway;
+  const routes = mergeRoutes(lists, ifname);
+  if (!routes.ok) return routes;
+  return ok({ ...config, ipam: { ...ipam, gateway: gateway.value, routes: routes.value } });
+}
+
+function isGatewayKey(key: string): boolean {
+  return /^(default)?(gw|gateway|via|nexthop|router)(ip|addr|address|v?[46])?$/.test(key);
+}
+
+/** Removes the matching keys from `fields`, and returns those that have a value. */
+function take(
+  fields: Record<string, unknown>,
+  at: string,
+  matches: (plainKey: string) => boolean,
+): Found[] {
+  const found: Found[] = [];
+  for (const [key, value] of Object.entries(fields)) {
+    if (!matches(plain(key))) continue;
+    delete fields[key];
+    // `"via": false` sets nothing. `ipam.gateway` keeps its value, so that a wrong type is reported.
+    const isUnset = (value ?? '') === '' || (value === false && at + key !== 'ipam.gateway');
+    if (!isUnset) found.push([at + key, value]);
+  }
+  return found;
+}
+
+/** The value that all of them have. */
+function agreed([first, ...others]: readonly Found[]): CniResult<unknown> {
+  const other = others.find(([, value]) => value !== first?.[1]);
+  if (first === undefined || other === undefined) return ok(first?.[1]);
+  const values = `${JSON.stringify(first[1])} and ${JSON.stringify(other[1])}`;
+  return cniError('config', `${first[0]} conflicts with ${other[0]}`, `keep one of ${values}`);
+}
+
+/** The routes of `ipam`, then those beside it. A route that stands in both places counts once. */
+function mergeRoutes(lists: readonly Found[], ifname: string): CniResult<readonly JsonObject[]> {
+  const routes: JsonObject[] = [];
+  for (const [name, list] of lists) {
+    if (!Array.isArray(list)) return badField(name, 'a list');
+    const earlier = [...routes];
+    for (const [index, fields] of list.entries()) {
+      const field = `${name}[${index}]`;
+      const read = readRoute(fields, field, ifname);
+      if (!read.ok) return read;
+      const route = read.value;
+      const at = earlier.findIndex((each) =>
+        ['dst', 'table', 'priority'].every((key) => each[key] === route[key]),
+      );
+      const { gw = route.gw } = earlier[at] ?? {};
+      if (gw !== (route.gw ?? gw))
+        return cniError('config', `${field} conflicts with ipam.routes[${at}]`, 'keep one of them');
+      routes[at < 0 ? routes.length : at] = { ...route, ...earlier[at] };
+    }
+  }
+  return ok(routes);
+}
+
+function readRoute(fields: unknown, field: string, ifname: string): CniResult<JsonObject> {
+  if (!isObject(fields) || typeof fields.dst !== 'string')
+    return badField(field, 'an object with "dst"');
+  const route: Record<string, unknown> = { ...fields };
+  const gw = agreed(take(route, `${field}.`, (key) => isGatewayKey(key) || isSlip(key, 'gateway')));
+  if (!gw.ok) return gw;
+  const priority = agreed(take(route, `${field}.`, (key) => /^(priority|metric)$/.test(key)));
+  if (!priority.ok) return priority;
+  for (const [key, value] of Object.entries(route)) {
+    const isImpossible = /^(dev|device|interface)$/i.test(key)
+      ? ifname !== '' && value !== ifname
+      : /^(src|source|from)$/i.test(key) || (key === 'type' && value !== 'unicast');
+    if (value && isImpossible)
+      return cniError('config', `${field}.${key} is not supported by CNI routes`, 'remove it');
+  }
+  if (gw.value !== undefined) route.gw = gw.value;
+  if (priority.value !== undefined) route.priority = numberOf(priority.value);
+  return ok(route);
+}
+
+/** The main plugin rejects a result in which a number is a string. */
+function numberOf(value: unknown): unknown {
+  return /^\d+$/.test(String(value)) ? Number(value) : value;
+}
