@@ -17,7 +17,7 @@ it('a run directory whose socket would have too long a path', async () => {
   const init = ['init', '--pool', 'default=10.85.0.0/24', '--state', state, '--run', long];
   const refused = await run(hedgerow, init);
   expect(refused).toMatchObject({ code: 2, stdout: '' });
-  expect(refused.stderr).toMatch(/--run: is \d{3} bytes long, .* may have 98: .*Unix socket/);
+  expect(refused.stderr).toMatch(/--run: is \d{3} bytes long, .* limit is 98 .*Unix socket/);
   expect([existsSync(state), existsSync(long)]).toEqual([false, false]);
 });
 

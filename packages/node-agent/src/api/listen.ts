@@ -4,7 +4,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 
 /** A place to listen. */
 export interface Endpoint {
-  /** A name or an address, without brackets. */
+  /** A name or an address, without brackets. Empty: all interfaces. */
   readonly host: string;
   readonly port: number;
 }
@@ -24,7 +24,12 @@ export function listenOn(
 ): Promise<Result<number>> {
   return new Promise((resolve) => {
     const onError = (error: Error): void => {
-      resolve(refuse('http', `Cannot serve ${what} on ${host}, port ${port}: ${error.message}`));
+      resolve(
+        refuse(
+          'http',
+          `Cannot serve ${what} on ${host || 'all interfaces'}, port ${port}: ${error.message}`,
+        ),
+      );
     };
     server.once('error', onError);
     server.listen(port, host, () => {

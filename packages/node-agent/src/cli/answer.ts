@@ -3,10 +3,12 @@
  * what went wrong: `{ "code", "message" }`. The exit code says which of the two it is.
  */
 import { ok, type Refusal, type Result } from '@hedgerow/core';
+import { truthOf } from '../config/index.ts';
 import { printable } from '../report/index.ts';
 import type { CommandContext } from './commands/types.ts';
 import { exitCodeOf } from './exitCodes.ts';
 import type { Io } from './io.ts';
+import { withoutTokens } from './tokenWords.ts';
 
 /** Prints what came of a command. */
 export function say<T>(
@@ -33,7 +35,8 @@ export const alreadySaid = 'already-said';
 
 /** Prints what went wrong, and gives the exit code for it. */
 export function complain(refusal: Refusal, io: Io, isJson: boolean): number {
-  const { code, message } = refusal;
+  const { code } = refusal;
+  const message = withoutTokens(refusal.message);
   if (code === alreadySaid) return exitCodeOf(refusal);
   if (isJson) io.out(JSON.stringify({ code, message }, undefined, 2));
   else io.err(`hedgerow: ${message}`);
@@ -44,5 +47,5 @@ export function complain(refusal: Refusal, io: Io, isJson: boolean): number {
 export function wantsJson(args: readonly string[], env: Io['env']): boolean {
   const end = args.indexOf('--');
   const options = end < 0 ? args : args.slice(0, end);
-  return options.includes('--json') || /^(1|true|yes)$/.test(env?.['HEDGEROW_JSON'] ?? '');
+  return options.includes('--json') || truthOf(env?.['HEDGEROW_JSON']) === true;
 }

@@ -25,27 +25,27 @@ function given(word?: string, file?: string, input = '') {
   return tokenFrom({ word, file }, io);
 }
 
-const token = { ok: true, value: 'hedgerow-token' };
+const token = { ok: true, value: 'hedgerow2-token' };
 
 test('a token is a word, the last line of standard input, or that of a file', async () => {
   const file = join(home, 'token');
-  writeFileSync(file, 'Made a new cluster.\nhedgerow-token\n\n', { mode: 0o600 });
-  expect(await given('hedgerow-token')).toEqual(token);
-  expect(await given('-', undefined, 'Made a new cluster.\nhedgerow-token\n')).toEqual(token);
+  writeFileSync(file, 'Made a new cluster.\nhedgerow2-token\n\n', { mode: 0o600 });
+  expect(await given('hedgerow2-token')).toEqual(token);
+  expect(await given('-', undefined, 'Made a new cluster.\nhedgerow2-token\n')).toEqual(token);
   expect(await given(undefined, file)).toEqual(token);
   expect(warnings).toEqual([]);
 });
 
 test('a file that others can read is told, with the command that closes it', async () => {
   const file = join(home, 'token');
-  writeFileSync(file, 'hedgerow-token', { mode: 0o644 });
+  writeFileSync(file, 'hedgerow2-token', { mode: 0o644 });
   expect(await given(undefined, file)).toEqual(token);
   expect(warnings).toEqual([expect.stringContaining(`chmod 600 ${file}`)]);
 });
 
 test('none, two, and a file that is not there are refused', async () => {
   expect(await given()).toMatchObject({ error: { code: 'usage' } });
-  expect(await given('hedgerow-token', join(home, 'token'))).toMatchObject({
+  expect(await given('hedgerow2-token', join(home, 'token'))).toMatchObject({
     error: { code: 'usage' },
   });
   expect(await given(undefined, join(home, 'none'))).toMatchObject({

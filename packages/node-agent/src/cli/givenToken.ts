@@ -27,17 +27,24 @@ export function givenToken(command: Command, io: Io): Promise<Result<string>> {
 }
 
 /** The same, out of its parts. */
-export async function tokenFrom({ word, file }: Given, io: Io): Promise<Result<string>> {
+export async function tokenFrom(given: Given, io: Io): Promise<Result<string>> {
+  const text = await textFrom(given, io);
+  if (!text.ok) return text;
+  const { findToken } = await import('../token/index.ts');
+  return ok(findToken(text.value));
+}
+
+async function textFrom({ word, file }: Given, io: Io): Promise<Result<string>> {
   if ((word === undefined) === (file === undefined)) {
     return refuse(
       'usage',
-      'Give one token: as a word, as - for standard input, or with --token-file.',
+      'Give one token: as an argument, as - for standard input, or with --token-file.',
     );
   }
   if (file !== undefined) return tokenIn(file, io);
   if (word !== '-') return ok(word ?? '');
   try {
-    return ok(lastLine(await io.input()));
+    return ok(await io.input());
   } catch (error) {
     return refuse(
       'token-file',
@@ -50,23 +57,13 @@ function tokenIn(file: string, io: Io): Result<string> {
   try {
     const text = readInputText(file, 'token');
     if ((statSync(file).mode & 0o077) !== 0) {
-      io.err(`warning: other users can use the token in ${file}. Close it with: chmod 600 ${file}`);
+      io.err(`warning: other users can read the token in ${file}. Run: chmod 600 ${file}`);
     }
-    return ok(lastLine(text));
+    return ok(text);
   } catch (error) {
     return refuse(
       'token-file',
       `Cannot read the token in ${file}: ${fileErrorText(error)}. Nothing was changed.`,
     );
   }
-}
-
-/** `init` prints more than its token, which comes last. A terminal or a mail may have broken it into several lines. */
-function lastLine(text: string): string {
-  const lines = text.trim().split(/\s*\n\s*/);
-  const at = lines.findLastIndex((line) => line.startsWith('hedgerow'));
-  const parts = lines.slice(at);
-  return at >= 0 && parts.every((part) => /^\S+$/.test(part))
-    ? parts.join('')
-    : (lines.at(-1) ?? '');
 }

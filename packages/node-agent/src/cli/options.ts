@@ -30,9 +30,6 @@ function flagOf(spec: OptionSpec): Option {
   // The parser gets no default: then the environment and the file would never count.
   const option = new Option(kind === 'switch' ? `--${key}` : `--${key} <${value}>`, text);
   if (kind === 'list') option.argParser(collect);
-  if (kind === 'count') {
-    option.argParser((typed: string) => (/^\d+$/.test(typed) ? Number(typed) : typed));
-  }
   return option;
 }
 

@@ -6,7 +6,7 @@ import { defaultConfigFile } from '../config/places.ts';
 import { readInputText } from '../report/inputFile.ts';
 
 /** Options that matter to the driver, as words that stand outside comments. */
-const mattering = /^[^#\n]*\b(run|state|log-level|json)\b/m;
+const mattering = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;
 
 /** True when all counts that is built in. `args`: without node and script. */
 export function isPlainStart(

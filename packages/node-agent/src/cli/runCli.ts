@@ -9,6 +9,7 @@ import { inFlags } from './inFlags.ts';
 import type { Io } from './io.ts';
 import { configOf } from './options.ts';
 import { createProgram } from './program.ts';
+import { withoutTokens, withWholeTokens } from './tokenWords.ts';
 import { WrongUsage } from './wrongUsage.ts';
 
 /** Runs the command line `args` (without node and script) and resolves to the exit code. */
@@ -20,7 +21,7 @@ export async function runCli(args: readonly string[], process: Io): Promise<numb
     exitCode = await runCommand(spec, command, io, isJson);
   });
   try {
-    await program.parseAsync([...args], { from: 'user' });
+    await program.parseAsync([...withWholeTokens(args)], { from: 'user' });
     return exitCode;
   } catch (error) {
     if (error instanceof WrongUsage) return complain(error.refusal, io, isJson);
@@ -48,7 +49,7 @@ function cleaned(io: Io): Io {
   return {
     ...io,
     out: (line) => io.out(printableText(inFlags(line), io.colour)),
-    err: (line) => io.err(printableText(inFlags(line), false)),
+    err: (line) => io.err(printableText(withoutTokens(inFlags(line)), false)),
     ...(redraw === undefined ? {} : { redraw: (text) => redraw(printableText(text, io.colour)) }),
   };
 }

@@ -77,5 +77,5 @@ export function waitMsOf(command: Command): Result<number> {
   const { wait } = command.opts<{ wait: string }>();
   const waitMs = parseDuration(wait);
   if (waitMs !== undefined) return ok(waitMs);
-  return refuse('usage', `--wait must be a number with s, m, h or d, as in 10m, not "${wait}".`);
+  return refuse('usage', `--wait must be a duration, such as 10m, not "${wait}".`);
 }

@@ -20,5 +20,5 @@ export async function waitFor<T>(
 
 /** The refusal of a time to wait that is none. */
 export function badTimeout(text: string): Result<never> {
-  return refuse('usage', `--timeout must be a number with s, m, h or d, as in 5m, not "${text}".`);
+  return refuse('usage', `--timeout must be a duration, such as 5m, not "${text}".`);
 }

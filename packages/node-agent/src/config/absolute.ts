@@ -10,7 +10,7 @@ export function checkAbsolute(
   if (isAbsolute(path)) return ok(normalize(path).replace(/(?<=.)\/+$/, ''));
   return refuse(
     'relative-path',
-    `\`${option}\` is "${path}", which is another place whenever the working directory changes. Give an absolute path, ` +
-      'as path.resolve makes it. Nothing was changed.',
+    `\`${option}\` is "${path}", which depends on the working directory. Pass an absolute path, ` +
+      'for example from path.resolve. Nothing was changed.',
   );
 }

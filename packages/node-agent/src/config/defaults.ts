@@ -11,6 +11,7 @@ const tuned: Readonly<Record<string, string>> = {
   'reserve-blocks': `${defaultTuning.reserveBlocks}`,
   heartbeat: durationText(defaultTuning.heartbeatMs),
   'reclaim-delay': durationText(defaultTuning.reclaimMs),
+  'hold-down': durationText(defaultTuning.forgetRestMs),
   rest: durationText(defaultTuning.forgetRestMs),
 };
 

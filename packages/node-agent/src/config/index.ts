@@ -12,4 +12,5 @@ export {
 } from './options.ts';
 export { defaultConfigFile } from './places.ts';
 export type { Config, LogLevel } from './schema.ts';
+export { truthOf } from './spelling.ts';
 export { suggest } from './suggest.ts';

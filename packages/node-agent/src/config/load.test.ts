@@ -104,6 +104,54 @@ test('what a new cluster is may stand in the file and the environment too', () =
   });
 });
 
+describe('a value with one meaning', () => {
+  test.each<[string, object]>([
+    ['zone: 1', { zone: '1' }],
+    [
+      'zone: 01\nname: 1.10\ncluster: 1e3',
+      { zone: '01', name: '1.10', newCluster: { cluster: '1e3' } },
+    ],
+    ['low-free: "8"\nhigh-free: 1e3', { tuning: { lowFree: 8, highFree: 1000 } }],
+    ['http: :4712\nui: :4711', { http: ':4712', ui: '0.0.0.0:4711' }],
+    ['http: http://127.0.0.1:9470/', { http: '127.0.0.1:9470' }],
+    ['http: false\nui: off\nrejoin: no', { http: undefined, ui: undefined, rejoin: undefined }],
+    ['ui:\nzone: ~\npeer:', { ui: undefined, zone: '', peer: [] }],
+    ['leak-collection: false\nroutes: off', { leakCollection: 'off', routes: 'none' }],
+    ['leak-collection: true\njson: "yes"', { leakCollection: 'on', json: true }],
+    [
+      'log_level: WARNING\nnodeAddress: 192.0.2.1',
+      { logLevel: 'warn', nodeAddress: ['192.0.2.1'] },
+    ],
+    ['listen: 0.0.0.0:4710', { listen: ['/ip4/0.0.0.0/tcp/4710'] }],
+    ['listen: :4800', { listen: ['/ip4/0.0.0.0/tcp/4800', '/ip6/::/tcp/4800'] }],
+    ['listen: localhost:1', { listen: ['/ip4/127.0.0.1/tcp/1'] }],
+    ['advertise: 192.0.2.1\nlisten: 4800', { advertise: ['/ip4/192.0.2.1/tcp/4800'] }],
+    [
+      'peer: 192.0.2.1, [fd00::1]:1, birch.example:2',
+      { peer: ['/ip4/192.0.2.1/tcp/4710', '/ip6/fd00::1/tcp/1', '/dns/birch.example/tcp/2'] },
+    ],
+    ['hold-down: 1h30m', { tuning: { forgetRestMs: 5_400_000 } }],
+    ['hold-down: 1.5h\nrest: 90 min', { tuning: { forgetRestMs: 5_400_000 } }],
+  ])('is accepted: %j', (text, config) => {
+    writeFileSync(file, text);
+    expect(loadConfig({ flags: {}, env: {}, file })).toMatchObject({ value: { config } });
+  });
+
+  test('overrides the file, also under its other name or by turning it off', () => {
+    writeFileSync(file, 'rest: 2h\nhttp: :4712\n');
+    const loaded = loadConfig({ flags: { http: 'off' }, env: { HEDGEROW_HOLD_DOWN: '1h' }, file });
+    const config = { http: undefined, tuning: { forgetRestMs: 3_600_000 } };
+    expect(loaded).toMatchObject({ value: { config } });
+  });
+
+  test('may have spaces inside a pool of HEDGEROW_POOL', () => {
+    writeFileSync(file, '');
+    const pools = ['a=10.0.0.0/16, block=28, sticky=90 min', 'b=fd00::/64'];
+    const loaded = loadConfig({ flags: {}, env: { HEDGEROW_POOL: pools.join(' ') }, file });
+    expect(loaded).toMatchObject({ value: { config: { newCluster: { pools } } } });
+  });
+});
+
 describe('a mistake is named with its place', () => {
   const bad: readonly (readonly [
     string,
@@ -118,20 +166,48 @@ describe('a mistake is named with its place', () => {
       { HEDGEROW_LOG_LEVEL: 'loud' },
       /LOG_LEVEL: must be debug, .* or silent .*"loud"/,
     ],
-    ['multiaddr', { listen: ['127.0.0.1:80'] }, {}, /--listen: must be a multiaddr/],
-    ['multiaddr host', { listen: ['/ip4/1.2.3/tcp/80'] }, {}, /--listen: must be a multiaddr/],
-    ['port', { listen: ['/ip4/1.2.3.4/tcp/99999'] }, {}, /--listen: must be a multiaddr/],
+    ['multiaddr', { listen: ['127.0.0.300:80'] }, {}, /--listen: must be HOST:PORT or a multiaddr/],
+    [
+      'multiaddr host',
+      { listen: ['/ip4/1.2.3/tcp/80'] },
+      {},
+      /--listen: must be HOST:PORT or a multiaddr/,
+    ],
+    [
+      'port',
+      { listen: ['/ip4/1.2.3.4/tcp/99999'] },
+      {},
+      /--listen: must be HOST:PORT or a multiaddr/,
+    ],
     ['node address', {}, { HEDGEROW_NODE_ADDRESS: '10.0.0.1/24' }, /without a prefix length/],
     ['number', {}, { HEDGEROW_LOW_FREE: 'many' }, /HEDGEROW_LOW_FREE: must be a number .*"many"/],
     ['too low a mark', { 'high-free': 10, 'low-free': 50 }, {}, /--low-free: .*below 50.*above 10/],
     ['a mark alone', { 'low-free': 500 }, {}, /--low-free: .*above 160/],
     ['a hoard', { 'reserve-blocks': 99999 }, {}, /--reserve-blocks: must be 256 or less/],
-    ['time', { heartbeat: '1y' }, {}, /--heartbeat: must be a number with s, m, h or d/],
-    ['short time', {}, { HEDGEROW_REST: '0s' }, /HEDGEROW_REST: must be .* from 1s/],
+    ['time', { heartbeat: '1y' }, {}, /--heartbeat: must be a duration/],
+    ['short time', {}, { HEDGEROW_REST: '0s' }, /HEDGEROW_REST: must be .* at least 1s/],
     ['hasty delay', { 'reclaim-delay': '2m' }, {}, /--reclaim-delay: .*120s.*3 heartbeats of 60s/],
-    ['short rest', { rest: '3s' }, {}, /--rest: must be 4s or more: plugins stop/],
+    ['short rest', { rest: '3s' }, {}, /--rest: must be at least 4s: the plugin stops/],
     ['slow heartbeat', {}, { HEDGEROW_HEARTBEAT: '1h' }, /HEDGEROW_HEARTBEAT: .*3600s/],
-    ['switch', {}, { HEDGEROW_JSON: 'maybe' }, /HEDGEROW_JSON must be true or false/],
+    ['no unit', { heartbeat: '60' }, {}, /--heartbeat: must be a duration/],
+    ['a port alone', { ui: '4711' }, {}, /--ui: must be HOST:PORT/],
+    ['no such port', { http: ':99999' }, {}, /--http: must have a port from 0 to 65535/],
+    ['no host to dial', { peer: [':4710'] }, {}, /--peer: must be HOST:PORT/],
+    ['IPv6 without brackets', { peer: ['fd00::1:4710'] }, {}, /--peer: must be HOST:PORT/],
+    ['short hold-down', { 'hold-down': '3s' }, {}, /--hold-down: must be at least 4s/],
+    [
+      'two flags',
+      { 'hold-down': '1h', rest: '2h' },
+      {},
+      /--hold-down \(1h\) and --rest \(2h\) conflict/,
+    ],
+    [
+      'two variables',
+      {},
+      { HEDGEROW_HOLD_DOWN: '1h', HEDGEROW_REST: '2h' },
+      /HEDGEROW_REST .* conflict/,
+    ],
+    ['switch', {}, { HEDGEROW_JSON: 'maybe' }, /HEDGEROW_JSON: must be true or false/],
   ];
   test.each(bad)('%s', (_name, flags, env, expected) => {
     writeFileSync(file, '');
@@ -161,8 +237,8 @@ describe('a mistake is named with its place', () => {
   });
 
   test.each([
-    ['not YAML', 'a: [', /is not YAML/],
-    ['a list', '- a', /must hold "key: value" lines/],
+    ['not YAML', 'a: [', /is not valid YAML/],
+    ['a list', '- a', /must contain "key: value" lines/],
   ])('a file that is %s', (_name, text, expected) => {
     writeFileSync(file, text);
     expect(message(loadConfig({ flags: {}, env: {}, file }))).toMatch(expected);

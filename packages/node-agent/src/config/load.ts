@@ -1,14 +1,16 @@
 /**
- * One configuration from three places: a flag beats the environment, which beats the file.
- * Every mistake is named with the place and the key where it stands; nothing is silently ignored,
- * except foreign HEDGEROW_ variables (Kubernetes makes HEDGEROW_SERVICE_HOST and the like), which warn.
+ * One configuration from three sources: a flag overrides the environment, which overrides the file.
+ * Every error names the source and the key. Nothing is silently ignored: an unknown HEDGEROW_ variable
+ * is only a warning because Kubernetes sets HEDGEROW_SERVICE_HOST and the like.
  */
 import { issueText, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { parseDuration } from '@hedgerow/core/pool';
 import { parse } from 'yaml';
 import { fileErrorText, readInputText } from '../report/index.ts';
 import { allOptions, type OptionSpec, variableOf } from './options.ts';
 import { defaultConfigFile } from './places.ts';
 import { type Config, fileSchema, toConfig } from './schema.ts';
+import { canonicalValue } from './spelling.ts';
 import { suggest } from './suggest.ts';
 
 /** Where a configuration comes from. */
@@ -27,7 +29,12 @@ interface LoadedConfig {
 }
 
 type Raw = Record<string, unknown>;
-type Places = Map<string, string>;
+
+/** A value as it was typed, and where. */
+interface Typed {
+  readonly value: unknown;
+  readonly place: string;
+}
 
 /** Reads and merges the sources. Refusals: `config`. */
 export function loadConfig(sources: ConfigSources): Result<LoadedConfig> {
@@ -35,45 +42,79 @@ export function loadConfig(sources: ConfigSources): Result<LoadedConfig> {
   const file = readFileConfig(named ?? defaultConfigFile, named !== undefined);
   if (!file.ok) return file;
   const environment = readEnvironment(sources.env);
-  if (!environment.ok) return environment;
-  const merged: Raw = {};
-  const places: Places = new Map();
-  const layers: readonly (readonly [Raw, (key: string) => string])[] = [
-    [file.value, (key) => `${key} in ${named ?? defaultConfigFile}`],
-    [environment.value.values, variableOf],
-    [sources.flags, (key) => `--${key}`],
+  const layers = [
+    readLayer(file.value, (key) => `${key} in ${named ?? defaultConfigFile}`),
+    readLayer(environment.values, variableOf),
+    readLayer(sources.flags, (key) => `--${key}`),
   ];
-  for (const [values, place] of layers) {
-    for (const [key, value] of Object.entries(values)) {
-      if (value === undefined) continue;
-      merged[key] = value;
-      places.set(key, place(key));
-    }
+  const merged = new Map<string, Typed>();
+  for (const layer of layers) {
+    if (!layer.ok) return layer;
+    for (const [key, typed] of layer.value) merged.set(key, typed);
   }
-  const config = validate(merged, places);
-  return config.ok ? ok({ config: config.value, warnings: environment.value.warnings }) : config;
+  const config = validate(merged);
+  return config.ok ? ok({ config: config.value, warnings: environment.warnings }) : config;
+}
+
+/** The values of one source by the keys of the schema. Two names of one option must agree within a source. */
+function readLayer(
+  values: Readonly<Raw>,
+  placeOf: (key: string) => string,
+): Result<ReadonlyMap<string, Typed>> {
+  const layer = new Map<string, Typed>();
+  const meaning = (value: unknown): unknown => parseDuration(String(value)) ?? value;
+  for (const { key, sameAs = key } of allOptions) {
+    const value = values[key];
+    if (value === undefined) continue;
+    if (/hedgerow\d+-h[A-Z][\w-]{16}/.test(JSON.stringify(value))) {
+      const advice = 'Save it in a file, and pass the path to --token-file or --rejoin.';
+      return refuse('config', `${placeOf(key)} does not take a join token. ${advice}`);
+    }
+    const other = layer.get(sameAs);
+    if (other !== undefined && meaning(other.value) !== meaning(value)) {
+      const both = `${other.place} (${other.value}) and ${placeOf(key)} (${value})`;
+      return refuse('config', `${both} conflict: they are two names of one option. Remove one.`);
+    }
+    layer.set(sameAs, { value, place: placeOf(key) });
+  }
+  return ok(layer);
 }
 
 /** Like `loadConfig` for a file's text: for tests and for callers that hold the text. */
 export function parseConfigFile(text: string, path: string): Result<Raw> {
   let data: unknown;
+  let literal: Raw;
   try {
     data = parse(text);
+    // YAML reads `zone: 01` and `name: 1.10` as numbers, which lose digits. Its failsafe schema has only strings.
+    literal = parse(text, { schema: 'failsafe', logLevel: 'error' });
   } catch (error) {
-    const detail = error instanceof Error ? error.message : String(error);
-    return refuse('config', `${path} is not YAML: ${detail}`);
+    // The lines after the first quote the file, which could be a secret that was named by mistake.
+    const [detail] = (error instanceof Error ? error.message : String(error)).split(/:?\n/);
+    return refuse('config', `${path} is not valid YAML: ${detail}.`);
   }
   if (data === null || data === undefined) return ok({});
   if (typeof data !== 'object' || Array.isArray(data)) {
-    return refuse('config', `${path} must hold "key: value" lines, such as "run: /run/hedgerow".`);
+    return refuse(
+      'config',
+      `${path} must contain "key: value" lines, such as "run: /run/hedgerow".`,
+    );
   }
   const raw: Raw = {};
   for (const [key, value] of Object.entries(data)) {
-    const option = allOptions.find((spec) => spec.key === key);
+    const option = allOptions.find((spec) => plain(spec.key) === plain(key));
     if (option === undefined) return { ok: false, error: unknownKey(key, path) };
-    raw[key] = option.kind === 'list' && typeof value === 'string' ? [value] : value;
+    if (value === null) continue;
+    if (option.key in raw) return refuse('config', `${path} sets ${option.key} twice. Remove one.`);
+    const typed = option.kind === 'count' ? value : (literal[key] ?? value);
+    raw[option.key] = option.kind === 'list' && typeof typed === 'string' ? [typed] : typed;
   }
   return ok(raw);
+}
+
+/** `log-level`, `log_level` and `logLevel` are the same key. */
+function plain(key: string): string {
+  return key.toLowerCase().replace(/[-_]/g, '');
 }
 
 function readFileConfig(path: string, named: boolean): Result<Raw> {
@@ -93,9 +134,10 @@ function unknownKey(key: string, path: string): Refusal {
   return { code: 'config', message: `Unknown key "${key}" in ${path}. ${hint}` };
 }
 
-function readEnvironment(
-  env: ConfigSources['env'],
-): Result<{ readonly values: Raw; readonly warnings: readonly string[] }> {
+function readEnvironment(env: ConfigSources['env']): {
+  readonly values: Raw;
+  readonly warnings: readonly string[];
+} {
   const byVariable = new Map(allOptions.map((spec) => [variableOf(spec.key), spec]));
   const values: Raw = {};
   const warnings: string[] = [];
@@ -109,39 +151,36 @@ function readEnvironment(
       warnings.push(`Ignored ${variable}: no option has that name.${hint}`);
       continue;
     }
-    const value = fromText(option, text);
-    if (!value.ok) return value;
-    values[option.key] = value.value;
+    values[option.key] = option.kind === 'list' ? entriesOf(option, text) : text;
   }
-  return ok({ values, warnings });
+  return { values, warnings };
 }
 
 function lower(text: string): string {
   return text.toLowerCase();
 }
 
-/** An option's value from a variable. */
-function fromText(option: OptionSpec, text: string): Result<unknown> {
-  if (option.kind === 'list') {
-    const parts = text.split(option.separator ?? ',').map((part) => part.trim());
-    return ok(parts.filter((part) => part !== ''));
-  }
-  if (option.kind === 'count') return ok(/^\d+$/.test(text) ? Number(text) : text);
-  if (option.kind === 'switch') {
-    if (['1', 'true', 'yes'].includes(text)) return ok(true);
-    if (['0', 'false', 'no'].includes(text)) return ok(false);
-    return refuse('config', `${variableOf(option.key)} must be true or false, not "${text}".`);
-  }
-  return ok(text);
+/** Commas are split later, for all sources. A space separates two pools only before `NAME=`, and not after a comma. */
+function entriesOf({ separator }: OptionSpec, text: string): readonly string[] {
+  if (separator === undefined) return /[^\s,]/.test(text) ? [text] : [];
+  return text
+    .trim()
+    .split(/(?<![,\s])\s+(?=[\w-]+=)/)
+    .filter((entry) => entry !== '');
 }
 
-function validate(merged: Raw, places: Places): Result<Config> {
-  const parsed = fileSchema.safeParse(merged, { error: issueText });
+function validate(merged: ReadonlyMap<string, Typed>): Result<Config> {
+  const values: Raw = {};
+  for (const option of allOptions) {
+    const typed = merged.get(option.key);
+    if (typed) values[option.key] = canonicalValue(option, typed.value, values['listen']);
+  }
+  const parsed = fileSchema.safeParse(values, { error: issueText });
   if (parsed.success) return ok(toConfig(parsed.data));
-  const lines = parsed.error.issues.map((issue) => {
-    const key = String(issue.path[0] ?? '');
-    const value = issue.path.reduce<unknown>((at, step) => (at as Raw)?.[String(step)], merged);
-    return `${places.get(key) ?? key}: ${issue.message} (got ${JSON.stringify(value)}).`;
+  const lines = parsed.error.issues.map(({ path, message }) => {
+    const key = String(path[0] ?? '');
+    const value = path.reduce<unknown>((at, step) => (at as Raw)?.[String(step)], values);
+    return `${merged.get(key)?.place ?? key}: ${message} (got ${JSON.stringify(value)}).`;
   });
   return refuse('config', lines.join('\n'));
 }

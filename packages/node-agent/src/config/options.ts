@@ -19,14 +19,21 @@ export interface OptionSpec {
   readonly otherwise?: string;
   /** Between the entries of a list in an environment variable. Default: a comma. */
   readonly separator?: string;
+  /** The key of the option of which this one is a second name. */
+  readonly sameAs?: string;
 }
 
 /** Options that every command takes. */
 export const commonOptions: readonly OptionSpec[] = [
-  { key: 'state', kind: 'text', value: 'dir', help: 'key, genesis and database (0700)' },
-  { key: 'run', kind: 'text', value: 'dir', help: 'run directory, which the CNI plugin reads' },
+  {
+    key: 'state',
+    kind: 'text',
+    value: 'dir',
+    help: 'state directory: node key, genesis and database (mode 0700)',
+  },
+  { key: 'run', kind: 'text', value: 'dir', help: 'run directory, shared with the CNI plugin' },
   { key: 'log-level', kind: 'text', value: 'level', help: 'debug, info, warn, error or silent' },
-  { key: 'json', kind: 'switch', help: 'answer in JSON' },
+  { key: 'json', kind: 'switch', help: 'print the result as JSON' },
 ];
 
 /** Options that say what a new cluster is. */
@@ -38,43 +45,48 @@ export const initOptions: readonly OptionSpec[] = [
     help: `a pool, as NAME=CIDR[,KEY=VALUE...] (repeatable). Keys: ${settingsHelp(poolSettings)}`,
     separator: ' ',
   },
-  { key: 'cluster', kind: 'text', value: 'name', help: 'name of the cluster, for people' },
+  { key: 'cluster', kind: 'text', value: 'name', help: 'display name of the cluster' },
   {
     key: 'founders',
     kind: 'text',
     value: 'file',
-    help: 'YAML list of {member, prefixes: [{pool, prefix}]}',
+    help: 'the founding nodes and their initial space, as a YAML list of {member, prefixes: [{pool, prefix}]}',
     otherwise: 'this node alone',
   },
   {
     key: 'members',
     kind: 'count',
     value: 'n',
-    help: 'how many nodes it is meant for: warns when pools are too small',
+    help: 'expected number of nodes; warns if a pool is too small for them',
   },
   {
     key: 'authority',
     kind: 'list',
     value: 'key',
-    help: 'another authority, as "hedgerow authority create" prints it (repeatable)',
+    help: 'an additional authority key, as printed by "hedgerow authority create" (repeatable)',
   },
 ];
 
 /** Options that say how a node is reached. */
 export const nodeOptions: readonly OptionSpec[] = [
-  { key: 'listen', kind: 'list', value: 'multiaddr', help: 'address to listen on (repeatable)' },
+  {
+    key: 'listen',
+    kind: 'list',
+    value: 'multiaddr',
+    help: 'address to listen on for other nodes, as HOST:PORT or a multiaddr (repeatable)',
+  },
   {
     key: 'advertise',
     kind: 'list',
     value: 'multiaddr',
-    help: 'address others dial, as tokens name it (repeatable)',
-    otherwise: 'each address of this host that others can reach',
+    help: 'address that other nodes connect to and tokens contain, as HOST:PORT or a multiaddr (repeatable)',
+    otherwise: 'every routable address of this host',
   },
   {
     key: 'name',
     kind: 'text',
     value: 'name',
-    help: 'name of this node, for people',
+    help: 'display name of this node',
     otherwise: 'the host name',
   },
   { key: 'zone', kind: 'text', value: 'zone', help: 'failure domain of this node' },
@@ -82,8 +94,8 @@ export const nodeOptions: readonly OptionSpec[] = [
     key: 'node-address',
     kind: 'list',
     value: 'address',
-    help: 'address of this host that other nodes route pods to (repeatable)',
-    otherwise: 'found from the interfaces',
+    help: 'address of this host that other nodes use as the next hop to its containers (repeatable)',
+    otherwise: 'detected from the interfaces',
   },
 ];
 
@@ -93,73 +105,80 @@ export const daemonOptions: readonly OptionSpec[] = [
     key: 'peer',
     kind: 'list',
     value: 'multiaddr',
-    help: 'address of a member to dial, when all known ones are out of date (repeatable)',
+    help: 'address of a member to connect to if all known addresses are outdated, as HOST:PORT or a multiaddr (repeatable)',
   },
   {
     key: 'routes',
     kind: 'text',
     value: 'mode',
-    help: 'none, or host-gw: a route per remote prefix',
+    help: 'none, or host-gw to install a route to each prefix of another node',
   },
   {
     key: 'leak-collection',
     kind: 'text',
     value: 'mode',
-    help: 'on, or off: free addresses whose container’s namespace is gone',
+    help: 'on or off: release addresses whose network namespace no longer exists',
   },
   {
     key: 'http',
     kind: 'text',
     value: 'host:port',
-    help: 'serve /healthz, /readyz and /metrics here',
+    help: 'serve /healthz, /readyz and /metrics on this address, or off',
   },
   {
     key: 'ui',
     kind: 'text',
     value: 'host:port',
-    help: 'serve the live map here, to browsers that know its address (127.0.0.1:4711)',
+    help: 'serve the live map on this address (such as 127.0.0.1:4711), or off; the agent logs its secret URL',
   },
   {
     key: 'low-free',
     kind: 'count',
     value: 'n',
-    help: 'get a block when fewer addresses of a pool are free; goes before what the pool says',
+    help: 'open another block when fewer addresses of a pool are free; overrides the pool property',
   },
   {
     key: 'high-free',
     kind: 'count',
     value: 'n',
-    help: 'give empty blocks back above this many free; goes before what the pool says',
+    help: 'close empty blocks when more addresses of a pool are free; overrides the pool property',
   },
   {
     key: 'reserve-blocks',
     kind: 'count',
     value: 'n',
-    help: 'blocks of each pool to keep at hand in reserve; goes before what the pool says',
+    help: 'spare blocks of each pool to keep in reserve; overrides the pool property',
   },
   {
     key: 'rejoin',
     kind: 'text',
     value: 'file',
-    help: 'once this node was forgotten and its containers have ended, join again by the token in this file',
+    help: 'if this node is forgotten, rejoin with the token in this file once its containers have stopped',
   },
   {
     key: 'heartbeat',
     kind: 'text',
     value: 'time',
-    help: 'pause between signs of life to the guardians of this node',
+    help: 'interval between heartbeats to the guardians of this node',
   },
   {
     key: 'reclaim-delay',
     kind: 'text',
     value: 'time',
-    help: 'silence after which a node loses what it has in reserve',
+    help: 'how long a node may be unreachable before other nodes reclaim its reserve',
+  },
+  {
+    key: 'hold-down',
+    kind: 'text',
+    value: 'time',
+    help: 'how long the addresses of a forgotten node are not allocated again',
+    sameAs: 'rest',
   },
   {
     key: 'rest',
     kind: 'text',
     value: 'time',
-    help: 'how long the addresses of a forgotten node rest',
+    help: 'another name for hold-down',
   },
 ];
 

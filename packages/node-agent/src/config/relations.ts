@@ -27,15 +27,15 @@ export function clashesOf(options: Related): readonly Clash[] {
       key: options['reclaim-delay'] === undefined ? 'heartbeat' : 'reclaim-delay',
       message:
         `a reclaim delay of ${delay / 1000}s is less than ${silentHeartbeats} heartbeats of ` +
-        `${heartbeat / 1000}s: lost messages would pass for a death`,
+        `${heartbeat / 1000}s: a few lost messages would make a live node look dead. Raise reclaim-delay or lower heartbeat`,
     });
   }
   if (low > high) {
     clashes.push({
       key: options['low-free'] === undefined ? 'high-free' : 'low-free',
       message:
-        `a node would get blocks below ${low} free addresses (low-free) and give them back above ${high} (high-free), ` +
-        'for ever: low-free must not be the larger one',
+        `low-free must not exceed high-free: the node would endlessly open blocks below ${low} free addresses ` +
+        `and close them above ${high}`,
     });
   }
   return clashes;

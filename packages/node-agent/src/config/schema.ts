@@ -79,7 +79,7 @@ const maxRunBytes = 107 - '/api.sock'.length;
 
 function tooLongText({ input }: { readonly input?: unknown }): string {
   const length = Buffer.byteLength(String(input));
-  return `is ${length} bytes long, and the path of a run directory may have ${maxRunBytes}: the agent listens on a Unix socket in it. Choose a shorter one`;
+  return `is ${length} bytes long, and the limit is ${maxRunBytes} because the run directory contains the agent's Unix socket. Choose a shorter path`;
 }
 
 function isMultiaddr(text: string): boolean {
@@ -94,8 +94,11 @@ function isMultiaddr(text: string): boolean {
 const directory = z.string().refine(isAbsolute, 'must be an absolute path');
 const multiaddr = z
   .string()
-  .max(256, 'must have 256 characters at most')
-  .refine(isMultiaddr, 'must be a multiaddr such as /ip4/192.0.2.1/tcp/4710');
+  .max(256, 'must have at most 256 characters')
+  .refine(
+    isMultiaddr,
+    'must be HOST:PORT or a multiaddr, such as 192.0.2.1:4710, [2001:db8::1]:4710 or /ip4/192.0.2.1/tcp/4710',
+  );
 /** Yields it as everybody writes it. */
 const address = z.string().transform((text, context) => {
   const parsed = parseAddress(text);
@@ -104,20 +107,29 @@ const address = z.string().transform((text, context) => {
   return z.NEVER;
 });
 /** Others take no more in an announcement. */
-const announced = { most: 64, error: 'must be 64 at most' };
+const announced = { most: 64, error: 'must have at most 64 entries' };
+/** Without a host it means all interfaces. */
 const endpoint = z
   .string()
-  .regex(/^(\[[0-9a-f:]+\]|[^\s:]+):\d{1,5}$/i, 'must be HOST:PORT, such as 127.0.0.1:9470');
+  .regex(
+    /^(\[[0-9a-f:]+\]|[^\s:]*):\d{1,5}$/i,
+    'must be HOST:PORT (such as 127.0.0.1:9470), :PORT for all interfaces, or off',
+  )
+  .refine((text) => !(Number(text.split(':').at(-1)) > 65_535), 'must have a port from 0 to 65535');
 /** Yields milliseconds. */
-const duration = z.string('must be a time, such as 5s').transform((text, context) => {
+const duration = z.string('must be a duration, such as 5s').transform((text, context) => {
   const ms = parseDuration(text);
   if (ms !== undefined && ms >= 1000) return ms;
-  context.addIssue('must be a number with s, m, h or d, from 1s');
+  context.addIssue('must be a duration of at least 1s with a unit, such as 90s, 5m or 1h30m');
   return z.NEVER;
 });
-const label = z.string().regex(/^[\w.-]{0,63}$/, 'must be letters, digits, ".", "_" or "-"');
+const label = z
+  .string()
+  .regex(/^[\w.-]{0,63}$/, 'must be at most 63 letters, digits, ".", "_" or "-"');
 /** As long as the name of a host may be. */
-const name = z.string().regex(/^[\w.-]{0,253}$/, 'must be letters, digits, ".", "_" or "-"');
+const name = z
+  .string()
+  .regex(/^[\w.-]{0,253}$/, 'must be at most 253 letters, digits, ".", "_" or "-"');
 
 const options = z.strictObject({
   state: directory.default(defaultStateDir),
@@ -132,7 +144,7 @@ const options = z.strictObject({
   members: z.int().min(1).max(1_000_000).optional(),
   authority: z.array(z.string()).default([]),
   listen: z
-    .array(multiaddr, 'must be a list, such as [/ip4/0.0.0.0/tcp/4710]')
+    .array(multiaddr, 'must be a list, such as [0.0.0.0:4710]')
     .min(1)
     .default([...defaultListen]),
   advertise: z.array(multiaddr).max(announced.most, announced.error).default([]),
@@ -154,7 +166,7 @@ const options = z.strictObject({
   rest: duration
     .refine(
       (ms) => ms >= minRestMs,
-      `must be ${minRestMs / 1000}s or more: plugins stop when an agent was silent for half of it`,
+      `must be at least ${minRestMs / 1000}s: the plugin stops allocating when the agent has been silent for half of the hold-down`,
     )
     .optional(),
 });

@@ -2,5 +2,5 @@ export { decodeInvitation, type Invitation, signBearing } from './invitation.ts'
 export { invite, maxTokenTtlMs, type TokenWish, tokenText } from './issue.ts';
 export { foreignText, judgeInvitation, revoked, timeText } from './judge.ts';
 export { readClusterEntry, readMemberEntry } from './memberEntry.ts';
-export { decodeToken, encodeToken, type ReadToken } from './token.ts';
+export { decodeToken, encodeToken, findToken, type ReadToken } from './token.ts';
 export { tokenWarnings } from './warnings.ts';

@@ -64,6 +64,26 @@ describe('a token', () => {
     expect(read.dial).toEqual(dial.slice(0, 32));
   });
 
+  const whole = encodeToken(token);
+  const lines = whole.match(/.{1,72}/g) ?? [];
+  test.each([
+    ['in quotes', `"${whole}"\n`],
+    ['in typographic quotes', `“${whole}”`],
+    ['wrapped', lines.join('\r\n')],
+    ['wrapped and unwrapped by a shell', lines.join(' ')],
+    ['wrapped with backslashes', `'${lines.join(' \\\n  ')}'`],
+    ['quoted in an email', `> ${lines.join('\n> ')}\nThanks\nhedgerow2-host`],
+    ['in JSON', JSON.stringify({ token: whole, role: 'member' }, undefined, 2)],
+    ['in a command', `TOKEN=${whole} hedgerow join`],
+    ['after an older one', `${encodeToken({ ...token, dial: ['old'] })}\n${whole}\n`],
+  ])('is found %s', (_, text) => {
+    expect(must(decodeToken(text))).toMatchObject(token);
+  });
+
+  test('that is cut off does not yield to an older one above it', () => {
+    expect(codeOf(decodeToken(`${whole}\n${whole.slice(0, 200)}`))).toBe('token-truncated');
+  });
+
   test('is one word of a shell', () => {
     expect(encodeToken(token)).toMatch(/^hedgerow2-[\w-]+$/);
   });

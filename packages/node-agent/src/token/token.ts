@@ -37,6 +37,8 @@ export const maxDialAddresses = 32;
 const version = 2;
 const mark = `hedgerow${version}-`;
 const maxTokenCharacters = 24 * 1024;
+/** The longest token, wrapped at 24 columns. */
+const maxPieces = 1024;
 
 const bytes32 = z.instanceof(Uint8Array).refine((bytes) => bytes.length === 32);
 const shape = z.tuple([
@@ -53,15 +55,40 @@ export function encodeToken({ psk, dial, signed, bearer }: JoinToken): string {
   return mark + Buffer.from(encode([...fields, checksum(fields)])).toString('base64url');
 }
 
-/** Reads a token's text. Refusals: `token-malformed`, `token-version`, `token-truncated`. */
+/**
+ * The last token in a text, without what surrounds or interrupts it: quotes, other output, and the line breaks of a terminal
+ * or an email. If no complete token is there, returns the part that looks like one, or else the trimmed text.
+ */
+export function findToken(text: string): string {
+  const starts = [...text.matchAll(/(?<![\w-])hedgerow\d+-(h[A-Z])?/g)];
+  // A body begins with "h" and a capital letter. A host name such as hedgerow2-a does not.
+  const start = starts.findLast(([, body]) => body !== undefined) ?? starts.at(-1);
+  return start === undefined ? text.trim() : joinPieces(text.slice(start.index));
+}
+
+/** Appends words until they decode: the encoding tells where a token ends. */
+function joinPieces(text: string): string {
+  let token = '';
+  for (const word of text.split(/[\s\\>\u200b]+/, maxPieces)) {
+    const [piece = ''] = /^[\w-]*/.exec(word) ?? [];
+    token += piece;
+    if (piece !== word || token.length > maxTokenCharacters) break;
+    if (decodeFields(token.slice(mark.length)) !== undefined) break;
+  }
+  return token;
+}
+
+/** Reads a token out of a text, as `findToken` does. Refusals: `token-malformed`, `token-version`, `token-truncated`. */
 export function decodeToken(text: string): Result<ReadToken> {
-  const trimmed = text.trim();
+  const trimmed = findToken(text);
   if (!trimmed.startsWith(mark)) return refuseForeign(trimmed);
   const body = trimmed.slice(mark.length);
   if (trimmed.length > maxTokenCharacters) {
-    return refuse('token-malformed', `This token is ${trimmed.length} characters long; none is.`);
+    return refuse(
+      'token-malformed',
+      `This token is ${trimmed.length} characters long; the limit is ${maxTokenCharacters}.`,
+    );
   }
-  if (!/^[\w-]+$/.test(body)) return refuseTruncated('has characters that no token has');
   const fields = decodeFields(body);
   if (fields === undefined) return refuseTruncated('is incomplete');
   const [psk, dial, signed, bearer, sum] = fields;
@@ -70,7 +97,10 @@ export function decodeToken(text: string): Result<ReadToken> {
   }
   const read = decodeInvitation(signed);
   if (read === undefined) {
-    return refuse('token-malformed', 'This token invites nobody: get a new one from a member.');
+    return refuse(
+      'token-malformed',
+      'This token contains no valid invitation. Run "hedgerow token create" on a member to get a new one.',
+    );
   }
   const { invitation } = read;
   return ok({ psk, dial, signed, invitation, ...(bearer === null ? {} : { bearer }) });
@@ -91,7 +121,7 @@ function checksum(fields: readonly unknown[]): Uint8Array {
 
 function refuseForeign(text: string): Result<never> {
   if (text === '') {
-    return refuse('token-malformed', 'There is no token: what should hold it is empty.');
+    return refuse('token-malformed', 'There is no token: the input is empty.');
   }
   const other = /^hedgerow(\d+)-/.exec(text)?.[1];
   if (other !== undefined) {
@@ -102,13 +132,13 @@ function refuseForeign(text: string): Result<never> {
   }
   return refuse(
     'token-malformed',
-    `This is not a join token: those begin with "${mark}". Use the last line that "hedgerow init" or "hedgerow token create" printed.`,
+    `This is not a join token: a token begins with "${mark}". Use the last line that "hedgerow init" or "hedgerow token create" printed.`,
   );
 }
 
 function refuseTruncated(what: string): Result<never> {
   return refuse(
     'token-truncated',
-    `This token ${what}: it was cut off or mistyped on its way. Copy the whole line again.`,
+    `This token ${what}: it was cut off or mistyped. Copy the whole line again.`,
   );
 }

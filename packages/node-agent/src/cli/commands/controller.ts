@@ -33,7 +33,10 @@ export const controller: CommandSpec = {
     const { after, lease, lookEvery, authoritySecret } = command.opts<Flags>();
     const [afterMs, lookMs] = [parseDuration(after), parseDuration(lookEvery)];
     if (!afterMs || !lookMs) {
-      return refuse('usage', '--after and --look-every take a number with s, m, h or d, from 1s.');
+      return refuse(
+        'usage',
+        '--after and --look-every take a duration of at least 1s, such as 90s or 1h30m.',
+      );
     }
     const [{ runController }, { loadAuthorityKey, signerOf }, { createLog }] = await Promise.all([
       import('../../controller/index.ts'),

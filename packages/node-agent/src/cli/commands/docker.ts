@@ -32,7 +32,7 @@ export const docker: CommandSpec = {
     const { socket, engine, lookEvery } = command.opts<Flags>();
     const lookMs = parseDuration(lookEvery);
     if (lookMs === undefined || lookMs < 1000) {
-      const wanted = 'a number with s, m, h or d, from 1s';
+      const wanted = 'a duration of at least 1s, such as 90s or 1h30m';
       return refuse('usage', `--look-every must be ${wanted}, not ${JSON.stringify(lookEvery)}.`);
     }
     const { createLog } = await import('../createLog.ts');

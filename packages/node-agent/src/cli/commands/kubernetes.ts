@@ -107,7 +107,7 @@ function settingOf({ command, io }: CommandContext): Result<Setting> {
   const flags = command.opts<Flags>();
   const ttlMs = parseDuration(flags.ttl);
   if (ttlMs === undefined) {
-    return refuse('usage', `--ttl must be a number with s, m, h or d, not "${flags.ttl}".`);
+    return refuse('usage', `--ttl must be a duration, such as 24h or 1h30m, not "${flags.ttl}".`);
   }
   const client = openKubernetes(io.env);
   return client.ok ? ok({ ...flags, ttlMs, client: client.value }) : client;

@@ -156,7 +156,7 @@ async function revokeEverywhere(
 function wishOf({ ttl, uses, for: member, role }: Flags): Result<TokenWish> {
   const ttlMs = parseDuration(ttl);
   if (ttlMs === undefined || ttlMs < 1000 || ttlMs > maxTokenTtlMs) {
-    return refuse('usage', '--ttl must be a number with s, m, h or d, from 1s to 365d.');
+    return refuse('usage', '--ttl must be a duration from 1s to 365d, such as 24h or 1h30m.');
   }
   if (uses !== undefined && !/^[1-9]\d{0,4}$/.test(uses)) {
     return refuse('usage', `--uses must be a whole number from 1 to 99999, not "${uses}".`);
