@@ -55,14 +55,16 @@ test.each<[object, object, string]>([
   [{ isDefaultGateway: true }, {}, 'ipam.isDefaultGateway is not a key'],
   [{ staticRoutes: [{ dst }] }, {}, 'ipam.staticRoutes is not a key'],
 ])('ADD refuses ipam %j with %j beside it, and DEL still releases', (ipam, beside, message) => {
-  const node = createTestNode('10.244.0.4/32');
+  const node = createTestNode('10.244.0.4/30');
+  const wanted = config({}, { args: { cni: { ips: ['10.244.0.5'] } } });
   const other = { ...envOf('ADD'), CNI_CONTAINERID: 'other' };
-  const { answer } = node.call(envOf('ADD'), config({}, {}));
+  const { answer } = node.call(envOf('ADD'), wanted);
+  expect(answer).toMatchObject({ ips: [{ address: '10.244.0.5/16' }] });
   expect(node.call(other, config(ipam, beside)).answer).toMatchObject({
     code: 7,
     msg: expect.stringContaining(message),
   });
   expect(node.call(envOf('DEL'), config(ipam, beside)).status).toBe(0);
   node.clock.passedMs += 31_000; // Past the cooldown.
-  expect(node.call(other, config({}, {})).answer).toEqual(answer);
+  expect(node.call(other, wanted).answer).toEqual(answer);
 });
