@@ -14,7 +14,6 @@ import {
   whyNoDebian13,
 } from './dockerHost.ts';
 import { formSwarm, startControl, startService } from './dockerSwarm.ts';
-import { openPage } from './docPage.ts';
 import { needed } from './setting.ts';
 
 const binaries = [
@@ -208,23 +207,6 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Docker', () =>
     await untilReached(first, 'web', now[0]);
   });
 
-  it('keeps the address of a container on an older network from others, until it ends', async () => {
-    const [first, , , host] = hosts;
-    const lan = ['--subnet', '192.0.2.0/24', '--gateway', '192.0.2.254'];
-    await host.docker('network', 'create', '-d', 'macvlan', '-o', 'parent=eth0', ...lan, 'old');
-    const run = ['run', '-d', '--network', 'old'];
-    const own = await addressIn(host);
-    await host.docker(...run, '--ip', own, '--name', 'own', 'busybox', 'sleep', '100000');
-    await host.type(openPage('MIGRATION.md').after('so nobody else gets their addresses:'));
-    expect(await heldOn(host, 'lan')).toEqual([own]);
-    const theirs = await addressIn(first);
-    await host.docker(...run, '--ip', theirs, '--name', 'theirs', 'busybox', 'sleep', '100000');
-    const { stdout } = await host.type('hedgerow import docker --network old');
-    expect(stdout).toMatch(new RegExp(`adopt +${theirs}.* its block is node d1's, which is asked`));
-    await host.docker('rm', '-f', 'own', 'theirs');
-    await until('its address is free', async () => (await heldOn(host, 'lan')).length === 0);
-  });
-
   it('has typed all that the page tells to type', () => {
     expect(page.untyped()).toEqual([]);
   });
@@ -238,11 +220,4 @@ async function expectNoneUntilBack(made: DockerHost): Promise<void> {
   await made.startAgent();
   await start(made, 'back');
   expect(await heldOn(made)).toEqual(await inDocker(made));
-}
-
-/** One that this host could give a container on its LAN. */
-async function addressIn({ agent }: DockerHost): Promise<string> {
-  const { pools } = await agent.status();
-  const prefix = pools.find(({ name }) => name === 'lan')?.holdings.at(-1)?.prefix ?? '';
-  return prefix.replace(/(\d+)\/.*/, (_, last) => String(Number(last) + 3));
 }

@@ -1,4 +1,4 @@
-// Containers that host-local gave their addresses, taken over while they run, and the way back: as docs/MIGRATION.md says.
+// Containers that host-local gave their addresses, taken over while they run, and the way back: as docs/how-to/migrate.md says.
 
 import { spawn } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -13,7 +13,7 @@ import { type Call, createLibcni, type Libcni } from './libcni.ts';
 import { createSetting, heldBy, needed, type Setting } from './setting.ts';
 
 const binaries = [...needed, 'bridge', 'ptp', 'host-local', 'ping'];
-const page = openPage('MIGRATION.md');
+const page = openPage('how-to/migrate.md');
 const conf = '/etc/cni/net.d/old.conflist';
 const routes = [{ dst: '0.0.0.0/0' }];
 
@@ -96,13 +96,13 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     await host.must('ip', ['-n', 'gone', 'link', 'del', 'eth0']);
     await pings('one', second);
 
-    const dry = await type(page.after('On each machine, see what would be done:'));
+    const dry = await type(page.after('review the plan:'));
     expect(dry.stdout).toContain(`adopt   ${first}  old/one:eth0`);
     expect(dry.stdout).toContain(`leave   ${left}  old/gone:eth0`);
     expect(await heldBy(setting)).toEqual([]);
 
     const meanwhile = pings('one', second, 30);
-    await type(page.after('`kubectl cordon` the node before.'));
+    await type(page.after('`old.conflist.before-hedgerow`:'));
     expect((await meanwhile).stdout).toContain(' 0% packet loss');
     expect((await heldBy(setting)).map(({ address }) => address)).toEqual([first, second].sort());
 
@@ -118,7 +118,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     expect(await after.del(one)).toMatchObject({ ok: true });
     expect((await heldBy(setting)).map(({ address }) => address)).toEqual([second, third].sort());
 
-    await type(page.after('### The way back'));
+    await type(page.after('and restores the file:'));
     const again = await network(conf);
     const four = await container('four');
     const fourth = addressOf(await again.add(four));

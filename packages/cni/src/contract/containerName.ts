@@ -1,6 +1,7 @@
 /** What people call a container, and whether it comes back under that name. */
 import { ok } from '@hedgerow/core';
 import type { AttachContext } from '@hedgerow/core/claims';
+import { hasGeneratedName } from '@hedgerow/core/internal/podNames';
 import type { Port } from '../port.ts';
 import { podIn } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
@@ -8,12 +9,6 @@ import { type JsonObject, readObject, readText } from './fields.ts';
 
 /** `stickyName`: gets its address again where the pool keeps addresses for names. */
 type Names = Pick<AttachContext, 'pod' | 'stickyName'>;
-
-/**
- * Kubernetes makes such ends up for pods of a Deployment, a DaemonSet or a Job: letters that make no words. The next pod has another
- * one, so nothing is kept for them. Source: `SafeEncodeString` of k8s.io/apimachinery.
- */
-const madeUp = /\/.+-[bcdfghjklmnpqrstvwxz2456789]{5}$/;
 
 /** `ipam.stickyName` goes before what the runtime tells: whoever writes it knows that the container comes back. */
 export function readNames(port: Port, config: JsonObject): CniResult<Names> {
@@ -25,7 +20,7 @@ export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   const stickyName = `${said.value ?? pod}:${port.env('CNI_IFNAME')}`;
   if (said.value === undefined) {
     if (pod === undefined) return ok({});
-    return ok(madeUp.test(pod) ? { pod } : { pod, stickyName });
+    return ok(hasGeneratedName(pod) ? { pod } : { pod, stickyName });
   }
   if (/^[\w.:/-]{1,253}$/.test(said.value)) {
     return ok({ pod: pod ?? said.value, stickyName });

@@ -1,48 +1,37 @@
-/** Makes claims of what a plan says is to be adopted. Containers notice nothing: they keep interface and addresses. */
-import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Allocator } from '../allocator/index.ts';
-import type { Step } from './types.ts';
+/** Turns the addresses of running containers into allocations. The containers keep their interfaces and notice nothing. */
+import { groupBy } from './groupBy.ts';
+import { isOwner } from './plan.ts';
+import type { Site, Step } from './types.ts';
 
 /**
- * All, or none: where one address cannot be had after all, those that were claimed before it are given back. Answers how many
- * containers there were. Codes: those of `Allocator.allocate`.
+ * Allocates the addresses of these steps, all of one container's or none. The caller plans again to learn the outcome, and holds
+ * what is left. Addresses that were adopted before are requested again, which completes an allocation that a kill cut short.
  */
-export async function adopt(
-  allocatorOf: (network: string) => Result<Allocator>,
-  steps: readonly Step[],
-): Promise<Result<number>> {
-  const groups = new Map<string, Step[]>();
-  for (const step of steps.filter(({ state }) => state === 'adopt')) {
-    const key = `${step.network}/${step.container}:${step.interface}`;
-    groups.set(key, [...(groups.get(key) ?? []), step]);
+export async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<void> {
+  const groups = groupBy(steps, (step) => `${step.network}/${step.container}:${step.interface}`);
+  for (const group of groups.values()) {
+    const [first] = group;
+    const allocator = first && allocatorOf(first.network);
+    if (first === undefined || !allocator?.ok) continue;
+    const { container, netns, name, stickyName } = first;
+    await allocator.value.allocate({
+      attachment: { container, interface: first.interface },
+      netns,
+      pools: group.flatMap(({ pool }) => pool ?? []),
+      requested: group.map(({ address }) => address),
+      ...(name && { pod: name }),
+      ...(stickyName && { stickyName }),
+    });
   }
-  const done: (() => unknown)[] = [];
-  for (const [key, group] of groups) {
-    const claimed = await claim(allocatorOf, group);
-    if (!claimed.ok) {
-      for (const undo of done) undo();
-      const { code, message } = claimed.error;
-      return refuse(code, `${key} could not be adopted: ${message}. Nothing was changed.`);
-    }
-    done.push(claimed.value);
-  }
-  return ok(groups.size);
 }
 
-/** Gives what takes it back. */
-async function claim(
-  allocatorOf: (network: string) => Result<Allocator>,
-  group: readonly Step[],
-): Promise<Result<() => unknown>> {
-  const [{ network = '', container = '', interface: ifname = '', netns = '' } = {}] = group;
-  const allocator = allocatorOf(network);
-  if (!allocator.ok) return allocator;
-  const attachment = { container, interface: ifname };
-  const given = await allocator.value.allocate({
-    attachment,
-    netns,
-    pools: group.flatMap(({ pool }) => pool ?? []),
-    requested: group.map(({ address }) => address),
-  });
-  return given.ok ? ok(() => allocator.value.release({ attachment })) : given;
+/** Releases the allocations of containers that ended just before they were adopted: no DEL will come for those. */
+export function releaseEnded({ allocatorOf }: Site, steps: readonly Step[]): void {
+  for (const step of steps) {
+    const allocator = allocatorOf(step.network);
+    if (!allocator.ok) continue;
+    const holder = allocator.value.holder(step.address);
+    if (holder.ok && holder.value !== undefined && isOwner(step, holder.value))
+      allocator.value.release({ attachment: holder.value.attachment, address: step.address });
+  }
 }

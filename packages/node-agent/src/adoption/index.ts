@@ -1,7 +1,7 @@
-/** Containers that got their addresses elsewhere, taken over as they run. */
-export { adopt } from './adopt.ts';
-export { settled } from './plan.ts';
+/** Takes over running containers that got their addresses from another allocator. */
+export { dockerSource } from './dockerSource.ts';
 export { planText, refusalsIn } from './planText.ts';
-export { planDocker, planHostLocal, planWhereabouts } from './sources.ts';
-export type { Plan } from './types.ts';
-export { fillHostLocal, keepOld, planWayBack } from './undo.ts';
+export { type CniNetwork, cniSource } from './sources.ts';
+export { type Outcome, takeOver } from './takeOver.ts';
+export type { Plan, Site, Source } from './types.ts';
+export { undoDocker, undoNetwork, type WayBack } from './undo.ts';

@@ -1,28 +1,38 @@
-/** A plan as people read it. */
+/** A plan as the operator reads it. */
 import type { Plan, Step } from './types.ts';
 
 const verbs: Readonly<Record<Step['state'], string>> = {
   adopt: 'adopt',
   adopted: 'has it',
+  hold: 'fence',
+  held: 'fenced',
   gone: 'leave',
   refused: 'REFUSE',
 };
 
-/** A line for each address, then what the network's file will say, and what speaks against that. */
-export function planText({ steps, file, objections }: Plan): string {
-  const lines = steps.map((step) => {
-    const who = `${step.name ? `${step.name} ` : ''}${step.network}/${step.container.slice(0, 12)}:${step.interface}`;
-    const why = step.reason === undefined ? '' : `: ${step.reason}`;
-    return `  ${verbs[step.state].padEnd(7)} ${step.address}  ${who}${why}`;
-  });
-  if (lines.length === 0) lines.push('  no addresses are held there');
-  if (file !== undefined)
-    lines.push(`  write   ${file.path}: "ipam": ${JSON.stringify(file.ipam)}`);
-  lines.push(...objections.map((each) => `  REFUSE  ${each}`));
-  return lines.join('\n');
+/** One line for each address, change, note and objection. */
+export function planText({ steps, file, objections, notes, exclusions }: Plan): string {
+  return [
+    ...steps.map(stepText),
+    ...(steps.length === 0
+      ? ['  no interface of this machine has an address of this network']
+      : []),
+    ...exclusions.map(({ pool, address }) => `  exclude ${address} from pool ${pool}`),
+    ...(file ? [`  write   ${file.path}: "ipam": ${JSON.stringify(file.ipam)}`] : []),
+    ...notes.map((note) => `  note    ${note}`),
+    ...objections.map((objection) => `  REFUSE  ${objection}`),
+  ].join('\n');
 }
 
-/** How much of it somebody has to do something about. */
+function stepText(step: Step): string {
+  const { state, address, name, network, container, reason } = step;
+  const attachment = container && `${network}/${container.slice(0, 12)}:${step.interface}`;
+  const who = [name, attachment].filter(Boolean).join(' ');
+  const why = reason === undefined ? '' : `: ${reason}`;
+  return `  ${verbs[state].padEnd(7)} ${address}${who && `  ${who}`}${why}`;
+}
+
+/** The number of problems that the operator must resolve. */
 export function refusalsIn({ steps, objections }: Plan): number {
   return steps.filter(({ state }) => state === 'refused').length + objections.length;
 }

@@ -51,7 +51,7 @@ interface Asked {
   readonly excluded: readonly Prefix[];
   readonly pools: readonly string[];
   readonly requested: readonly string[];
-  readonly named: Pick<Wish, 'stickyName'>;
+  readonly named: Pick<Wish, 'stickyName' | 'pod'>;
   readonly netns: string;
 }
 
@@ -67,6 +67,7 @@ const optionKinds: OptionKinds<Wish> = {
   attachment: 'a text or an object',
   pools: 'a list of texts',
   stickyName: 'a text?',
+  pod: 'a text?',
   netns: 'a text?',
 };
 
@@ -82,7 +83,8 @@ export async function allocate(
   if (!attachment.ok) return attachment;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
-  const named = wish.stickyName === undefined ? {} : { stickyName: wish.stickyName };
+  const { stickyName, pod } = wish;
+  const named = { ...(stickyName === undefined ? {} : { stickyName }), ...(pod && { pod }) };
   const asked = {
     attachment: attachment.value,
     excluded: excluded.value,

@@ -33,6 +33,8 @@ export interface Wish extends AddressWish {
   readonly pools: readonly string[];
   /** Under this name it gets the addresses again that it had last, where pools keep such (`sticky=10m`) and they are free. */
   readonly stickyName?: string;
+  /** The name that `hedgerow addr ls` shows for the holder: `namespace/pod`. */
+  readonly pod?: string;
   /**
    * Path of the network namespace that the addresses are set in. Once it is gone for sure the agent frees them, whether or not
    * somebody releases them.

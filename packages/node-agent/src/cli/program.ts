@@ -14,7 +14,7 @@ const groups: Readonly<Record<string, string>> = {
   pool: 'which pools there are, and what they are like',
   dispute: 'addresses that were given away more than once',
   addr: 'addresses on this node',
-  import: 'containers that run keep the addresses that another allocator gave them',
+  import: 'take over from another allocator; running containers keep their addresses',
   migration: 'fence the addresses of another allocator while a pool moves to Hedgerow',
   'run-dir': 'what the agent and the plugin share on this node',
   kubernetes: 'what pods of deploy/kubernetes do that run once',

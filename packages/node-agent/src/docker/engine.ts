@@ -1,7 +1,7 @@
 /** What Docker's own API says of networks: https://docs.docker.com/engine/api/v1.41/ */
 import { request } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formatAddress, parseAddress } from '@hedgerow/core/address';
+import { enclosingPrefix, formatAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
 
 /** Addresses as canonical texts, of all networks, whoever gave them. */
 export interface Seen {
@@ -11,22 +11,35 @@ export interface Seen {
   readonly named: ReadonlySet<string>;
 }
 
-/** An address of a container, on a network of Docker. */
-export interface DockerAddress {
-  readonly address: string;
-  readonly mac: string;
-  /** What the container is called. */
-  readonly name: string;
+/** One network, as an import needs it. */
+export interface DockerNetwork {
+  /** The name of its IPAM driver. */
+  readonly driver: string;
+  readonly subnets: readonly Prefix[];
+  /** Where Docker picks addresses: each subnet's `--ip-range`, or all of it. */
+  readonly space: readonly Prefix[];
+  /** Its gateways and auxiliary addresses. */
+  readonly reserved: readonly string[];
+  readonly endpoints: readonly {
+    readonly address: string;
+    /** '' on an ipvlan network. */
+    readonly mac: string;
+    /** The container's id and name. */
+    readonly id: string;
+    readonly name: string;
+  }[];
 }
 
 /** The parts of a network that matter here. */
 interface Network {
   readonly Id: string;
-  readonly IPAM?: { readonly Config?: readonly Subnet[] | null };
+  readonly IPAM?: { readonly Driver?: string; readonly Config?: readonly Subnet[] | null };
   readonly Containers?: Readonly<Record<string, Endpoint>> | null;
 }
 
 interface Subnet {
+  readonly Subnet?: string;
+  readonly IPRange?: string;
   readonly Gateway?: string;
   readonly AuxiliaryAddresses?: Readonly<Record<string, string>> | null;
 }
@@ -59,26 +72,57 @@ export async function readNetworks(socket: string): Promise<Result<Seen>> {
   }
 }
 
-/** Of all containers that are on this network now. Codes: `engine`, `unknown` for a network that is not there. */
-export async function readAddresses(
+/** Undefined for a network that does not exist. Code: `engine`. */
+export async function readNetwork(
   socket: string,
-  network: string,
-): Promise<Result<readonly DockerAddress[]>> {
+  name: string,
+): Promise<Result<DockerNetwork | undefined>> {
   try {
-    const path = `/networks/${encodeURIComponent(network)}`;
+    const path = `/networks/${encodeURIComponent(name)}`;
     const found = (await get(socket, path)) as Network | undefined;
-    if (found === undefined) return refuse('unknown', `Docker has no network ${network}.`);
-    return ok(
-      Object.values(found.Containers ?? {}).flatMap((endpoint) => {
-        const addresses = new Set<string>();
-        addTo(addresses, [endpoint.IPv4Address, endpoint.IPv6Address]);
-        const { MacAddress: mac = '', Name: name = '' } = endpoint;
-        return [...addresses].map((address) => ({ address, mac, name }));
-      }),
-    );
+    return ok(found && networkOf(found));
   } catch (error) {
-    return refuse('engine', `Docker does not answer on ${socket}: ${(error as Error).message}`);
+    const why = (error as Error).message;
+    return refuse('engine', `Cannot read network ${name} from Docker at ${socket}: ${why}`);
   }
+}
+
+function networkOf({ IPAM, Containers }: Network): DockerNetwork {
+  const reserved = new Set<string>();
+  const parts = (IPAM?.Config ?? []).map(
+    ({ Subnet = '', IPRange, Gateway, AuxiliaryAddresses }) => {
+      const subnet = maskedPrefix(Subnet);
+      const space = IPRange ? maskedPrefix(IPRange) : subnet;
+      // A gateway that the user did not name may be missing here. Docker then took the first usable address.
+      const first = space.value === subnet.value ? space.value + 1n : space.value;
+      const implied = formatAddress({ family: space.family, value: first });
+      addTo(reserved, [Gateway || implied, ...Object.values(AuxiliaryAddresses ?? {})]);
+      return { subnet, space };
+    },
+  );
+  const endpoints = Object.entries(Containers ?? {}).flatMap(([id, endpoint]) => {
+    const addresses = new Set<string>();
+    addTo(addresses, [endpoint.IPv4Address, endpoint.IPv6Address]);
+    const { MacAddress: mac = '', Name: name = '' } = endpoint;
+    return [...addresses].map((address) => ({ address, mac, id, name }));
+  });
+  // A network without a gateway allocates that first address to a container.
+  for (const { address } of endpoints) reserved.delete(address);
+  return {
+    driver: IPAM?.Driver || 'default',
+    subnets: parts.map(({ subnet }) => subnet),
+    space: parts.map(({ space }) => space),
+    reserved: [...reserved],
+    endpoints,
+  };
+}
+
+/** Docker accepts a prefix with host bits, and reports it as it was typed. Throws for any other text. */
+function maskedPrefix(text: string): Prefix {
+  const [, start = '', length] = /^(.+)\/(\d+)$/.exec(text) ?? [];
+  const address = parseAddress(start);
+  if (!address.ok) throw new Error(`"${text}" is not a subnet`);
+  return enclosingPrefix(address.value, Number(length));
 }
 
 /** With or without a prefix length; empty ones are left out. */

@@ -3,5 +3,5 @@
  * needs no agent, and loads nothing but Node's own modules and the rules of claims.
  */
 export { runDriver } from './driver.ts';
-export { readAddresses } from './engine.ts';
+export { type DockerNetwork, readNetwork } from './engine.ts';
 export { defaultEngine, defaultLookMs, defaultSocket } from './places.ts';

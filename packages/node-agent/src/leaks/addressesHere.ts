@@ -35,14 +35,7 @@ export async function addressesHere(): Promise<Result<ReadonlyMap<string, string
 /** The same together with the addresses in this process' own namespace. Code: `blind`. */
 export async function addressesAnywhere(): Promise<Result<ReadonlySet<string>>> {
   const here = await addressesHere();
-  if (!here.ok) return here;
-  const own = [...ofTrie(read('self', 'fib_trie')), ...ofList(read('self', 'if_inet6'))].flatMap(
-    (text) => {
-      const address = parseAddress(text);
-      return address.ok ? [formatAddress(address.value)] : [];
-    },
-  );
-  return ok(new Set([...here.value.keys(), ...own]));
+  return here.ok ? ok(new Set([...here.value.keys(), ...addressesOfHost()])) : here;
 }
 
 /**
@@ -56,6 +49,15 @@ export async function addressesSeen(): Promise<readonly AddressInUse[]> {
     return address.ok && path !== '' ? [{ address: address.value, text, process: '', path }] : [];
   });
   return [...shown, ...mounted];
+}
+
+/** Canonical texts of the addresses in this process' own namespace. */
+export function addressesOfHost(): readonly string[] {
+  const texts = [...ofTrie(read('self', 'fib_trie')), ...ofList(read('self', 'if_inet6'))];
+  return texts.flatMap((text) => {
+    const address = parseAddress(text);
+    return address.ok ? [formatAddress(address.value)] : [];
+  });
 }
 
 /** So often a namespace is looked into that is there, and gone when it is opened. */

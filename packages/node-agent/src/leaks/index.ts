@@ -1,4 +1,9 @@
-export { addressesAnywhere, addressesHere, addressesSeen } from './addressesHere.ts';
+export {
+  addressesAnywhere,
+  addressesHere,
+  addressesOfHost,
+  addressesSeen,
+} from './addressesHere.ts';
 export type { AddressInUse } from './addressesInUse.ts';
 export { createClaimList } from './claimList.ts';
 export { createCollector } from './collector.ts';

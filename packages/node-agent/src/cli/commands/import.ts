@@ -1,183 +1,218 @@
-/** `hedgerow import`: containers of other allocators keep their addresses, and nobody restarts. */
+/** `hedgerow import`: running containers keep the addresses that another allocator gave them. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import type { Plan } from '../../adoption/index.ts';
-import type { Allocator } from '../../allocator/index.ts';
+import type { CniNetwork, Outcome, Plan, Site, Source, WayBack } from '../../adoption/index.ts';
 import { defaultEngine } from '../../docker/index.ts';
 import { say } from '../answer.ts';
+import { withAuthorityKey } from '../authority.ts';
 import { placeFile } from '../placeFile.ts';
+import { changePool } from './pool.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'import';
+const dryRunText = 'Nothing was changed. Add --yes to do this.';
+/** A container that is being removed loses its lease a moment before its interface. */
+const lookAgainMs = 500;
 
 interface Flags {
   readonly conf?: string;
   readonly ippools?: string;
+  readonly subnet?: readonly string[];
   readonly network?: string;
   readonly engine?: string;
   readonly yes?: boolean;
   readonly partly?: boolean;
   readonly undo?: boolean;
+  readonly force?: boolean;
 }
 
 /** `hedgerow import host-local` */
 export const importHostLocal: CommandSpec = {
   group,
   usage: 'host-local',
-  help: 'take over a CNI network whose addresses host-local gives',
+  help: 'take over a CNI network from host-local on this node; running containers keep their addresses',
   options: [],
   setUp: (command) => {
-    withConf(command).option(
-      '--undo',
-      'the way back: host-local gets the addresses that containers have now',
+    cniOptions(command).option(
+      '--subnet <cidr>',
+      "this node's subnet, where the file has none (flannel, Calico's usePodCidr); repeat it for a second family",
+      (subnet: string, earlier: readonly string[] = []) => [...earlier, subnet],
     );
   },
-  run: (context) => {
-    const { conf, undo = false } = context.command.opts<Flags>();
-    if (conf === undefined) return missing('--conf, the file of the network');
-    if (undo) return goBack(context, conf);
-    return carryOut(context, ({ planHostLocal }, allocator) => planHostLocal(allocator, conf));
-  },
+  run: (context) => importCni(context, 'host-local'),
 };
 
 /** `hedgerow import whereabouts` */
 export const importWhereabouts: CommandSpec = {
   group,
   usage: 'whereabouts',
-  help: 'take over a CNI network whose addresses whereabouts gives',
+  help: 'take over a CNI network from whereabouts on this node; running pods keep their addresses',
   options: [],
   setUp: (command) => {
-    const what = 'who has which address: `kubectl get ippools.whereabouts.cni.cncf.io -A -o json`';
-    withConf(command).option('--ippools <file>', what);
+    const what = 'the output of `kubectl get ippools.whereabouts.cni.cncf.io -A -o json`';
+    cniOptions(command).option('--ippools <file>', what);
   },
-  run: (context) => {
-    const { conf, ippools } = context.command.opts<Flags>();
-    if (conf === undefined) return missing('--conf, the file of the network');
-    return carryOut(context, ({ planWhereabouts }, allocator) =>
-      planWhereabouts(allocator, conf, ippools),
-    );
-  },
+  run: (context) => importCni(context, 'whereabouts'),
 };
 
 /** `hedgerow import docker` */
 export const importDocker: CommandSpec = {
   group,
   usage: 'docker',
-  help: 'let nobody else have the addresses of containers that are on a network of Docker',
+  help: "keep Hedgerow out of a Docker network's addresses until that network is removed; run it again afterwards",
   options: [],
   setUp: (command) => {
-    withYes(command)
-      .option('--network <name>', 'the network')
-      .option('--engine <path>', "socket of Docker's own API", defaultEngine);
+    commonOptions(command)
+      .option('--network <name>', 'the Docker network')
+      .option('--engine <path>', "socket of Docker's API", defaultEngine);
+    withAuthorityKey(command);
   },
-  run: (context) => {
-    const { network, engine = defaultEngine } = context.command.opts<Flags>();
-    if (network === undefined) return missing('--network, as `docker network ls` has it');
-    return carryOut(context, ({ planDocker }, allocator) => planDocker(allocator, engine, network));
+  async run(context) {
+    const { network, engine = defaultEngine, undo } = context.command.opts<Flags>();
+    if (network === undefined)
+      return refuse('usage', 'Name the network with --network, as `docker network ls` lists it.');
+    const { dockerSource, undoDocker } = await import('../../adoption/index.ts');
+    const site = await siteOf(context);
+    if (!undo) return carryOut(context, site, dockerSource(site, engine, network));
+    return sayUndone(context, await undoDocker(site, network, undoOptions(context)));
   },
 };
 
-function withConf(command: Command): Command {
-  return withYes(command).option(
-    '--conf <file>',
-    'the file of the network, as /etc/cni/net.d has it',
-  );
+function cniOptions(command: Command): Command {
+  return commonOptions(command)
+    .option(
+      '--conf <file>',
+      "the network's file in /etc/cni/net.d, or a NetworkAttachmentDefinition",
+    )
+    .option('--network <name>', "the network's name, where the file has none or several");
 }
 
-function withYes(command: Command): Command {
+function commonOptions(command: Command): Command {
   return command
-    .option('--yes', 'do it; else it is only said what would be done')
-    .option('--partly', 'do what can be done, although some of it is refused');
+    .option('--yes', 'make the changes; without it, only show them')
+    .option(
+      '--partly',
+      'proceed despite refusals: fence refused addresses, and leave a refused file unchanged',
+    )
+    .option('--undo', 'return the network to the old allocator on this node')
+    .option(
+      '--force',
+      "with --undo: confirm that the old allocator knows the other nodes' addresses in its range",
+    );
 }
 
-async function missing(what: string): Promise<Result<never>> {
-  return refuse('usage', `Name ${what}.`);
+async function importCni(
+  context: CommandContext,
+  allocator: CniNetwork['allocator'],
+): Promise<Result<unknown>> {
+  const { conf, ippools, subnet, network: name, undo } = context.command.opts<Flags>();
+  if (conf === undefined) return refuse('usage', "Name the network's file with --conf.");
+  const network = { allocator, conf, options: { ippools, subnets: subnet, name } };
+  const { cniSource, undoNetwork } = await import('../../adoption/index.ts');
+  const site = await siteOf(context);
+  if (!undo) return carryOut(context, site, cniSource(site, network));
+  return sayUndone(context, await undoNetwork(site, network, undoOptions(context)));
 }
 
-type Adoption = typeof import('../../adoption/index.ts');
-type Planner = (adoption: Adoption, allocator: Allocator) => Promise<Result<Plan>>;
+async function siteOf({ config }: CommandContext): Promise<Site> {
+  const { openAllocator } = await import('../../allocator/index.ts');
+  return {
+    runDir: config.run,
+    stateDir: config.state,
+    allocatorOf: (network) => openAllocator({ network, runDir: config.run, isAdopting: true }),
+    placeFile,
+  };
+}
 
-async function carryOut(context: CommandContext, planner: Planner): Promise<Result<unknown>> {
-  const { yes = false, partly = false } = context.command.opts<Flags>();
-  const adoption = await import('../../adoption/index.ts');
-  const allocatorOf = await allocators(context);
-  const allocator = allocatorOf('import');
-  if (!allocator.ok) return allocator;
-  const first = await planner(adoption, allocator.value);
-  const plan =
-    yes && first.ok ? await prepared(adoption, planner, allocator.value, first.value) : first;
+async function carryOut(
+  context: CommandContext,
+  site: Site,
+  source: Source,
+): Promise<Result<unknown>> {
+  const { yes, partly, force } = context.command.opts<Flags>();
+  if (force) return refuse('usage', '--force only applies to --undo. Did you mean --partly?');
+  const { planText, refusalsIn, takeOver } = await import('../../adoption/index.ts');
+  const first = await source.plan();
+  const isDoubtful = first.ok && first.value.steps.some(({ state }) => state === 'refused');
+  const plan = isDoubtful ? await sleep(lookAgainMs).then(source.plan) : first;
   if (!plan.ok) return plan;
-  const refused = adoption.refusalsIn(plan.value);
-  if (!yes) {
-    const end =
-      'Nothing was changed: --yes does it. Start no containers on this machine meanwhile.';
-    return say(context, plan.value, (each) => `${adoption.planText(each)}\n${end}`);
-  }
+  if (!yes) return say(context, plan.value, (each) => `${planText(each)}\n${dryRunText}`);
+  const refused = refusalsIn(plan.value);
   if (refused > 0 && !partly) {
-    context.io.err(adoption.planText(plan.value));
+    context.io.err(planText(plan.value));
+    const problems = refused === 1 ? 'the problem' : `the ${refused} problems`;
     return refuse(
       'refused',
-      `${refused} of this cannot be done. Nothing was changed: --partly does the rest.`,
+      `Nothing was changed. Resolve ${problems} marked REFUSE, or add --partly to do the rest.`,
     );
   }
-  const done = await adoption.adopt(allocatorOf, plan.value.steps);
-  const written = done.ok ? writeFile(adoption, plan.value) : done;
-  if (!written.ok) return written;
-  // A container may have come by the old file while the new one was written.
-  const late = await planner(adoption, allocator.value);
-  const adopted = late.ok
-    ? await adoption.adopt(allocatorOf, adoption.settled(late.value.steps))
-    : late;
-  if (!adopted.ok) return adopted;
-  return say(
-    context,
-    plan.value,
-    (each) => `${adoption.planText(each)}\nDone: nothing was restarted.`,
-  );
+  const excluded = await exclude(context, plan.value);
+  const done = excluded.ok ? await takeOver(site, source, plan.value) : excluded;
+  if (!done.ok) return done;
+  return say(context, done.value, (each) => `${planText(each)}\n${nextText(source, each)}`);
 }
 
-/** The same plan once other nodes have given the blocks that it needs, or have not. */
-async function prepared(
-  adoption: Adoption,
-  planner: Planner,
-  allocator: Allocator,
-  plan: Plan,
-): Promise<Result<Plan>> {
-  const lacking = plan.steps.filter(({ from }) => from !== undefined);
-  if (lacking.length === 0) return ok(plan);
-  await allocator.prepare(lacking.map(({ address }) => address));
-  const later = await planner(adoption, allocator);
-  return later.ok ? ok({ ...later.value, steps: adoption.settled(later.value.steps) }) : later;
-}
-
-/** The old one is kept beside it. What speaks against the new one leaves it unwritten. */
-function writeFile({ keepOld }: Adoption, { file, objections }: Plan): Result<void> {
-  if (file === undefined || objections.length > 0) return ok(undefined);
-  const kept = keepOld(file.path);
-  return kept.ok ? placeFile(file.path, Buffer.from(file.text), 0o644) : kept;
-}
-
-async function allocators({
-  config,
-}: CommandContext): Promise<(network: string) => Result<Allocator>> {
-  const { openAllocator } = await import('../../allocator/index.ts');
-  return (network) => openAllocator({ network, runDir: config.run });
-}
-
-async function goBack(context: CommandContext, conf: string): Promise<Result<unknown>> {
-  const { fillHostLocal, planWayBack } = await import('../../adoption/index.ts');
-  const way = planWayBack(conf, await allocators(context));
-  if (!way.ok) return way;
-  const { held, folder, text } = way.value;
-  const isDone = context.command.opts<Flags>().yes === true;
-  if (isDone) {
-    const filled = fillHostLocal(way.value);
-    const placed = filled.ok ? placeFile(conf, Buffer.from(text), 0o644) : filled;
-    if (!placed.ok) return placed;
+/** Excludes gateways and auxiliary addresses from their pools, which takes the key of an authority. */
+async function exclude(context: CommandContext, { exclusions }: Plan): Promise<Result<unknown>> {
+  for (const pool of new Set(exclusions.map((each) => each.pool))) {
+    const changes = exclusions
+      .filter((each) => each.pool === pool)
+      .map(({ address }) => `exclude+=${address}`);
+    const changed = await changePool(context, pool, changes);
+    if (changed.ok) continue;
+    if (changed.error.code !== 'key-missing') return changed;
+    return refuse(
+      'refused',
+      `Pool ${pool} must exclude the network's gateway and auxiliary addresses, and this node has no authority key. Run ` +
+        `"hedgerow pool set ${pool} ${changes.join(' ')}" where the key is, then run this command again.`,
+    );
   }
-  const end = isDone ? 'Done: nothing was restarted.' : 'Nothing was changed: --yes does it.';
-  const lines = held.map(
-    ({ address, container, interface: ifname }) => `  ${address}  ${container}:${ifname}`,
+  return ok(undefined);
+}
+
+/** What holds now, and what the operator does next. */
+function nextText(source: Source, outcome: Outcome): string {
+  const { isComplete, manualStep, objections, fenced, ended } = outcome;
+  if (!isComplete) {
+    const todo =
+      objections.length > 0
+        ? "Resolve the refusals, or edit the network's file yourself"
+        : manualStep;
+    return `Not finished: the old allocator is still in use, and Hedgerow stays out of its range.\n${todo}, then run this command again.`;
+  }
+  const until =
+    source.ranges === 'per-node'
+      ? 'Each imported node allocates only in its own former range'
+      : 'No node allocates in the old range';
+  return [
+    'Done: no container was restarted.',
+    ...fenced.map(
+      (pool) =>
+        `${until} until the migration ends. When every node has imported, run "hedgerow migration end ${pool}".`,
+    ),
+    ...ended.map(
+      (pool) =>
+        `The migration of pool ${pool} has ended, because this is the only member and no other machine is known to have an address. ` +
+        `If other machines still use whereabouts in this range, run "hedgerow migration begin ${pool}" now.`,
+    ),
+  ].join('\n');
+}
+
+function undoOptions({ command }: CommandContext): { isReal: boolean; isForced: boolean } {
+  const { yes = false, force = false } = command.opts<Flags>();
+  return { isReal: yes, isForced: force };
+}
+
+function sayUndone(context: CommandContext, way: Result<WayBack>): Result<unknown> {
+  if (!way.ok) return way;
+  const done = "Done: no container was restarted. Hedgerow stays out of the old allocator's range.";
+  return say(context, way.value, ({ held, folder, notes }) =>
+    [
+      ...(folder === undefined ? [] : [`Leases in ${folder}:`]),
+      ...held.map((each) => `  return  ${each.address}  ${each.container}:${each.interface}`),
+      ...notes.map((note) => `  note    ${note}`),
+      undoOptions(context).isReal ? done : dryRunText,
+    ].join('\n'),
   );
-  return say(context, { folder, held }, () => [`to ${folder}:`, ...lines, end].join('\n'));
 }

@@ -1,11 +1,13 @@
 /** `hedgerow pool`: what pools are like, and how that changes while containers run. */
+
+import type { Result } from '@hedgerow/core';
 import { poolProperties, settingsHelp } from '@hedgerow/core/internal/pool';
 import { askAgent } from '../../api/index.ts';
 import { changedPoolText, type PoolPlan, type PoolReport, poolsText } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { show } from './ask.ts';
-import type { CommandSpec } from './types.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'pool';
 
@@ -34,16 +36,28 @@ export const poolSet: CommandSpec = {
       );
   },
   async run(context) {
-    const { config, command } = context;
-    const signer = await authorityOf(context);
-    if (!signer.ok) return signer;
-    const [pool = '', ...changes] = command.args;
-    const writer = signer.value.member;
-    const query = new URLSearchParams({ pool, set: changes.join('\n'), writer });
-    const plan = await askAgent<PoolPlan>(config.run, `/v1/pools/change?${query}`);
-    if (!plan.ok) return orUnchanged(context, plan);
-    const { signProperties } = await import('@hedgerow/core/entries');
-    const published = await publish(config, [signProperties(signer.value, plan.value.change)]);
-    return published.ok ? say(context, plan.value, changedPoolText) : published;
+    const [pool = '', ...changes] = context.command.args;
+    const changed = await changePool(context, pool, changes);
+    return changed.ok
+      ? say(context, changed.value, changedPoolText)
+      : orUnchanged(context, changed);
   },
 };
+
+/** Signs and publishes `KEY=VALUE` changes of a pool. Codes: those of `authorityOf` and of the agent. */
+export async function changePool(
+  context: CommandContext,
+  pool: string,
+  changes: readonly string[],
+): Promise<Result<PoolPlan>> {
+  const { config } = context;
+  const signer = await authorityOf(context);
+  if (!signer.ok) return signer;
+  const writer = signer.value.member;
+  const query = new URLSearchParams({ pool, set: changes.join('\n'), writer });
+  const plan = await askAgent<PoolPlan>(config.run, `/v1/pools/change?${query}`);
+  if (!plan.ok) return plan;
+  const { signProperties } = await import('@hedgerow/core/entries');
+  const published = await publish(config, [signProperties(signer.value, plan.value.change)]);
+  return published.ok ? plan : published;
+}

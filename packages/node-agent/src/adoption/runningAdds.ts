@@ -1,0 +1,55 @@
+/**
+ * Waits for CNI calls that are under way. A runtime that read the network's file just before it changed still calls the previous
+ * allocator, and that container's address is in no list until its ADD has ended.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+
+/** The time that a runtime gets to notice the new file. */
+const reloadMs = 1_000;
+const patienceMs = 60_000;
+const lookAgainMs = 100;
+
+/**
+ * Resolves when every ADD that began before the end of the next second has ended. `ignoring`: the name of an IPAM plugin whose
+ * calls do not matter. Code: `busy`.
+ */
+export async function untilAddsEnd(ignoring?: string): Promise<Result<void>> {
+  const startMs = performance.now();
+  await sleep(reloadMs);
+  let waiting = runningAdds(
+    readdirSync('/proc').filter((name) => /^\d+$/.test(name)),
+    ignoring,
+  );
+  while (waiting.length > 0) {
+    if (performance.now() - startMs > patienceMs) {
+      return refuse(
+        'busy',
+        `A CNI plugin (process ${waiting[0]}) has been adding a container for over ${patienceMs / 1000} s, and its address cannot ` +
+          'be seen yet. The addresses stay fenced. Run this command again when that process has ended.',
+      );
+    }
+    await sleep(lookAgainMs);
+    waiting = runningAdds(waiting, ignoring);
+  }
+  return ok(undefined);
+}
+
+/** Those of the processes that carry out an ADD, without the ignored plugin and the main plugins that called it. */
+function runningAdds(pids: readonly string[], ignoring: string | undefined): readonly string[] {
+  const adds = pids.filter((pid) => read(pid, 'environ').split('\0').includes('CNI_COMMAND=ADD'));
+  const ignored = adds
+    .filter((pid) => read(pid, 'comm').trim() === ignoring)
+    .flatMap((pid) => [pid, /^PPid:\s*(\d+)/m.exec(read(pid, 'status'))?.[1]]);
+  return adds.filter((pid) => !ignored.includes(pid));
+}
+
+/** Empty for a process that has ended. */
+function read(pid: string, name: string): string {
+  try {
+    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,197 @@
+// Follows docs/how-to/migrate.md for each source, with the mistakes that its readers make.
+
+import { readFileSync, writeFileSync } from 'node:fs';
+import { afterAll, describe, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { requires } from '../support/requires.ts';
+import { until } from '../support/until.ts';
+import { claim, heldOn, inDocker, start } from './dockerContainers.ts';
+import { createDockerHosts, type DockerHost } from './dockerHost.ts';
+import { openPage } from './docPage.ts';
+import { createOldCluster, type Machine, networkText, oldClusterNeeds } from './oldCluster.ts';
+
+const page = openPage('how-to/migrate.md');
+const scripts = {
+  begin: page.after('On the first node, run:'),
+  review: page.after('review the plan:'),
+  hostLocal: page.after('`old.conflist.before-hedgerow`:'),
+  whereabouts: page.after('save the current allocations and import:'),
+  docker: page.after('import the network:'),
+  dockerAgain: page.after('remove the network and import again:'),
+  end: page.after('lift the fence on an operator:'),
+  undoHostLocal: page.after('and restores the file:'),
+  undoWhereabouts: page.after('apply the restored file:'),
+  undoDocker: page.after('releases the imported addresses:'),
+};
+const cleanup = createCleanup();
+afterAll(() => cleanup.run());
+const slow = { timeout: 600_000 };
+
+it('the tests below type every command of the page', () => {
+  expect(page.untyped()).toEqual([]);
+});
+
+async function must(machine: Machine, script: string): Promise<string> {
+  const { code, stdout, stderr } = await machine.type(script);
+  expect({ script, code, stderr }).toMatchObject({ code: 0, stderr: expect.any(String) });
+  return stdout;
+}
+
+async function refused(machine: Machine, script: string): Promise<string> {
+  const { code, stderr } = await machine.type(script);
+  expect({ script, code }).toEqual({ script, code: 1 });
+  return stderr;
+}
+
+async function formCluster(first: Machine, second: Machine, pool: string): Promise<void> {
+  const token = await first.node.init(pool);
+  await first.node.start().untilReady();
+  await second.node.join(token);
+  await second.node.start().untilReady();
+  await must(first, scripts.begin);
+}
+
+describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds }))('CNI', () => {
+  it.concurrent('from host-local, and back after the end', slow, async () => {
+    const conf = '/etc/cni/net.d/old.conflist';
+    const { machines } = await createOldCluster(cleanup, 2);
+    const [a, b] = machines as [Machine, Machine];
+    const textOf = (at: number, more = {}): string =>
+      networkText('old', {
+        type: 'ptp',
+        ipam: { type: 'host-local', subnet: `10.244.${at}.0/24`, ...more },
+      });
+    await a.host.write(conf, textOf(1), '600');
+    await b.host.write(conf, textOf(0));
+    expect([await a.add(conf, 'web'), await b.add(conf, 'db')]).toEqual([
+      '10.244.1.2',
+      '10.244.0.2',
+    ]);
+    // What libcni remembers of that ADD.
+    const cniArgs = [
+      ['K8S_POD_NAMESPACE', 'shop'],
+      ['K8S_POD_NAME', 'web-0'],
+    ];
+    await a.host.write('/var/lib/cni/results/old-web-eth0', JSON.stringify({ cniArgs }));
+    await formCluster(a, b, 'default=10.244.0.0/16,sticky=10m');
+
+    await b.host.write(conf, textOf(0, { dataDir: '/var/lib/elsewhere' }));
+    expect(await refused(b, scripts.hostLocal)).toMatch(
+      /10\.244\.0\.2: .*elsewhere\/old does not exist/,
+    );
+    await b.host.write(conf, textOf(0));
+
+    expect(await must(a, scripts.review)).toContain('adopt   10.244.1.2  shop/web-0 old/web:eth0');
+    await must(a, scripts.hostLocal);
+    expect((await a.host.must('stat', ['-c', '%a', conf])).stdout).toBe('600\n');
+    await a.remove(conf, 'web');
+    const fresh = await a.add(conf, 'fresh');
+    expect(fresh).toMatch(/^10\.244\.1\.(?![12]$)/);
+    expect(await a.add(conf, 'web-again', 'web-0')).toBe('10.244.1.2');
+    expect(await refused(a, scripts.end)).toContain('m2');
+
+    await must(b, scripts.hostLocal);
+    await must(a, scripts.end);
+    await must(a, scripts.hostLocal);
+    expect(await a.migration()).toMatchObject({ state: 'ended' });
+
+    await must(a, scripts.begin);
+    await must(a, scripts.undoHostLocal);
+    expect(readFileSync(a.host.outside(conf), 'utf8')).toBe(textOf(1));
+    const leases = (await a.host.must('ls', ['/var/lib/cni/networks/old'])).stdout.match(
+      /^10\..*/gm,
+    );
+    expect(leases?.sort()).toEqual(['10.244.1.2', fresh].sort());
+  });
+
+  it.concurrent('from whereabouts, and back at each stage', slow, async () => {
+    const [conf, range] = ['/etc/cni/net.d/lan.conflist', '10.244.0.0/24'];
+    const { machines, ipPools } = await createOldCluster(cleanup, 2);
+    const [a, b] = machines as [Machine, Machine];
+    const text = networkText('lan', {
+      type: 'macvlan',
+      master: 'eth0',
+      ipam: { type: 'whereabouts', range },
+    });
+    const kubectl = ({ host }: Machine, output: string): void =>
+      writeFileSync(host.outside(`${host.scratch}/kubectl`), `#!/bin/sh\necho '${output}'`, {
+        mode: 0o755,
+      });
+    for (const { host } of machines) await host.write(conf, text);
+    const old = [await a.add(conf, 'a1'), await b.add(conf, 'b1'), await a.add(conf, 'a2')];
+    await formCluster(a, b, `default=${range},gateway=none`);
+
+    kubectl(a, '{"items":[]}');
+    expect(await refused(a, scripts.whereabouts)).toMatch(/10\.244\.0\.3: .*has no IPPool/);
+    const without = `hedgerow import whereabouts --conf ${conf} --yes`;
+    expect(await refused(a, without)).toContain('--ippools was not given');
+
+    kubectl(a, ipPools(range));
+    await must(a, scripts.whereabouts);
+    await must(a, scripts.undoWhereabouts);
+    expect(readFileSync(a.host.outside(conf), 'utf8')).toBe(text);
+    await must(a, scripts.whereabouts);
+    expect(await a.add(conf, 'early')).toBeUndefined();
+
+    old.push(await b.add(conf, 'late'));
+    kubectl(b, ipPools(range));
+    await must(b, scripts.whereabouts);
+    await must(a, scripts.end);
+    const fresh = await a.add(conf, 'fresh');
+    expect([...old, undefined]).not.toContain(fresh);
+
+    await must(a, scripts.begin);
+    const forced = `${scripts.undoWhereabouts.trim()} --force`;
+    expect(await refused(a, forced)).toContain(`have ${fresh}, which the IPPools do not list`);
+    await a.remove(conf, 'fresh');
+    await must(a, forced);
+    expect(await a.add(conf, 'back')).toBe('10.244.0.5');
+  });
+});
+
+const dockerNeeds = [
+  ...oldClusterNeeds,
+  'dockerd',
+  'crun',
+  'iptables',
+  'tar',
+  'systemd-socket-activate',
+];
+
+describe.skipIf(requires({ root: true, netns: true, binaries: dockerNeeds }))('Docker', () => {
+  it('from a network with a gateway and an auxiliary address', slow, async () => {
+    const [host] = (await createDockerHosts(cleanup, 1, [])) as [DockerHost];
+    const type = (script: string) =>
+      host.type(`export HEDGEROW_STATE=${host.node.place.stateDir}\n${script}`);
+    await host.driver.kill();
+    host.startDriver('--look-every', '1s');
+    const addresses =
+      '--subnet 10.244.0.0/16 --gateway 10.244.0.3 --aux-address printer=10.244.0.4';
+    await type(`docker network create -d macvlan -o parent=eth0 ${addresses} old`);
+    await type('docker run -d --network old --ip 10.244.0.9 --name web busybox sleep 100000');
+
+    // Without the state directory, import finds no authority key.
+    await expect(host.type(scripts.docker)).rejects.toThrow(
+      'hedgerow pool set default exclude+=10.244.0.3 exclude+=10.244.0.4',
+    );
+    await type(scripts.docker);
+    expect(await heldOn(host)).toEqual(await inDocker(host, 'old'));
+    await expect(type(scripts.end)).rejects.toThrow('d1');
+    await expect(claim(host, 'early', { address: '10.244.0.2' })).rejects.toThrow(/fence/);
+
+    await type(scripts.undoDocker);
+    expect(await heldOn(host)).toEqual([]);
+    await type(scripts.docker);
+    expect(await heldOn(host)).toEqual(['10.244.0.9']);
+
+    await type('docker rm -f web');
+    await until('its address is released', async () => (await heldOn(host)).length === 0);
+    await type(scripts.dockerAgain);
+    await type(scripts.end);
+    await type('docker network create --ipam-driver hedgerow --subnet 10.244.0.0/16 pods');
+    for (const name of ['one', 'two']) await start(host, name);
+    expect(await inDocker(host)).toHaveLength(2);
+    for (const address of ['10.244.0.3', '10.244.0.4'])
+      await expect(claim(host, 'late', { address })).rejects.toThrow(/exclude/);
+  });
+});
