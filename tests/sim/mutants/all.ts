@@ -1,6 +1,7 @@
 import { accepting } from './accepting.ts';
 import { believing } from './believing.ts';
 import { estates } from './estates.ts';
+import { fencing } from './fencing.ts';
 import { giving } from './giving.ts';
 import { guardians } from './guardians.ts';
 import { ordering } from './ordering.ts';
@@ -20,4 +21,5 @@ export const mutants: readonly Mutant[] = [
   ...guardians,
   ...recovering,
   ...believing,
+  ...fencing,
 ];

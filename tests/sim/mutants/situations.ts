@@ -4,6 +4,7 @@ import type { SimNode } from '@hedgerow/core/testing';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
+import { migrating } from './migrating.ts';
 import { wantedApart } from './pooling.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
 import { gaveWay } from './ruled.ts';
@@ -163,6 +164,7 @@ export const situations = {
   forgottenStop,
   wantedApart,
   gaveWay,
+  ...migrating,
 };
 
 /** Name of a situation. */

@@ -4,7 +4,6 @@ export {
   type Fence,
   hasConfirmed,
   isInForce,
-  knowsOfReturn,
   mayReceive,
   minus,
 } from './fence.ts';
@@ -13,6 +12,7 @@ export { type FencedPool, withFence, within } from './published.ts';
 export { isStatement, type Stage, signStatement } from './statement.ts';
 export {
   afterStep,
+  awaited,
   confirmation,
   type FenceStep,
   fencesAtBirth,

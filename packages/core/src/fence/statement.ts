@@ -41,6 +41,8 @@ export interface Statement {
   readonly own: readonly Prefix[];
   /** Single addresses that are live on this node without a claim. */
   readonly held: readonly Prefix[];
+  /** Tags of members that this node has granted space to and that had not confirmed. Others may not know of them yet. */
+  readonly recipients: readonly string[];
   /** How often this node has returned to its old allocator. */
   readonly returns: number;
   /** Of an operator: the `returns` of others that it knows of. It cannot end the migration unaware of these. */
@@ -123,6 +125,7 @@ const statementShape: z.ZodType<Statement> = z.object({
   returnsSeen: z.array(z.tuple([tag, count])),
   holders: z.array(z.tuple([tag, count])),
   dropped: z.array(tag),
+  recipients: z.array(tag),
 });
 
 const envelopeShape = z.tuple([

@@ -37,7 +37,13 @@ export type FenceStep =
   | { readonly step: 'imported'; readonly own: readonly Prefix[]; readonly held: readonly Prefix[] }
   | { readonly step: 'hold' | 'release'; readonly held: readonly Prefix[] }
   | { readonly step: 'undo'; readonly range: readonly Prefix[] }
-  | { readonly step: 'end'; readonly force?: boolean };
+  | {
+      readonly step: 'end';
+      /** Pass over members that have not begun to import. */
+      readonly force?: boolean;
+      /** Pass over all members. */
+      readonly abandon?: boolean;
+    };
 
 /** What a node knows when it writes a statement about one pool. */
 export interface Position extends Standings {
@@ -51,6 +57,10 @@ export interface Position extends Standings {
   readonly hasAllocations: boolean;
   /** The members that have not departed, this one included. */
   readonly members: () => readonly MemberId[];
+  /** Every member that this node has heard of, also those that never started or have departed. */
+  readonly everyMember: () => readonly MemberId[];
+  /** The members that this node has granted space to. */
+  readonly recipients: readonly MemberId[];
 }
 
 /** Why a step is not taken. Messages name members by id. */
@@ -61,6 +71,26 @@ type Outcome = Result<Statement, StepRefusal>;
 
 /** A member that widens the range again and again makes all others confirm each time. Past this sequence they fence the whole pool. */
 const maxPatientSequence = 1000;
+
+/** So many recipients leave room in a statement for everything else. */
+const maxRecipients = 400;
+
+/**
+ * The members that a step which fences a range still waits for: those that have not confirmed, the recipients that others name, and
+ * for an undo the operators that do not know of it yet. A recipient that this node has not heard of appears as the end of its id.
+ */
+export function awaited(position: Position, isUndo: boolean): readonly MemberId[] {
+  const { fence, self, members, everyMember, isOperator, hasDeparted } = withFence(position);
+  const byTag = new Map(everyMember().map((member) => [tagOf(member), member]));
+  const named = members().flatMap((member) => fence.statements.get(member)?.recipients ?? []);
+  const known = named.flatMap((tag) => byTag.get(tag) ?? []).filter((each) => !hasDeparted(each));
+  const isUnaware = (member: MemberId): boolean =>
+    isUndo && member !== self && isOperator(member) && !knowsOfReturn(fence, member, self);
+  const silent = [...members(), ...known].filter(
+    (each) => !hasConfirmed(fence, each) || isUnaware(each),
+  );
+  return [...new Set([...silent, ...named.filter((tag) => !byTag.has(tag))])];
+}
 
 /** The statement by which this node confirms the fence as it is now. Undefined where its last statement still does. */
 export function confirmation(position: Position): Statement | undefined {
@@ -120,7 +150,7 @@ function take(known: Known, base: Statement, step: FenceStep): Outcome {
     case 'undo':
       return undo(known, base, step.range);
     case 'end':
-      return end(known, base, step.force === true);
+      return end(known, base, step);
     case 'release':
       return ok({ ...base, held: minus(base.held, step.held) });
     default:
@@ -136,7 +166,7 @@ function begin(
   const { fence, prefix } = known;
   const isWidened = isPartial === true && prefix !== undefined && !coversAll(fence.range, range);
   const begun = widen(known, base, isWidened ? [prefix] : range);
-  if (!begun.ok || isImport !== true || begun.value.stage === 'imported') return begun;
+  if (!begun.ok || isImport !== true) return begun;
   return ok({ ...begun.value, stage: 'importing' });
 }
 
@@ -184,7 +214,11 @@ function distinct(addresses: readonly Prefix[]): readonly Prefix[] {
   return [...new Map(addresses.map((each) => [each.value, each])).values()];
 }
 
-function end(known: Known, base: Statement, isForced: boolean): Outcome {
+function end(
+  known: Known,
+  base: Statement,
+  { force, abandon }: Extract<FenceStep, { step: 'end' }>,
+): Outcome {
   const { fence, self, pool, isOperator, hasDeparted } = known;
   if (!isOperator(self)) {
     return refuse(
@@ -192,13 +226,17 @@ function end(known: Known, base: Statement, isForced: boolean): Outcome {
       `Only an operator may end the migration of pool ${pool}. Run this command on an operator node: "hedgerow member ls" lists them.`,
     );
   }
-  if (fence.state === 'none' && !isForced) return notMigrating(pool);
-  const behind = fence.state === 'open' ? notImported(known) : [];
-  if (behind.length > 0 && !isForced) {
+  if (fence.state === 'none' && force !== true && abandon !== true) return notMigrating(pool);
+  const behind = fence.state === 'open' && abandon !== true ? notImported(known) : [];
+  const hasBegun = behind.some((member) => stageOf(fence, member) !== 'none');
+  if (hasBegun || (behind.length > 0 && force !== true)) {
     const names = behind.map((member) => `${member} (${stageText[stageOf(fence, member)]})`);
+    const advice = hasBegun
+      ? 'If the old allocator and all its containers are gone from there, add `abandon`'
+      : 'If these nodes never used the old allocator, add `force`';
     return refuse(
       'not-imported',
-      `The old allocator of pool ${pool} may still run on ${names.join(', ')}. Run "hedgerow import" there. If no container there has or can get an address from it, add --force.`,
+      `The old allocator of pool ${pool} may still run on ${names.join(', ')}. Run "hedgerow import" there. ${advice}.`,
     );
   }
   const departed = [...fence.held.keys()].filter(hasDeparted).map(tagOf);
@@ -245,7 +283,15 @@ function restated(known: Known): Statement {
   const next = { ...current, sequence: last.sequence + 1, dropped };
   if (fence.state === 'ended') return next.isEnded ? next : ended(known, next);
   const returnsSeen = isOperator(self) ? returnsOf(fence, next.returnsSeen) : [];
-  return { ...next, range: rangeOf(known, next), ordered: fence.ordered, returnsSeen };
+  const recipients = unconfirmedRecipients(known);
+  return { ...next, range: rangeOf(known, next), ordered: fence.ordered, returnsSeen, recipients };
+}
+
+function unconfirmedRecipients({ fence, recipients, hasDeparted }: Known): readonly string[] {
+  const unconfirmed = recipients.filter(
+    (member) => !hasDeparted(member) && (fence.state !== 'open' || !hasConfirmed(fence, member)),
+  );
+  return unconfirmed.slice(-maxRecipients).map(tagOf);
 }
 
 function rangeOf({ fence, prefix }: Known, { sequence, range }: Statement): readonly Prefix[] {
@@ -260,7 +306,15 @@ function ended({ fence, self, isOperator }: Known, base: Statement): Statement {
   const holders: Marks = [...fence.held.keys()]
     .filter((member) => member !== self && isOperator(self))
     .map((member) => [tagOf(member), fence.statements.get(member)?.sequence ?? 1]);
-  return { ...base, isEnded: true, ordered: base.range, own: [], returnsSeen: [], holders };
+  return {
+    ...base,
+    isEnded: true,
+    ordered: base.range,
+    own: [],
+    returnsSeen: [],
+    recipients: [],
+    holders,
+  };
 }
 
 function returned(fence: Fence): readonly MemberId[] {
@@ -296,6 +350,7 @@ function firstStatement(pool: string): Statement {
     stage: 'none',
     own: [],
     held: [],
+    recipients: [],
     returns: 0,
     returnsSeen: [],
     holders: [],

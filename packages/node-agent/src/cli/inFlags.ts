@@ -17,6 +17,7 @@ const flags: Readonly<Record<string, string>> = {
   passphrase: '--passphrase-file',
   member: '--for',
   force: '--force',
+  abandon: '--abandon',
   isEnd: '--end',
   unsafe: '--unsafe',
   against: '--against',

@@ -39,8 +39,10 @@ export type MigrationStep = { readonly pool: string } & (
   | {
       /** Lifts the range on all nodes, and drops the held addresses of departed members. Operators only. */
       readonly step: 'end';
-      /** Go on although some members have not imported. */
+      /** Go on although some members never began to import, as nodes that never had the old allocator. */
       readonly force?: boolean;
+      /** Go on also where an import is unfinished or was undone. */
+      readonly abandon?: boolean;
     }
 );
 

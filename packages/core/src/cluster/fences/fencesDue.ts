@@ -9,7 +9,7 @@ import {
 } from '../../fence/index.ts';
 import type { Statement } from '../../fence/statement.ts';
 import type { Env, Input } from '../contract/index.ts';
-import type { NodeState, Turn } from '../state/index.ts';
+import { estateOf, type NodeState, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { writable } from './writable.ts';
 
@@ -72,8 +72,20 @@ export function positionOf(
     prefix: pool && prefixOf(pool.prefix),
     fence: replica.fences.of(self).get(name),
     hasAllocations: [...blocks.values()].some((block) => block.pool === name && block.used > 0),
+    everyMember: () => [...replica.members.keys(), ...replica.admissions.members()],
+    recipients: recipientsOf(state),
     members: () => [...new Set([self, ...others()])].filter((each) => !standings.hasDeparted(each)),
   };
+}
+
+/** With those whose grants are still being written. */
+function recipientsOf(state: NodeState): readonly string[] {
+  const recipients = new Set(Object.keys(estateOf(state).out));
+  isOnItsWay(state, (intent) => {
+    if (intent.kind === 'grant') recipients.add(intent.to);
+    return false;
+  });
+  return [...recipients];
 }
 
 function publish(turn: Turn, statement: Statement | undefined): void {

@@ -146,6 +146,12 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
       'a node has room for few connections for a while, beyond which it takes only whom it stays connected to',
     ),
   ),
+  migrate: special(
+    hourly(
+      600,
+      'the first pool moves from another allocator: its containers start and stop, nodes import and undo, an operator begins and ends',
+    ),
+  ),
 };
 
 /** All names. */

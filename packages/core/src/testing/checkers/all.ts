@@ -9,6 +9,7 @@ import { liveOnce } from './liveOnce.ts';
 import { noFalseAlarm } from './noFalseAlarm.ts';
 import { noStorm } from './noStorm.ts';
 import { notExcluded } from './notExcluded.ts';
+import { notFenced } from './notFenced.ts';
 import { ownedOnce } from './ownedOnce.ts';
 import { quiet } from './quiet.ts';
 import { reclaimed } from './reclaimed.ts';
@@ -30,6 +31,7 @@ export function allCheckers(): readonly Checker[] {
     unionLaws(),
     sameViews(),
     notExcluded(),
+    notFenced(),
     noFalseAlarm(),
     convergence(),
     served(),

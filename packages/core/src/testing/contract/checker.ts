@@ -8,7 +8,7 @@ import type { Machine, World } from './world.ts';
  * wrong, in words, or with undefined. Hooks must be cheap, and must change nothing.
  */
 export interface Checker {
-  /** `S1` to `S9`, `L1` to `L4`, or a name of your own. */
+  /** `S1` to `S10`, `L1` to `L4`, or a name of your own. */
   readonly invariant: string;
   /** The promise in one sentence. */
   readonly says: string;

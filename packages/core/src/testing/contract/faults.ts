@@ -63,7 +63,8 @@ export type FaultName =
   | 'stranger'
   | 'seek'
   | 'refuseDials'
-  | 'connectionLimit';
+  | 'connectionLimit'
+  | 'migrate';
 
 /** What happens on a normal day. */
 export type DailyEvent = 'add' | 'del' | 'addAgain' | 'delAgain' | 'retry' | 'announce';

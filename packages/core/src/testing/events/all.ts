@@ -17,6 +17,7 @@ import { die, dieBeyond, forget, forgetUnsafe, leave, leaveLive, wrongForget } f
 import { initTwice, lie } from './lies.ts';
 import { equivocate, forge, greedy, oversize, replayRecord } from './malice.ts';
 import { join, revoke } from './membership.ts';
+import { migrate } from './migration.ts';
 import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
 import { announce, tidyRun, wipeRun } from './operators.ts';
 import { addPool, exclude } from './pools.ts';
@@ -89,4 +90,5 @@ export const allFaultEvents: readonly FaultEvent[] = [
   seek,
   refuseDials,
   connectionLimit,
+  migrate,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

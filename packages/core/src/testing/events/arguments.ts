@@ -146,6 +146,21 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     lasts(1_000, hour),
     arg('most', 0, 15, 'how many connections it has room for'),
   ],
+  migrate: [
+    node,
+    arg(
+      'deed',
+      0,
+      9,
+      '0 to 2: import; 3, 4: old containers start; 5: stop; 6: undo; 7: begin; 8, 9: end',
+    ),
+    arg(
+      'pick',
+      0,
+      1023,
+      'which containers; in the first action, odd: all machines share one range',
+    ),
+  ],
   rule: [
     arg('node', 0, 1023, 'who hears it first'),
     arg('against', 0, 1, 'which of two that have the same gives way'),

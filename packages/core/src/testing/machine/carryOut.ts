@@ -3,6 +3,7 @@ import type { Effect } from '../../cluster/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Random } from '../chance/index.ts';
 import type { InnerMachine } from './inner.ts';
+import { publishPools } from './publishPools.ts';
 import { respond } from './response.ts';
 import { persist, persistAcceptor } from './writing.ts';
 
@@ -34,6 +35,7 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
     case 'ignore':
       return cluster.links.refuse();
     case 'publishBlock':
+      if (node.state?.fences.size) publishPools(node);
       node.run.aim('publish', effect.pool, effect.prefix, effect.isNew);
       return node.pollSoon(10);
     case 'withdrawBlock':

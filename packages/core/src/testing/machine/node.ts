@@ -30,6 +30,7 @@ import { carryOut } from './carryOut.ts';
 import { Confirmation } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { Forgotten, Handover } from './inner.ts';
+import { publishPools } from './publishPools.ts';
 import { isArmedAfterSend, killsAmong } from './writing.ts';
 
 /** What a node is made of. */
@@ -124,7 +125,7 @@ export class SimNode implements Machine {
     const state = createNode({ member, genesis, pools, register, store, tuning, rules });
     const chance = { random: () => this.random.next(), signer: this.signer };
     this.running = { state, env: { nowMs: 0, ...chance, verify, replica } };
-    this.run.setPools(pools);
+    publishPools(this);
     const found = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
     const input = disk.startInput(`${this.name}-${this.life}`);

@@ -16,5 +16,6 @@ export {
   isKeptByLeavers,
   wasGivenUp,
 } from './limits.ts';
+export { OldAllocator, type OldMachine } from './oldAllocator.ts';
 export { SimRegisters } from './registers.ts';
 export { allowCopy, allowGoBack, allowGoBackAgain, canLose } from './survival.ts';

@@ -3,12 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import {
-  coversAll,
-  hasConfirmed,
-  knowsOfReturn,
-  type Position,
-} from '@hedgerow/core/internal/fence';
+import { coversAll, hasConfirmed, type Position } from '@hedgerow/core/internal/fence';
 import type { Parts } from '../parts/index.ts';
 import { askNode } from '../status/index.ts';
 
@@ -63,17 +58,6 @@ export function unreachable(
   const { state } = parts.shell;
   if (isLargeCluster(state) || (fence !== undefined && coversAll(fence.range, range))) return [];
   return members().filter((each) => each !== self && state.peers.get(each)?.connected !== true);
-}
-
-/** Members that have not confirmed the fence. `isUndo`: also operators that do not know yet of this node's return. */
-export function awaited(
-  { fence, self, members, isOperator }: Position,
-  isUndo: boolean,
-): readonly MemberId[] {
-  if (fence === undefined) return members();
-  const isUnaware = (member: MemberId): boolean =>
-    isUndo && member !== self && isOperator(member) && !knowsOfReturn(fence, member, self);
-  return members().filter((member) => !hasConfirmed(fence, member) || isUnaware(member));
 }
 
 /** `consequence`: what is in force by now, as a sentence. */

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   afterStep,
+  awaited,
   coversAll,
   type FenceStep,
   isStating,
@@ -12,7 +13,7 @@ import {
 import type { MigrationReport, MigrationStep } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { migrationOf, withNames } from '../status/index.ts';
-import { awaited, checkMembers, checkUnused, unconfirmed, unreachable } from './members.ts';
+import { checkMembers, checkUnused, unconfirmed, unreachable } from './members.ts';
 import { readStep } from './readStep.ts';
 
 /** Commands wait 10 s for an answer of the local API, and the last check may take one more. Milliseconds. */

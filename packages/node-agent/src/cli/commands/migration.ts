@@ -50,16 +50,24 @@ export const migrationEnd: CommandSpec = {
   help: 'lift the fence on all nodes, once no machine uses the old allocator; run it on an operator',
   options: [],
   setUp: (command) => {
-    command.option(
-      '--force',
-      'also where members have not imported: addresses are duplicated if the old allocator still runs there',
-    );
+    command
+      .option(
+        '--force',
+        'also if some members have not imported, because they never used the old allocator',
+      )
+      .option(
+        '--abandon',
+        'also if an import is unfinished or undone: duplicates addresses if the old allocator still runs',
+      );
   },
   async run(context) {
-    const { force = false } = context.command.opts<{ force?: boolean }>();
+    const { force = false, abandon = false } = context.command.opts<{
+      force?: boolean;
+      abandon?: boolean;
+    }>();
     const [named] = context.command.args;
     const pool = named === undefined ? await onlyPool(context) : ok(named);
-    return pool.ok ? take(context, { pool: pool.value, step: 'end', force }) : pool;
+    return pool.ok ? take(context, { pool: pool.value, step: 'end', force, abandon }) : pool;
   },
 };
 

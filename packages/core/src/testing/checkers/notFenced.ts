@@ -1,0 +1,33 @@
+/** S10: an address that the old allocator has allocated, or may still allocate, is not allocated on any node. */
+import type { Checker, World } from '../contract/index.ts';
+import { OldAllocator } from '../truth/index.ts';
+
+/** Compares each allocation with the old allocator itself, not with what any node knows of it. */
+export function notFenced(): Checker {
+  return {
+    invariant: 'S10',
+    says: 'once a migration has begun, no node allocates an address that the old allocator may use',
+    claimed({ name, cluster }, address) {
+      const objection = OldAllocator.of(cluster)?.objection(address);
+      return objection && `${name} allocates ${cluster.space.textOf(address)}, and ${objection}`;
+    },
+    settled: stillFenced,
+  };
+}
+
+/** After healing the operator has finished the migration, if one is left who can. Only dead members may still hold addresses. */
+function stillFenced(cluster: World): string | undefined {
+  const old = OldAllocator.of(cluster);
+  const able = cluster.nodes.filter(
+    ({ state, isLeaving }) => state?.booted === true && !state.isInDoubt && !isLeaving,
+  );
+  const hasOperator = able.some(({ member, replica }) => replica?.admissions.mayOrder(member));
+  if (old === undefined || !hasOperator) return undefined;
+  for (const { name, state } of able) {
+    const fence = state?.fences.get(old.pool.name);
+    if (fence?.state === 'open') return `the migration is still open on ${name}`;
+    const holder = able.find(({ member }) => fence?.held.has(member));
+    if (holder !== undefined) return `${name} still fences addresses of ${holder.name}`;
+  }
+  return undefined;
+}

@@ -1,0 +1,19 @@
+/** What a simulated agent writes into `pool.json`. */
+import { prefixOf } from '../../address/index.ts';
+import { ofUse } from '../../estate/index.ts';
+import { withFence } from '../../fence/index.ts';
+import type { Machine } from '../contract/index.ts';
+
+/** Gives the plugins of a running node the pools as they are now, with their fences. */
+export function publishPools({ replica, member, state, run }: Machine): void {
+  if (replica === undefined || state === undefined) return;
+  const { current } = replica.pools;
+  const fences = replica.fences.of(member);
+  if (fences.size === 0) return run.setPools(current);
+  const { holdings } = state.register.value.estate;
+  const pools = [...current].map(([name, pool]) => {
+    const blocks = ofUse(holdings, name, 'committed').map(({ prefix }) => prefixOf(prefix));
+    return [name, withFence(pool, fences.get(name)?.fenced ?? [], blocks)] as const;
+  });
+  run.setPools(new Map(pools));
+}

@@ -1,0 +1,75 @@
+/** The allocator that the first pool is migrated from, as it is in truth: where it runs, and which addresses its containers have. */
+import { bitsOf, formatPrefix, type Prefix, prefixOf } from '../../address/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { BlockRange, Machine, World } from '../contract/index.ts';
+
+/** The old allocator on one machine. */
+export interface OldMachine {
+  readonly node: Machine;
+  /** Where it allocates. */
+  readonly range: Prefix;
+  isRunning: boolean;
+  /** Numbers of the addresses of its containers. */
+  readonly containers: Set<number>;
+}
+
+/** A pool is cut into 2^this ranges where each machine has its own. */
+const ownBits = 5;
+
+const allocators = new WeakMap<World, OldAllocator>();
+
+/** See the top of this file. */
+export class OldAllocator {
+  readonly pool: Pool;
+  /** True: one range for all machines, as with whereabouts. False: one each, as with host-local. */
+  readonly isShared: boolean;
+  readonly machines: readonly OldMachine[];
+  /** A `begin` has succeeded. Before that Hedgerow guarantees nothing. */
+  isGuarded = false;
+  readonly #cluster: World;
+
+  /** It runs on the machines that the cluster has now. Machines that join later never had it. */
+  constructor(cluster: World, isShared: boolean) {
+    this.#cluster = cluster;
+    this.pool = cluster.space.all[0] as Pool;
+    this.isShared = isShared;
+    const whole = prefixOf(this.pool.prefix);
+    const length = whole.length + ownBits;
+    const rangeOf = (at: number): Prefix => {
+      if (isShared) return { ...whole, length: whole.length + 1 };
+      const value = whole.value + (BigInt(at) << BigInt(bitsOf(whole.family) - length));
+      return { ...whole, value, length };
+    };
+    this.machines = cluster.nodes
+      .slice(0, 2 ** ownBits)
+      .map((node, at) => ({ node, range: rangeOf(at), isRunning: true, containers: new Set() }));
+    allocators.set(cluster, this);
+  }
+
+  /** That of a cluster; undefined in a run without a migration. */
+  static of(cluster: World): OldAllocator | undefined {
+    return allocators.get(cluster);
+  }
+
+  /** The machines that are neither switched off nor drained to leave. */
+  get living(): readonly OldMachine[] {
+    return this.machines.filter(({ node }) => !node.isGone && !node.isLeaving);
+  }
+
+  /** The numbers of the addresses in a machine's range. */
+  numbersOf({ range }: OldMachine): BlockRange {
+    return this.#cluster.space.numbersOf(this.pool.name, formatPrefix(range));
+  }
+
+  /** Why Hedgerow must not allocate this address now, or undefined. */
+  objection(address: number): string | undefined {
+    for (const machine of this.isGuarded ? this.living : []) {
+      const { from, to } = this.numbersOf(machine);
+      const { name } = machine.node;
+      if (machine.containers.has(address)) return `an old container on ${name} has it`;
+      if (machine.isRunning && address >= from && address < to)
+        return `the old allocator on ${name} may allocate it`;
+    }
+    return undefined;
+  }
+}
