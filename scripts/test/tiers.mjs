@@ -9,7 +9,8 @@ const PATTERNS = {
   soak: [
     '**/*.soak.test.ts',
     'tests/model/register/*.test.ts',
-    'tests/sim/{deadMembers,generated,guide,longLived,partialMesh,regressions,replaced,replica,scattered,wiped}.test.ts',
+    'tests/sim/{apart,deadMembers,generated,guide,hubs,longLived,newcomer,partialMesh}.test.ts',
+    'tests/sim/{quarantine,regressions*,replaced,replica,scattered,unforgotten,wiped}.test.ts',
   ],
   system: [
     '**/*.system.test.ts',

@@ -37,24 +37,28 @@ describe('mutants', () => {
     expect(events).toBeLessThanOrEqual(30);
   });
 
-  it.each([
+  const foundAlone = [
     ['S6', 'logWithHoles', { lose: 0.1, reorder: 0.1 }],
     ['S8', 'sendBeforePersist', { crashBeforePersist: 20 }],
     ['L4', 'keepPlacesAfterFailure', { writeError: 0.3, diskFull: 6 }],
-  ])('the checkers of %s alone find %s', async (invariant, name, faults) => {
-    const mutant = mutants.find((each) => each.name === name);
-    if (mutant === undefined) throw new Error(`no mutant is named ${name}`);
-    const found = await kill(mutant, {
-      firstSeed: 0,
-      maxSeeds: 10,
-      nodes: 5,
-      shrinkRuns: 0,
-      lastsMs: 600_000,
-      invariant,
-      faults,
-    });
-    expect(found.invariant).toBe(invariant);
-  });
+  ] as const;
+  it.each(sample(foundAlone, 3))(
+    'the checkers of %s alone find %s',
+    async (invariant, name, faults) => {
+      const mutant = mutants.find((each) => each.name === name);
+      if (mutant === undefined) throw new Error(`no mutant is named ${name}`);
+      const found = await kill(mutant, {
+        firstSeed: 0,
+        maxSeeds: 10,
+        nodes: 5,
+        shrinkRuns: 0,
+        lastsMs: 600_000,
+        invariant,
+        faults,
+      });
+      expect(found.invariant).toBe(invariant);
+    },
+  );
 
   it('show in situations in which nothing is wrong without them', async () => {
     const original = await loadTesting(undefined);
