@@ -1,14 +1,21 @@
 // The migration fence with real agents on loopback. Containers are allocations through the run directory, as plugins make them.
 
 import { join } from 'node:path';
-import { must } from '@hedgerow/core';
+import { must, type Refusal, type Result } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { initCluster } from '@hedgerow/node-agent';
+import {
+  type AddressWish,
+  type Agent,
+  type AgentOptions,
+  initCluster,
+  type MigrationStep,
+} from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { addressOf } from '../support/cni.ts';
 import { enter, found, quickOptions, start } from '../support/embedded.ts';
-import { createHome } from '../support/testNode.ts';
+import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
 const pool = 'default';
@@ -23,9 +30,12 @@ beforeEach(() => {
 afterEach(() => cleanup.run());
 
 /** No container of these tests has an interface, so the agent would release every held address. */
-const optionsOf = (name) => ({ ...quickOptions(home, name), leakCollection: 'off' });
+const optionsOf = (name: string): AgentOptions => ({
+  ...quickOptions(home, name),
+  leakCollection: 'off',
+});
 
-async function joined(sponsor, name) {
+async function joined(sponsor: Agent, name: string) {
   const agent = await enter(cleanup, optionsOf(name), must(sponsor.createToken()));
   must(await agent.untilReady());
   await until(`${name} is known`, () => sponsor.members().some((each) => each.name === name));
@@ -33,35 +43,43 @@ async function joined(sponsor, name) {
 }
 
 /** The operator `alder`, and plain members of these names. */
-async function cluster(spec, ...names) {
+async function cluster(spec: string, ...names: string[]) {
   const alder = await found(cleanup, optionsOf('alder'), `${pool}=${spec}`);
   must(await alder.untilReady());
   const agents = [alder];
   for (const name of names) agents.push(await joined(alder, name));
-  return agents;
+  return agents as [Agent, Agent];
 }
 
-function allocate(name, wish = {}, options = {}) {
+function allocate(name: string, wish: AddressWish = {}, options = {}) {
   const runDir = join(home, name, 'run');
   const allocator = must(openAllocator({ network: 'net', runDir, ...options }));
   const attachment = `c${containers++}`;
   return allocator.allocate({ attachment, pools: [pool], waitMs: 30_000, ...wish });
 }
 
-const addressOn = async (name, ...more) => must(await allocate(name, ...more))[0].address;
-const refusalOn = async (name, wish) => (await allocate(name, { waitMs: 0, ...wish })).error;
-const isIn = (cidr, address) => contains(prefixOf(cidr), must(parseAddress(address)));
-const fencedOn = (agent) => agent.migrations()[0]?.fenced.join(' ');
+function errorOf(result: Result<unknown>): Refusal {
+  if (result.ok) throw new Error(`not refused: ${JSON.stringify(result.value)}`);
+  return result.error;
+}
+
+const addressOn = async (...args: Parameters<typeof allocate>) =>
+  must(await allocate(...args))[0]?.address ?? '';
+const refusalOn = async (name: string, wish: AddressWish = {}) =>
+  errorOf(await allocate(name, { waitMs: 0, ...wish }));
+const isIn = (cidr: string, address: string) =>
+  contains(prefixOf(cidr), must(parseAddress(address)));
+const fencedOn = (agent: Agent) => agent.migrations()[0]?.fenced.join(' ');
 
 /** A step, repeated while a busy machine delays confirmations. */
-function take(agent, step) {
+function take(agent: Agent, step: object) {
   return until(`${step.step} is answered`, async () => {
-    const taken = await agent.migrate({ pool, ...step });
-    return !['unconfirmed', 'not-ready'].includes(taken.error?.code) && taken;
+    const taken = await agent.migrate({ pool, ...step } as MigrationStep);
+    return (taken.ok || !['unconfirmed', 'not-ready'].includes(taken.error.code)) && taken;
   });
 }
 
-async function importSubnet(agent, subnet) {
+async function importSubnet(agent: Agent, subnet: string) {
   must(await take(agent, { step: 'begin', range: [subnet], isPartial: true, isImport: true }));
   must(await take(agent, { step: 'imported', own: [subnet] }));
 }
@@ -77,14 +95,14 @@ it('moves one subnet a node, begun by a plain member, with an undo on the way', 
   // An import claims a fenced address, also in a block of another node.
   const adopted = () => addressOn('alder', { requested: ['10.172.200.2'] }, { isAdopting: true });
   expect(await until('the block comes', adopted)).toBe('10.172.200.2');
-  expect((await take(birch, { step: 'end' })).error.code).toBe('not-operator');
-  expect((await take(alder, { step: 'end' })).error.message).toMatch(/alder \(has not imported\)/);
+  expect(errorOf(await take(birch, { step: 'end' })).code).toBe('not-operator');
+  expect(errorOf(await take(alder, { step: 'end' })).message).toMatch(/alder \(has not imported\)/);
   await importSubnet(alder, '10.172.200.0/24');
   expect(isIn('10.172.200.0/24', await addressOn('alder'))).toBe(true);
 
   must(await take(birch, { step: 'undo', range: ['10.172.1.0/24'] }));
   expect((await refusalOn('birch')).message).toMatch(/fenced/);
-  expect((await take(alder, { step: 'end' })).error.message).toMatch(/birch \(import undone\)/);
+  expect(errorOf(await take(alder, { step: 'end' })).message).toMatch(/birch \(import undone\)/);
   await importSubnet(birch, '10.172.1.0/24');
   await until('the migration ends', async () => (await take(alder, { step: 'end' })).ok);
   await until('nothing is fenced', () => fencedOn(birch) === '');
@@ -99,18 +117,18 @@ it('keeps scattered addresses fenced after the end, across a restart and on a no
   const held = Array.from({ length: 500 }, (_, at) => `10.173.${at >> 7}.${((at * 2) % 256) + 1}`);
   must(await take(birch, { step: 'begin', isImport: true }));
   must(await take(birch, { step: 'imported', held }));
-  await until('alder knows', () => alder.migrations()[0].members[1].held.length === 500);
+  await until('alder knows', () => alder.migrations()[0]?.members[1]?.held.length === 500);
   must(await take(alder, { step: 'end', force: true }));
   const cedar = await joined(alder, 'cedar');
   await until('cedar knows', () => cedar.migrations()[0]?.fencedAddresses === 500);
-  const given = [];
+  const given: string[] = [];
   for (const name of ['alder', 'cedar'])
     for (let count = 0; count < 50; count++) given.push(await addressOn(name));
   expect(given.filter((address) => held.includes(address))).toEqual([]);
 
   await birch.stop();
   const again = await start(cleanup, optionsOf('birch'));
-  expect((await refusalOn('birch', { requested: [held[7]] })).message).toMatch(/is fenced/);
+  expect((await refusalOn('birch', { requested: held.slice(7, 8) })).message).toMatch(/is fenced/);
   must(await take(again, { step: 'release', held }));
   await until('nothing is fenced', () =>
     [alder, again, cedar].every((each) => fencedOn(each) === ''),
@@ -131,9 +149,9 @@ it('lets only an operator fence a pool that is in use, or that has had a migrati
   const [alder, birch] = await cluster('10.175.0.0/16', 'birch');
   const used = await addressOn('alder');
   await until('it is counted', () =>
-    alder.status().pools[0].holdings.some((each) => each.used > 0),
+    alder.status().pools[0]?.holdings.some((each) => each.used > 0),
   );
-  expect((await take(birch, { step: 'begin' })).error.code).toBe('not-operator');
+  expect(errorOf(await take(birch, { step: 'begin' })).code).toBe('not-operator');
   await until('alder allocates', () => addressOn('alder'));
 
   must(await take(alder, { step: 'begin', range: ['10.175.128.0/17'] }));
@@ -143,11 +161,11 @@ it('lets only an operator fence a pool that is in use, or that has had a migrati
   must(await take(alder, { step: 'end', force: true }));
   await until('birch knows', () => fencedOn(birch) === '');
   const range = [`${used}/32`];
-  expect((await take(birch, { step: 'undo', range })).error.code).toBe('not-operator');
+  expect(errorOf(await take(birch, { step: 'undo', range })).code).toBe('not-operator');
 
   expect(must(await take(alder, { step: 'begin', range })).generation).toBe(2);
   const undone = await take(birch, { step: 'undo', range });
-  expect(undone.error).toMatchObject({
+  expect(errorOf(undone)).toMatchObject({
     code: 'used-elsewhere',
     message: expect.stringMatching(/alder has allocated/),
   });
@@ -176,6 +194,31 @@ it.each([
   [{ step: 'end' }, 'not-migrating'],
 ])('refuses %j as %s', async (step, code) => {
   const [alder] = await cluster('10.177.0.0/24');
-  expect((await take(alder, step)).error.code).toBe(code);
+  expect(errorOf(await take(alder, step)).code).toBe(code);
   expect(alder.migrations()).toEqual([]);
+});
+
+it('is driven and shown by the command line, and explained by the plugin', async () => {
+  const node = await createNode(cleanup, home, 'alder');
+  await node.init(`${pool}=10.178.0.0/24`, '--migrating');
+  await node.start().untilReady();
+  const refused = await node.cni('ADD', 'early', { waitMs: 0 });
+  expect(JSON.stringify(refused)).toMatch(/addresses of pool default are fenced/);
+  const { stdout } = await node.cli('status');
+  expect(stdout).toMatch(/migration of pool default {2}open: 256 addresses are fenced/);
+  expect(stdout).toMatch(/Import on alder\..*hedgerow migration end default/);
+
+  await node.json('pool', 'add', 'lan=10.179.0.0/24', '--migrating', '--yes');
+  const early = await node.cni('ADD', 'lan', { pool: 'lan', waitMs: 0 });
+  expect(JSON.stringify(early)).toMatch(/addresses of pool lan are fenced/);
+  expect((await node.cli('migration', 'end')).stderr).toMatch(/Name the pool: default or lan/);
+  expect((await node.cli('migration', 'end', 'lan')).stderr).toMatch(/alder .* add --force/);
+  expect((await node.cli('migration', 'release', '10.178.0.9')).stderr).toMatch(/does not hold/);
+  await node.json('migration', 'end', 'lan', '--force');
+  await node.json('migration', 'end', '--force');
+  expect(addressOf(await node.cni('ADD', 'late'))).toMatch(/^10\.178\.0\./);
+  expect(await node.json('migration', 'begin', pool, '--range', '10.178.0.128/25')).toMatchObject({
+    generation: 2,
+    fencedAddresses: 128,
+  });
 });

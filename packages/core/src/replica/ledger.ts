@@ -87,7 +87,7 @@ function enterProof(
     return unchanged;
   }
   if (!registers.add(entry, place)) return unchanged;
-  fences.recheck();
+  if (registers.isGone(entry.body.owner)) fences.recheck();
   return view.recheck();
 }
 

@@ -1,0 +1,280 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { formatPrefix, type Prefix, prefixOf } from '../address/index.ts';
+import { reservedReason } from '../book/index.ts';
+import {
+  formatPoolFile,
+  maxPoolFileBytes,
+  parsePoolFile,
+  withoutFence,
+} from '../claims/poolFile.ts';
+import { fakeSigner, fakeVerify } from '../crypto/index.ts';
+import { checkEntry, type SignedRegister } from '../entries/index.ts';
+import { parsePoolSpec } from '../pool/index.ts';
+import { must } from '../result.ts';
+import { coversAll, type Fence } from './fence.ts';
+import { Fences } from './fences.ts';
+import { withFence } from './published.ts';
+import { maxHeld, type Statement, signStatement } from './statement.ts';
+import { afterStep, awaited, confirmation, type FenceStep, type Position } from './steps.ts';
+
+const network = `sha256:${'0'.repeat(64)}`;
+const whole = prefixOf('10.0.0.0/16');
+const prefixes = (...texts: string[]): Prefix[] => texts.map(prefixOf);
+const texts = (list: readonly Prefix[] = []): string[] => list.map(formatPrefix);
+
+/** The operator O and the plain members A and B, who all have the same set at once. */
+function cluster() {
+  const [operators, departed, busy] = [new Set(['O']), new Set<string>(), new Set<string>()];
+  const admissions = {
+    wasAdmitted: (member: string) => member !== 'stranger',
+    isAdmitted: (member: string) => !departed.has(member),
+    mayOrder: (member: string) => operators.has(member) && !departed.has(member),
+  };
+  const empty = () => new Fences(admissions, { isGone: () => false }, fakeVerify);
+  const fences = empty();
+  const entries: SignedRegister[] = [];
+  const of = (self: string) => fences.of(self).get('pods') as Fence;
+  const position = (self: string, recipients: string[] = []): Position => ({
+    ...fences.standings,
+    self,
+    pool: 'pods',
+    prefix: whole,
+    fence: of(self),
+    hasAllocations: busy.has(self),
+    members: () => ['O', 'A', 'B'].filter((member) => !departed.has(member)),
+    everyMember: () => ['O', 'A', 'B'],
+    recipients,
+  });
+  const state = (self: string, statement: Statement | undefined): void => {
+    if (statement === undefined) return;
+    const entry = signStatement(fakeSigner(self), network, statement);
+    entries.push(entry);
+    fences.add(entry);
+  };
+  const confirmAll = (): void => {
+    for (const member of ['O', 'A', 'B', 'O', 'A', 'B'])
+      state(member, confirmation(position(member)));
+  };
+  const take = (self: string, step: FenceStep): void => {
+    state(self, must(afterStep(position(self), step)));
+    confirmAll();
+  };
+  /** A statement that no honest member would make. */
+  const forge = (self: string, fields: Partial<Statement>): void => {
+    const honest = must(
+      afterStep({ ...position('O'), fence: undefined }, { step: 'begin', range: [whole] }),
+    );
+    state(self, { ...(honest as Statement), sequence: 100 + entries.length, ...fields });
+  };
+  const depart = (member: string): void => {
+    departed.add(member);
+    fences.recheck();
+  };
+  return { of, position, state, take, forge, confirmAll, depart, busy, entries, empty, fences };
+}
+
+describe('the power of a plain member', () => {
+  it('ends with the first migration', () => {
+    const { take, forge, of } = cluster();
+    take('A', { step: 'begin', range: [whole] });
+    take('O', { step: 'end', force: true });
+    for (const generation of [1, 2]) forge('B', { generation });
+    expect(of('A')).toMatchObject({ state: 'ended', fenced: [] });
+  });
+
+  it('does not reach a pool in use, not through an idle operator either', () => {
+    const { forge, confirmAll, of, busy } = cluster();
+    busy.add('A');
+    forge('B', { held: prefixes('10.0.0.9/32') });
+    confirmAll();
+    for (const member of ['O', 'A'])
+      expect(of(member)).toMatchObject({ state: 'none', fenced: [] });
+  });
+
+  it('does not end a migration', () => {
+    const { take, forge, of } = cluster();
+    take('O', { step: 'begin', range: [whole] });
+    forge('B', { isEnded: true, isInUse: true });
+    expect(of('A').fenced).toEqual([whole]);
+  });
+
+  it('makes others answer a creeping range only so often', () => {
+    const { forge, state, position, entries, of } = cluster();
+    forge('A', { range: prefixes('10.0.0.0/32'), ordered: [], sequence: 1000 });
+    forge('B', { range: prefixes('10.0.0.2/32'), ordered: [] });
+    state('A', confirmation(position('A')));
+    forge('B', { range: prefixes('10.0.0.4/32'), ordered: [] });
+    expect(confirmation(position('A'))).toBeUndefined();
+    expect([entries.length, texts(of('O').range)]).toEqual([4, ['10.0.0.0/16']]);
+  });
+});
+
+describe('a statement', () => {
+  it('is an entry of a type that every released agent accepts', () => {
+    const { take, entries } = cluster();
+    take('O', { step: 'begin', range: [whole] });
+    expect(entries.map((entry) => must(checkEntry(entry)).type)).toEqual(Array(3).fill('register'));
+  });
+
+  it('counts for nothing from a non-member, with a changed byte, or with a held prefix', () => {
+    const { forge, entries, empty, of } = cluster();
+    forge('stranger', {});
+    forge('O', { held: prefixes('10.0.0.0/24') });
+    expect(of('A').state).toBe('none');
+    forge('O', {});
+    const entry = entries[2] as SignedRegister;
+    const fences = empty();
+    for (const at of entry.body.certificate.keys()) {
+      const certificate = entry.body.certificate.map((byte, place) =>
+        place === at ? byte ^ 1 : byte,
+      );
+      fences.add({ ...entry, body: { ...entry.body, certificate } });
+    }
+    expect(fences.of('A').size).toBe(0);
+  });
+
+  it('is refused with too many held addresses, and fits with the most', () => {
+    const { take, position } = cluster();
+    take('O', { step: 'begin', range: [whole] });
+    const first = prefixOf('fd00::/128');
+    const held = Array.from({ length: maxHeld + 1 }, (_, at) => ({
+      ...first,
+      value: first.value + BigInt(at),
+    }));
+    expect(afterStep(position('A'), { step: 'hold', held })).toMatchObject({
+      error: { code: 'too-many' },
+    });
+    expect(afterStep(position('A'), { step: 'hold', held: held.slice(1) }).ok).toBe(true);
+  });
+});
+
+describe('a migration', () => {
+  function imported() {
+    const all = cluster();
+    all.take('A', {
+      step: 'begin',
+      range: prefixes('10.0.1.0/24'),
+      isPartial: true,
+      isImport: true,
+    });
+    all.take('A', {
+      step: 'imported',
+      own: prefixes('10.0.1.0/24'),
+      held: prefixes('10.0.1.1/32'),
+    });
+    return all;
+  }
+
+  it('gives the same fence whatever the order of its entries', () => {
+    const { take, entries, empty, of } = imported();
+    take('A', { step: 'undo', range: prefixes('10.0.1.0/24') });
+    take('O', { step: 'end', abandon: true });
+    take('O', { step: 'begin', range: prefixes('10.0.128.0/17') });
+    expect(texts(of('B').fenced)).toEqual(['10.0.1.1/32', '10.0.128.0/17']);
+    const orders = fc.shuffledSubarray(entries, { minLength: entries.length });
+    fc.assert(
+      fc.property(orders, (order) => {
+        const fences = empty();
+        for (const entry of order) fences.add(entry);
+        expect(fences.of('B').get('pods')).toEqual(of('B'));
+      }),
+      { numRuns: 20 },
+    );
+  });
+
+  it('publishes nothing for a repeated step', () => {
+    const { position } = imported();
+    const again: FenceStep = {
+      step: 'imported',
+      own: prefixes('10.0.1.0/24'),
+      held: prefixes('10.0.1.1/32'),
+    };
+    expect(must(afterStep(position('A'), again))).toBeUndefined();
+  });
+
+  it('lets neither of two nodes allocate where their own ranges overlap', () => {
+    const { take, of } = imported();
+    take('B', { step: 'imported', own: prefixes('10.0.1.128/25'), held: [] });
+    expect([texts(of('A').own), texts(of('B').own)]).toEqual([['10.0.1.0/25'], []]);
+  });
+
+  it('does not end over an unfinished import by force alone', () => {
+    const { take, position } = imported();
+    take('B', { step: 'begin', range: [whole], isImport: true });
+    const refused = afterStep(position('O'), { step: 'end', force: true });
+    expect(refused).toMatchObject({ error: { code: 'not-imported' } });
+  });
+
+  it('keeps the addresses of a departed member fenced until an operator ends it again', () => {
+    const { take, depart, of } = imported();
+    take('O', { step: 'end', force: true });
+    depart('A');
+    expect(texts(of('B').fenced)).toEqual(['10.0.1.1/32']);
+    take('O', { step: 'end' });
+    expect(of('B').fenced).toEqual([]);
+  });
+
+  it('stays open where its operator is revoked, and stays ended as well', () => {
+    for (const state of ['open', 'ended']) {
+      const { take, depart, of, busy } = cluster();
+      busy.add('A');
+      take('O', { step: 'begin', range: [whole] });
+      if (state === 'ended') take('O', { step: 'end', force: true });
+      depart('O');
+      expect(of('A').state).toBe(state);
+    }
+  });
+
+  it('waits for a recipient of space that only its donor has heard of', () => {
+    const { state, position } = cluster();
+    state('A', must(afterStep(position('A'), { step: 'begin', range: [whole] })));
+    state('O', confirmation(position('O', ['A', 'joiner'])));
+    state('B', confirmation(position('B')));
+    expect(awaited(position('A'), false)).toEqual(['joiner']);
+  });
+});
+
+describe('the file of a pool', () => {
+  const pool = must(parsePoolSpec('pods=10.0.0.0/16,exclude=10.0.0.64/26'));
+
+  it('is the same without a fence', () => {
+    expect(withFence(pool, prefixes('10.1.0.0/16'), [])).toBe(pool);
+  });
+
+  it('tells the fence from exclusions, and an import passes only the fence', () => {
+    const read = must(parsePoolFile(formatPoolFile(withFence(pool, [whole], []), 0)));
+    const reasons = [read, withoutFence(read)].map((each) =>
+      prefixes('10.0.0.70/32', '10.0.0.200/32').map((address) =>
+        reservedReason(each, whole, address),
+      ),
+    );
+    expect(reasons).toEqual([
+      ['pool-excluded', 'fenced'],
+      ['pool-excluded', undefined],
+    ]);
+  });
+
+  it.each([
+    ['10.0.0.0/16', 26, 4, true],
+    ['fd00:1234:5678:9abc:def0:1234:5678:0/112', 122, 1000, false],
+  ])(
+    'covers thousands of addresses in %s within its size limit',
+    (prefix, length, count, isExact) => {
+      const large = must(parsePoolSpec(`pods=${prefix},block=${length}`));
+      const first = prefixOf(prefix);
+      const at = (offset: number, bits: number): Prefix => ({
+        ...first,
+        value: first.value + BigInt(offset),
+        length: bits,
+      });
+      const held = Array.from({ length: 2000 }, (_, each) => at(each * 30 + 3, length + 6));
+      const blocks = Array.from({ length: count }, (_, each) => at(each * 64, length));
+      const text = formatPoolFile(withFence(large, held, blocks), 86_400_000);
+      const { excluded = [] } = must(parsePoolFile(text));
+      expect(text.length).toBeLessThanOrEqual(maxPoolFileBytes);
+      expect(coversAll(excluded, held)).toBe(true);
+      expect(coversAll(excluded, [at(4, length + 6)])).toBe(!isExact);
+    },
+  );
+});
