@@ -4,6 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
+import { hasCommit, noHistory } from './releases.ts';
 
 /** Needs of a test file. */
 export interface Needs {
@@ -15,6 +16,8 @@ export interface Needs {
   readonly netns?: boolean;
   /** A variable of the environment by which somebody asks for it: it takes long, and not every run needs it. */
   readonly asked?: string;
+  /** A release, by its commit, that the test builds from the history of this clone. */
+  readonly release?: string;
 }
 
 /** What this machine offers; a test of `missing` makes up its own. */
@@ -23,6 +26,7 @@ export interface Machine {
   has(binary: string): boolean;
   canMakeNetns(): boolean;
   isAsked(variable: string): boolean;
+  hasCommit?(commit: string): boolean;
 }
 
 const DIRECTORIES = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/lib/cni', '/opt/cni/bin'];
@@ -83,6 +87,8 @@ export function missing(needs: Needs, here: Machine): string | undefined {
   if (needs.root && !here.isRoot) return 'needs root';
   const absent = needs.binaries?.find((binary) => !here.has(binary));
   if (absent !== undefined) return `needs ${absent} (Debian: ${packageOf(absent)})`;
+  const { release } = needs;
+  if (release !== undefined && here.hasCommit?.(release) !== true) return noHistory(release);
   if (needs.netns && !here.canMakeNetns()) return NO_NETNS;
   return undefined;
 }
@@ -98,6 +104,7 @@ export function machine(): Machine {
     isRoot: process.getuid?.() === 0,
     has: (binary) => paths(binary).some(isExecutable),
     canMakeNetns: () => spawnSync('unshare', ['--net', 'true']).status === 0,
+    hasCommit,
     isAsked: (variable) => process.env[variable] === '1',
   };
 }

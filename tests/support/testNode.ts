@@ -17,6 +17,15 @@ export const hedgerow: string = join(binaries, 'hedgerow');
 /** The plugin, as built. */
 export const hedgerowIpam: string = join(binaries, 'hedgerow-ipam');
 
+/** The programs that a node runs. */
+export interface Programs {
+  readonly hedgerow: string;
+  readonly hedgerowIpam: string;
+}
+
+/** Those of this tree. */
+export const thisBuild: Programs = { hedgerow, hedgerowIpam };
+
 /** How long an ADD waits for space unless a test says otherwise: longer than a busy machine needs for a grant. */
 const patienceMs = 20_000;
 
@@ -39,6 +48,8 @@ export interface TestNode {
   readonly place: AgentPlace;
   /** Where it listens, a multiaddr. */
   readonly address: string;
+  /** Replaces the programs for all later calls, as a package manager does: a running agent stays what it is. */
+  install(programs: Partial<Programs>): void;
   /** Runs `hedgerow` with these words and the node's directories, whatever comes of it. */
   cli(...words: readonly string[]): Promise<Ran>;
   /** Like `cli` with `--json`; rejects when it fails. */
@@ -68,10 +79,15 @@ export async function createNode(
   const address = reachedAt ?? `/ip4/127.0.0.1/tcp/${await freePort()}`;
   const where = ['--state', stateDir, '--run', runDir];
   const reached = address === '' ? [] : ['--listen', address, '--advertise', address];
+  let { hedgerow, hedgerowIpam } = thisBuild;
   const cli = (...words: readonly string[]): Promise<Ran> => run(hedgerow, [...words, ...where]);
   return {
     place,
     address,
+    install(programs) {
+      hedgerow = programs.hedgerow ?? hedgerow;
+      hedgerowIpam = programs.hedgerowIpam ?? hedgerowIpam;
+    },
     cli,
     async json(...words) {
       return JSON.parse((await mustRun(hedgerow, [...words, ...where, '--json'])).stdout);

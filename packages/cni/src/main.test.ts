@@ -105,16 +105,15 @@ test('a verb older than its version is code 1', () => {
   expect(answer).toMatchObject({ cniVersion: '0.3.1', code: 1 });
 });
 
-test.each([1, layoutVersion + 1])(
-  'a run directory of another version (%i) is refused, also by DEL',
-  (layout) => {
-    const node = createTestNode(...blocks);
-    node.files.writeText('/run/hedgerow/agent.json', JSON.stringify({ layout }));
-    for (const verb of ['ADD', 'DEL']) {
-      expect(node.call(envOf(verb), sound).answer).toMatchObject({ code: 102 });
-    }
-  },
-);
+test.each([
+  [1, undefined],
+  [layoutVersion + 1, 102],
+])('a run directory of layout %i is refused by ADD, and DEL ends with code %s', (layout, code) => {
+  const node = createTestNode(...blocks);
+  node.files.writeText('/run/hedgerow/agent.json', JSON.stringify({ layout }));
+  expect(node.call(envOf('ADD'), sound).answer).toMatchObject({ code: 102 });
+  expect(node.call(envOf('DEL'), sound).answer).toEqual(code && expect.objectContaining({ code }));
+});
 
 test('files of the run directory that are damaged are code 5', () => {
   const node = createTestNode(...blocks);

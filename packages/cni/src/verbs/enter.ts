@@ -8,6 +8,7 @@ import {
   type RunPlace,
   readAgent,
 } from '@hedgerow/core/claims';
+import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
 import { type CniResult, cniError, type errorCode } from '../contract/errors.ts';
 import { readRunDir } from '../contract/input.ts';
 import { inCni } from '../runDirectory.ts';
@@ -22,7 +23,7 @@ export interface Entered {
 
 /**
  * Enters the run directory; `absent` where there is none. One of another layout is refused: that may keep things where
- * this version would not look. `without` an agent's file that can be read goes who only frees.
+ * this version would not look. A caller that only releases goes `without` a readable agent file, and into older layouts too.
  */
 export function enter(
   { port, config }: Pick<Request, 'port' | 'config'>,
@@ -34,7 +35,7 @@ export function enter(
   if (!place.ok) return inCni(place);
   if (place.value === 'absent') return ok(place.value);
   const agent = readAgent(port, place.value);
-  const isNeeded = agentFile === 'needed' || (!agent.ok && agent.error.code === 'other-layout');
+  const isNeeded = agentFile === 'needed' || (!agent.ok && hasNewerLayout(port.files, root.value));
   if (!agent.ok && isNeeded) return inCni(agent);
   const found = agent.ok ? agent.value : undefined;
   return ok({ place: place.value, agent: found });

@@ -8,6 +8,7 @@ import { type Attachment, attachmentPath } from './attachment.ts';
 import { isAbsent } from './entry.ts';
 import { fileProblem, type Host, type HostRefusal, ioProblem, refuseHost } from './host.ts';
 import { type RunPlace, runPlace } from './layout.ts';
+import { hasNewerLayout } from './layouts.ts';
 
 /** The place of this boot, or `absent` when there is no run directory at all. */
 export function findPlace(host: Host, root: string): Result<RunPlace | 'absent', HostRefusal> {
@@ -42,13 +43,12 @@ export function checkPlain(
 
 /**
  * True where there is no directory of this attachment, so that it holds nothing: also to be asked of a run directory that is not
- * safe to use, but for one of another version, which may keep it elsewhere.
+ * safe to use, but for one of a newer version, which may keep it elsewhere.
  */
 export function holdsNothing(host: Host, root: string, attachment: Attachment): boolean {
   const place = runPlace(root, host.bootId());
   if (place === undefined) return false;
-  const agent = readAgent(host, place);
-  if (!agent.ok && agent.error.code === 'other-layout') return false;
+  if (hasNewerLayout(host.files, root)) return false;
   return isAbsent(host.files.lstat(attachmentPath(place, attachment)));
 }
 

@@ -29,6 +29,7 @@ import {
   wayToAttachment,
   whyNotGiven,
 } from '@hedgerow/core/claims';
+import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
 import { allocationOf, attachmentOf, enter, forRequests, type Ground, told } from './ground.ts';
 import type {
   AllocationRefusal,
@@ -127,9 +128,9 @@ export function release(
   const entered = enter(ground);
   if (!entered.ok) return entered.error.code === 'not-started' ? ok([]) : told(entered.error);
   const place = entered.value;
-  // Another version may keep things where this one would not look. Whatever else is wrong there, addresses can be freed.
+  // A newer version may keep things where this one would not look. Whatever else is wrong there, addresses can be freed.
   const agent = readAgent(ground.host, place);
-  if (!agent.ok && agent.error.code === 'other-layout') return told(agent.error);
+  if (!agent.ok && hasNewerLayout(ground.host.files, place.root)) return told(agent.error);
   const pools = readablePools(ground, place);
   if (address !== undefined) {
     return releaseAddress(ground, { place, pools }, address, attachment?.value);

@@ -4,13 +4,39 @@ import { createInterface } from 'node:readline';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { readAgentFile } from '@hedgerow/core/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
+import { layoutIn } from '@hedgerow/core/internal/layouts';
+import { version } from '../report/index.ts';
 import { nodeFiles, ordinaryReasons } from '../rundir/index.ts';
 import { apiSocketPath } from './handle.ts';
+import { agentLacks, agentOf623671a, agentOfVersion, isOf623671a } from './olderAgent.ts';
 
 const timeoutMs = 10_000;
 
-/** One question. `body` makes it a POST. Refusals: `agent-down`, `agent`, and what the agent refuses. */
-export function askAgent<T>(runDir: string, path: string, body?: unknown): Promise<Result<T>> {
+/** What the agent of 623671a answers in the shape of today. It would misread other requests, or ignore some of their fields. */
+const sharedWith623671a = /^\/v1\/(map|addresses|address|address\/release|gc|leave)(\?|$)/;
+
+/** One question. `body` makes it a POST. Refusals: `agent-down`, `agent`, `agent-version`, and what the agent refuses. */
+export async function askAgent<T>(
+  runDir: string,
+  path: string,
+  body?: unknown,
+): Promise<Result<T>> {
+  if (sharedWith623671a.test(path) || layoutIn(nodeFiles, runDir) !== 1)
+    return send(runDir, path, body);
+  const status = await send(runDir, '/v1/status');
+  if (!status.ok) return status;
+  return isOf623671a(status.value) ? agentOf623671a() : send(runDir, path, body);
+}
+
+/** Refuses when an agent answers whose version is not that of this program. Code: `agent-version`. */
+export async function checkAgentVersion(runDir: string): Promise<Result<void>> {
+  const status = await send<{ readonly version: string } | null>(runDir, '/v1/status');
+  if (!status.ok || status.value === null) return ok(undefined);
+  if (isOf623671a(status.value)) return agentOf623671a();
+  return status.value.version === version ? ok(undefined) : agentOfVersion(status.value.version);
+}
+
+function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T>> {
   const socketPath = apiSocketPath(runDir);
   return new Promise((resolve) => {
     const method = body === undefined ? 'GET' : 'POST';
@@ -23,7 +49,7 @@ export function askAgent<T>(runDir: string, path: string, body?: unknown): Promi
       response.on('data', (chunk: string) => {
         text += chunk;
       });
-      response.on('end', () => resolve(readAnswer(response.statusCode ?? 0, text)));
+      response.on('end', () => resolve(readAnswer(path, response.statusCode ?? 0, text)));
     });
     call.on('timeout', () => {
       const error = new Error(`no answer within ${timeoutMs / 1000} s`);
@@ -46,6 +72,7 @@ export function followAgent<T>(
   const socketPath = apiSocketPath(runDir);
   return new Promise((resolve) => {
     const call = request({ socketPath, path, agent: false }, (response) => {
+      if (response.statusCode === 404) resolve(agentLacks(path));
       createInterface(response).on('line', (line) => {
         if (line.startsWith('data: ')) read(JSON.parse(line.slice('data: '.length)));
       });
@@ -56,7 +83,8 @@ export function followAgent<T>(
   });
 }
 
-function readAnswer<T>(status: number, text: string): Result<T> {
+function readAnswer<T>(path: string, status: number, text: string): Result<T> {
+  if (status === 404) return agentLacks(path);
   try {
     const data = JSON.parse(text);
     if (status === 200) return ok(data);

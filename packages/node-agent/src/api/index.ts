@@ -1,3 +1,3 @@
 export type { TokenAnswer } from './admittingSchemas.ts';
-export { askAgent, followAgent } from './client.ts';
+export { askAgent, checkAgentVersion, followAgent } from './client.ts';
 export { type AgentHandle, apiSocketPath, streamPath } from './handle.ts';

@@ -1,6 +1,7 @@
 /** The command line: finds the command, runs it, and turns what came of it into an exit code: see `exitCodes`. */
 import type { Command } from 'commander';
 import { CommanderError } from 'commander';
+import { checkAgentVersion } from '../api/index.ts';
 import { printableText } from '../report/index.ts';
 import { complain, wantsJson } from './answer.ts';
 import type { CommandSpec } from './commands/types.ts';
@@ -39,7 +40,12 @@ async function runCommand(
 ): Promise<number> {
   const config = configOf(command, spec.options, io);
   if (!config.ok) return complain(config.error, io, isJson);
-  const result = await spec.run({ config: config.value, command, io });
+  const result = await spec.run({ config: config.value, command, io }).catch(async (error) => {
+    // Answers of an agent are not checked field by field, and one of another version may lack some. Anything else is our bug.
+    const same = await checkAgentVersion(config.value.run);
+    if (same.ok || !(error instanceof TypeError)) throw error;
+    return same;
+  });
   return result.ok ? exitCodes.done.code : complain(result.error, io, config.value.json);
 }
 

@@ -1,13 +1,22 @@
 // What the database looks like. `PRAGMA user_version` counts schemas, `application_id` says it is ours.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok } from '@hedgerow/core';
-import { guarded, type Stored, storageRefusal } from './database.ts';
+import { durably, guarded, type Stored, storageRefusal } from './database.ts';
 
 /**
  * The schema this program writes. Before 4 a cluster admitted nobody by name; before 5 the node that ran `init` gave members up by
  * its own word; before 6 guardians did not keep what shows that another guardian might propose a value. Such a state is of no cluster of today.
  */
 const schemaVersion = 6;
+
+/** The SQL that makes the next schema out of each older one, by the number of the older one. */
+export type Migrations = Readonly<Record<number, string>>;
+
+/**
+ * A new schema adds its step here, and no step is ever removed: every schema from 6 on was released or lies on the way from
+ * one that was. tests/compat opens the database of each release and compares the outcome with a new one.
+ */
+const migrations: Migrations = {};
 
 /** "HEDG". */
 const applicationId = 0x48454447;
@@ -39,18 +48,43 @@ export const schema: string = `
   ) STRICT, WITHOUT ROWID;
 `;
 
-/** Refuses a database that is not ours, or that another version wrote: it stays as it is. */
-export function checkSchema(database: DatabaseSync, path: string): Stored<void> {
+/** The schema of a database. Refuses one that is not ours. */
+export function schemaOf(database: DatabaseSync, path: string): Stored<number> {
   const found = guarded(path, () => ({
     application: pragma(database, 'application_id'),
     version: pragma(database, 'user_version'),
   }));
   if (!found.ok) return found;
   const { application, version } = found.value;
-  if (application !== applicationId) return storageRefusal('storage-foreign', path);
-  if (version === schemaVersion) return ok(undefined);
-  const fault = version > schemaVersion ? 'storage-newer' : 'storage-older';
-  return storageRefusal(fault, path, `schema ${version}, known is ${schemaVersion}`);
+  return application === applicationId ? ok(version) : storageRefusal('storage-foreign', path);
+}
+
+/**
+ * Migrates a database of an older schema, in one transaction. Refuses one that is not ours, that is newer, or that no
+ * migrations lead on from: it stays as it is.
+ */
+export function checkSchema(
+  database: DatabaseSync,
+  path: string,
+  wanted: number = schemaVersion,
+  known: Migrations = migrations,
+): Stored<void> {
+  const found = schemaOf(database, path);
+  if (!found.ok) return found;
+  const version = found.value;
+  if (version === wanted) return ok(undefined);
+  const detail = `schema ${version}, known is ${wanted}`;
+  if (version > wanted) return storageRefusal('storage-newer', path, detail);
+  const steps: string[] = [];
+  for (let from = version; from < wanted; from++) {
+    const step = known[from];
+    if (step === undefined) return storageRefusal('storage-older', path, detail);
+    steps.push(step);
+  }
+  return durably(database, path, () => {
+    for (const step of steps) database.exec(step);
+    database.exec(`PRAGMA user_version = ${wanted}`);
+  });
 }
 
 function pragma(database: DatabaseSync, name: string): number {

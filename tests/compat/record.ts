@@ -1,0 +1,200 @@
+// Records what a release stores: `node tests/compat/record.ts COMMIT`, once for each release. It builds that commit, runs three of its
+// agents on loopback, and writes tests/compat/releases/COMMIT.json. A recording is never changed afterwards.
+
+import { copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import type { AgentProcess } from '../support/agentProcess.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { addressOf, callCni } from '../support/cni.ts';
+import { type ReleaseBuild, releaseBuild } from '../support/releases.ts';
+import { mustRun } from '../support/run.ts';
+import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+import {
+  currentBootId,
+  holdRecordedAddresses,
+  type RecordedContainer,
+  type Recording,
+  recordedAddress,
+  recordingsDir,
+} from './recording.ts';
+import { sampleMessages } from './sampleMessages.ts';
+import { packTree } from './storedTree.ts';
+
+const [release = ''] = process.argv.slice(2);
+/** 623671a has neither authorities nor pool properties. */
+const isFirst = release === '623671a';
+
+const pools = ['default=10.45.0.0/24,block=29', 'six=fd00:45::/116,block=124,subnet=block'];
+const paths = ['status', 'map', 'addresses', 'members', 'pools', 'tokens', 'authorities'];
+const agentFlags = ['--leak-collection', 'off', '--low-free', '2', '--high-free', '16'];
+
+/** A value that is not the default for each key of the configuration file. */
+const settings: Readonly<Record<string, unknown>> = {
+  state: '/srv/hedgerow',
+  run: '/run/addresses',
+  'log-level': 'warn',
+  json: true,
+  pool: pools,
+  cluster: 'recorded',
+  founders: '/etc/hedgerow/founders.yaml',
+  members: 12,
+  authority: [],
+  listen: ['/ip4/0.0.0.0/tcp/4800'],
+  advertise: ['/ip4/192.0.2.7/tcp/4800'],
+  name: 'birch',
+  zone: 'rack-2',
+  'node-address': ['192.0.2.7'],
+  peer: ['/ip4/192.0.2.8/tcp/4800'],
+  routes: 'host-gw',
+  'leak-collection': 'off',
+  http: '127.0.0.1:4801',
+  ui: '127.0.0.1:4802',
+  'low-free': 5,
+  'high-free': 50,
+  'reserve-blocks': 3,
+  rejoin: '/etc/hedgerow/token',
+  heartbeat: '7s',
+  'reclaim-delay': '20m',
+  rest: '36h',
+};
+
+async function recordConfig({ tree }: ReleaseBuild, home: string): Promise<Recording['config']> {
+  const source = join(tree, 'packages/node-agent/dist/config');
+  const { allOptions } = await import(join(source, 'options.js'));
+  const { loadConfig } = await import(join(source, 'load.js'));
+  const lines = allOptions.map(({ key }: { key: string }) => {
+    if (!(key in settings)) throw new Error(`Give the new key "${key}" a value in record.ts.`);
+    return `${key}: ${JSON.stringify(settings[key])}\n`;
+  });
+  const file = join(home, 'config.yaml');
+  writeFileSync(file, lines.join(''));
+  const loaded = loadConfig({ flags: {}, env: {}, file });
+  if (!loaded.ok) throw new Error(loaded.error.message);
+  return { text: lines.join(''), read: loaded.value.config };
+}
+
+/** The samples, and three of different lengths from each of the codec's generators. */
+async function recordMessages({ tree }: ReleaseBuild): Promise<NonNullable<Recording['direct']>> {
+  const codec = join(tree, 'packages/core/src/codec');
+  const { messages } = await import(join(codec, 'messages.fixture.ts'));
+  const { decodeMessage, encodeMessage } = await import(join(codec, 'message.ts'));
+  const { sample } = createRequire(join(codec, 'message.ts'))('fast-check');
+  const protocols = await import(join(tree, 'packages/node-agent/dist/transport/protocols.js'));
+  const encoded = messages.flatMap(([, arbitrary]: readonly unknown[]) =>
+    sample(arbitrary, { seed: 1, numRuns: 30 })
+      .map((message: unknown) => Buffer.from(encodeMessage(message)).toString('base64'))
+      .sort((one: string, other: string) => one.length - other.length)
+      .filter((_: string, at: number) => at % 10 === 0),
+  );
+  for (const message of sampleMessages) {
+    const bytes = encodeMessage(message);
+    const read = decodeMessage(bytes);
+    if (!read.ok) throw new Error(`Correct sampleMessages.ts: ${read.error.message}`);
+    encoded.push(Buffer.from(bytes).toString('base64'));
+  }
+  return { version: Number(protocols.directProtocol('').split('/').at(-1)), messages: encoded };
+}
+
+/** Two pools at once, a pod's name, and an address in cooldown. */
+async function startContainers(
+  build: ReleaseBuild,
+  { place }: TestNode,
+): Promise<readonly RecordedContainer[]> {
+  const containers: RecordedContainer[] = [];
+  for (let count = 0; count < 11; count++) {
+    const id = `${place.name}-${count}`;
+    const wanted = count < 2 ? ['default', 'six'] : [count === 2 && !isFirst ? 'added' : 'default'];
+    const ipam = { type: 'hedgerow-ipam', pools: wanted, runDir: place.runDir, waitMs: 30_000 };
+    const config = { cniVersion: '1.0.0', name: 'pods', ipam };
+    const args = `IgnoreUnknown=1;K8S_POD_NAMESPACE=shop;K8S_POD_NAME=${id}`;
+    const call = { plugin: build.hedgerowIpam, containerId: id, config, args };
+    const added = await callCni({ ...call, verb: 'ADD' });
+    addressOf(added);
+    if (count === 5) await callCni({ ...call, verb: 'DEL' });
+    else containers.push({ id, pools: wanted, result: added.answer as never });
+  }
+  return containers;
+}
+
+/** What an operator does that leaves signed entries and rows behind. */
+async function operate(first: TestNode, home: string, { hedgerow }: ReleaseBuild) {
+  await first.json('pool', 'add', 'added=10.46.0.0/24,block=28,sticky=1h', '--yes');
+  await first.json('pool', 'set', 'default', 'exclude=10.45.0.240/29');
+  await first.json('token', 'create', '--uses', '1');
+  const unused = (await first.json<{ id: string; used: number }[]>('token', 'ls')).at(-1);
+  const folder = join(home, 'sealed');
+  const [key, file] = [join(folder, 'authority.key'), join(home, 'passphrase')];
+  const passphrase = 'only for tests';
+  mkdirSync(folder);
+  copyFileSync(join(first.place.stateDir, 'authority.key'), key);
+  writeFileSync(file, passphrase);
+  await mustRun(hedgerow, ['authority', 'seal', key, '--new-passphrase-file', file]);
+  await first.json('token', 'revoke', unused?.id ?? '');
+  return { passphrase, files: packTree(folder) };
+}
+
+async function answersOf(agent: AgentProcess): Promise<Record<string, unknown>> {
+  const asked = isFirst ? paths.slice(0, 3) : paths;
+  const answers = asked.map(async (name) => [`/v1/${name}`, await agent.ask(`/v1/${name}`)]);
+  return Object.fromEntries(await Promise.all(answers));
+}
+
+async function startCluster(build: ReleaseBuild, home: string) {
+  const nodes: { node: TestNode; agent: AgentProcess }[] = [];
+  let token = '';
+  for (const [index, name] of ['alder', 'birch', 'cedar'].entries()) {
+    const node = await createNode(cleanup, home, name, [], recordedAddress(index));
+    node.install(build);
+    if (index === 0) token = await node.init(...pools, '--cluster=recorded');
+    else await until(`${name} has joined`, () => node.json('join', token));
+    const agent = node.start(...agentFlags);
+    await agent.untilReady();
+    nodes.push({ node, agent });
+  }
+  for (const { agent } of nodes)
+    await until('there are guardians', async () => (await agent.status()).guardians.reachable >= 3);
+  return nodes;
+}
+
+async function record(): Promise<object> {
+  const build = await releaseBuild(release);
+  await holdRecordedAddresses(cleanup);
+  const home = createHome(cleanup);
+  const cluster = await startCluster(build, home);
+  const first = cluster[0]?.node as TestNode;
+  const later = isFirst
+    ? {}
+    : { sealedAuthority: await operate(first, home, build), direct: await recordMessages(build) };
+  const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
+  const { token } = await first.json<{ token: string }>('token', 'create');
+  const answers = await until('all have the same map', async () => {
+    const all = await Promise.all(cluster.map(({ agent }) => answersOf(agent)));
+    const maps = all.map((each) => JSON.stringify((each['/v1/map'] as { pools: unknown }).pools));
+    return new Set(maps).size === 1 && all;
+  });
+  // The last one is killed, so that a part of its database is still in the write-ahead log.
+  await Promise.all(cluster.map(({ agent }, at) => (at === 2 ? agent.kill() : agent.stop())));
+  const nodes = cluster.map(({ node: { place, address } }, at) => ({
+    name: place.name,
+    listen: address,
+    containers: containers[at],
+    answers: answers[at],
+    state: packTree(place.stateDir),
+    run: packTree(place.runDir),
+  }));
+  const config = await recordConfig(build, home);
+  const bootId = currentBootId();
+  return { release, recordedAtMs: Date.now(), bootId, token, config, ...later, nodes };
+}
+
+const cleanup = createCleanup();
+const target = join(recordingsDir, `${release}.json`);
+if (release === '') throw new Error('Name the commit of the release.');
+if (existsSync(target)) throw new Error(`${target} exists, and a recording is never replaced.`);
+try {
+  writeFileSync(target, `${JSON.stringify(await record(), undefined, 2)}\n`);
+} finally {
+  await cleanup.run();
+}

@@ -1,0 +1,99 @@
+// What a release left on three nodes, as `record.ts` writes it into releases/, and how tests put it back on disk.
+
+import { readdirSync, readFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Cleanup } from '../support/cleanup.ts';
+import { until } from '../support/until.ts';
+import { type StoredTree, unpackTree } from './storedTree.ts';
+
+/** A container that was running when the agents stopped. */
+export interface RecordedContainer {
+  readonly id: string;
+  readonly pools: readonly string[];
+  /** The answer to its ADD. */
+  readonly result: { readonly ips: readonly { readonly address: string }[] };
+}
+
+/** One node. */
+export interface RecordedNode {
+  readonly name: string;
+  readonly listen: string;
+  readonly containers: readonly RecordedContainer[];
+  /** What its local API answered last, by path. */
+  readonly answers: Readonly<Record<string, unknown>>;
+  readonly state: StoredTree;
+  readonly run: StoredTree;
+}
+
+/** One release. Its keys and tokens protect nothing: the cluster existed only while it was recorded. */
+export interface Recording {
+  readonly release: string;
+  readonly recordedAtMs: number;
+  readonly bootId: string;
+  /** Unused, and valid at `recordedAtMs`. */
+  readonly token: string;
+  readonly nodes: readonly [RecordedNode, RecordedNode, RecordedNode];
+  /** A file with every key, and what the release made of it. */
+  readonly config: { readonly text: string; readonly read: object };
+  /** Missing in 623671a, which had no authority key. */
+  readonly sealedAuthority?: { readonly passphrase: string; readonly files: StoredTree };
+  /** Encoded messages of each type, in base64. Missing in 623671a, whose protocol no later release speaks. */
+  readonly direct?: { readonly version: number; readonly messages: readonly string[] };
+}
+
+/** Where recordings are. */
+export const recordingsDir: string = fileURLToPath(new URL('releases', import.meta.url));
+
+/** The recording of a release. */
+export function recordingOf(release: string): Recording {
+  return JSON.parse(readFileSync(join(recordingsDir, `${release}.json`), 'utf8'));
+}
+
+/** All releases that have one. */
+export function recordedReleases(): readonly string[] {
+  return readdirSync(recordingsDir).map((name) => basename(name, '.json'));
+}
+
+/** The boot id of this machine. */
+export function currentBootId(): string {
+  return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
+}
+
+/** Puts a node back below `home`. With `bootId` its run directory is one of that boot, and its database is unchanged. */
+export function restoreNode(
+  recording: Recording,
+  node: RecordedNode,
+  home: string,
+  bootId: string = recording.bootId,
+): { readonly stateDir: string; readonly runDir: string } {
+  const [stateDir, runDir] = [join(home, node.name, 'state'), join(home, node.name, 'run')];
+  unpackTree(node.state, stateDir);
+  unpackTree(node.run, runDir, (text) => text.replaceAll(recording.bootId, bootId));
+  return { stateDir, runDir };
+}
+
+/** Databases and tokens name where the nodes listen, so that is fixed: on loopback, below the ports of `freePort`. */
+export function recordedAddress(index: number): string {
+  return `/ip4/127.0.0.1/tcp/${lockPort + 1 + index}`;
+}
+
+const lockPort = 11_710;
+
+/** Waits until no other test on this machine uses those addresses, and keeps them until the cleanup. */
+export async function holdRecordedAddresses(cleanup: Cleanup): Promise<void> {
+  const lock = createServer();
+  const listen = (): Promise<boolean> =>
+    new Promise((resolve, reject) => {
+      lock.removeAllListeners().once('error', reject);
+      lock.listen(lockPort, '127.0.0.1', () => resolve(true));
+    });
+  await until(`port ${lockPort} is free`, listen, 220_000);
+  cleanup.add('recorded addresses', () => new Promise((resolve) => lock.close(resolve)));
+}
+
+/** The addresses of a container, without prefix lengths. */
+export function addressesOf({ result }: RecordedContainer): readonly string[] {
+  return result.ips.map(({ address }) => address.replace(/\/.*/, ''));
+}

@@ -1,0 +1,69 @@
+// For `record.ts`: a message of each type for which the codec has no generator, with all optional fields. Grants, which need a
+// signed record, are exchanged in the upgrade test.
+
+const hash = 'ab'.repeat(32);
+const member = `12D3KooW${'A'.repeat(44)}`;
+const bootNonce = 'cd'.repeat(16);
+const signature = new Uint8Array(64).fill(7);
+const payload = Uint8Array.of(1, 2, 3);
+const piece = { pool: 'default', prefix: '10.45.0.8/29' };
+const stuck = { member, epoch: 2, store: 'store', signature };
+const census = { owners: [member], stuck: [stuck] };
+
+/** Plain data: the release that is recorded checks them. */
+export const sampleMessages: readonly object[] = [
+  {
+    type: 'hello',
+    network: `sha256:${hash}`,
+    bootNonce,
+    hash,
+    about: { epoch: 2, taken: 3, given: 4 },
+    proof: payload,
+    isSmall: true,
+    asks: true,
+  },
+  {
+    type: 'request',
+    pool: 'default',
+    length: 29,
+    needed: true,
+    inCounter: 1,
+    denies: 2,
+    block: piece.prefix,
+  },
+  { type: 'ack', counter: 1, update: payload, isLeaving: true },
+  { type: 'resend', after: 1 },
+  { type: 'syncHash', hash },
+  { type: 'syncVector', hash, vector: payload, reply: true },
+  { type: 'syncUpdate', update: payload, more: false },
+  { type: 'syncSlice', slice: 'a', hashes: Array.from({ length: 16 }, () => hash) },
+  { type: 'syncIds', slice: 'a', ids: [hash], reply: false },
+  { type: 'heartbeat', bootNonce, isLast: false },
+  { type: 'heartbeatReply', bootNonce },
+  { type: 'collect', owner: member },
+  { type: 'stillHeard', owner: member },
+  { type: 'stillUsed', ...piece },
+  { type: 'census', ...census, orders: [{ member, heir: member, by: member, signature }] },
+  {
+    type: 'censusAnswer',
+    ...census,
+    isShut: true,
+    own: stuck,
+    consent: signature,
+    held: [piece],
+    leaving: [{ ...piece, to: member }],
+    additions: [],
+    dealings: [{ member, out: 1, given: 2, taken: 3 }],
+    owned: hash,
+    problem: 'none',
+  },
+  {
+    type: 'refusal',
+    pool: 'default',
+    reason: 'quota',
+    message: 'no',
+    hint: { left: 1, better: [member] },
+    acknowledged: 1,
+    block: piece.prefix,
+  },
+];

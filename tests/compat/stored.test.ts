@@ -1,0 +1,192 @@
+// What each release stored opens whole in this build. If a test here fails, add a migration: a recording never changes.
+// The state of 623671a is imported instead: see import623671a.test.ts.
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { must } from '@hedgerow/core';
+import { type Agent, createAgent, joinCluster } from '@hedgerow/node-agent';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { loadConfig } from '../../packages/node-agent/src/config/index.ts';
+import { loadAuthorityKey } from '../../packages/node-agent/src/keys/index.ts';
+import { databasePath, openState } from '../../packages/node-agent/src/store/index.ts';
+import { schema } from '../../packages/node-agent/src/store/schema.ts';
+import { directVersions } from '../../packages/node-agent/src/transport/directVersions.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+import {
+  addressesOf,
+  holdRecordedAddresses,
+  recordedReleases,
+  recordingOf,
+  restoreNode,
+} from './recording.ts';
+import { unpackTree } from './storedTree.ts';
+
+const cleanup = createCleanup();
+afterAll(() => cleanup.run());
+afterEach(() => void vi.restoreAllMocks());
+
+const recordings = recordedReleases().map(recordingOf);
+const openable = recordings.filter(({ release }) => release !== '623671a');
+
+/** The version, and each table with its columns, indexes and number of rows. */
+function contentsOf(database: DatabaseSync) {
+  const all = (sql: string) => database.prepare(sql).all();
+  const tables = all(
+    `SELECT name, wr, strict FROM pragma_table_list WHERE name NOT LIKE 'sqlite%' ORDER BY name`,
+  );
+  const layout = tables.map((table) => ({
+    ...table,
+    columns: all(`SELECT * FROM pragma_table_xinfo('${table['name']}')`),
+    indexes: all(`SELECT name, "unique" FROM pragma_index_list('${table['name']}') ORDER BY name`),
+  }));
+  const rows = Object.fromEntries(
+    tables.map(({ name }) => [name, all(`SELECT 1 FROM ${name}`).length]),
+  );
+  const version = all('PRAGMA user_version');
+  database.close();
+  return { layout, version, rows };
+}
+
+function load(text: string) {
+  const file = join(createHome(cleanup), 'config.yaml');
+  writeFileSync(file, text);
+  return must(loadConfig({ flags: {}, env: {}, file }));
+}
+
+/** Without what a process or the clock decides. */
+function lasting(answer: unknown): unknown {
+  const passing = new Set(['since', 'connected', 'lastHeardMs', 'state']);
+  return JSON.parse(JSON.stringify(answer, (key, value) => (passing.has(key) ? undefined : value)));
+}
+
+it.each(openable)('the configuration file of $release means the same', ({ config }) => {
+  expect(load(config.text)).toMatchObject({ config: config.read, warnings: [] });
+});
+
+it('the configuration file of 623671a means the same, under the names of today', () => {
+  const { text, read } = recordingOf('623671a').config;
+  const { tuning, ...same } = read as { tuning: Record<string, number> };
+  const { restMs: forgetRestMs, ...others } = tuning;
+  const config = { ...same, tuning: { ...others, forgetRestMs } };
+  expect(load(text)).toMatchObject({ config, warnings: [] });
+});
+
+it('speaks the direct protocol of the last release, byte for byte', () => {
+  const { direct } = openable.toSorted((a, b) => b.recordedAtMs - a.recordedAtMs)[0] ?? {};
+  const spoken = directVersions.find(({ version }) => version === direct?.version);
+  expect(direct?.messages.length).toBeGreaterThan(60);
+  for (const text of direct?.messages ?? []) {
+    const read = spoken?.decode(new Uint8Array(Buffer.from(text, 'base64')));
+    const again = read?.ok ? spoken?.encode(read.value) : undefined;
+    expect(again && Buffer.from(again).toString('base64'), JSON.stringify(read?.ok || read)).toBe(
+      text,
+    );
+  }
+});
+
+describe.each(openable)('the release $release', (recording) => {
+  it.each(recording.nodes)(
+    'the database of $name gets the schema of a new one, and keeps its rows',
+    (node) => {
+      const open = (dir: string) => contentsOf(new DatabaseSync(databasePath(dir)));
+      const before = open(restoreNode(recording, node, createHome(cleanup)).stateDir);
+      const { stateDir } = restoreNode(recording, node, createHome(cleanup));
+      const { store } = must(openState(stateDir));
+      expect(must(store.loadAcceptors())).toHaveLength(before.rows['acceptors']);
+      store.close();
+      const fresh = new DatabaseSync(':memory:');
+      fresh.exec(schema);
+      const { layout, version } = contentsOf(fresh);
+      expect(open(stateDir)).toEqual({
+        layout,
+        version,
+        rows: expect.objectContaining(before.rows),
+      });
+    },
+  );
+
+  describe('its cluster', () => {
+    const agents: Agent[] = [];
+    const own = createCleanup();
+    const home = createHome(cleanup);
+    const [first] = recording.nodes;
+    afterAll(() => own.run());
+
+    beforeAll(async () => {
+      await holdRecordedAddresses(own);
+      for (const node of recording.nodes) {
+        const agent = must(
+          await createAgent({
+            ...restoreNode(recording, node, home),
+            name: node.name,
+            listen: [node.listen],
+            // The same boot of the same machine, wherever the test runs.
+            bootId: recording.bootId,
+            machine: {},
+            leakCollection: 'off',
+            tuning: { heartbeatMs: 1000, lowFree: 2, highFree: 16 },
+          }),
+        );
+        own.add(node.name, () => agent.stop());
+        agents.push(agent);
+      }
+      await until('all are ready', () => agents.every((each) => each.status().state === 'ready'));
+    }, 400_000);
+
+    it('has the same addresses, members, pools, authorities and tokens on each node', () => {
+      for (const [at, agent] of agents.entries()) {
+        const now = {
+          '/v1/addresses': agent.addresses(),
+          '/v1/members': agent.members(),
+          '/v1/pools': agent.pools(),
+          '/v1/authorities': agent.authorities(),
+          '/v1/tokens': must(agent.tokens()),
+        };
+        for (const [path, answer] of Object.entries(now))
+          expect(answer, path).toMatchObject(lasting(recording.nodes[at]?.answers[path]) as object);
+        expect(agent.status().alarms).toEqual([]);
+      }
+    });
+
+    it('agrees on every node who owns each live address', () => {
+      for (const { name, containers } of recording.nodes) {
+        const owners = containers
+          .flatMap(addressesOf)
+          .flatMap((address) =>
+            agents.map((agent) => must(agent.showAddress(address)).owner?.name),
+          );
+        expect(new Set(owners)).toEqual(new Set([name]));
+      }
+    });
+
+    it('allocates more than its open blocks hold, and no live address', async () => {
+      const live = recording.nodes.flatMap(({ containers }) => containers.flatMap(addressesOf));
+      for (const agent of agents) {
+        for (let count = 0; count < 20; count++) {
+          const wish = { pool: 'default', attachment: `new-${count}`, waitMs: 60_000 };
+          live.push(must(await agent.allocate(wish)).address);
+        }
+      }
+      expect(new Set(live).size).toBe(live.length);
+    });
+
+    it('has its authority in the key file, plain and sealed', () => {
+      const { files = {}, passphrase } = recording.sealedAuthority ?? {};
+      unpackTree(files, join(home, 'sealed'));
+      const plain = must(loadAuthorityKey(join(home, first.name, 'state', 'authority.key')));
+      const sealed = must(loadAuthorityKey(join(home, 'sealed', 'authority.key'), passphrase));
+      expect(sealed.member).toBe(plain.member);
+      expect(agents[0]?.planPool('default', ['rest=1m'], plain.member).ok).toBe(true);
+    });
+
+    it('admits a node by its token, at a time when that was valid', async () => {
+      vi.spyOn(Date, 'now').mockReturnValue(recording.recordedAtMs);
+      const joining = { stateDir: join(home, 'joiner'), token: recording.token };
+      const { member } = await until('it has joined', async () => must(await joinCluster(joining)));
+      expect(agents[0]?.members().map((each) => each.member)).toContain(member);
+    });
+  });
+});

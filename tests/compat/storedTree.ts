@@ -1,0 +1,59 @@
+// Directories as JSON, because git keeps neither empty directories nor modes. Sockets are left out: they end with their process.
+
+import {
+  chmodSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { gunzipSync, gzipSync } from 'node:zlib';
+
+/**
+ * By relative path, parents first: `dir MODE`, `link TARGET`, `text MODE TEXT`, or `gzip MODE BASE64` for other files.
+ * The directory itself is `.`.
+ */
+export type StoredTree = Readonly<Record<string, string>>;
+
+/** Reads a directory. */
+export function packTree(root: string, path = '.'): StoredTree {
+  const at = join(root, path);
+  const stat = lstatSync(at);
+  const mode = (stat.mode & 0o777).toString(8);
+  if (stat.isSymbolicLink()) return { [path]: `link ${readlinkSync(at)}` };
+  if (stat.isDirectory()) {
+    const below = readdirSync(at)
+      .sort()
+      .map((name) => packTree(root, join(path, name)));
+    return Object.assign({ [path]: `dir ${mode}` }, ...below);
+  }
+  if (!stat.isFile()) return {};
+  const bytes = readFileSync(at);
+  const isText = /^[\n -~]*$/.test(bytes.toString('latin1'));
+  const content = isText ? bytes.toString() : gzipSync(bytes, { level: 9 }).toString('base64');
+  return { [path]: `${isText ? 'text' : 'gzip'} ${mode} ${content}` };
+}
+
+/** Writes a directory. `rewrite` is applied to paths and to text files. */
+export function unpackTree(
+  tree: StoredTree,
+  root: string,
+  rewrite: (text: string) => string = (text) => text,
+): void {
+  for (const [path, entry] of Object.entries(tree)) {
+    const at = join(root, rewrite(path));
+    if (entry.startsWith('link ')) {
+      symlinkSync(entry.slice('link '.length), at);
+      continue;
+    }
+    const [, kind, mode = '', content = ''] = /^(\w+) (\d+) ?(.*)$/s.exec(entry) ?? [];
+    if (kind === 'dir') mkdirSync(at, { recursive: true });
+    else if (kind === 'text') writeFileSync(at, rewrite(content));
+    else writeFileSync(at, gunzipSync(Buffer.from(content, 'base64')));
+    chmodSync(at, Number.parseInt(mode, 8));
+  }
+}
