@@ -22,6 +22,8 @@ interface Unroutable {
   readonly prefix: string;
   readonly owner: MemberId;
   readonly reason: string;
+  /** Its owner has not announced itself yet, so a route from before this cluster was imported may still be right. */
+  readonly isUnannounced?: true;
 }
 
 /** The address that leads to a member, of those that it told in one family; undefined when none does. */
@@ -56,7 +58,8 @@ export function desiredRoutes(
       else if (isMember(owner)) {
         const unheard = `${owner} has not said yet where its host is`;
         const reason = addresses === undefined ? unheard : noHop(owner, prefix.family, told);
-        unroutable.push({ prefix: text, owner, reason });
+        const unannounced = addresses === undefined ? { isUnannounced: true as const } : {};
+        unroutable.push({ prefix: text, owner, reason, ...unannounced });
       } else {
         const reason = `${owner}, who owns it, is no member any more: forget it to use its addresses`;
         unroutable.push({ prefix: text, owner, reason });

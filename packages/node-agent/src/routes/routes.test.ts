@@ -39,6 +39,22 @@ describe('the changes of a round', () => {
 });
 
 describe('reconciling', () => {
+  test('a route stays while its owner has not announced itself, and other stale routes go', async () => {
+    const table = fakeTable([a, b]);
+    const unroutable = [
+      { prefix: '10.0.0.0/25', owner: 'x', reason: '', isUnannounced: true as const },
+      { prefix: b.prefix, owner: 'y', reason: '' },
+    ];
+    const routes = createRoutes({
+      table,
+      minGapMs: 1,
+      desired: () => ({ routes: [], unroutable }),
+    });
+    await routes.settled();
+    await routes.stop();
+    expect([...table.rows]).toEqual([[a.prefix, a.via]]);
+  });
+
   test('a burst of updates makes few rounds and ends in the last wish', async () => {
     const table = fakeTable([{ prefix: '10.9.0.0/24', via: '192.0.2.9' }]);
     let rounds = 0;

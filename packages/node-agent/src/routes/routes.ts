@@ -5,6 +5,7 @@
  * is there, adds and replaces, then removes, so that a prefix that is split never goes unrouted between.
  * Rounds also run now and then, so that routes removed by others, or lost with an interface, come back.
  */
+import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { DesiredRoutes, Route } from './desired.ts';
 import {
   createRouteTable,
@@ -120,7 +121,12 @@ async function reconcile(
   try {
     const { routes, unroutable } = await desired();
     problems = unroutable.map(({ prefix, reason }) => ({ prefix, reason }));
-    const failed = await table.apply(routeChanges(await table.list(), routes));
+    const awaited = unroutable.flatMap((each) => (each.isUnannounced ? prefixOf(each.prefix) : []));
+    const changes = routeChanges(await table.list(), routes).filter(
+      ({ action, route }) =>
+        action !== 'delete' || !awaited.some((prefix) => overlaps(prefix, prefixOf(route.prefix))),
+    );
+    const failed = await table.apply(changes);
     return [...problems, ...failed.map(explain)];
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);

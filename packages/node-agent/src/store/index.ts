@@ -1,7 +1,10 @@
-export { createStore } from './createStore.ts';
+export { createStore, syncDirectory } from './createStore.ts';
+export { durably, openDatabase } from './database.ts';
 export { newStoreId } from './meta.ts';
 export { moveState } from './moveState.ts';
+export { importedNameNote } from './notes.ts';
 export { birthKey, forgetPreparedKey, hasPreparedKey, prepareKey } from './preparedKey.ts';
+export { exportedSchema, schemaOf, schemaOf623671a } from './schema.ts';
 export { checkUnused, createState, keyPath, openState, type State } from './state.ts';
 export { checkStateDirectory, prepareStateDirectory } from './stateDirectory.ts';
 export { databasePath, openStore } from './store.ts';

@@ -37,3 +37,6 @@ export function notesOf(
       }),
   };
 }
+
+/** The note with the name that a node had before it was imported. It applies while no `name` is configured. */
+export const importedNameNote = 'imported name';

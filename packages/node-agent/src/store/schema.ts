@@ -1,6 +1,6 @@
 // What the database looks like. `PRAGMA user_version` counts schemas, `application_id` says it is ours.
 import type { DatabaseSync } from 'node:sqlite';
-import { ok } from '@hedgerow/core';
+import { ok, refuse } from '@hedgerow/core';
 import { durably, guarded, type Stored, storageRefusal } from './database.ts';
 
 /**
@@ -17,6 +17,12 @@ export type Migrations = Readonly<Record<number, string>>;
  * one that was. tests/compat opens the database of each release and compares the outcome with a new one.
  */
 const migrations: Migrations = {};
+
+/** The schema of the release 623671a. No migration leads on from it, because its cluster has no authority: it is imported. */
+export const schemaOf623671a = 2;
+
+/** Set by the first step of that import, so that no agent of any version starts on the database again. */
+export const exportedSchema = 623_671;
 
 /** "HEDG". */
 const applicationId = 0x48454447;
@@ -73,6 +79,7 @@ export function checkSchema(
   if (!found.ok) return found;
   const version = found.value;
   if (version === wanted) return ok(undefined);
+  if (version === schemaOf623671a || version === exportedSchema) return notImported(path, version);
   const detail = `schema ${version}, known is ${wanted}`;
   if (version > wanted) return storageRefusal('storage-newer', path, detail);
   const steps: string[] = [];
@@ -85,6 +92,17 @@ export function checkSchema(
     for (const step of steps) database.exec(step);
     database.exec(`PRAGMA user_version = ${wanted}`);
   });
+}
+
+function notImported(path: string, version: number): Stored<never> {
+  const next =
+    version === exportedSchema
+      ? 'This node is exported: finish with "hedgerow import 623671a --found FILE... --yes" on one node, and "hedgerow import 623671a TOKEN --yes" on the others'
+      : 'Run "hedgerow import 623671a --export FILE --yes" on every node of its cluster; containers keep running and keep their addresses';
+  return refuse(
+    'storage-older',
+    `The database ${path} is of the release 623671a, which this version imports but does not open. ${next}. See docs/how-to/upgrade-from-623671a.md.`,
+  );
 }
 
 function pragma(database: DatabaseSync, name: string): number {

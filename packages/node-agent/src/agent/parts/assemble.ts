@@ -14,7 +14,7 @@ import {
   type RunDirectory,
   readBootId,
 } from '../../rundir/index.ts';
-import type { State } from '../../store/index.ts';
+import { importedNameNote, type State } from '../../store/index.ts';
 import { storedGenesis } from '../birth/index.ts';
 import type { AgentEvents, AgentOptions } from '../contract/index.ts';
 import { type Log, silent } from '../contract/index.ts';
@@ -30,7 +30,7 @@ import { openSet } from './storedSet.ts';
 /** All parts over an open state. The shell is not connected yet: nothing happens. */
 export async function assemble(options: AgentOptions, state: State): Promise<Result<Parts>> {
   const { store } = state;
-  const [log, name] = [options.log ?? silent, nodeName(options.name)];
+  const [log, name] = [options.log ?? silent, nodeName(options.name || importedName(state))];
   const genesis = storedGenesis(store.identity.genesis, store.identity.network);
   const votes = new CheckedVotes(verify, store, log);
   const set = openSet(state, genesis, votes, log);
@@ -82,6 +82,12 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
     near,
   };
   return ok(parts);
+}
+
+/** The name that the node had in the cluster from which it was imported. */
+function importedName({ store }: State): string | undefined {
+  const note = store.note(importedNameNote);
+  return note.ok ? note.value : undefined;
 }
 
 function createShell(

@@ -8,6 +8,7 @@ import { doctor } from './doctor.ts';
 import { events } from './events.ts';
 import { forget } from './forget.ts';
 import { importDocker, importHostLocal, importWhereabouts } from './import.ts';
+import { import623671a } from './import623671a.ts';
 import { init } from './init.ts';
 import { install, uninstall } from './install.ts';
 import { join } from './join.ts';
@@ -66,6 +67,7 @@ export const commands: readonly CommandSpec[] = [
   importHostLocal,
   importWhereabouts,
   importDocker,
+  import623671a,
   migrationStatus,
   migrationBegin,
   migrationEnd,

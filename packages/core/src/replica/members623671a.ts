@@ -1,0 +1,64 @@
+/**
+ * Reads who was a member out of the replicated set of the release 623671a. The updates come from a node's own database, so their
+ * signatures were checked before they were stored. Nothing here uses today's codecs, which may change.
+ */
+import { decode } from 'cborg';
+import { ContentBinary, decodeUpdate, Item } from 'yjs';
+import * as z from 'zod';
+import { ok, type Result, refuse } from '../result.ts';
+
+/** What the set says about members. */
+export interface Members623671a {
+  /** Names by member id; '' for an owner that never announced itself. */
+  readonly names: ReadonlyMap<string, string>;
+  /** Members that left or were forgotten. */
+  readonly gone: ReadonlySet<string>;
+}
+
+const bytes = z.instanceof(Uint8Array);
+const envelope = z.tuple([z.string(), z.string(), bytes, bytes]);
+const entry = z.discriminatedUnion('type', [
+  z.object({
+    type: z.literal('member'),
+    body: z.object({ member: z.string(), sequence: z.number(), name: z.string() }),
+  }),
+  z.object({ type: z.literal('ownership'), body: z.object({ owner: z.string() }) }),
+  z.object({
+    type: z.literal('register'),
+    body: z.object({ owner: z.string(), certificate: bytes }),
+  }),
+]);
+/** An override with `next` returns a register to its owner; one without ends it. */
+const proof = z.union([
+  z.object({ head: z.object({ sealed: z.boolean() }) }).transform(({ head }) => head.sealed),
+  z
+    .object({ kind: z.literal('override'), next: z.unknown().optional() })
+    .transform(({ next }) => next === undefined),
+]);
+
+/** Refuses with the code `malformed-entry` where any update is not understood. */
+export function membersOf623671a(updates: readonly Uint8Array[]): Result<Members623671a> {
+  const announced = new Map<string, { readonly sequence: number; readonly name: string }>();
+  const gone = new Set<string>();
+  try {
+    for (const { type, body } of updates.flatMap(entriesIn)) {
+      if (type === 'register' && proof.parse(decode(body.certificate))) gone.add(body.owner);
+      const [member, said] =
+        type === 'member' ? [body.member, body] : [body.owner, { sequence: 0, name: '' }];
+      if (said.sequence >= (announced.get(member)?.sequence ?? 0)) announced.set(member, said);
+    }
+  } catch (error) {
+    return refuse('malformed-entry', `an update is not understood: ${(error as Error).message}`);
+  }
+  return ok({ names: new Map([...announced].map(([member, { name }]) => [member, name])), gone });
+}
+
+function entriesIn(update: Uint8Array): readonly z.infer<typeof entry>[] {
+  return decodeUpdate(update).structs.flatMap((struct) => {
+    // Yjs writes a gap in the clocks of a publisher as a struct without content.
+    if (!(struct instanceof Item)) return [];
+    if (!(struct.content instanceof ContentBinary)) throw new Error('it holds no entry');
+    const [, , , payload] = envelope.parse(decode(struct.content.content));
+    return [entry.parse(decode(payload))];
+  });
+}

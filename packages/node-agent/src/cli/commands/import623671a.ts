@@ -1,0 +1,192 @@
+/** `hedgerow import 623671a`: a cluster of that release becomes one of this version while its containers run. */
+import { accessSync, constants } from 'node:fs';
+import { dirname } from 'node:path';
+import { type Result, refuse } from '@hedgerow/core';
+import { nodeOptions } from '../../config/index.ts';
+import type { Division, ExportPlan, Imported, NodeExport, Places } from '../../legacy/index.ts';
+import { fileErrorText } from '../../report/index.ts';
+import { agentCommand } from '../agentCommand.ts';
+import { say } from '../answer.ts';
+import { givenToken, tokenOptions } from '../givenToken.ts';
+import { placeFile } from '../placeFile.ts';
+import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
+
+interface Flags {
+  readonly export?: string;
+  readonly found?: readonly string[];
+  readonly gone?: readonly string[];
+  readonly tokenFile?: string;
+  readonly yes?: boolean;
+}
+
+const steps = `1. On every node, with its agent stopped:   hedgerow import 623671a --export NODE.json --yes
+2. On one node, with all those files:       hedgerow import 623671a --found *.json --yes
+3. Start its agent. On every other node:    hedgerow import 623671a TOKEN --yes`;
+
+const notYet = 'Nothing was changed: --yes does it.';
+
+/** Each of its three steps may be repeated. */
+export const import623671a: CommandSpec = {
+  group: 'import',
+  usage: '623671a [token]',
+  help: 'upgrade a cluster of the release 623671a: --export on every node, --found on one, then the token on the others',
+  options: nodeOptions,
+  setUp: (command) => {
+    command
+      .option(
+        '--export <file>',
+        'step 1: retire the old agent of this node, and write what it owns to this file',
+      )
+      .option(
+        '--found <file...>',
+        'step 2: found the new cluster from the exports of all nodes, and print a token',
+      )
+      .option(
+        '--gone <member...>',
+        'with --found: these members have no export because they are permanently off',
+      )
+      .option('--yes', 'do it; without this the step is only checked');
+    tokenOptions(command);
+    waitOption(command);
+  },
+  async run(context) {
+    const { export: file, found, gone, tokenFile } = context.command.opts<Flags>();
+    const chosen = [file, found, context.command.args[0] ?? tokenFile].filter(
+      (each) => each !== undefined,
+    );
+    if (chosen.length !== 1) return refuse('usage', `Name one of the three steps:\n${steps}`);
+    if (gone !== undefined && found === undefined)
+      return refuse('usage', '--gone goes with --found.');
+    const { importedHere } = await import('../../legacy/index.ts');
+    if (importedHere(context.config.state)) return sayDone(context);
+    if (file !== undefined) return exportStep(context, file);
+    return found === undefined ? joinStep(context) : foundStep(context, found, gone ?? []);
+  },
+};
+
+function placesOf({ config }: CommandContext): Places {
+  return { stateDir: config.state, runDir: config.run };
+}
+
+function isDry({ command }: CommandContext): boolean {
+  return command.opts<Flags>().yes !== true;
+}
+
+function sayDone(context: CommandContext): Result<unknown> {
+  const message =
+    `This node is imported already. Start it with "${agentCommand(context.command)}" unless it runs; ` +
+    '"hedgerow token create" then makes a token for the other nodes. Nothing was changed.';
+  return say(context, { changed: false, message }, (told) => told.message);
+}
+
+async function exportStep(context: CommandContext, file: string): Promise<Result<unknown>> {
+  const { exportNode } = await import('../../legacy/index.ts');
+  try {
+    accessSync(dirname(file), constants.W_OK);
+  } catch (error) {
+    return refuse('usage', `Cannot write ${file}: ${fileErrorText(error)}. Nothing was changed.`);
+  }
+  const plan = await exportNode(placesOf(context), isDry(context));
+  if (!plan.ok) return plan;
+  const answer = { ...plan.value, changed: !isDry(context) };
+  if (isDry(context)) return say(context, answer, (each) => `${exportText(each)}\n${notYet}`);
+  const text = `${JSON.stringify(plan.value.exported, undefined, 2)}\n`;
+  const placed = placeFile(file, Buffer.from(text), 0o644);
+  if (!placed.ok)
+    return refuse(
+      'export',
+      `${placed.error.message} The node is retired; run the command again with another file.`,
+    );
+  const next = `Wrote ${file}. When every node has its export, run on one of them: hedgerow import 623671a --found FILE... --yes`;
+  return say(context, answer, (each) => `${exportText(each)}\n${next}`);
+}
+
+function exportText({ exported, addresses }: ExportPlan): string {
+  const { name, member, cluster, blocks, members } = exported;
+  const others = members.filter((each) => !each.isGone && each.member !== member);
+  return `${name || member} of the cluster ${cluster}: ${addresses} live addresses in ${blocks.length} blocks.
+Other members: ${others.map((each) => each.name || each.member).join(', ') || 'none'}.
+After the export, no agent of 623671a starts on this node again, and only the plugin of this version works here.`;
+}
+
+async function foundStep(
+  context: CommandContext,
+  files: readonly string[],
+  gone: readonly string[],
+): Promise<Result<unknown>> {
+  const { divide, foundFromExports, readExport } = await import('../../legacy/index.ts');
+  const exports: NodeExport[] = [];
+  for (const file of files) {
+    const read = readExport(file);
+    if (!read.ok) return read;
+    exports.push(read.value);
+  }
+  const division = divide(exports, gone);
+  if (!division.ok) return division;
+  const node = await foundFromExports(placesOf(context), division.value, isDry(context));
+  if (!node.ok) return node;
+  const answer = { ...division.value, ...node.value, changed: !isDry(context) };
+  if (isDry(context)) return say(context, answer, (each) => `${divisionText(each)}\n${notYet}`);
+  const { firstToken } = await import('../firstToken.ts');
+  const { authorityKeyPath } = await import('../../agent/index.ts');
+  const token = firstToken(context.config, division.value.pools, Date.now());
+  if (!token.ok) return token;
+  const authorityKey = authorityKeyPath(context.config.state);
+  return say(
+    context,
+    { ...answer, authorityKey, token: token.value },
+    (each) => `${divisionText(each)}
+${importedText(context, each)}
+Keep ${authorityKey} in a safe place, off this machine: it admits and revokes members.
+Then, on every other node within 24 h: hedgerow import 623671a TOKEN --yes, with the token on the next line (keep it secret)
+${each.token}`,
+  );
+}
+
+function divisionText({ cluster, founders, unclaimed }: Division): string {
+  const listed = (parts: Division['unclaimed']): string =>
+    parts.map(({ prefix }) => prefix).join(' ') || 'nothing';
+  const lines = founders.map(
+    ({ name, member, prefixes }) => `  ${name || member}: ${listed(prefixes)}`,
+  );
+  const heir = founders[0]?.name || founders[0]?.member;
+  const held = `No export names ${listed(unclaimed)}. ${heir} allocates from it after the hold-down (--rest, default 24 h).`;
+  return [
+    `Founders of the new cluster ${cluster}:`,
+    ...lines,
+    ...(unclaimed.length > 0 ? [held] : []),
+  ].join('\n');
+}
+
+async function joinStep(context: CommandContext): Promise<Result<unknown>> {
+  const { command, io } = context;
+  const waitMs = waitMsOf(command);
+  if (!waitMs.ok) return waitMs;
+  const { joinAsFounder } = await import('../../legacy/index.ts');
+  const { decodeToken } = await import('../../token/index.ts');
+  const node = await untilJoined({
+    token: () => givenToken(command, io),
+    isFile: command.opts<Flags>().tokenFile !== undefined,
+    join: async (token) => {
+      const read = decodeToken(token);
+      return read.ok ? joinAsFounder(placesOf(context), token, isDry(context)) : read;
+    },
+    tell: (why) => io.err(`Not yet, trying again: ${why}`),
+    waitMs: waitMs.value,
+  });
+  if (!node.ok) return node;
+  return say(context, { ...node.value, changed: !isDry(context) }, (each) =>
+    isDry(context)
+      ? `${each.name || each.member} is ready to join.\n${notYet}`
+      : importedText(context, each),
+  );
+}
+
+function importedText(
+  { command }: CommandContext,
+  { name, member, addresses, blocks }: Imported,
+): string {
+  return `${name || member} is imported, with ${addresses} live addresses in ${blocks} blocks.
+Start its agent with the options that it had: ${agentCommand(command)}`;
+}

@@ -1,0 +1,102 @@
+import { must } from '@hedgerow/core';
+import { covers, prefixOf } from '@hedgerow/core/address';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { divide } from './divide.ts';
+import { exportFormat, type NodeExport } from './nodeExport.ts';
+
+const blocks = Array.from({ length: 16 }, (_, at) => `10.0.0.${at * 16}/28`);
+const partsOf = (...prefixes: string[]) => prefixes.map((prefix) => ({ pool: 'p', prefix }));
+
+function exportOf(member: string, more: Partial<NodeExport> = {}): NodeExport {
+  return {
+    format: exportFormat,
+    cluster: 'c',
+    network: 'old',
+    pools: [{ name: 'p', prefix: '10.0.0.0/24', blockLength: 28, subnet: 'pool' }],
+    member,
+    name: `node-${member}`,
+    blocks: [],
+    holdDown: [],
+    reserve: [],
+    members: [],
+    ...more,
+  };
+}
+
+it('gives each block one owner: its user, else a holder of its hold-down, whatever the stale reserves and the order', () => {
+  const users = fc.array(fc.integer({ min: -3, max: 2 }), { minLength: 16, maxLength: 16 });
+  const stale = fc.array(fc.subarray([...blocks, '10.0.0.0/25', '10.0.0.192/26']), {
+    minLength: 3,
+    maxLength: 3,
+  });
+  fc.assert(
+    fc.property(users, users, stale, (user, holder, reserves) => {
+      const exports = reserves.map((reserve, at) =>
+        exportOf(`${at}`, {
+          blocks: partsOf(...blocks.filter((_, block) => user[block] === at)),
+          holdDown: partsOf(...blocks.filter((_, block) => holder[block] === at)),
+          reserve: partsOf(...reserve),
+        }),
+      );
+      const { founders } = must(divide(exports, []));
+      expect(must(divide(exports.toReversed(), [])).founders).toEqual(founders);
+      for (const [at, block] of blocks.entries()) {
+        const owners = founders.filter(({ prefixes }) =>
+          prefixes.some(({ prefix }) => covers(prefixOf(prefix), prefixOf(block))),
+        );
+        const due = [user[at], holder[at]].find((each = -1) => each >= 0);
+        expect(owners.map(({ member }) => member)).toEqual([
+          due === undefined ? expect.any(String) : `${due}`,
+        ]);
+      }
+    }),
+  );
+});
+
+const heard = (member: string, isGone = false, name = `node-${member}`) => ({
+  member,
+  name,
+  isGone,
+});
+const using = { blocks: partsOf('10.0.0.0/28') };
+
+it.each([
+  ['two clusters', [exportOf('a'), exportOf('b', { network: 'other' })], [], 'input'],
+  ['one node twice', [exportOf('a'), exportOf('a')], [], 'input'],
+  [
+    'a block in use on two nodes',
+    [exportOf('a', using), exportOf('b', using)],
+    [],
+    'exports-conflict',
+  ],
+  [
+    'a forgotten node',
+    [exportOf('a', { members: [heard('b', true)] }), exportOf('b')],
+    [],
+    'exports-conflict',
+  ],
+  [
+    'a member that only one node knows',
+    [exportOf('a'), exportOf('b', { members: [heard('c')] })],
+    [],
+    'exports-missing',
+  ],
+  ['--gone for a node with an export', [exportOf('a')], ['node-a'], 'unknown-member'],
+  [
+    '--gone for a name that two have',
+    [exportOf('a', { members: [heard('b', false, 'twin'), heard('c', false, 'twin')] })],
+    ['twin'],
+    'unknown-member',
+  ],
+])('refuses %s', (_what, exports, gone, code) => {
+  expect(divide(exports, gone)).toMatchObject({ error: { code } });
+});
+
+it('needs no export of a member that left, by the knowledge of any node', () => {
+  const exports = [
+    exportOf('a', { members: [heard('c')] }),
+    exportOf('b', { members: [heard('c', true)] }),
+  ];
+  expect(must(divide(exports, [])).founders.map(({ member }) => member)).toEqual(['a', 'b']);
+});

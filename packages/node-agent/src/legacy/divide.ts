@@ -1,0 +1,146 @@
+/**
+ * Who owns what in the new cluster, from the exports of all members. Pure, and independent of their order and of the node that
+ * computes it.
+ *
+ * Exports are made at different times, and old agents that still run reclaim the reserve of stopped ones, so two exports may name
+ * the same space. A block in use goes first, then space in hold-down, then reserve. What no export names goes to one member,
+ * which holds it down as it would the space of a forgotten member.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import {
+  formatPrefix,
+  mergePrefixes,
+  type Prefix,
+  prefixOf,
+  subtract,
+} from '@hedgerow/core/address';
+import type { Founder } from '@hedgerow/core/membership';
+import { type NodeExport, type OldPool, type Part, prefixesIn } from './nodeExport.ts';
+
+/** The new cluster. */
+export interface Division {
+  readonly cluster: string;
+  readonly network: string;
+  readonly pools: readonly OldPool[];
+  readonly founders: readonly (Founder & { readonly name: string })[];
+  /** Space that no export names. The first founder has it. */
+  readonly unclaimed: readonly Part[];
+}
+
+type Member = Pick<NodeExport, 'member' | 'name'>;
+
+/**
+ * `gone`: names or ids of members without an export, which the operator confirms to be off. Codes: `input`, `unknown-member`,
+ * `exports-missing`, `exports-conflict`.
+ */
+export function divide(given: readonly NodeExport[], gone: readonly string[]): Result<Division> {
+  const exports = given.toSorted((a, b) => (a.member < b.member ? -1 : 1));
+  const [first] = exports;
+  if (first === undefined) return refuse('input', 'Name the export of each node.');
+  const refused = checkSet(first, exports) ?? checkComplete(exports, gone) ?? checkBlocks(exports);
+  if (refused !== undefined) return refused;
+  const founders = exports.map(({ member, name }) => ({ member, name, prefixes: [] as Part[] }));
+  const unclaimed: Part[] = [];
+  for (const pool of first.pools) {
+    const { shares, left } = dividePool(pool, exports);
+    const partOf = (prefix: Prefix): Part => ({ pool: pool.name, prefix: formatPrefix(prefix) });
+    shares[0]?.push(...left);
+    unclaimed.push(...left.map(partOf));
+    for (const [at, share] of shares.entries())
+      founders[at]?.prefixes.push(...mergePrefixes(share).map(partOf));
+  }
+  const { cluster, network, pools } = first;
+  return ok({ cluster, network, pools, founders, unclaimed });
+}
+
+function dividePool(
+  pool: OldPool,
+  exports: readonly NodeExport[],
+): { readonly shares: readonly Prefix[][]; readonly left: readonly Prefix[] } {
+  const shares = exports.map((): Prefix[] => []);
+  let taken: readonly Prefix[] = [];
+  for (const rank of ['blocks', 'holdDown', 'reserve'] as const) {
+    for (const [at, exported] of exports.entries()) {
+      const named = mergePrefixes(prefixesIn(pool.name, exported[rank]));
+      shares[at]?.push(...named.flatMap((prefix) => subtract(prefix, taken)));
+      taken = mergePrefixes([...taken, ...named]);
+    }
+  }
+  return { shares, left: subtract(prefixOf(pool.prefix), taken) };
+}
+
+function checkSet(first: NodeExport, exports: readonly NodeExport[]): Result<never> | undefined {
+  for (const [at, each] of exports.entries()) {
+    if (each.network !== first.network)
+      return unchanged(
+        'input',
+        `The exports of ${called(first)} and ${called(each)} are of two clusters. Import one cluster at a time.`,
+      );
+    if (each.member === exports[at - 1]?.member)
+      return unchanged('input', `Two exports are of ${called(each)}. Name one file for each node.`);
+  }
+  return undefined;
+}
+
+/** A member without an export may still run, and allocate from space that the new cluster would take for its own. */
+function checkComplete(
+  exports: readonly NodeExport[],
+  gone: readonly string[],
+): Result<never> | undefined {
+  const heard = exports.flatMap(({ members }) => members);
+  const ended = new Set(heard.filter(({ isGone }) => isGone).map(({ member }) => member));
+  const forgotten = exports.find(({ member }) => ended.has(member));
+  if (forgotten !== undefined) {
+    const why = `${called(forgotten)} was forgotten, and other members own its space.`;
+    return unchanged('exports-conflict', `${why} Stop its containers, and leave out its export.`);
+  }
+  const missing = new Map<string, Member>();
+  for (const { member, name } of heard) {
+    if (ended.has(member) || exports.some((each) => each.member === member)) continue;
+    missing.set(member, { member, name: name || (missing.get(member)?.name ?? '') });
+  }
+  for (const word of new Set(gone)) {
+    const [meant, other] = [...missing.values()].filter(
+      ({ member, name }) => word === member || word === name,
+    );
+    if (meant === undefined || other !== undefined) {
+      const why =
+        meant === undefined
+          ? 'no member that lacks an export'
+          : 'several members: use the member id';
+      return unchanged('unknown-member', `--gone ${word} names ${why}.`);
+    }
+    missing.delete(meant.member);
+  }
+  if (missing.size === 0) return undefined;
+  return unchanged(
+    'exports-missing',
+    `There is no export of ${[...missing.values()].map(called).join(', ')}. A node without one may still allocate addresses. ` +
+      'Run "hedgerow import 623671a --export FILE --yes" there and add the file. If the machine is permanently off, name it with --gone.',
+  );
+}
+
+function checkBlocks(exports: readonly NodeExport[]): Result<never> | undefined {
+  const users = new Map<string, Member>();
+  for (const each of exports) {
+    for (const { prefix } of each.blocks) {
+      const other = users.get(prefix);
+      users.set(prefix, each);
+      if (other === undefined || other === each) continue;
+      return unchanged(
+        'exports-conflict',
+        `${called(other)} and ${called(each)} both use the block ${prefix}, so its addresses may be live twice already. ` +
+          'Stop the containers of one of the two and power it off, leave out its export, and name it with --gone.',
+      );
+    }
+  }
+  return undefined;
+}
+
+function called({ member, name }: Member): string {
+  return name === '' ? member : `${name} (${member})`;
+}
+
+function unchanged(code: string, message: string): Result<never> {
+  return refuse(code, `${message} Nothing was changed.`);
+}

@@ -1,0 +1,113 @@
+/** The database of the release 623671a (schema 2), read by shapes of its own: today's may change. */
+import { createHash } from 'node:crypto';
+import type { DatabaseSync } from 'node:sqlite';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
+import { membersOf623671a } from '@hedgerow/core/internal/release623671a';
+import { decode } from 'cborg';
+import * as z from 'zod';
+import { exportFormat, type NodeExport, type Part, partShape, poolShape } from './nodeExport.ts';
+
+/** What the database says. */
+export interface OldState {
+  /** Its `blocks` are the committed ones; the run directory may have more. */
+  readonly stored: NodeExport;
+  /** Blocks that the agent had put into the run directory of this boot and not taken out. */
+  readonly published: readonly Part[];
+}
+
+const bytes = z.instanceof(Uint8Array);
+const metaShape = z.object({ member: z.string(), network: z.string(), genesis: bytes });
+const genesisShape = z.tuple([
+  z.literal('hedgerow/genesis/1'),
+  z.object({
+    cluster: z.string(),
+    pools: z.array(poolShape),
+    founders: z.array(z.object({ member: z.string() })),
+  }),
+]);
+const estateShape = z.object({
+  holdings: z.array(partShape.and(z.object({ use: z.enum(['reserve', 'committed', 'resting']) }))),
+  outbox: z.array(
+    z.object({ record: z.object({ body: partShape }), rest: z.boolean().optional() }),
+  ),
+  out: z.record(z.string(), z.number()),
+  in: z.record(z.string(), z.number()),
+  guardians: z.object({ members: z.array(z.object({ member: z.string() })) }),
+  sealed: z.boolean().optional(),
+});
+
+/** Codes: `storage-corrupt`. */
+export function readOldState(
+  database: DatabaseSync,
+  path: string,
+  bootId: string,
+): Result<OldState> {
+  try {
+    return ok({ stored: readStored(database), published: readPublished(database, bootId) });
+  } catch (error) {
+    const why = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
+    return refuse(
+      'storage-corrupt',
+      `The database ${path} is damaged, or 623671a did not write it: ${why}. Nothing was changed. ` +
+        'Stop the containers of this node, and name it with --gone when you found the new cluster.',
+    );
+  }
+}
+
+function readStored(database: DatabaseSync): NodeExport {
+  const all = (sql: string) => database.prepare(sql).all();
+  const rows = all('SELECT name, value FROM meta').map(({ name, value }) => [name, value]);
+  const { member, network, genesis } = metaShape.parse(Object.fromEntries(rows));
+  const [, { cluster, pools, founders }] = genesisShape.parse(decode(genesis));
+  const estate = readEstate(database, member);
+  const updates = all('SELECT bytes FROM updates').map((row) => bytes.parse(row['bytes']));
+  const { names, gone } = must(membersOf623671a(updates));
+  // The set is stored late, so after a crash the registers may know members that it lacks.
+  const known = new Set([
+    member,
+    ...names.keys(),
+    ...[...founders, ...estate.guardians.members].map((each) => each.member),
+    ...Object.keys({ ...estate.in, ...estate.out }),
+    ...all('SELECT owner FROM acceptors').map(({ owner }) => String(owner)),
+  ]);
+  const held = (use: string): Part[] =>
+    estate.holdings
+      .filter((each) => each.use === use)
+      .map(({ pool, prefix }) => ({ pool, prefix }));
+  const granted = (isResting: boolean): Part[] =>
+    estate.outbox.filter(({ rest = false }) => rest === isResting).map(({ record }) => record.body);
+  return {
+    format: exportFormat,
+    cluster,
+    network,
+    pools,
+    member,
+    name: names.get(member) ?? '',
+    blocks: held('committed'),
+    holdDown: [...held('resting'), ...granted(true)],
+    reserve: [...held('reserve'), ...granted(false)],
+    members: [...known].sort().map((each) => ({
+      member: each,
+      name: names.get(each) ?? '',
+      isGone: gone.has(each) || (each === member && estate.sealed === true),
+    })),
+  };
+}
+
+function readEstate(database: DatabaseSync, member: string): z.infer<typeof estateShape> {
+  const row = database.prepare('SELECT value, sum FROM register WHERE member = ?').get(member);
+  const text = String(row?.['value']);
+  if (createHash('sha256').update(text).digest('hex') !== row?.['sum'])
+    throw new Error('its register does not match its checksum');
+  return estateShape.parse(JSON.parse(text).estate);
+}
+
+/** A note is named `block POOL PREFIX` and says `PHASE BOOT-ID`. */
+function readPublished(database: DatabaseSync, bootId: string): readonly Part[] {
+  const notes = database.prepare(`SELECT name, value FROM notes WHERE name LIKE 'block %'`).all();
+  return notes.flatMap(({ name, value }) => {
+    const [, pool, prefix] = String(name).split(' ');
+    const [phase, boot] = String(value).split(' ');
+    return boot === bootId && phase !== 'removed' ? [partShape.parse({ pool, prefix })] : [];
+  });
+}
