@@ -6,12 +6,14 @@ import { errorCode, type MinimalPort, main, nodeFiles, nodePort } from '@hedgero
 import { must } from '@hedgerow/core';
 import { readAgentFile } from '@hedgerow/core/claims';
 import {
+  type Alarm,
   createNode,
   defaultTuning,
   estateOf,
   isSettled,
   type NodeState,
   type Tuning,
+  waitingOf,
 } from '@hedgerow/core/cluster';
 import * as codec from '@hedgerow/core/codec';
 import { fakeSigner, fakeVerify, sha256Hex } from '@hedgerow/core/crypto';
@@ -24,6 +26,7 @@ import * as replica from '@hedgerow/core/replica';
 import {
   allDeeds,
   allFaultEvents,
+  bury,
   type Checker,
   Cluster,
   type Deed,
@@ -126,6 +129,26 @@ describe('the reducer', () => {
     const state = createNode({ member, genesis, register: register.value, store, tuning });
     expect(state.tuning.forgetRestMs).toBe(forgetRestMs);
     expect(defaultTuning.restMs).toBe(day);
+  });
+
+  it('waitingOf takes the state alone', () => {
+    const cluster = new Cluster(1, 3, {});
+    cluster.runUntil(60_000, Infinity);
+    for (const node of cluster.nodes.slice(1)) bury(node, 'die');
+    cluster.runUntil(600_000, Infinity);
+    expect(waitingOf(stateOf(cluster)).map(({ code }) => code)).toContain('quorum');
+  });
+
+  it('an alarm about a double grant has its `dispute`', () => {
+    const events = { faults: { equivocate: 60 } };
+    const alarms: Alarm[] = [];
+    const listener: Checker = {
+      invariant: 'P',
+      says: 'no dispute is reported',
+      alarm: (_node, alarm) => (alarm.dispute && alarms.push(alarm) ? 'one was' : undefined),
+    };
+    simulate({ seed: 1, nodes: 4, lastsMs: 600_000, events }, { checkers: () => [listener] });
+    expect(alarms[0]).toMatchObject({ code: 'dispute', dispute: { pool: 'default' } });
   });
 
   it('isSettled and estateOf follow a node through its start', () => {

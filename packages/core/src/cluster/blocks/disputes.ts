@@ -54,7 +54,7 @@ export function watchDisputes(turn: Turn): void {
   for (const dispute of disputes) {
     const { signer: member, pool, prefix, records } = dispute;
     const args = { member, pool, prefix, records };
-    raise(turn, records.join(' '), alarm('dispute', 'granted-twice', args));
+    raise(turn, records.join(' '), { ...alarm('dispute', 'granted-twice', args), dispute });
     for (const holding of estateOf(turn.state).holdings) {
       if (holding.use !== 'committed' || holding.pool !== dispute.pool) continue;
       if (!overlaps(prefixOf(holding.prefix), prefixOf(dispute.prefix))) continue;

@@ -1,4 +1,5 @@
 /** What happens to a node and what it does: the contract between the reducer and the shell that runs it. */
+
 import type { Cidr } from '../../address/types.ts';
 import type { SpaceWish } from '../../claims/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
@@ -6,6 +7,7 @@ import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { ClusterEntry, MemberBody, RecordId, SignedRecord } from '../../entries/types.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { FenceStep } from '../../fence/index.ts';
+import type { Dispute } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Versioned } from '../../register/types.ts';
@@ -258,4 +260,6 @@ export interface Alarm {
   readonly records?: readonly RecordId[];
   /** Whenever it is told the message goes on with how many addresses are in use here. */
   readonly countsLive?: true;
+  /** @deprecated Use `args`. Present where a member granted the same addresses twice. */
+  readonly dispute?: Dispute;
 }

@@ -48,10 +48,13 @@ export function shownHoldings(state: NodeState, nowMs: number): readonly Holding
   return state.booted || isConfirmed(state, nowMs) ? estateOf(state).holdings : [];
 }
 
-/** Everything the node waits for, each with its reason. `env`: the set that it has. */
+/**
+ * Everything the node waits for, each with its reason. `env`: the set that it has. Leaving it out is deprecated: missing
+ * guardians and announcements are then not reported.
+ */
 export function waitingOf(
   state: NodeState,
-  env: Pick<Env, 'replica' | 'nowMs'>,
+  env?: Pick<Env, 'replica' | 'nowMs'>,
 ): readonly Waiting[] {
   const all: Waiting[] = [];
   if (state.retryAtMs !== undefined) {
@@ -60,8 +63,9 @@ export function waitingOf(
     all.push(waitingForStart(state));
   }
   if (state.register.doubt !== undefined) all.push(waiting('start', 'suspended', {}));
-  all.push(...waitingForRegister(state), ...waitingForGuardians({ state, env }));
-  all.push(...waitingForWords(state, env));
+  all.push(...waitingForRegister(state));
+  if (env !== undefined)
+    all.push(...waitingForGuardians({ state, env }), ...waitingForWords(state, env));
   for (const { to: member, counter, record } of estateOf(state).outbox) {
     const { pool, prefix } = record.body;
     const isConnected = state.peers.get(member)?.connected === true;
@@ -71,7 +75,7 @@ export function waitingOf(
   }
   for (const pool of state.pools.values()) all.push(...waitingForPieces(state, pool));
   for (const [pool, demand] of state.demands)
-    all.push(...waitingForSpace({ state, env }, pool, demand));
+    all.push(...waitingForSpace(state, env, pool, demand));
   return all;
 }
 
@@ -165,7 +169,8 @@ function waitingToForget(
 }
 
 function waitingForSpace(
-  { state, env }: Knowledge,
+  state: NodeState,
+  env: Knowledge['env'] | undefined,
   name: string,
   demand: ReadOnly<Demand>,
 ): readonly Waiting[] {
@@ -182,8 +187,8 @@ function waitingForSpace(
   if (state.fences.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
   const connected = [...state.peers.values()].some((peer) => peer.connected);
-  const owners = env.replica.view.shares(name);
-  const ownsAll = owners.size === 1 && owners.has(state.member);
+  const owners = env?.replica.view.shares(name);
+  const ownsAll = owners?.size === 1 && owners.has(state.member);
   const others = connected ? 'reachable' : 'unreachable';
   return [
     waiting('space', 'requesting', {
