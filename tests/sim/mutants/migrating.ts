@@ -27,7 +27,7 @@ function isolate(cluster: Cluster, node: SimNode): void {
   for (const other of cluster.nodes) if (other !== node) separate(cluster, node, other);
 }
 
-const fenceAt = (node: SimNode) => node.state?.fences.get('default');
+const fenceAt = (node: SimNode) => node.state?.fences?.get('default');
 
 /** One node has imported its subnet: it allocates there, and no node allocates anywhere else. */
 function oneImported(all: Testing): string | undefined {

@@ -47,7 +47,7 @@ export abstract class CoreReplica implements Replica {
     return this.core.set.ledger.rulings;
   }
 
-  get fences(): Fences {
+  get fences(): Fences | undefined {
     return this.core.set.ledger.fences;
   }
 

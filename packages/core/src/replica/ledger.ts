@@ -18,7 +18,7 @@ export interface Ledger {
   readonly admissions: Admissions;
   readonly pools: Pools;
   readonly rulings: Rulings;
-  readonly fences: Fences;
+  readonly fences?: Fences | undefined;
 }
 
 /** What a ledger is made of. */
@@ -83,11 +83,11 @@ function enterProof(
   place: Readonly<{ entry: SignedEntry }>,
 ): ViewChange {
   if (isStatement(entry)) {
-    fences.add(entry);
+    fences?.add(entry);
     return unchanged;
   }
   if (!registers.add(entry, place)) return unchanged;
-  if (registers.isGone(entry.body.owner)) fences.recheck();
+  if (registers.isGone(entry.body.owner)) fences?.recheck();
   return view.recheck();
 }
 
@@ -97,7 +97,7 @@ function enterMembership(ledger: Ledger, entry: MembershipEntry): ViewChange {
   const { ever } = admissions.authorities;
   const before = ever.size;
   admissions.add(entry);
-  ledger.fences.recheck();
+  ledger.fences?.recheck();
   view.uphold(rulings.standing);
   if (ever.size === before) return unchanged;
   registers.recheck();

@@ -108,8 +108,8 @@ export interface Replica {
   readonly pools: Pools;
   /** How disputes ended, or will. */
   readonly rulings: Rulings;
-  /** What members state about migrations from other allocators. Not stable. */
-  readonly fences: Fences;
+  /** What members state about migrations from other allocators. Not stable. Absent in one that a program built for release 45f18412 supplies. */
+  readonly fences?: Fences | undefined;
   /** Number of distinct entries (by entry id). */
   readonly size: number;
   has(id: RecordId): boolean;

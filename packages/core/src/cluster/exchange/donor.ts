@@ -77,7 +77,7 @@ export function onRequest(turn: Turn, from: MemberId, message: Request): void {
   if (turn.env.replica.registers.isGone(from) || isGivenUp(state, from)) {
     return refuse(grantRefusal('not-ready', 'requester-removed', {}));
   }
-  if (!mayReceive(state.fences.get(pool.name), from)) {
+  if (!mayReceive(state.fences?.get(pool.name), from)) {
     return refuse(grantRefusal('not-ready', 'fence-unconfirmed', {}));
   }
   if (

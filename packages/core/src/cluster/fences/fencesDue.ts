@@ -1,9 +1,11 @@
 /** Guarantee: the event that puts a fence into the run directory comes before the write of the statement that confirms it. */
+
 import { prefixOf } from '../../address/index.ts';
 import {
   afterStep,
   confirmation,
   isStatement,
+  noFences,
   type Position,
   signStatement,
 } from '../../fence/index.ts';
@@ -17,7 +19,7 @@ import { writable } from './writable.ts';
 export function fencesDue(turn: Turn): void {
   const { state, env } = turn;
   const slice = writable(state);
-  const fences = env.replica.fences.of(state.member);
+  const fences = env.replica.fences?.of(state.member) ?? noFences;
   if (fences !== state.fences) {
     slice.fences = fences;
     slice.confirmedFor = undefined;
@@ -43,7 +45,7 @@ export function isStating(state: NodeState): boolean {
 }
 
 /** How many addresses are fenced because old containers on this node have them. */
-export function heldHere({ fences, member }: NodeState): number {
+export function heldHere({ fences = noFences, member }: NodeState): number {
   return [...fences.values()].reduce((sum, { held }) => sum + (held.get(member)?.length ?? 0), 0);
 }
 
@@ -60,6 +62,8 @@ export function positionOf(
 ): Position {
   const { member: self, pools, blocks } = state;
   const pool = pools.get(name);
+  if (replica.fences === undefined)
+    throw new Error('a migration needs a replica with fences: make its ledger with createLedger');
   const { standings } = replica.fences;
   const others = (): readonly string[] => [
     ...replica.present.keys(),

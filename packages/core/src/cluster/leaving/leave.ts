@@ -78,7 +78,7 @@ function handOver(turn: Turn): boolean {
   for (const { pool, prefix } of given) {
     const beside = env.replica.view.lookup(pool, besideOf(prefixOf(prefix)))?.owner;
     if (beside !== undefined && isComing(turn, beside)) continue;
-    const able = heirs.filter((heir) => mayReceive(state.fences.get(pool), heir));
+    const able = heirs.filter((heir) => mayReceive(state.fences?.get(pool), heir));
     if (able.length === 0) continue;
     const to = able.find((heir) => heir === beside) ?? poorer(turn, pool, able);
     const { length } = prefixOf(prefix);

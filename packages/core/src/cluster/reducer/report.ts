@@ -184,7 +184,7 @@ function waitingForSpace(
   if (!isShort) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
     return [waiting('space', 'storage', { pool: name, free })];
-  if (state.fences.get(name)?.state === 'open')
+  if (state.fences?.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
   const connected = [...state.peers.values()].some((peer) => peer.connected);
   const owners = env?.replica.view.shares(name);

@@ -61,9 +61,9 @@ export interface Slices {
   };
   readonly fences: {
     /** As this node obeys them. */
-    fences: FencesByPool;
+    fences?: FencesByPool;
     /** The pools that existed when this node last confirmed `fences`; undefined until it has. */
-    confirmedFor: PoolsByName | undefined;
+    confirmedFor?: PoolsByName | undefined;
   };
   readonly blocks: {
     /** By `pool prefix`. */

@@ -250,7 +250,7 @@ export function estateOf(state: NodeState): Estate {
 
 /** The addresses of a pool that a migration keeps this node from allocating. */
 export function fencedIn(state: Pick<NodeState, 'fences'>, pool: string): readonly Prefix[] {
-  return state.fences.get(pool)?.fenced ?? [];
+  return state.fences?.get(pool)?.fenced ?? [];
 }
 
 /** Key of a block in `state.blocks`. */

@@ -74,7 +74,7 @@ function nextBlock(
   const block = picked ?? (isFree ? pickFor(usable, pool, fenced) : undefined);
   if (block !== undefined || fenced.length === 0 || hasOpen(state, pool)) return block;
   // A node without any block is not ready, so it opens a fenced one: if possible, one that no other node needs.
-  const { othersOwn = [] } = state.fences.get(pool.name) ?? {};
+  const { othersOwn = [] } = state.fences?.get(pool.name) ?? {};
   return pickFor(usable, pool, othersOwn) ?? pickCommit(usable, pool);
 }
 
@@ -100,7 +100,7 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   // Its run directory was wiped: it goes on with what it has.
   if (state.quarantined) return;
   const isLacking = isShort && block === undefined;
-  const fence = state.fences.get(pool.name);
+  const fence = state.fences?.get(pool.name);
   const isFenced = fence?.state === 'open' && hasOpen(state, pool);
   if (isLacking && isFenced) seekUnfenced(turn, pool, fence, excluded);
   if (isLacking && !isFenced) seekConfined(turn, pool, excluded);

@@ -24,7 +24,7 @@ function stillFenced(cluster: World): string | undefined {
   const hasOperator = able.some(({ member, replica }) => replica?.admissions.mayOrder(member));
   if (old === undefined || !hasOperator) return undefined;
   for (const { name, state } of able) {
-    const fence = state?.fences.get(old.pool.name);
+    const fence = state?.fences?.get(old.pool.name);
     if (fence?.state === 'open') return `the migration is still open on ${name}`;
     const holder = able.find(({ member }) => fence?.held.has(member));
     if (holder !== undefined) return `${name} still fences addresses of ${holder.name}`;

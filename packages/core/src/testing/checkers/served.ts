@@ -21,7 +21,7 @@ export function served(): Checker {
         if (state === undefined || state.quarantined || cluster.liars.has(node.member)) continue;
         if (state.isLeaving) continue;
         for (const pool of cluster.poolNames) {
-          if (!state.wanted.has(pool) || state.fences.get(pool)?.state === 'open') continue;
+          if (!state.wanted.has(pool) || state.fences?.get(pool)?.state === 'open') continue;
           const donor = reserveSomewhere(cluster, pool, node.member);
           if (donor === undefined || hasNoQuorum(cluster, node.member)) continue;
           if (hasNoGuardians(cluster, node.member) || hasItsShare(cluster, state, pool)) continue;

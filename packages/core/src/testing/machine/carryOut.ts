@@ -35,7 +35,7 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
     case 'ignore':
       return cluster.links.refuse();
     case 'publishBlock':
-      if (node.state?.fences.size) publishPools(node);
+      if (node.state?.fences?.size) publishPools(node);
       node.run.aim('publish', effect.pool, effect.prefix, effect.isNew);
       return node.pollSoon(10);
     case 'withdrawBlock':

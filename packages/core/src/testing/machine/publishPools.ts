@@ -8,8 +8,8 @@ import type { Machine } from '../contract/index.ts';
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
   const { current } = replica.pools;
-  const fences = replica.fences.of(member);
-  if (fences.size === 0) return run.setPools(current);
+  const fences = replica.fences?.of(member);
+  if (fences === undefined || fences.size === 0) return run.setPools(current);
   const { holdings } = state.register.value.estate;
   const pools = [...current].map(([name, pool]) => {
     const blocks = ofUse(holdings, name, 'committed').map(({ prefix }) => prefixOf(prefix));

@@ -50,5 +50,5 @@ export function watchHeld(
 }
 
 function heldIn({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
-  return state.fences.get(pool)?.held.get(state.member) ?? [];
+  return state.fences?.get(pool)?.held.get(state.member) ?? [];
 }

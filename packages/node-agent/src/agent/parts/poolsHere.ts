@@ -18,8 +18,8 @@ export function poolsHere(
   const blocks = holdings
     .filter(({ use }) => use === 'committed')
     .map(({ prefix }) => prefixOf(prefix));
-  const fences = env.replica.fences.of(env.signer.member);
+  const fences = env.replica.fences?.of(env.signer.member);
   return withoutHosts(pools, withNewest(near), new Map(believed), blocks).map((pool) =>
-    withFence(pool, fences.get(pool.name)?.fenced ?? [], blocks),
+    withFence(pool, fences?.get(pool.name)?.fenced ?? [], blocks),
   );
 }

@@ -16,12 +16,14 @@ type Known = Pick<Parts, 'env' | 'shell'>;
 
 /** See `Agent.migrations`. */
 export function migrationsOf(parts: Known): readonly MigrationReport[] {
-  return [...parts.shell.state.fences.keys()].flatMap((pool) => migrationOf(parts, pool) ?? []);
+  return [...(parts.shell.state.fences?.keys() ?? [])].flatMap(
+    (pool) => migrationOf(parts, pool) ?? [],
+  );
 }
 
 /** Those that still fence addresses, as a field of the status. */
 export function migrationsInForce(parts: Known): { migrations?: readonly MigrationReport[] } {
-  const migrations = [...parts.shell.state.fences].flatMap(([pool, fence]) =>
+  const migrations = [...(parts.shell.state.fences ?? [])].flatMap(([pool, fence]) =>
     isInForce(fence) ? (migrationOf(parts, pool) ?? []) : [],
   );
   return migrations.length === 0 ? {} : { migrations };

@@ -94,7 +94,7 @@ function routeWaiting({
 function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
   const { name, prefix, blockLength, exclude = [] } = pool;
   const { blocks, isLeaving, quarantined } = shell.state;
-  const excluded = [...exclude.map(prefixOf), ...(shell.state.fences.get(name)?.fenced ?? [])];
+  const excluded = [...exclude.map(prefixOf), ...(shell.state.fences?.get(name)?.fenced ?? [])];
   const holdings = shownHoldings(shell.state, env.nowMs)
     .filter((holding) => holding.pool === name)
     .map(({ prefix, version, use }) => {
