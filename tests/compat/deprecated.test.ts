@@ -140,14 +140,14 @@ describe('the reducer', () => {
   });
 
   it('an alarm about a double grant has its `dispute`', () => {
-    const events = { faults: { equivocate: 60 } };
+    const events = { faults: {}, actions: [{ atMs: 60_000, name: 'equivocate', args: [0, 1, 2] }] };
     const alarms: Alarm[] = [];
     const listener: Checker = {
       invariant: 'P',
       says: 'no dispute is reported',
       alarm: (_node, alarm) => (alarm.dispute && alarms.push(alarm) ? 'one was' : undefined),
     };
-    simulate({ seed: 1, nodes: 4, lastsMs: 600_000, events }, { checkers: () => [listener] });
+    simulate({ seed: 1, nodes: 3, lastsMs: 120_000, events }, { checkers: () => [listener] });
     expect(alarms[0]).toMatchObject({ code: 'dispute', dispute: { pool: 'default' } });
   });
 
@@ -188,6 +188,18 @@ describe('the simulator', () => {
     expect(played.length).toBeGreaterThan(0);
     expect(simulate(script, { faultEvents: [mine] }).hash).toBe(hash);
     expect(() => simulate(script, { deeds: [], faultEvents: [] })).toThrow('pass only faultEvents');
+  });
+
+  it('runs on a replica whose ledger has only the parts of 45f18412', () => {
+    const { violation, steps } = simulate(script, {
+      replica: ({ ledger: { view, registers, admissions, pools, rulings }, ...parts }) =>
+        replica.createPlainReplica({
+          ...parts,
+          ledger: { view, registers, admissions, pools, rulings },
+        }),
+    });
+    expect(violation).toBeUndefined();
+    expect(steps).toBeGreaterThan(0);
   });
 
   it('replays and shrinks a stored script whose actions have a `deed`', () => {
