@@ -31,14 +31,14 @@ const config: KnipConfig = {
         'examples/*.ts',
       ],
       project: ['{bench,examples,scripts}/**/*.{ts,mjs}', '*.ts'],
-      // Biome is a program that scripts/tasks.mjs starts, no module. pnpm-workspace.yaml adds our own packages.
-      ignoreDependencies: ['@biomejs/biome', '@hedgerow/core', '@hedgerow/node-agent'],
+      // Biome is a program that scripts/tasks.mjs starts, no module.
+      ignoreDependencies: ['@biomejs/biome'],
     },
     'packages/core': { project: 'src/**/*.ts' },
     'packages/cni': { entry: 'src/{node,quickjs}/{entry,driverEntry}.ts', project: 'src/**/*.ts' },
     'packages/node-agent': {
-      // The second is a program of its own, which the launcher starts.
-      entry: ['page/main.tsx', 'src/cli/dockerMain.ts'],
+      // The two in src/cli are programs that the launchers start.
+      entry: ['page/main.tsx', 'src/cli/{main,dockerMain}.ts'],
       project: '{src,page}/**/*.{ts,tsx}',
     },
     tests: {

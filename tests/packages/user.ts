@@ -19,7 +19,7 @@ const userPath = (process.env['PATH'] ?? '')
   .join(':');
 
 /** Words before a command that run it in `folder` with the user's PATH, and without the settings of the npm that runs the tests. */
-export function asUser(folder: string, variables: Record<string, string> = {}): string[] {
+function asUser(folder: string, variables: Record<string, string> = {}): string[] {
   const inherited = Object.keys(process.env).filter((name) =>
     /^(npm_(?!config_(registry|cafile))|VITEST|NODE_ENV|HEDGEROW_CACHE)/.test(name),
   );
