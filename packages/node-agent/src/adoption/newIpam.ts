@@ -53,7 +53,8 @@ const onlyInside = [
 ];
 
 /** hedgerow-ipam obeys these beside `ipam`, where the old allocators ignore them. */
-const routingKey = /^(gateway|gw|routes?)$/i;
+const routingKey =
+  /^((default[-_]?)?(gw|gateway|via|next[-_]?hop|router)[-_]?(ip|addr|address|v?[46])?|routes?)$/i;
 
 /** Main plugins that are known to ignore them too. */
 const standardPlugins: readonly unknown[] = [
