@@ -192,8 +192,9 @@ describe('the simulator', () => {
 
   it('runs on a replica whose ledger has only the parts of 45f18412', () => {
     const { violation, steps } = simulate(script, {
+      encoding: replica.yjsEncoding,
       replica: ({ ledger: { view, registers, admissions, pools, rulings }, ...parts }) =>
-        replica.createPlainReplica({
+        replica.createYjsReplica({
           ...parts,
           ledger: { view, registers, admissions, pools, rulings },
         }),
