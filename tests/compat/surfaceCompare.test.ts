@@ -23,6 +23,7 @@ const compatible = [
   [T('{ a: string }'), 'export interface T { a: string; b: number }'],
   [T('{ is: "a" } | { is: "b" }'), T('{ is: "a" } | { is: "b" } | { is: "c" }')],
   [T('{ next?: T }'), T('{ next?: T; depth: number }')],
+  [C('private a') + f('(c: C): void'), C('private a; b: 1') + f('(c: C): void')],
   ['export const limit = 1;', 'export const limit = 2;'],
   [C('private a; b(): void'), C('b(): void; c(): void')],
 ];

@@ -85,20 +85,21 @@ class Comparison {
 
   #structures(old: Structure, now: Structure, use: Use): Faults {
     return [
-      ...this.#fields(old.fields ?? {}, now.fields ?? {}, use),
+      ...this.#fields(old.fields ?? {}, now.fields ?? {}, use, now.isNominal),
       ...(old.index === undefined ? [] : this.#part('[key]', old.index, now.index, use)),
       ...this.#overloads(old.calls ?? [], now.calls ?? [], use),
       ...this.#overloads(old.constructs ?? [], now.constructs ?? [], use),
     ];
   }
 
-  #fields(old: Fields, now: Fields, use: Use): Faults {
+  #fields(old: Fields, now: Fields, use: Use, isNominal = false): Faults {
     const find = (fields: Fields, name: string): Shape | undefined =>
       [name, `${name}?`].filter((key) => Object.hasOwn(fields, key)).map((key) => fields[key])[0];
     const path = (name: string): string => (/^-|\s/.test(name) ? ` ${name}` : `.${name}`);
     const changed = Object.entries(old).flatMap(([key, shape]) =>
       this.#part(path(bare(key)), shape, find(now, bare(key)), use),
     );
+    if (isNominal && use === 'write') return changed;
     const [provided, needed] = use === 'read' ? [now, old] : [old, now];
     const missing = Object.keys(needed)
       .filter((key) => !isOptional(key) && !Object.hasOwn(provided, key))

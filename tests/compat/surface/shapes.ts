@@ -22,6 +22,8 @@ export interface Container {
 export interface Structure {
   readonly fields?: Fields;
   readonly index?: Shape;
+  /** A class with private members: a program can pass only instances of it, which have every new field. */
+  readonly isNominal?: true;
   readonly calls?: readonly Signature[];
   readonly constructs?: readonly Signature[];
 }

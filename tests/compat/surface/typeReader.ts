@@ -109,6 +109,7 @@ export class TypeReader {
     return {
       ...(fields.length > 0 && { fields: Object.fromEntries(fields) }),
       ...(index !== undefined && { index: this.shapeOf(index) }),
+      ...(checker.getPropertiesOfType(type).some(isPrivate) && { isNominal: true }),
       ...(calls.length > 0 && { calls }),
       ...(constructs.length > 0 && { constructs }),
     };
@@ -138,9 +139,11 @@ function isForeign({ declarations = [] }: ts.Symbol): boolean {
   return declarations.length > 0 && declarations.every(isOutside);
 }
 
-function isPublic(field: ts.Symbol): boolean {
-  const node = field.valueDeclaration;
+function isPrivate({ name, valueDeclaration: node }: ts.Symbol): boolean {
   const modifiers = node === undefined ? 0 : ts.getCombinedModifierFlags(node);
-  if (modifiers & ts.ModifierFlags.NonPublicAccessibilityModifier) return false;
-  return !/^(#|__@|prototype$)/.test(field.name) && !isForeign(field);
+  return name.startsWith('#') || (modifiers & ts.ModifierFlags.NonPublicAccessibilityModifier) > 0;
+}
+
+function isPublic(field: ts.Symbol): boolean {
+  return !isPrivate(field) && !/^(__@|prototype$)/.test(field.name) && !isForeign(field);
 }
