@@ -29,7 +29,10 @@ import { type CniNetwork, gatewaysOf } from './sources.ts';
 import type { Foreign, PoolRange, Site } from './types.ts';
 
 /** What an undo hands back. */
-export interface WayBack {
+export type WayBack = Returned | (Returned & { readonly folder: string });
+
+/** `folder` is always present for host-local. */
+interface Returned {
   /** The allocations that belong to the old allocator again. */
   readonly held: readonly Foreign[];
   /** host-local's lease directory. */
