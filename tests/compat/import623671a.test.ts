@@ -257,6 +257,23 @@ describe('the founding', () => {
 });
 
 describe('the join', () => {
+  it('works after a reboot since the export, and keeps an authority key that the operator put there', async () => {
+    const { alder, birch, files } = await exported();
+    const token = await found(alder, ...files);
+    rmSync(join(birch, 'run'), { recursive: true });
+    alter(
+      birch,
+      `UPDATE notes SET value = replace(value, '${currentBootId()}', 'an-earlier-boot')`,
+    );
+    cpSync(join(alder, 'state/authority.key'), join(birch, 'state/authority.key'));
+    expect(await command(birch, token, '--yes', '--wait', '2m')).toMatchObject({
+      exit: 0,
+      addresses: 0,
+    });
+    expect(holdingsOf(birch, 'committed')).toEqual(oldBlocks(1));
+    expect(existsSync(join(birch, 'state/authority.key'))).toBe(true);
+  });
+
   it('commits the old blocks, wherever it was killed before', async () => {
     const { alder, birch, files } = await exported();
     const token = await found(alder, ...files);

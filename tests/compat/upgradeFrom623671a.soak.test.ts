@@ -1,6 +1,9 @@
 // The same page with real agents of 623671a, which go on trading space and reclaim the reserve of nodes that were exported before them.
 
+import { must } from '@hedgerow/core';
+import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { afterEach, describe, expect, it } from 'vitest';
+import { readExport } from '../../packages/node-agent/src/legacy/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { releaseBuild } from '../support/releases.ts';
@@ -75,8 +78,15 @@ describe.skipIf(requires({ release }))(`a running cluster of ${release}`, () => 
           a.install(old);
           expect((await a.cli('agent', '--listen', a.address)).stderr).toContain('newer version');
           a.install(thisBuild);
-          // All but the blocks of a and c: b gets what was the reserve of a when that was exported.
-          await workload.start(b, 160);
+          const { reserve } = must(readExport(`${home}/exports/a.json`));
+          await until(
+            'b allocates in what the export of a names as reserve',
+            async () => {
+              const address = must(parseAddress((await workload.tryStart(b, 2000))?.address ?? ''));
+              return reserve.some(({ prefix }) => contains(prefixOf(prefix), address));
+            },
+            300_000,
+          );
         },
       }),
     );

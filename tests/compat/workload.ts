@@ -61,7 +61,7 @@ export class Workload {
     const churn = nodes.map(async (node) => {
       while (!isDone) {
         const container = await this.tryStart(node);
-        await sleep(100);
+        await sleep(250);
         if (container !== undefined) await this.end([container]);
       }
     });

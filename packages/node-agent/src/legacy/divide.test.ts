@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import { covers, prefixOf } from '@hedgerow/core/address';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { divide } from './divide.ts';
+import { checkFounding, divide } from './divide.ts';
 import { exportFormat, type NodeExport } from './nodeExport.ts';
 
 const blocks = Array.from({ length: 16 }, (_, at) => `10.0.0.${at * 16}/28`);
@@ -99,4 +99,21 @@ it('needs no export of a member that left, by the knowledge of any node', () => 
     exportOf('b', { members: [heard('c', true)] }),
   ];
   expect(must(divide(exports, [])).founders.map(({ member }) => member)).toEqual(['a', 'b']);
+});
+
+it.each([
+  [1, true],
+  [8, false],
+])('%i founders with 1,000 IPv4 prefixes each fit into a genesis: %s', (count, fits) => {
+  const pools = [
+    { name: 'default', prefix: '10.0.0.0/8', blockLength: 24, subnet: 'pool' as const },
+  ];
+  const founders = Array.from({ length: count }, (_, node) => ({
+    member: `${node + 1}`.repeat(52),
+    prefixes: Array.from({ length: 1000 }, (_, at) => ({
+      pool: 'default',
+      prefix: `10.${node * 4 + (at >> 8)}.${at & 255}.0/24`,
+    })),
+  }));
+  expect(checkFounding({ cluster: 'c', pools }, founders).ok).toBe(fits);
 });

@@ -14,7 +14,7 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
-import type { Founder } from '@hedgerow/core/membership';
+import { decodeGenesis, encodeGenesis, type Founder } from '@hedgerow/core/membership';
 import { type NodeExport, type OldPool, type Part, prefixesIn } from './nodeExport.ts';
 
 /** The new cluster. */
@@ -51,6 +51,21 @@ export function divide(given: readonly NodeExport[], gone: readonly string[]): R
   }
   const { cluster, network, pools } = first;
   return ok({ cluster, network, pools, founders, unclaimed });
+}
+
+/** Refuses what does not fit into a genesis, whose founders, prefixes and bytes are bounded. Code: `too-large`. */
+export function checkFounding(
+  { cluster, pools }: Pick<Division, 'cluster' | 'pools'>,
+  founders: readonly Founder[],
+): Result<unknown> {
+  const authorities = founders.slice(0, 1).map(({ member }) => member);
+  const trial = { cluster, pools, founders, authorities, nonce: '0'.repeat(32) };
+  const read = decodeGenesis(encodeGenesis(trial));
+  if (read.ok) return read;
+  return unchanged(
+    'too-large',
+    `This cluster does not fit into a new genesis: ${read.error.message}.`,
+  );
 }
 
 function dividePool(

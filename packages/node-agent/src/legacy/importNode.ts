@@ -28,7 +28,7 @@ import {
   type Store,
   syncDirectory,
 } from '../store/index.ts';
-import type { Division } from './divide.ts';
+import { checkFounding, type Division } from './divide.ts';
 import { type NodeExport, prefixesIn } from './nodeExport.ts';
 import { type OldNode, type Places, withOldNode } from './oldNode.ts';
 import { convertRunDirectory } from './oldRunDirectory.ts';
@@ -54,8 +54,13 @@ export function foundFromExports(
         'None of the exports is of this node. Run the command on one of their nodes. Nothing was changed.',
       );
     const named = founders.map(({ member, prefixes }) => ({ member, prefixes }));
+    const fits = checkFounding({ cluster, pools }, named);
+    if (!fits.ok) return fits;
+    // As for `init`, a key that is there already is the authority: the operator's own, or that of a founding that was killed.
+    const authorityKey = authorityKeyPath(node.stateDir);
+    const given = existsSync(authorityKey) ? { authorityKey } : {};
     return importNode(node, isDry, (stateDir) =>
-      initCluster({ stateDir, cluster, pools, founders: named }),
+      initCluster({ stateDir, cluster, pools, founders: named, ...given }),
     );
   });
 }
@@ -186,8 +191,6 @@ function replaceDatabase(staging: string, { stateDir, database }: OldNode): Resu
     database.exec('PRAGMA journal_mode = MEMORY');
     rmSync(keptPath(stateDir), { force: true });
     linkSync(path, keptPath(stateDir));
-    // One that is there belongs to a founding that was killed before it counted.
-    rmSync(authorityKeyPath(stateDir), { force: true });
     if (existsSync(authorityKeyPath(staging)))
       renameSync(authorityKeyPath(staging), authorityKeyPath(stateDir));
     syncDirectory(stateDir);

@@ -132,6 +132,8 @@ async function foundStep(
   const { authorityKeyPath } = await import('../../agent/index.ts');
   const token = firstToken(context.config, division.value.pools, Date.now());
   if (!token.ok) return token;
+  const { tokenWarnings } = await import('../../token/index.ts');
+  for (const warning of tokenWarnings(token.value)) context.io.err(`warning: ${warning}`);
   const authorityKey = authorityKeyPath(context.config.state);
   return say(
     context,
