@@ -4,6 +4,7 @@ import type { SignedRecord } from '@hedgerow/core/entries';
 import { expect, test } from 'vitest';
 import type { AgentEvents } from '../agent/index.ts';
 import { testAgent } from '../api/testAgent.ts';
+import type { Status } from '../report/index.ts';
 import { createMetrics, type Measured } from './metrics.ts';
 
 const events = new EventEmitter<AgentEvents>();
@@ -55,4 +56,18 @@ test('each look has the numbers of now', async () => {
   expect(await metrics.text()).toContain('hedgerow_add_duration_seconds_count{outcome="given"} 2');
   metrics.stop();
   expect(events.listenerCount('ownership')).toBe(0);
+});
+
+test('fenced addresses are counted by pool, and are 0 without a migration', async () => {
+  const pool = 'default';
+  const free = { committed: 0, reserve: 0 };
+  const pools = [{ name: pool, prefix: '10.0.0.0/16', blockLength: 26, holdings: [], free }];
+  let status: Status = { ...testAgent.status(), pools };
+  const metrics = createMetrics({ ...agent, status: () => status }, '1.2.3');
+  expect(await metrics.text()).toContain(`hedgerow_fenced_addresses{pool="${pool}"} 0\n`);
+  const fenced = ['10.0.0.0/26'];
+  const open = { pool, state: 'open', generation: 1, range: fenced, fenced, members: [] } as const;
+  status = { ...status, migrations: [{ ...open, fencedAddresses: 64 }] };
+  expect(await metrics.text()).toContain(`hedgerow_fenced_addresses{pool="${pool}"} 64\n`);
+  metrics.stop();
 });

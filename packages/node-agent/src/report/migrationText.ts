@@ -59,7 +59,7 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
   const lines: readonly (readonly [boolean, string])[] = [
     [
       unconfirmed !== '',
-      `Start or upgrade the agent on ${unconfirmed}: it gets no space of this pool until it confirms.`,
+      `No space of this pool goes to ${unconfirmed} without a confirmation. If none arrives, start or upgrade the agent there.`,
     ],
     [state === 'open', `${next} the old allocator, run ${end}.`],
     [

@@ -10,7 +10,7 @@ import {
   type Position,
   positionOf,
 } from '@hedgerow/core/internal/fence';
-import type { MigrationReport, MigrationStep } from '../../report/index.ts';
+import type { MigratingMember, MigrationReport, MigrationStep } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { migrationOf, withNames } from '../status/index.ts';
 import { checkMembers, checkUnused, unconfirmed, unreachable } from './members.ts';
@@ -19,6 +19,7 @@ import { readStep } from './readStep.ts';
 /** Commands wait 10 s for an answer of the local API, and the last check may take one more. Milliseconds. */
 const patienceMs = 8_000;
 const lookAgainMs = 20;
+const spreadMs = 3_000;
 
 /** Waits for a condition. False when the time of this call is up or the agent has stopped. */
 type Until = (condition: () => boolean) => Promise<boolean>;
@@ -46,10 +47,21 @@ export async function migrate(
       ? await fence(parts, asked, step.value, until)
       : await state(parts, pool, step.value, until);
   if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
+  if (asked.step === 'end') await untilSpread(parts, pool, until);
   const report = migrationOf(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)
     : ok(report);
+}
+
+/** Gives connected members a moment to confirm the end, so that the report names only those with a problem. */
+async function untilSpread(parts: Parts, pool: string, until: Until): Promise<void> {
+  const untilMs = performance.now() + spreadMs;
+  const isBehind = ({ member, isConfirmed }: MigratingMember): boolean =>
+    !isConfirmed && parts.shell.state.peers.get(member)?.connected === true;
+  await until(
+    () => performance.now() >= untilMs || !migrationOf(parts, pool)?.members.some(isBehind),
+  );
 }
 
 function positionIn({ shell, env }: Parts, pool: string): Position {
