@@ -43,6 +43,12 @@ async function refused(machine: Machine, script: string): Promise<string> {
   return stderr;
 }
 
+/** Gives the machine a `kubectl` that prints this. */
+function kubectl({ host }: Machine, output: string): void {
+  const script = `#!/bin/sh\necho '${output}'`;
+  writeFileSync(host.outside(`${host.scratch}/kubectl`), script, { mode: 0o755 });
+}
+
 async function formCluster(first: Machine, second: Machine, pool: string): Promise<void> {
   const token = await first.node.init(pool);
   await first.node.start().untilReady();
@@ -104,6 +110,28 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     expect(leases?.sort()).toEqual(['10.244.1.2', fresh].sort());
   });
 
+  it.concurrent(
+    'from whereabouts on a single machine, which keeps a sticky address',
+    slow,
+    async () => {
+      const [conf, range] = ['/etc/cni/net.d/lan.conflist', '10.244.0.0/24'];
+      const { machines, ipPools } = await createOldCluster(cleanup, 1);
+      const [a] = machines as [Machine];
+      const ipam = { type: 'whereabouts', range };
+      await a.host.write(conf, networkText('lan', { type: 'macvlan', master: 'eth0', ipam }));
+      const old = [await a.add(conf, 'web'), await a.add(conf, 'db', 'db-0')];
+      await a.node.init(`default=${range},sticky=10m`);
+      await a.node.start().untilReady();
+      kubectl(a, ipPools(range));
+      expect(await must(a, scripts.whereabouts)).toContain(
+        'The migration of pool default has ended',
+      );
+      await a.remove(conf, 'db');
+      expect([...old, undefined]).not.toContain(await a.add(conf, 'other'));
+      expect(await a.add(conf, 'db-again', 'db-0')).toBe(old[1]);
+    },
+  );
+
   it.concurrent('from whereabouts, and back at each stage', slow, async () => {
     const [conf, range] = ['/etc/cni/net.d/lan.conflist', '10.244.0.0/24'];
     const { machines, ipPools } = await createOldCluster(cleanup, 2);
@@ -113,10 +141,6 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
       master: 'eth0',
       ipam: { type: 'whereabouts', range },
     });
-    const kubectl = ({ host }: Machine, output: string): void =>
-      writeFileSync(host.outside(`${host.scratch}/kubectl`), `#!/bin/sh\necho '${output}'`, {
-        mode: 0o755,
-      });
     for (const { host } of machines) await host.write(conf, text);
     const old = [await a.add(conf, 'a1'), await b.add(conf, 'b1'), await a.add(conf, 'a2')];
     await formCluster(a, b, `default=${range},gateway=none`);

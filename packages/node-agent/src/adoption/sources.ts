@@ -25,6 +25,7 @@ export interface CniNetwork {
 export function cniSource(site: Site, network: CniNetwork): Source {
   return {
     ranges: network.allocator === 'host-local' ? 'per-node' : 'shared',
+    listsAllNodes: network.options.ippools !== undefined,
     plan: () => planNetwork(site, network),
     remember({ isSwitched, manualStep }) {
       // A file of several NetworkAttachmentDefinitions is imported once for each, and only the first copy has them all unchanged.

@@ -150,5 +150,5 @@ function isOnlyUser(
   pool: string,
 ): boolean {
   const isAlone = migrationOf(cluster, pool)?.members.length === 1;
-  return source.ranges === 'shared' && isAlone && steps.every(({ state }) => state !== 'gone');
+  return source.listsAllNodes === true && isAlone && steps.every(({ state }) => state !== 'gone');
 }

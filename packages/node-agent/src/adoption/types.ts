@@ -75,10 +75,12 @@ export interface Site {
 export interface Source {
   /**
    * - `per-node`: each node has a range of its own, which Hedgerow may use as soon as that node has switched.
-   * - `shared`: all nodes allocate from one range, and the allocator's data lists the addresses of all.
+   * - `shared`: all nodes allocate from one range.
    * - `unknown`: other nodes have ranges that cannot be seen from here, and they may overlap this one.
    */
   readonly ranges: 'per-node' | 'shared' | 'unknown';
+  /** True when the plan also lists the addresses of other machines. */
+  readonly listsAllNodes?: boolean;
   /** Reads the present state and changes nothing. */
   plan(): Promise<Result<Plan>>;
   /** Stores what `--undo` and later runs need. Called before the switch. */
