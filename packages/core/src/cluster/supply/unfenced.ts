@@ -43,13 +43,20 @@ export function seekUnfenced(
 
 /**
  * The same for a waiting ADD whose network uses less than half of the pool, such as one node's former subnet. An ordinary
- * request brings a block of that part only by chance.
+ * request brings a block of that part only by chance. `hasReserve`: the node has spare blocks and the network excludes them all, so
+ * it asks in this way however much of the pool the network uses.
  */
-export function seekConfined(turn: Turn, pool: Pool, excluded: readonly Prefix[]): void {
+export function seekConfined(
+  turn: Turn,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  hasReserve: boolean,
+): void {
   if (excluded.length === 0 || isPausing(turn, pool)) return;
   const whole = prefixOf(pool.prefix);
   const allowed = minus([whole], excluded);
-  if (2n * allowed.reduce((sum, each) => sum + sizeOf(each), 0n) >= sizeOf(whole)) return;
+  if (2n * allowed.reduce((sum, each) => sum + sizeOf(each), 0n) >= sizeOf(whole) && !hasReserve)
+    return;
   const unusable = [...excluded, ...fencedIn(turn.state, pool.name)];
   const block = draw(turn, pool, minus(allowed, (pool.exclude ?? []).map(prefixOf)), unusable);
   if (block !== undefined) seek(turn, pool, block);

@@ -103,7 +103,7 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   const fence = state.fences?.get(pool.name);
   const isFenced = fence?.state === 'open' && hasOpen(state, pool);
   if (isLacking && isFenced) seekUnfenced(turn, pool, fence, excluded);
-  if (isLacking && !isFenced) seekConfined(turn, pool, excluded);
+  if (isLacking && !isFenced) seekConfined(turn, pool, excluded, left > 0);
   const needed = isLacking && !isFenced && (excluded.length === 0 || !hasPlenty(usable, pool));
   const isLow = (block === undefined ? left : left - 1) < marks.reserveBlocks && !isScarce;
   const isChoosy = needed && excluded.length > 0;
