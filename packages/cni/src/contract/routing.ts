@@ -12,12 +12,20 @@ import { isSlip, plain } from './spelling.ts';
 /** Main plugins that are known to have no `gateway` or `routes` key of their own. */
 const reference = ['bridge', 'ptp', 'macvlan', 'ipvlan', 'vlan', 'host-device', 'tap', 'dummy'];
 
+/** Frequent keys that need no second look. Matching each key against the patterns below would slow every ADD. */
+const usual = {
+  beside: new Set(
+    'cniVersion name type ipam bridge master mode dns args capabilities runtimeConfig'.split(' '),
+  ),
+  ipam: new Set('type pools gateway routes dns exclude waitMs runDir'.split(' ')),
+};
+
 /** A value, and the field in which it was written. */
 type Found = readonly [field: string, value: unknown];
 
 /** The configuration with all such keys moved to `ipam.gateway` and `ipam.routes`. `ifname`: empty if unknown. */
 export function withRouting(config: JsonObject, ifname: string): CniResult<JsonObject> {
-  if (!isObject(config.ipam)) return ok(config);
+  if (!isObject(config.ipam) || isUsual(config, config.ipam)) return ok(config);
   const ipam: Record<string, unknown> = { ...config.ipam };
   const gateways = take(ipam, 'ipam.', isGatewayKey);
   const lists: Found[] = [['ipam.routes', ipam.routes ?? []]];
@@ -36,6 +44,18 @@ export function withRouting(config: JsonObject, ifname: string): CniResult<JsonO
   const routes = mergeRoutes(lists, ifname);
   if (!routes.ok) return routes;
   return ok({ ...config, ipam: { ...ipam, gateway: gateway.value, routes: routes.value } });
+}
+
+function isUsual(config: JsonObject, ipam: JsonObject): boolean {
+  for (const key in config) {
+    const type = typeof config[key];
+    if (type !== 'boolean' && type !== 'number' && !usual.beside.has(key)) return false;
+  }
+  for (const key in ipam) if (!usual.ipam.has(key)) return false;
+  for (const route of Array.isArray(ipam.routes) ? ipam.routes : []) {
+    for (const key in route) if (key !== 'dst' && key !== 'gw') return false;
+  }
+  return true;
 }
 
 function isGatewayKey(key: string): boolean {

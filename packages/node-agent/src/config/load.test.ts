@@ -106,6 +106,7 @@ test('what a new cluster is may stand in the file and the environment too', () =
 
 describe('a value with one meaning', () => {
   test.each<[string, object]>([
+    ['# old line ends\rzone: a\rname:\u00a0b\r', { zone: 'a', name: 'b' }],
     ['zone: 1', { zone: '1' }],
     [
       'zone: 01\nname: 1.10\ncluster: 1e3',

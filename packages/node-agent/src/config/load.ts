@@ -82,12 +82,14 @@ function readLayer(
 
 /** Like `loadConfig` for a file's text: for tests and for callers that hold the text. */
 export function parseConfigFile(text: string, path: string): Result<Raw> {
+  // The parser takes no bare CR for a line end, so a first comment would hide the whole file. Web pages add no-break spaces.
+  const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/(?<=^\s*-?|:)\u00a0/gm, ' ');
   let data: unknown;
   let literal: Raw;
   try {
-    data = parse(text);
+    data = parse(yaml);
     // YAML reads `zone: 01` and `name: 1.10` as numbers, which lose digits. Its failsafe schema has only strings.
-    literal = parse(text, { schema: 'failsafe', logLevel: 'error' });
+    literal = parse(yaml, { schema: 'failsafe', logLevel: 'error' });
   } catch (error) {
     // The lines after the first quote the file, which could be a secret that was named by mistake.
     const [detail] = (error instanceof Error ? error.message : String(error)).split(/:?\n/);
