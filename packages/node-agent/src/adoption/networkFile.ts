@@ -48,7 +48,7 @@ const keys = [
  * Reads a network whose `ipam` has this type. `name` names a configuration that has no name, or selects one of several
  * NetworkAttachmentDefinitions. Codes: `input`, `other-ipam`.
  */
-export function readNetworkFile(path: string, type: string, name?: string): Result<NetworkFile> {
+function readNetworkFile(path: string, type: string, name?: string): Result<NetworkFile> {
   const config = configIn(path, name);
   if (!config.ok) return config;
   const { value, object } = config.value;

@@ -36,7 +36,6 @@ export {
   decodeInput,
   type InputKind,
   readInputBytes,
-  readInputStream,
   readInputText,
 } from './inputFile.ts';
 export type { EntryCode, JournalEntry, News } from './journalTypes.ts';
