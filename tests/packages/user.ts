@@ -21,7 +21,7 @@ const userPath = (process.env['PATH'] ?? '')
 /** Words before a command that run it in `folder` with the user's PATH, and without the settings of the npm that runs the tests. */
 function asUser(folder: string, variables: Record<string, string> = {}): string[] {
   const inherited = Object.keys(process.env).filter((name) =>
-    /^(npm_(?!config_(registry|cafile))|VITEST|NODE_ENV|HEDGEROW_CACHE)/.test(name),
+    /^(npm_(?!config_(registry|cafile))|VITEST|NODE_ENV|HEDGE_TOOL_CACHE)/.test(name),
   );
   const set = Object.entries({ PATH: userPath, ...variables }).map((pair) => pair.join('='));
   return ['env', '-C', folder, ...inherited.flatMap((name) => ['-u', name]), ...set];
@@ -73,7 +73,7 @@ export async function withCachedTools<T>(
   const kept = ['tools', 'quickjs', 'package'].map((name) => join(cache, name)).filter(existsSync);
   await mustRun('cp', ['-a', '--reflink=auto', ...kept, copy]);
   try {
-    return await work({ HEDGEROW_CACHE: copy });
+    return await work({ HEDGE_TOOL_CACHE: copy });
   } finally {
     rmSync(copy, { recursive: true });
   }
