@@ -72,8 +72,8 @@ const isIn = (cidr: string, address: string) =>
 const fencedOn = (agent: Agent) => agent.migrations()[0]?.fenced.join(' ');
 
 /** A step, repeated while a busy machine delays confirmations. */
-function take(agent: Agent, step: object) {
-  return until(`${step.step} is answered`, async () => {
+function take(agent: Agent, step: Record<string, unknown>) {
+  return until(`${JSON.stringify(step)} is answered`, async () => {
     const taken = await agent.migrate({ pool, ...step } as MigrationStep);
     return (taken.ok || !['unconfirmed', 'not-ready'].includes(taken.error.code)) && taken;
   });

@@ -58,7 +58,7 @@ export const maxHeld = 800;
 /** Most prefixes in a range. */
 export const maxRangePrefixes = 256;
 /** Operators answer every return with a statement, so a member may cause only this many. */
-export const maxReturns = 1000;
+const maxReturns = 1000;
 
 const carrier = 'migration-fence';
 const signingTag = utf8('hedgerow/fence-statement/1\n');
