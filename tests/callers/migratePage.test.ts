@@ -132,6 +132,36 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     },
   );
 
+  it.concurrent(
+    'from a NetworkAttachmentDefinition, with a pod that the IPPools lack',
+    slow,
+    async () => {
+      const [conf, range] = ['/etc/cni/net.d/lan.conflist', '10.244.0.0/24'];
+      const { machines } = await createOldCluster(cleanup, 1);
+      const [a] = machines as [Machine];
+      const plugin = { type: 'macvlan', master: 'eth0', ipam: { type: 'whereabouts', range } };
+      const config = networkText('lan', plugin);
+      const object = {
+        kind: 'NetworkAttachmentDefinition',
+        metadata: { name: 'lan' },
+        spec: { config },
+      };
+      await a.host.write(conf, JSON.stringify(object));
+      await a.host.write('/run/in-cluster.json', config);
+      const old = [await a.add('/run/in-cluster.json', 'web')];
+      await a.node.init(`default=${range},gateway=none`);
+      await a.node.start().untilReady();
+      kubectl(a, '{"items":[]}');
+      const first = await must(a, `${scripts.whereabouts.trim()} --partly`);
+      expect(first).toMatch(/fence +10\.244\.0\.1[\s\S]*Not finished[\s\S]*kubectl/);
+      await refused(a, scripts.end);
+      old.push(await a.add('/run/in-cluster.json', 'late'));
+      await must(a, scripts.whereabouts);
+      await must(a, scripts.end);
+      expect(await a.migration()).toMatchObject({ state: 'ended', members: [{ held: old }] });
+    },
+  );
+
   it.concurrent('from whereabouts, and back at each stage', slow, async () => {
     const [conf, range] = ['/etc/cni/net.d/lan.conflist', '10.244.0.0/24'];
     const { machines, ipPools } = await createOldCluster(cleanup, 2);
