@@ -75,7 +75,7 @@ describe.skipIf(requires({ release }))(`a running cluster of ${release}`, () => 
         async after(step, node) {
           if (step === 3) await until('the first agent answers', () => agentOf(a).status());
           if (step !== 2 || node !== a) return;
-          a.install(old);
+          a.install({ hedgerow: old.hedgerow });
           expect((await a.cli('agent', '--listen', a.address)).stderr).toContain('newer version');
           a.install(thisBuild);
           const { reserve } = must(readExport(`${home}/exports/a.json`));
@@ -91,6 +91,7 @@ describe.skipIf(requires({ release }))(`a running cluster of ${release}`, () => 
       }),
     );
 
+    expect(workload.faults).toEqual([]);
     for (const node of staying)
       expect(await workload.listedOn(node)).toEqual(workload.liveOn(node));
     // Network, gateway, broadcast and the last usable address are reserved.
