@@ -45,7 +45,7 @@ const config: KnipConfig = {
       entry: [
         ...programsIn('tests'),
         'api/main.ts',
-        'compat/surfaceRecord.ts',
+        'compat/{record,surfaceRecord}.ts',
         // Started by deprecated.test.ts.
         'compat/examples623671a/*.ts',
         // Started by hand: each says how in its first lines.

@@ -209,7 +209,7 @@ describe('the founding', () => {
       message: expect.stringContaining('cedar'),
     });
     expect(openState(join(alder, 'state'))).toMatchObject({
-      error: { message: expect.stringContaining('--found') },
+      error: { message: expect.stringContaining('exported already') },
     });
   });
 

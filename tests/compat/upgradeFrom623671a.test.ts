@@ -49,8 +49,11 @@ it('carries over members, blocks and live addresses', { timeout: 900_000 }, asyn
 
   for (const [at, recorded] of recording.nodes.entries()) {
     const [node, agent] = [nodes[at] as TestNode, agents[at] as AgentProcess];
-    const { member, name, pools } = recorded.answers['/v1/status'] as Record<string, object[]>;
-    const same = pools?.map(({ name, prefix, blockLength }: Record<string, unknown>) => ({
+    const { member, name, pools } = recorded.answers['/v1/status'] as Record<
+      string,
+      Record<string, unknown>[]
+    >;
+    const same = pools?.map(({ name, prefix, blockLength }) => ({
       name,
       prefix,
       blockLength,

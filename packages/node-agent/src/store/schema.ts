@@ -97,8 +97,8 @@ export function checkSchema(
 function notImported(path: string, version: number): Stored<never> {
   const next =
     version === exportedSchema
-      ? 'This node is exported: finish with "hedgerow import 623671a --found FILE... --yes" on one node, and "hedgerow import 623671a TOKEN --yes" on the others'
-      : 'Run "hedgerow import 623671a --export FILE --yes" on every node of its cluster; containers keep running and keep their addresses';
+      ? 'This node is exported already: "hedgerow import 623671a" lists the steps that remain'
+      : 'Run "hedgerow import 623671a", which lists the steps; containers keep running and keep their addresses';
   return refuse(
     'storage-older',
     `The database ${path} is of the release 623671a, which this version imports but does not open. ${next}. See docs/how-to/upgrade-from-623671a.md.`,
