@@ -124,7 +124,10 @@ class Player {
 
   private tell(): void {
     const { lines } = (this.cluster as Cluster).history;
-    const news = lines.slice(this.said).filter((line) => !noise.test(line));
+    const news = lines
+      .slice(this.said)
+      .filter((line) => !noise.test(line))
+      .map(withoutWording);
     this.said = lines.length;
     this.shown.push(...shortened(news));
   }
@@ -162,6 +165,11 @@ function describe(node: SimNode): readonly string[] {
   for (const waiting of waitingOf(state, { replica, nowMs: node.cluster.nowMs }))
     lines.push(`   waits ${factsOf(waiting)}`);
   return lines;
+}
+
+/** A line of the trace that reports an alarm ends after the code. */
+function withoutWording(line: string): string {
+  return line.replace(/( raises (?:[a-z-]+|a false alarm \([a-z-]+\))): .*/, '$1');
 }
 
 /** A diagnostic without its wording. */

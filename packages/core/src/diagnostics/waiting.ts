@@ -206,7 +206,8 @@ export const waits: Catalogue<WaitingArguments> = {
   connection: {
     title: 'A member is unreachable',
     severity: 'warning',
-    impact: 'The member keeps its open blocks. Containers on both sides keep their addresses.',
+    impact:
+      'An unreachable member keeps its open blocks, and containers on both sides keep their addresses.',
     steps: [
       'Check that its agent runs and that its port (TCP 4710 by default) is open.',
       'If the machine is permanently off, run `hedgerow forget NAME`.',

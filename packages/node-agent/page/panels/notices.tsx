@@ -1,6 +1,6 @@
 /** What somebody should look at, with what to do: alarms first, then who is not heard, then what is waited for. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { adviceFor } from '@hedgerow/core/internal/diagnostics';
+import { adviceFor, waits } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/history/index.ts';
 import { clockText, nameOf } from '../words/names.ts';
 
@@ -85,16 +85,16 @@ function Unheard({ snapshot, silent, reasons }: UnheardProps) {
     <article class="unheard">
       <h3>{heard === 0 ? 'Cut off: nobody is heard' : count}</h3>
       <p>
-        {names.join(', ')}: off, or cut off from here. They keep what they own, and containers on
-        both sides go on.
+        {names.join(', ')}: off, or cut off from here. {waits.connection.impact}
       </p>
       {reasons.slice(0, mostReasons).map((reason) => (
         <p key={reason} class="more">
           {withCommands(reason)}
         </p>
       ))}
-      <p>Only if a machine is off for good:</p>
+      <p>Only if a machine is permanently off:</p>
       <code>hedgerow forget {nameOf(snapshot, silent[0] ?? '')}</code>
+      <p class="more">Runbook: {waits.connection.runbook}</p>
     </article>
   );
 }
