@@ -209,7 +209,7 @@ it('is not forgotten while its agent hangs, or its cable is pulled, for a moment
   expect(await a.cli('forget', 'c', '--yes', '--now', '--timeout', '20s')).toMatchObject({
     code: 1,
     stderr: expect.stringMatching(
-      /Not forgotten: .*a.* hear.* c: it runs, .* Nothing was changed/s,
+      /Not forgotten: c is still running: .* Nothing was changed/s,
     ),
   });
 });
