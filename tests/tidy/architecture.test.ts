@@ -1,4 +1,4 @@
-// docs/ARCHITECTURE.md shows the house as it is: every folder is named, every place that is named is there, and the
+// The architecture page matches the tree: every folder is named, every place that is named is there, and the
 // pictures have the floors that `rules/rooms.ts` keeps.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { houses } from './rules/rooms.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const page = readFileSync(`${root}docs/ARCHITECTURE.md`, 'utf8');
+const page = readFileSync(`${root}docs/explanation/architecture.md`, 'utf8');
 
 const sources = ['core', 'node-agent', 'cni'].map((name) => `packages/${name}/src`);
 

@@ -28,7 +28,7 @@ export function pageOf(measured: Measured): string {
     '# The simulated cluster',
     '',
     'Written by `npm run sim:report`; every number is measured. How to run it: [CONTRIBUTING](../CONTRIBUTING.md). What the',
-    'numbers S1 to L4 mean: [PROTOCOL](PROTOCOL.md#invariants).',
+    'numbers S1 to L4 mean: [invariants](explanation/guarantees.md#invariants).',
     '',
     ...runSection(swarm),
     ...liesSection(measured.lies),
@@ -100,7 +100,7 @@ function brokenLines({ violations }: Swarm): readonly string[] {
   ];
 }
 
-/** What of the promises was off, and how often: limits that PROTOCOL.md names. */
+/** What of the promises was off, and how often: limits that docs/explanation/guarantees.md names. */
 function limitLines({ excused }: Swarm): readonly string[] {
   if (excused.size === 0) return [];
   return [

@@ -15,7 +15,7 @@ export interface House {
   readonly floors: readonly (readonly string[])[];
 }
 
-/** All houses. docs/ARCHITECTURE.md has a picture of each. */
+/** All houses. docs/explanation/architecture.md has a picture of each. */
 export const houses: readonly House[] = [
   {
     folder: 'packages/core/src/cluster',

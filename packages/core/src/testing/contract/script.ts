@@ -56,7 +56,7 @@ export interface Quiet {
 
 /** A promise was broken. */
 export interface Violation {
-  /** Number of the invariant, as in docs/PROTOCOL.md. */
+  /** Number of the invariant, as in docs/explanation/guarantees.md. */
   readonly invariant: string;
   /** What is wrong, with the history of what broke it. */
   readonly message: string;
