@@ -65,7 +65,7 @@ test('a start whose guardians stopped keeping its register names them, and blame
   const { register } = state;
   const [one, two] = register.proposing?.proposer.set.members ?? [];
   if (one === undefined || two === undefined) throw new Error('it has no guardians');
-  const why = (...gone: readonly (typeof one)[]): string => {
+  const why = (...gone: readonly (typeof one)[]) => {
     const abstaining = new Map(gone.map((each) => [guardianKey(each), 0]));
     const start = { ...state, booted: false, startedAtMs: -100 * minute };
     const waiting = waitingOf(
