@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 
-const folder = fileURLToPath(new URL('../../docs/decisions/', import.meta.url));
+const folder = fileURLToPath(new URL('../../docs/explanation/decisions/', import.meta.url));
 
 it('lists every decision', () => {
   const pages = readdirSync(folder).filter((name) => name !== 'README.md');
