@@ -96,7 +96,7 @@ export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Res
 }
 
 /** False when no agent has run since the machine started. */
-export function isThere(place: RunPlace): boolean {
+function isThere(place: RunPlace): boolean {
   return nodeFiles.lstat(place.boot) !== 'ENOENT';
 }
 
