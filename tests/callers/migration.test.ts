@@ -8,7 +8,7 @@ import { migrateRandomly } from './randomMigration.ts';
 describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds }))(
   'a random migration',
   () => {
-    it.concurrent.each([2, 3])(
+    it.concurrent.each([3, 6])(
       'never has an address live twice, and leaves none fenced: seed %i',
       { timeout: 900_000 },
       async (seed) => {

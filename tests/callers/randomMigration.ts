@@ -1,9 +1,12 @@
 // One random migration of real agents. The seed decides the cluster, the order, the kills and the undos; the timing of the
-// processes is the machine's. It throws when an address is live twice, a command fails, or something stays fenced.
+// processes is the machine's. It throws when an address is live twice, Hedgerow allocates one that an old allocator still may,
+// a command fails, or something stays fenced.
 
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { must } from '@hedgerow/core';
+import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { Random } from '@hedgerow/core/testing';
 import { createCleanup } from '../support/cleanup.ts';
 import { until } from '../support/until.ts';
@@ -54,7 +57,7 @@ export async function migrateRandomly(seed: number, mostNodes = 5): Promise<Tall
       log,
     };
     await prepare(run);
-    await withChurn(run, () => migrateAll(run));
+    await withChurn(run, (isOver) => migrateAll(run, isOver));
     await finish(run);
     return tally;
   } catch (error) {
@@ -73,7 +76,8 @@ function shuffled<T>(random: Random, items: readonly T[]): T[] {
 /** Containers run under the old allocator, and then all machines become members. */
 async function prepare(run: Run): Promise<void> {
   const { machines, random, tally } = run;
-  const main = random.chance(0.5) ? { type: 'ptp' } : { type: 'macvlan', master: 'eth0' };
+  // With ptp the new file allows the whole pool, so only the fence keeps a node out of the others' subnets.
+  const main = random.chance(0.8) ? { type: 'ptp' } : { type: 'macvlan', master: 'eth0' };
   for (const [at, machine] of shuffled(random, machines).entries()) {
     const plugin =
       tally.source === 'host-local'
@@ -103,9 +107,20 @@ async function start(run: Run, machine: Machine): Promise<boolean> {
     throw new Error(
       `${address} is live twice: ${id} on ${machine.name}, ${other.id} on ${other.machine.name}`,
     );
+  const rival = run.machines.find((each) => mayAllocate(each, address));
+  if (rival !== undefined && textOf(machine.host.outside(`/run/${id}.json`)).includes('hedgerow'))
+    throw new Error(`${id} got ${address} from Hedgerow, and ${rival.name} may still allocate it`);
   run.live.set(address, { machine, id });
   run.tally.started += 1;
   return true;
+}
+
+/** True while the machine's file names an old allocator whose range contains the address. */
+function mayAllocate({ host }: Machine, address: string): boolean {
+  const { type, subnet, range } = JSON.parse(textOf(host.outside(conf))).plugins[0].ipam;
+  return (
+    type !== 'hedgerow-ipam' && contains(prefixOf(subnet ?? range), must(parseAddress(address)))
+  );
 }
 
 async function stop(run: Run, address: string, { machine, id }: Container): Promise<void> {
@@ -126,7 +141,7 @@ function textOf(path: string): string {
 }
 
 /** Starts and ends containers on every machine for as long as `work` takes. */
-async function withChurn(run: Run, work: () => Promise<void>): Promise<void> {
+async function withChurn(run: Run, work: (isOver: () => boolean) => Promise<void>): Promise<void> {
   let isOver = false;
   const churn = async (machine: Machine, random: Random): Promise<void> => {
     while (!isOver) {
@@ -137,7 +152,7 @@ async function withChurn(run: Run, work: () => Promise<void>): Promise<void> {
     }
   };
   const loops = run.machines.map((each) => churn(each, new Random(run.random.below(2 ** 31))));
-  const all = [work(), ...loops].map((each) =>
+  const all = [work(() => isOver), ...loops].map((each) =>
     each.finally(() => {
       isOver = true;
     }),
@@ -147,21 +162,32 @@ async function withChurn(run: Run, work: () => Promise<void>): Promise<void> {
 }
 
 /** Takes the next step of a random machine until all have imported, so interrupted imports of several machines overlap. */
-async function migrateAll(run: Run): Promise<void> {
+async function migrateAll(run: Run, hasFailed: () => boolean): Promise<void> {
   const { random, machines } = run;
   const todo = machines.map((machine) => ({ machine, steps: stepsOf(random) }));
   while (todo.length > 0) {
+    if (hasFailed()) return;
     const at = random.below(todo.length);
     const { machine, steps } = todo[at] as (typeof todo)[number];
     const step = steps.shift();
     if (step === undefined) todo.splice(at, 1);
     else await (step.isKilled ? runKilled : runWhole)(run, machine, step.isUndo);
+    const isImported = step !== undefined && steps.length === 0;
+    if (isImported && todo.some((other) => other.steps.length > 0)) await fill(run, machine);
   }
   const [first] = machines as [Machine];
   await until('the operator has heard of every import', async () =>
     (await first.migration())?.members.every(({ stage }) => stage === 'imported'),
   );
   await mustType(run, first, 'hedgerow migration end default');
+}
+
+/** Starts containers on an imported machine until it has no address left or exceeds its old subnet, then ends them. */
+async function fill(run: Run, machine: Machine): Promise<void> {
+  const before = new Set(run.live.keys());
+  for (let count = 0; count < 14 && (await start(run, machine)); ) count += 1;
+  for (const [address, container] of run.live)
+    if (container.machine === machine && !before.has(address)) await stop(run, address, container);
 }
 
 /** Up to three interrupted or reverted attempts, then an import that runs to its end. */
