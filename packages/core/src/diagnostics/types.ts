@@ -1,7 +1,7 @@
 /** The shape of a catalogue entry, and of a diagnostic that was rendered from one. */
 
 /** `critical`: act now. `warning`: act if it lasts. `info`: normally clears without action. */
-export type Severity = 'critical' | 'warning' | 'info';
+type Severity = 'critical' | 'warning' | 'info';
 
 /** What an operator needs to know about a code, whatever its cause. Commands stand in backquotes. */
 export interface Advice {
