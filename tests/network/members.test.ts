@@ -1,4 +1,4 @@
-// docs/OPERATIONS.md and the runbooks on who belongs, typed as they stand: who comes in, who is taken out, what changes
+// docs/how-to/membership.md and the runbooks on who belongs, typed as they stand: who comes in, who is taken out, what changes
 // while all run, and what is left to do when the operators are lost with most of the machines.
 
 import { copyFileSync, rmSync } from 'node:fs';
@@ -10,7 +10,8 @@ import { createHome, hedgerow } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './typedHost.ts';
 
-const page = 'docs/OPERATIONS.md';
+const page = 'docs/how-to/membership.md';
+const pools = 'docs/how-to/pools.md';
 const compromised = 'docs/runbooks/compromised-node-or-key.md';
 const lostQuorum = 'docs/runbooks/lost-quorum.md';
 const unreachable = 'docs/runbooks/unreachable-peers.md';
@@ -91,11 +92,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
     it('adds a pool and changes one, and reads what the page shows', async () => {
       const { alder, maple } = hosts;
       for (const command of ['$ hedgerow pool add green', '$ hedgerow pool set lan']) {
-        const { stdout } = await alder.type(line(command));
-        expect(stdout.split('\n').filter((row) => !isShown(row))).toEqual([]);
+        const { stdout } = await alder.type(line(command, '', pools));
+        expect(stdout.split('\n').filter((row) => !shows(pools, row))).toEqual([]);
       }
       await until('maple hears of both', async () => {
-        const { stdout } = await maple.type(line('$ hedgerow pool ls'));
+        const { stdout } = await maple.type(line('$ hedgerow pool ls', '', pools));
         return stdout.includes('green') && stdout.includes('gateway=192.0.2.254');
       });
     });

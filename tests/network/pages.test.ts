@@ -1,4 +1,4 @@
-// docs/CNI.md, docs/OPERATIONS.md and runbooks, typed as they stand: three hosts on one link, with the
+// docs/CNI.md, docs/how-to/membership.md and runbooks, typed as they stand: three hosts on one link, with the
 // paths that programs are built with, Debian's plugins, and nothing arranged but shorter times.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -15,7 +15,7 @@ import { createTypedHost, lastLine, pageLine, shows, type TypedHost } from './ty
 const binaries = [...needed, 'ping', 'npm', 'ptp', 'bridge', 'macvlan'];
 const config = 'heartbeat: 1s\nreclaim-delay: 6s\nrest: 10s\n';
 const cni = 'docs/CNI.md';
-const operations = 'docs/OPERATIONS.md';
+const operations = 'docs/how-to/membership.md';
 const deadNode = 'docs/runbooks/dead-node.md';
 const returning = 'docs/runbooks/returning-node.md';
 const files = ['10-pods', '20-bridged', '30-lan'].map((name) => `/etc/cni/net.d/${name}.conflist`);

@@ -40,7 +40,10 @@ function unknownIn(line: string): string | undefined {
 }
 
 it('pages show no command and no option that is not there', () => {
-  const pages = ['README.md', ...globSync('docs/{,runbooks/}*.md', { cwd: root })];
+  const pages = [
+    'README.md',
+    ...globSync('docs/{,how-to/,reference/,runbooks/,explanation/}*.md', { cwd: root }),
+  ];
   const typed = pages.flatMap((page) => typedIn(page).map((line) => ({ page, line })));
   expect(typed.length).toBeGreaterThan(30);
   expect(typed.filter(({ line }) => unknownIn(line) !== undefined)).toEqual([]);

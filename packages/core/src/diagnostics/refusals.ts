@@ -126,7 +126,7 @@ export const refusals: Catalogue<RefusalArguments> = {
     severity: 'info',
     impact: 'Nothing was changed.',
     steps: ['To shut down the cluster, stop the agent and remove its state directory.'],
-    runbook: 'docs/OPERATIONS.md#a-machine-is-retired',
+    runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       leave: () =>
         "No other member exists to take over this node's space; nothing was changed. To shut down the whole cluster, stop the agent and remove its state directory.",
@@ -159,7 +159,7 @@ export const refusals: Catalogue<RefusalArguments> = {
     severity: 'info',
     impact: 'Nothing was changed.',
     steps: ['Wait until `hedgerow leave` finishes, then repeat the command.'],
-    runbook: 'docs/OPERATIONS.md#a-machine-is-retired',
+    runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       rejoin: () =>
         'This node is leaving its cluster, and its agent stops once others own all of its space. `hedgerow status` shows what it waits for. Repeat this command afterwards.',

@@ -312,7 +312,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'Stop the containers that `hedgerow addr ls` lists.',
       'Keep at least one other member running and reachable.',
     ],
-    runbook: 'docs/OPERATIONS.md#a-machine-is-retired',
+    runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       containers: ({ blocks }) =>
         `this node is leaving and still has ${counted(blocks, 'block')} to close. Stop the containers that \`hedgerow addr ls\` lists`,
