@@ -1,8 +1,9 @@
-// What docs/CNI.md shows is what the tests of callers run, also where it shows it twice.
+// What docs/how-to/cni-runtimes.md shows is what the tests of callers run, also where it shows it twice.
 
 import { errorCode } from '@hedgerow/cni';
 import { expect, it } from 'vitest';
-import { pageFile, pageNetwork, pageText } from './page.ts';
+import { openPage } from './docPage.ts';
+import { pageFile, pageNetwork } from './page.ts';
 
 it('has the network that was tested in the object for Multus', () => {
   const [, config = ''] = pageFile('lan.yaml').split('config: |\n');
@@ -17,6 +18,6 @@ it('shows no network configuration that no test reads', () => {
 });
 
 it('explains every error code, and no other', () => {
-  const rows = pageText().matchAll(/^\| (\d+) \|/gm);
+  const rows = openPage('reference/cni.md').text.matchAll(/^\| (\d+) \|/gm);
   expect([...rows].map((row) => Number(row[1]))).toEqual(Object.values(errorCode));
 });

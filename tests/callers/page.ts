@@ -1,14 +1,9 @@
-// docs/CNI.md: the tests write the files that it tells its readers to write, so that the page cannot tell them anything that
+// docs/how-to/cni-runtimes.md: the tests write the files that it tells its readers to write, so that the page cannot tell them anything that
 // does not work.
 
 import { openPage, poolsOn } from './docPage.ts';
 
-const page = openPage('CNI.md');
-
-/** All of it. */
-export function pageText(): string {
-  return page.text;
-}
+const page = openPage('how-to/cni-runtimes.md');
 
 /** A network configuration list, as far as tests look into it. */
 export interface NetworkList {

@@ -39,10 +39,12 @@ describe.skipIf(requires(needs))('Podman 5', { timeout: patienceMs }, () => {
     expect(both).toHaveLength(2);
     await start(first, 'six', '--network', 'pods');
     await untilReached(first, 'six', both[0] ?? '');
-    await second.type(page.after('([how the pool is made](CNI.md#networks)):'));
+    await second.type(page.after('([how the pool is made](how-to/cni-runtimes.md#networks)):'));
     const [onLan = ''] = await addressesOf(second, ['printer']);
     await until('the other host reaches it', () => first.type(`ping -c 1 -W 1 ${onLan}`));
-    await second.type(page.after('[a word more](CNI.md#networks) to reach other hosts:'));
+    await second.type(
+      page.after('[a word more](how-to/cni-runtimes.md#networks) to reach other hosts:'),
+    );
     await start(second, 'bridged', '--network', 'bridged', '--mac-address', '02:00:00:00:00:07');
     expect((await second.podman('exec', 'bridged', 'ip', 'link')).stdout).toContain(':07 brd');
     expect(page.untyped()).toEqual([]);

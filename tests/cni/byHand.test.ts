@@ -1,4 +1,4 @@
-// The call that docs/CNI.md shows to people who want to see an address.
+// The call that docs/how-to/cni-runtimes.md shows to people who want to see an address.
 
 import { expect, it } from 'vitest';
 import { openPage } from '../callers/docPage.ts';
@@ -13,8 +13,8 @@ it('one address by hand, as the page has it', async () => {
     await node.init('default=10.93.0.0/24');
     await node.start().untilReady();
     const { runDir } = node.place;
-    const script = openPage('CNI.md')
-      .after('the last gives the address back:')
+    const script = openPage('how-to/cni-runtimes.md')
+      .after('lists it and releases it:')
       .replaceAll('/opt/cni/bin/hedgerow-ipam', hedgerowIpam)
       .replace('"type":"hedgerow-ipam"', `"type":"hedgerow-ipam","runDir":"${runDir}"`)
       .replace('hedgerow addr ls', `${hedgerow} addr ls --run ${runDir}`);

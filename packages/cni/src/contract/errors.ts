@@ -31,7 +31,7 @@ export const errorCode = {
 // A program that lists the codes sees each once.
 Object.defineProperty(errorCode, 'newerLayout', { enumerable: false });
 
-/** An error as CNI has it: a runtime shows it, and its code is in docs/CNI.md. */
+/** An error as CNI has it: a runtime shows it, and its code is in docs/reference/cni.md. */
 export interface CniError {
   readonly code: number;
   /** What is wrong, short. */

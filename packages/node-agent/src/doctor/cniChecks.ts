@@ -31,7 +31,7 @@ export function checkNetworks({ cni, config, pools }: Facts): readonly Finding[]
     return [
       warning(
         `no network in ${where} takes its addresses from hedgerow-ipam`,
-        'write one as docs/CNI.md shows, or name its directory with --conf-dir',
+        'write one as docs/how-to/cni-runtimes.md shows, or name its directory with --conf-dir',
       ),
     ];
   }

@@ -39,7 +39,7 @@ export const install: CommandSpec = {
   help: 'put the CNI plugin, the driver for Podman, and the file of a network, where a container runtime looks for them',
   options: [],
   setUp: (command) => {
-    flags(command, 'FILE that describes the network, as docs/CNI.md has them');
+    flags(command, 'FILE that describes the network, as docs/how-to/cni-runtimes.md has them');
     command.option(
       '--standard',
       'also the standard plugins that came with this program, where the runtime has none of that name',
