@@ -49,7 +49,7 @@ it('rules, dashboard and page name what there is, and the page names all of it',
   for (const file of ['monitoring/alerts.yaml', 'monitoring/dashboard.json']) {
     expect(there).toEqual(expect.arrayContaining([...named(file)]));
   }
-  expect([...named('MONITORING.md')].sort()).toEqual([...there].sort());
+  expect([...named('reference/metrics.md')].sort()).toEqual([...there].sort());
 });
 
 describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {

@@ -1,4 +1,4 @@
-/** What Prometheus reads of a running agent. Names and units are those of docs/MONITORING.md, which a test compares. */
+/** What Prometheus reads of a running agent. Names and units are those of docs/reference/metrics.md, which a test compares. */
 import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Agent } from '../agent/index.ts';
 import type { Counts, Status } from '../report/index.ts';
