@@ -1,4 +1,4 @@
-// What the long form measured, as the table of docs/SECURITY.md, and what it holds against it.
+// What the long form measured, as the table of docs/explanation/security.md, and what it holds against it.
 
 import type { Outcome } from './trial.ts';
 
@@ -9,10 +9,10 @@ const bounds = { memory: 2, calmS: 300, addLatency: 1.5, logBytes: 64 * 1024 };
 const mayChange: Readonly<Record<string, Outcome['changed']>> = { member: 'entries' };
 
 /** What stands above the table. */
-const intro = `Each attack alone, on three agents, all on one machine with the attacker, which has what processor time they leave. The latency of an
-ADD before is that beside a program which only computes, as the attacker does besides: without one it is two thirds of that. A _stranger_ has nothing, a _thief_ the pre-shared key, and the _member_ was let
-in. _Calm_ is how long it took until no agent used more than 1.1 times the memory of before. _Changed_ is what was not as before in the databases of the three: nothing, entries of the replicated set and what follows from them, or the
-blocks that are open for containers.`;
+const intro = `Each attack ran alone against three agents, on one machine shared with the attacker. The baseline ADD latency was measured beside a
+CPU-bound process, to match the attacker's load; without one it is two thirds of that. A _stranger_ has no secret, a _thief_ has the
+pre-shared key, and a _member_ was admitted. _Recovery_ is the time until no agent used more than 1.1 times its earlier memory. _Changed_
+is what differed in the agents' databases afterwards: nothing, entries of the replicated set and what follows from them, or open blocks.`;
 
 /** An attack, alone, beside what the agents used before anybody attacked. */
 export interface Row extends Outcome {
@@ -49,7 +49,7 @@ function tableOf(rows: readonly Row[]): string {
     return `| ${cells.join(' | ')} |`;
   });
   const head =
-    '| who | attack | blows a second | one ADD, median | memory, at most | calm after | processor | log | changed |';
+    '| attacker | attack | attempts per second | median ADD | peak memory | recovery | CPU | log | changed |';
   return [head, '| --- | --- | --- | --- | --- | --- | --- | --- | --- |', ...lines].join('\n');
 }
 
