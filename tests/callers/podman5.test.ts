@@ -1,4 +1,4 @@
-// Podman 5 as docs/PODMAN.md sets it up, on two hosts. Debian 13's packages are fetched the first time.
+// Podman 5 as docs/how-to/podman.md sets it up, on two hosts. Debian 13's packages are fetched the first time.
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
@@ -39,12 +39,10 @@ describe.skipIf(requires(needs))('Podman 5', { timeout: patienceMs }, () => {
     expect(both).toHaveLength(2);
     await start(first, 'six', '--network', 'pods');
     await untilReached(first, 'six', both[0] ?? '');
-    await second.type(page.after('([how the pool is made](how-to/cni-runtimes.md#networks)):'));
+    await second.type(page.after("the name of the host's interface:"));
     const [onLan = ''] = await addressesOf(second, ['printer']);
     await until('the other host reaches it', () => first.type(`ping -c 1 -W 1 ${onLan}`));
-    await second.type(
-      page.after('[a word more](how-to/cni-runtimes.md#networks) to reach other hosts:'),
-    );
+    await second.type(page.after('to reach other hosts:'));
     await start(second, 'bridged', '--network', 'bridged', '--mac-address', '02:00:00:00:00:07');
     expect((await second.podman('exec', 'bridged', 'ip', 'link')).stdout).toContain(':07 brd');
     expect(page.untyped()).toEqual([]);
