@@ -1,5 +1,5 @@
 import { posix } from 'node:path';
-import { packageSources, problem, type Rule, statements } from '../source.ts';
+import { child, nameOf, packageSources, problem, type Rule, statements } from '../source.ts';
 
 /** Core's folders are its public parts: each says what it offers. */
 export const indexPresence: Rule = {
@@ -15,7 +15,7 @@ export const indexPresence: Rule = {
   },
 };
 
-/** A star would let anything slip out unseen. */
+/** A star would let anything slip out unseen. An entry point may import the check of Node's version. */
 export const namedExports: Rule = {
   says: 'an index lists what it exports by name, and does nothing else',
   check: (files) =>
@@ -24,6 +24,7 @@ export const namedExports: Rule = {
       .flatMap((file) =>
         statements(file)
           .filter((node) => node.type !== 'ExportNamedDeclaration' || node['source'] === null)
+          .filter((node) => !nameOf(child(node, 'source'))?.endsWith('/requireNode.ts'))
           .map((node) => problem(file, node.start, "write `export { name } from './file.ts'`")),
       ),
 };
