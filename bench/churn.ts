@@ -51,7 +51,7 @@ const serving = (): number => {
 
 const section = createSection(`A cluster of ${count} whose nodes are replaced, simulated`);
 section.print(`Of ${count} nodes ${perDay} leave each day, one after the other, and as many join. Of two figures the first is the median of
-all nodes, the second the most. An entry is what all members keep for ever, until a checkpoint begins the set anew; of a register a node
+all nodes, the second the most. An entry is what all members keep permanently; of a register a node
 keeps its own, and those of others that it is, or was, a guardian of. It counts grants for each member that it gave to or took from: the former until
 that one is gone, the latter for ever. A heartbeat comes every ten minutes, and sets are compared as often; the reclaim delay is three hours.
 All checkers are on.

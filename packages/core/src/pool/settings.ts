@@ -66,7 +66,7 @@ export function findSetting(typed: string): Setting | undefined {
 }
 
 /** Each setting as `KEY=FORM`, for messages. */
-export function formsText(settings: readonly Setting[]): string {
+function formsText(settings: readonly Setting[]): string {
   return settings.map(({ key, alias = key, form }) => `${alias}=${form}`).join(', ');
 }
 

@@ -30,7 +30,7 @@ export interface Syntax<Value> {
 }
 
 /** One property that an authority can change while the pool is in use. */
-export interface Property<Value> extends Syntax<Value> {
+interface Property<Value> extends Syntax<Value> {
   /** The type of the field in the genesis and in JSON. */
   readonly schema: z.ZodType<Value>;
   /** What reports show when neither the pool nor the node sets it. Without it, they omit the field. */
