@@ -42,8 +42,6 @@ const KINDS: readonly Kind[] = [
     patterns: ['packages/**', 'tests/{tidy,scripts,support}/**'],
     options: { isolate: false, maxWorkers: 3 },
   },
-  // The red team compares an agent's memory before and during an attack, so it runs alone.
-  { name: 'measuring', patterns: ['tests/redteam/**'], options: { maxWorkers: 1 } },
   // These start agents, plugins and runtimes, and spend much of their time waiting for them.
   { name: 'processes', patterns: ['**'], options: { maxWorkers: 3 } },
 ];

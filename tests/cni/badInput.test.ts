@@ -95,7 +95,9 @@ describe.skipIf(requires({ binaries: [plugin] }))('the built plugin', () => {
     (layout) => {
       const run = open();
       writeFileSync(join(run.root, 'agent.json'), JSON.stringify({ layout, anything: 'else' }));
-      for (const CNI_COMMAND of ['ADD', 'DEL', 'GC', 'STATUS']) {
+      // DEL works in older layouts: tests/compat shows it on what releases wrote.
+      const refused = layout < layoutVersion ? [] : ['DEL'];
+      for (const CNI_COMMAND of ['ADD', 'GC', 'STATUS', ...refused]) {
         const more = { cniVersion: '1.1.0', 'cni.dev/valid-attachments': [] };
         const said = call(config(run, more), { CNI_COMMAND });
         expect(said).toMatchObject({ code: 102, words: expect.stringContaining('of one version') });

@@ -10,6 +10,7 @@ import {
   checkPlain,
   collectGarbage,
   networkPath,
+  readAgent,
 } from '@hedgerow/core/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import { badField, isObject, type JsonObject } from '../contract/fields.ts';
@@ -35,6 +36,9 @@ export const gc: Verb = (request) => {
   if (!entered.ok) return entered;
   if (entered.value === 'absent') return ok(undefined);
   const { place } = entered.value;
+  // Older layouts do not record namespaces, so GC could not tell which unlisted containers still run.
+  const agent = readAgent(port, place);
+  if (!agent.ok && agent.error.code === 'other-layout') return inCni(agent);
   const way = [place.boot, attachmentsPath(place)];
   const plain = inCni(checkPlain(port, [...way, networkPath(place, network.value)]));
   if (!plain.ok) return plain;

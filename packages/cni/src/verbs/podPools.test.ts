@@ -79,7 +79,7 @@ describe('an ADD', () => {
   test.each([
     [{ poolsByNamespace: { a: [] } }, 'ipam.poolsByNamespace["a"] must be'],
     [{ poolsByNamespace: ['a'] }, 'ipam.poolsByNamespace must be an object'],
-    [{ poolsByNamespaces: {} }, 'ipam.poolsByNamespaces is no key'],
+    [{ poolsByNamespaces: {} }, 'ipam.poolsByNamespaces is not a key'],
     [{ stickyName: 'a b' }, 'ipam.stickyName is not valid'],
   ])('with %j is told what is wrong', (keys, msg) => {
     const { answer } = call(node(), 'ADD', ['a', 'p'], { keys });

@@ -2,7 +2,8 @@
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { parseAllDocuments } from 'yaml';
-import { fileErrorText, type InputKind, readInputText } from '../report/index.ts';
+import { type InputKind, readInputText } from '../input/index.ts';
+import { fileErrorText } from '../report/index.ts';
 import { badFile, type Fields, isFields } from './goJson.ts';
 
 /** One object of a file. */

@@ -15,7 +15,8 @@ import {
   sizeOf,
 } from '@hedgerow/core/address';
 import * as z from 'zod';
-import { fileErrorText, readInputText } from '../report/index.ts';
+import { readInputText } from '../input/index.ts';
+import { fileErrorText } from '../report/index.ts';
 import { readText } from './documents.ts';
 import {
   addressIn,

@@ -88,6 +88,8 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
     'planAddition',
     ['more=10.9.0.0/16', '12D3x'],
   ],
+  ['GET /v1/migrations', undefined, 'migrations', []],
+  ['POST /v1/migrations', { pool: 'lan', step: 'end' }, 'migrate', [{ pool: 'lan', step: 'end' }]],
   ['GET /v1/disputes', undefined, 'disputes', []],
   [
     'GET /v1/disputes/ruling?against=birch%0Acedar&writer=12D3x',

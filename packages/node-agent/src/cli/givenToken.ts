@@ -5,7 +5,8 @@
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { fileErrorText, readInputText } from '../report/index.ts';
+import { readInputText } from '../input/index.ts';
+import { fileErrorText } from '../report/index.ts';
 import type { Io } from './io.ts';
 
 /** Where a token may come from: exactly one of them. */

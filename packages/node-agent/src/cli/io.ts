@@ -1,7 +1,7 @@
 /** What a command may touch of the process, so that tests run commands without one. */
 import { createInterface, type ReadLineOptions } from 'node:readline/promises';
 import { Writable } from 'node:stream';
-import { readInputStream } from '../report/inputFile.ts';
+import { readInputStream } from '../input/inputFile.ts';
 
 /** See the head of this file. */
 export interface Io {

@@ -3,7 +3,7 @@
  * whose parsers take more memory than the driver. In doubt it does: that costs memory, no more.
  */
 import { defaultConfigFile } from '../config/places.ts';
-import { readInputText } from '../report/inputFile.ts';
+import { readInputText } from '../input/inputFile.ts';
 
 /** Options that matter to the driver, as words that stand outside comments. */
 const mattering = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;

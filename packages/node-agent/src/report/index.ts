@@ -32,12 +32,6 @@ export { disputesText, ruledText } from './disputeText.ts';
 export type { DisputeReport, DisputesReport, NamedMember, RulingPlan } from './disputeTypes.ts';
 export { entryText } from './entryText.ts';
 export { fileErrorText } from './fileErrorText.ts';
-export {
-  decodeInput,
-  type InputKind,
-  readInputBytes,
-  readInputText,
-} from './inputFile.ts';
 export type { EntryCode, JournalEntry, News } from './journalTypes.ts';
 export { acceptedLossText, lossPlanText } from './lossText.ts';
 export { mapReport, reportedSize } from './mapReport.ts';

@@ -1,0 +1,6 @@
+export {
+  decodeInput,
+  type InputKind,
+  readInputBytes,
+  readInputText,
+} from './inputFile.ts';
