@@ -114,6 +114,7 @@ describe('help that was asked for', () => {
       'kubernetes',
       'controller',
       'import',
+      'migration',
       'leave',
       'forget',
       'help',
