@@ -51,6 +51,7 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
     listed(members.filter(matches).map(nameOf));
   const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
   const behind = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
+  const resumed = names(({ stage, held }) => stage === 'importing' && held.length > 0);
   const gone = names(({ isGone }) => isGone);
   const isHeld = members.some(({ held, isGone }) => held.length > 0 && !isGone);
   if (state === 'ended' && !isHeld && gone === '') return [];
@@ -60,6 +61,10 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
     [
       unconfirmed !== '',
       `No space of this pool goes to ${unconfirmed} without a confirmation. If none arrives, start or upgrade the agent there.`,
+    ],
+    [
+      state === 'open' && resumed !== '',
+      `If the import on ${resumed} had finished, the old allocator has allocated there since. Check that the runtime reads the rewritten file, then import again.`,
     ],
     [state === 'open', `${next} the old allocator, run ${end}.`],
     [

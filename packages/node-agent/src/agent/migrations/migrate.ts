@@ -15,11 +15,14 @@ import type { Parts } from '../parts/index.ts';
 import { migrationOf, withNames } from '../status/index.ts';
 import { checkMembers, checkUnused, unconfirmed, unreachable } from './members.ts';
 import { readStep } from './readStep.ts';
+import { holdStrays } from './watchStrays.ts';
 
 /** Commands wait 10 s for an answer of the local API, and the last check may take one more. Milliseconds. */
 const patienceMs = 8_000;
 const lookAgainMs = 20;
 const spreadMs = 3_000;
+/** Members look for stray addresses once more when they learn of the end. */
+const lastLookMs = 1_000;
 
 /** Waits for a condition. False when the time of this call is up or the agent has stopped. */
 type Until = (condition: () => boolean) => Promise<boolean>;
@@ -42,6 +45,7 @@ export async function migrate(
     return !stopped.aborted && condition();
   };
   const { pool } = asked;
+  if (asked.step === 'end') await holdStrays(parts, pool);
   const done =
     step.value.step === 'begin' || step.value.step === 'undo'
       ? await fence(parts, asked, step.value, until)
@@ -54,7 +58,7 @@ export async function migrate(
     : ok(report);
 }
 
-/** Gives connected members a moment to confirm the end, so that the report names only those with a problem. */
+/** Gives connected members a moment to confirm the end, so that the report names only those with a problem, and to hold what they find. */
 async function untilSpread(parts: Parts, pool: string, until: Until): Promise<void> {
   const untilMs = performance.now() + spreadMs;
   const isBehind = ({ member, isConfirmed }: MigratingMember): boolean =>
@@ -62,6 +66,9 @@ async function untilSpread(parts: Parts, pool: string, until: Until): Promise<vo
   await until(
     () => performance.now() >= untilMs || !migrationOf(parts, pool)?.members.some(isBehind),
   );
+  const lookedMs = performance.now() + lastLookMs;
+  if (positionIn(parts, pool).members().length > 1)
+    await until(() => performance.now() >= lookedMs);
 }
 
 function positionIn({ shell, env }: Parts, pool: string): Position {

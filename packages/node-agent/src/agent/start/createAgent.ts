@@ -19,7 +19,7 @@ import {
   onForgotten,
   onLeft,
 } from '../departures/index.ts';
-import { watchHeld } from '../migrations/index.ts';
+import { watchHeld, watchStrays } from '../migrations/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { assemble, bytesOf, placeOf, runBlock } from '../parts/index.ts';
 import type { ShellPorts } from '../shell/index.ts';
@@ -91,11 +91,13 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   const watch = watchHost(parts);
   const stopAnnouncing = startAnnouncing(parts);
   const stopWatchingHeld = watchHeld(parts);
+  const stopWatchingStrays = watchStrays(parts);
   outlet.open();
   return ok(
     agentHandle(parts, outlet, async () => {
       stopAnnouncing();
       stopWatchingHeld();
+      stopWatchingStrays();
       telling.stop();
       hints.stop();
       watch.stop();
