@@ -3,11 +3,17 @@
  * allocations in the run directory. A new cluster divides the pool afresh, and would allocate the same addresses on other nodes.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
+import {
+  type Address,
+  contains,
+  formatAddress,
+  parseAddress,
+  prefixOf,
+} from '@hedgerow/core/address';
 import { listAttachments, ownerText, podOf, readAgentFile, runPlace } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Command } from 'commander';
-import { machineNamespaces, namespaceState } from '../leaks/index.ts';
+import { addressesHere, machineNamespaces, namespaceState } from '../leaks/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
 import { checkUnused } from '../store/index.ts';
 import { decodeToken } from '../token/index.ts';
@@ -68,6 +74,24 @@ export function checkBeforeJoin({ config, command }: Place, token: string): Resu
       'pool with these addresses, any of its nodes can allocate them again, so stop these containers now. If it has no such pool, or ' +
       'is the same cluster, run "hedgerow join" with --ignore-live-addresses. Nothing was changed.',
   );
+}
+
+/** Warns of containers on this machine that have addresses of new pools, whoever allocated them. None where they cannot be seen. */
+export async function liveWarnings(pools: readonly Pool[]): Promise<readonly string[]> {
+  const here = await addressesHere();
+  const live = [...(here.ok ? here.value : [])].flatMap(([text, path]) => {
+    const address = parseAddress(text);
+    return address.ok ? [{ address: address.value, holder: path || 'a container' }] : [];
+  });
+  return pools.flatMap((pool) => {
+    const inside = insidePools(live, [pool]);
+    if (inside.length === 0) return [];
+    return [
+      `Containers on this machine already have addresses of pool ${pool.name}: ${liveText(inside)}. Hedgerow can allocate them again. ` +
+        `Before any network uses the pool, stop these containers, or run "hedgerow migration begin ${pool.name}" and "hedgerow import". ` +
+        '--migrating fences a pool from its creation.',
+    ];
+  });
 }
 
 /** The id of the cluster whose agent last ran on this boot: '' if the agent did not record it, undefined if none ran. */

@@ -42,7 +42,7 @@ export const init: CommandSpec = {
     // Loaded late, so that commands that only ask start fast.
     const { initCluster } = await import('../../agent/index.ts');
     const { firstToken } = await import('../firstToken.ts');
-    const { checkBeforeInit } = await import('../earlierCluster.ts');
+    const { checkBeforeInit, ignoresLive, liveWarnings } = await import('../earlierCluster.ts');
     const clear = checkBeforeInit(context, pools.value);
     if (!clear.ok) return clear;
     const { authorityKey, migrating = false } = command.opts<{
@@ -69,6 +69,7 @@ export const init: CommandSpec = {
       ...poolWarnings(pools.value),
       ...crowdWarnings(pools.value, members),
       ...(await hostWarnings(pools.value)),
+      ...(migrating || ignoresLive(command) ? [] : await liveWarnings(pools.value)),
       ...tokenWarnings(token.value),
     ];
     for (const warning of warnings) io.err(`warning: ${warning}`);

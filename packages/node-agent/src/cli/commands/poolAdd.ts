@@ -55,7 +55,10 @@ export const poolAdd: CommandSpec = {
     const { addition, isAsked } = plan.value;
     const { pool } = addition;
     const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool]))];
-    for (const warning of warnings) io.err(`warning: ${warning}`);
+    const { liveWarnings } = await import('../earlierCluster.ts');
+    // These ask for no confirmation, which would stop scripts.
+    const live = migrating ? [] : await liveWarnings([pool]);
+    for (const warning of [...warnings, ...live]) io.err(`warning: ${warning}`);
     if (!isAsked) {
       if (warnings.length > 0 && !yes) {
         io.err('No pool can be removed, nor get another prefix.');
