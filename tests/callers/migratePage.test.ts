@@ -85,6 +85,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     expect(await refused(b, scripts.hostLocal)).toMatch(
       /10\.244\.0\.2: .*elsewhere\/old does not exist/,
     );
+    expect(await must(b, scripts.review)).toContain('Resolve the problem marked REFUSE');
     await b.host.write(conf, textOf(0));
 
     expect(await must(a, scripts.review)).toContain('adopt   10.244.1.2  shop/web-0 old/web:eth0');
@@ -161,6 +162,67 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
       expect(await a.migration()).toMatchObject({ state: 'ended', members: [{ held: old }] });
     },
   );
+
+  it.concurrent('from a copy of the file, while host-local goes on allocating', slow, async () => {
+    const conf = '/etc/cni/net.d/old.conflist';
+    const { machines } = await createOldCluster(cleanup, 2);
+    const [a, b] = machines as [Machine, Machine];
+    const textOf = (at: number): string =>
+      networkText('old', {
+        type: 'ptp',
+        ipam: { type: 'host-local', subnet: `10.244.${at}.0/24` },
+      });
+    const importCopy = 'hedgerow import host-local --conf /run/copy.conflist --yes';
+    for (const [at, { host }] of machines.entries())
+      for (const path of [conf, '/run/copy.conflist']) await host.write(path, textOf(at));
+    await formCluster(a, b, 'default=10.244.0.0/16');
+    for (const machine of machines)
+      expect(await must(machine, importCopy)).toContain('Runtimes do not read /run/copy.conflist');
+
+    const first = await b.add(conf, 'first');
+    await until('the operator hears of it', async () => {
+      return (await a.migration())?.members[1]?.stage === 'importing';
+    });
+    expect(await must(a, 'hedgerow status')).toContain(`old containers hold ${first}`);
+    expect(await refused(a, scripts.end)).toContain('m2 (import not finished)');
+    await must(b, importCopy);
+
+    // The operator's own node looks before it ends the migration.
+    const own = await a.add(conf, 'own');
+    expect(await refused(a, scripts.end)).toContain('m1 (import not finished)');
+    expect(await must(a, scripts.hostLocal)).not.toContain('Runtimes do not read');
+    const backup = `hedgerow import host-local --conf ${conf}.before-hedgerow --yes`;
+    expect(await a.type(backup)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(`Use --conf ${conf}.`),
+    });
+    expect(readFileSync(a.host.outside(`${conf}.before-hedgerow`), 'utf8')).toBe(textOf(0));
+
+    // Too late to stop the end, unless a look happens to come first.
+    const last = await b.add(conf, 'last');
+    await must(a, 'hedgerow migration end default --abandon');
+    const held = async () => (await a.migration())?.members.flatMap((each) => each.held) ?? [];
+    await until('the last one is held', async () => (await held()).includes(last ?? ''));
+    expect(await held()).toEqual(expect.arrayContaining([own, first, last]));
+  });
+
+  it.concurrent('warns of containers that have addresses of a new pool', slow, async () => {
+    const conf = '/etc/cni/net.d/old.conflist';
+    const [a] = (await createOldCluster(cleanup, 1)).machines as [Machine];
+    const ranges = [[{ subnet: '10.244.1.0/24' }], [{ subnet: '10.245.1.0/24' }]];
+    await a.host.write(
+      conf,
+      networkText('old', { type: 'ptp', ipam: { type: 'host-local', ranges } }),
+    );
+    await a.add(conf, 'web');
+    const made = await a.type('hedgerow init --pool default=10.244.0.0/16');
+    expect(made.code).toBe(0);
+    expect(made.stderr).toMatch(/warning: .* pool default: 10\.244\.1\.2 .*--migrating/);
+    await a.node.start().untilReady();
+    const added = await a.type('hedgerow pool add lan=10.245.0.0/16 --yes');
+    expect(added.code).toBe(0);
+    expect(added.stderr).toMatch(/warning: .* pool lan: 10\.245\.1\.2 .*hedgerow import/);
+  });
 
   it.concurrent('from whereabouts, and back at each stage', slow, async () => {
     const [conf, range] = ['/etc/cni/net.d/lan.conflist', '10.244.0.0/24'];

@@ -1,4 +1,5 @@
 /** `hedgerow import`: running containers keep the addresses that another allocator gave them. */
+import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
@@ -108,6 +109,13 @@ async function importCni(
 ): Promise<Result<unknown>> {
   const { conf, ippools, subnet, network: name, undo } = context.command.opts<Flags>();
   if (conf === undefined) return refuse('usage', "Name the network's file with --conf.");
+  const original = conf.replace(/(\.before-hedgerow)+$/, '');
+  if (original !== conf) {
+    return refuse(
+      'usage',
+      `${conf} is the backup that an import made, and --undo needs it unchanged. Use --conf ${original}. Nothing was changed.`,
+    );
+  }
   const network = { allocator, conf, options: { ippools, subnets: subnet, name } };
   const { cniSource, undoNetwork } = await import('../../adoption/index.ts');
   const site = await siteOf(context);
@@ -137,20 +145,35 @@ async function carryOut(
   const isDoubtful = first.ok && first.value.steps.some(({ state }) => state === 'refused');
   const plan = isDoubtful ? await sleep(lookAgainMs).then(source.plan) : first;
   if (!plan.ok) return plan;
-  if (!yes) return say(context, plan.value, (each) => `${planText(each)}\n${dryRunText}`);
-  const refused = refusalsIn(plan.value);
-  if (refused > 0 && !partly) {
+  const refused = partly ? 0 : refusalsIn(plan.value);
+  const problems = refused === 1 ? 'the problem' : `the ${refused} problems`;
+  const refusal = `Nothing was changed. Resolve ${problems} marked REFUSE, or add --partly to do the rest.`;
+  const last = refused > 0 ? `${refusal} Then add --yes.` : dryRunText;
+  if (!yes) return say(context, plan.value, (each) => `${planText(each)}\n${last}`);
+  if (refused > 0) {
     context.io.err(planText(plan.value));
-    const problems = refused === 1 ? 'the problem' : `the ${refused} problems`;
-    return refuse(
-      'refused',
-      `Nothing was changed. Resolve ${problems} marked REFUSE, or add --partly to do the rest.`,
-    );
+    return refuse('refused', refusal);
   }
   const excluded = await exclude(context, plan.value);
   const done = excluded.ok ? await takeOver(site, source, plan.value) : excluded;
   if (!done.ok) return done;
-  return say(context, done.value, (each) => `${planText(each)}\n${nextText(source, each)}`);
+  const { conf } = context.command.opts<Flags>();
+  return say(context, done.value, (each) =>
+    [planText(each), nextText(source, each), ...(each.isComplete ? unreadText(conf) : [])].join(
+      '\n',
+    ),
+  );
+}
+
+/** Import cannot tell which file the runtime reads. It warns of any that runtimes do not read by default. */
+function unreadText(conf: string | undefined): readonly string[] {
+  if (conf === undefined) return [];
+  const isUsual = dirname(resolve(conf)).endsWith('/net.d') && /\.(conf|conflist|json)$/.test(conf);
+  if (isUsual) return [];
+  return [
+    `Runtimes do not read ${conf} by default. If it is a copy or a NetworkAttachmentDefinition, install or apply it ` +
+      'before the migration ends: until then the old allocator still allocates.',
+  ];
 }
 
 /** Excludes gateways and auxiliary addresses from their pools, which takes the key of an authority. */
