@@ -32,7 +32,7 @@ function readSteps(): readonly Step[] {
   }));
 }
 
-/** Steps 1 and 2 are done together on each node, as the page advises. Answers what each node's last command printed. */
+/** Steps 0 and 1 are done together on each node, as the page advises. Answers what each node's last command printed. */
 export async function runProcedure(
   home: string,
   nodes: readonly TestNode[],

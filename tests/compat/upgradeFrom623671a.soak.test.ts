@@ -73,8 +73,8 @@ describe.skipIf(requires({ release }))(`a running cluster of ${release}`, () => 
         },
         start,
         async after(step, node) {
-          if (step === 3) await until('the first agent answers', () => agentOf(a).status());
-          if (step !== 2 || node !== a) return;
+          if (step === 2) await until('the first agent answers', () => agentOf(a).status());
+          if (step !== 1 || node !== a) return;
           a.install({ hedgerow: old.hedgerow });
           expect((await a.cli('agent', '--listen', a.address)).stderr).toContain('newer version');
           a.install(thisBuild);

@@ -42,8 +42,8 @@ it('carries over members, blocks and live addresses', { timeout: 900_000 }, asyn
       agents.push(agent);
     },
     async after(step, node) {
-      if (step === 2) await workload.start(node, 1);
-      if (step === 3) await until('the first agent answers', () => agents[0]?.status());
+      if (step === 1) await workload.start(node, 1);
+      if (step === 2) await until('the first agent answers', () => agents[0]?.status());
     },
   });
 

@@ -5,7 +5,6 @@ import { type Result, refuse } from '@hedgerow/core';
 import { nodeOptions } from '../../config/index.ts';
 import type { Division, ExportPlan, Imported, NodeExport, Places } from '../../legacy/index.ts';
 import { fileErrorText } from '../../report/index.ts';
-import { agentCommand } from '../agentCommand.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { placeFile } from '../placeFile.ts';
@@ -75,7 +74,7 @@ function isDry({ command }: CommandContext): boolean {
 
 function sayDone(context: CommandContext): Result<unknown> {
   const message =
-    `This node is imported already. Start it with "${agentCommand(context.command)}" unless it runs; ` +
+    'This node is imported already. Start its agent with the options that it had, unless it runs; ' +
     '"hedgerow token create" then makes a token for the other nodes. Nothing was changed.';
   return say(context, { changed: false, message }, (told) => told.message);
 }
@@ -105,7 +104,7 @@ async function exportStep(context: CommandContext, file: string): Promise<Result
 function exportText({ exported, addresses }: ExportPlan): string {
   const { name, member, cluster, blocks, members } = exported;
   const others = members.filter((each) => !each.isGone && each.member !== member);
-  return `${name || member} of the cluster ${cluster}: ${addresses} live addresses in ${blocks.length} blocks.
+  return `${name || member} of the cluster ${cluster}: ${usageText(addresses, blocks.length)}.
 Other members: ${others.map((each) => each.name || each.member).join(', ') || 'none'}.
 After the export, no agent of 623671a starts on this node again, and only the plugin of this version works here.`;
 }
@@ -139,7 +138,7 @@ async function foundStep(
     context,
     { ...answer, authorityKey, token: token.value },
     (each) => `${divisionText(each)}
-${importedText(context, each)}
+${importedText(each)}
 Keep ${authorityKey} in a safe place, off this machine: it admits and revokes members.
 Then, on every other node within 24 h: hedgerow import 623671a TOKEN --yes, with the token on the next line (keep it secret)
 ${each.token}`,
@@ -181,14 +180,15 @@ async function joinStep(context: CommandContext): Promise<Result<unknown>> {
   return say(context, { ...node.value, changed: !isDry(context) }, (each) =>
     isDry(context)
       ? `${each.name || each.member} is ready to join.\n${notYet}`
-      : importedText(context, each),
+      : importedText(each),
   );
 }
 
-function importedText(
-  { command }: CommandContext,
-  { name, member, addresses, blocks }: Imported,
-): string {
-  return `${name || member} is imported, with ${addresses} live addresses in ${blocks} blocks.
-Start its agent with the options that it had: ${agentCommand(command)}`;
+function importedText({ name, member, addresses, blocks }: Imported): string {
+  return `${name || member} is imported, with ${usageText(addresses, blocks)}.
+Start its agent as before, with all the options that it had.`;
+}
+
+function usageText(addresses: number, blocks: number): string {
+  return `${addresses} live ${addresses === 1 ? 'address' : 'addresses'} in ${blocks} ${blocks === 1 ? 'block' : 'blocks'}`;
 }
