@@ -11,7 +11,7 @@ export async function until<T>(
   look: () => T | false | undefined | Promise<T | false | undefined>,
   timeoutMs = 120_000,
 ): Promise<T> {
-  const deadlineMs = performance.now() + timeoutMs;
+  const beganMs = performance.now();
   let why = '';
   for (;;) {
     try {
@@ -21,7 +21,9 @@ export async function until<T>(
     } catch (error) {
       why = `: ${(error as Error).message}`;
     }
-    if (performance.now() > deadlineMs) throw new Error(`waited in vain until ${what}${why}`);
-    await sleep(15);
+    const waitedMs = performance.now() - beganMs;
+    if (waitedMs > timeoutMs) throw new Error(`waited in vain until ${what}${why}`);
+    // A look costs the agent under test CPU time, so a long wait looks less often.
+    await sleep(Math.min(200, Math.max(15, waitedMs / 10)));
   }
 }
