@@ -43,7 +43,7 @@ const KINDS: readonly Kind[] = [
     options: { isolate: false, maxWorkers: 3 },
   },
   // These start agents, plugins and runtimes, and spend much of their time waiting for them.
-  { name: 'processes', patterns: ['**'], options: { maxWorkers: 3 } },
+  { name: 'processes', patterns: ['**'], options: { maxWorkers: 4 } },
 ];
 
 const files: readonly string[] = testFiles(process.env['TEST_TIER']);

@@ -9,6 +9,7 @@ const PATTERNS = {
   soak: [
     '**/*.soak.test.ts',
     'tests/model/register/*.test.ts',
+    'tests/system/crash.test.ts',
     'tests/sim/{apart,deadMembers,generated,guide,hubs,longLived,newcomer,partialMesh}.test.ts',
     'tests/sim/{quarantine,regressions*,replaced,replica,scattered,unforgotten,wiped}.test.ts',
   ],
@@ -16,7 +17,7 @@ const PATTERNS = {
     '**/*.system.test.ts',
     'tests/{browser,callers,conformance,kubernetes,network,packages,redteam}/**',
     'tests/cni/{arm64,fileSystems,interrupted,upheaval}.test.ts',
-    'tests/system/{crash,demo,diskFull,monitoring}.test.ts',
+    'tests/system/{authorities,demo,diskFull,forgotten,lifecycle,monitoring,revoked}.test.ts',
   ],
 };
 
