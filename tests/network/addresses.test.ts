@@ -89,7 +89,8 @@ describe.skipIf(blocked)('hosts whose addresses nobody names', () => {
     await cutOff(c, moved);
     await c.node.join(token);
     await c.start();
-    await untilMisses(at(1).agent, (await c.agent.status()).member);
+    const { member } = await until('c answers', () => c.agent.status());
+    await untilMisses(at(1).agent, member);
     await untilMisses(c.agent, (await at(1).agent.status()).member);
   });
 });

@@ -13,7 +13,7 @@ export const typed = {
   others: 'On every other machine',
   look: 'Then, on any of them:',
   archive: '## Any other Linux',
-  upgrade: 'One machine after the other',
+  upgrade: 'Upgrade one node at a time',
   remove: '## Remove',
 } as const;
 
