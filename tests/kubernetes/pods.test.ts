@@ -168,7 +168,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
       expect(readdirSync(folder)).toEqual(['05-hedgerow.conflist']);
       const network = JSON.parse(readFileSync(`${folder}/05-hedgerow.conflist`, 'utf8'));
       // Debian 12 has plugins that know 1.0.0, and later releases such as know 1.1.0.
-      const options = { env: { CNI_COMMAND: 'VERSION' }, input: '{"cniVersion":"1.0.0"}' };
+      // They read no input for VERSION, so writing some would race with their exit.
+      const options = { env: { CNI_COMMAND: 'VERSION' } };
       const known = JSON.parse(`${execFileSync(alder.path('opt/cni/bin/ptp'), options)}`);
       expect(network.cniVersion).toBe(known.supportedVersions.at(-1));
     });
