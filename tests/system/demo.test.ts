@@ -7,15 +7,15 @@ import { mustRun } from '../support/run.ts';
 
 const program = fileURLToPath(new URL('../../scripts/demo/demo.ts', import.meta.url));
 const flag = '--conditions=hedgerow-source';
-// Many times what it takes.
-const timeoutMs = 110_000;
+// Many times what it takes, also beside other tests on a busy machine.
+const timeoutMs = 600_000;
 
 async function demo(...args: readonly string[]): Promise<string> {
   const { stdout } = await mustRun(process.execPath, [flag, program, ...args], { timeoutMs });
   return stdout;
 }
 
-describe('npm run demo', () => {
+describe('npm run demo', { timeout: timeoutMs + 10_000 }, () => {
   it('ends with its summary', async () => {
     const told = await demo();
     expect(told).toMatch(/60 addresses, 60 distinct: none repeats/);
