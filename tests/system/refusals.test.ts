@@ -197,6 +197,10 @@ describe('join refuses', () => {
     token = await node.init(pool);
   });
 
+  it('a state directory that is in use with code 1, before it reads the token', async () => {
+    expectRefused(await node.cli('join', 'x'), /is in use/);
+  });
+
   async function newcomer(): Promise<TestNode> {
     return createNode(cleanup, home, 'b');
   }

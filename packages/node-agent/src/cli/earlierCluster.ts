@@ -56,11 +56,12 @@ export function checkBeforeInit({ config, command }: Place, pools: readonly Pool
 
 /**
  * Refuses the token of any cluster but the one that made this machine's live allocations. A token does not list the pools, so
- * overlap cannot be checked here. Codes: `live-addresses`, `run-directory`, and those of `decodeToken`.
+ * overlap cannot be checked here. Codes: `live-addresses`, `run-directory`.
  */
 export function checkBeforeJoin({ config, command }: Place, token: string): Result<void> {
   const read = decodeToken(token);
-  if (!read.ok) return read;
+  // The join itself refuses a malformed token, after it has looked at the state directory.
+  if (!read.ok) return ok(undefined);
   const earlier = earlierCluster(config.run);
   if (isExempt({ config, command }) || earlier === read.value.invitation.network)
     return ok(undefined);
