@@ -53,8 +53,10 @@ describe.skipIf(requires({ release: '45f18412' }))('a migration and the release 
       );
     });
     expect(refused.pools[0]?.holdings).toEqual([]);
-    // The announcement of alder is in the same log as its statements.
-    expect(refused.peers).toMatchObject([{ name: 'alder', connected: true }]);
+    // alder's announcement is in the same log as its statements, and can arrive after the refusal.
+    await expect
+      .poll(async () => (await statusOfOld()).peers)
+      .toMatchObject([{ name: 'alder', connected: true }]);
     const begun = await until('the old agent answers', async () => {
       const taken = await alder.migrate({ pool, step: 'begin' });
       return !taken.ok && taken.error.code !== 'unconfirmed' && taken.error;
