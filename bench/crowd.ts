@@ -103,7 +103,7 @@ function draw(name: string, title: string, unit: string, valueIn: (each: Formed)
   }));
   const file = fileURLToPath(new URL(`../docs/images/${name}.svg`, import.meta.url));
   if (values.write) writeFileSync(file, plot(title, unit, lines));
-  section.print(`![${title}](images/${name}.svg)\n`);
+  section.print(`![${title}](../images/${name}.svg)\n`);
 }
 
 const section = createSection('A crowd that joins at once, simulated');

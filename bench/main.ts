@@ -48,7 +48,7 @@ const names = Object.keys(parts);
 const help = `Usage: npm run bench [-- --write] [--only ${names.join('|')}] [options of that one]
 
 Measures, and prints tables; on the way it says on standard error how far it is.
-  --write   leaves what was measured in docs/BENCHMARKS.md; what was not measured stays as it is there
+  --write   leaves what was measured in docs/reference/benchmarks.md; what was not measured stays as it is there
   --only    one of:
 ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).join('\n')}
 Options of cni: --runs 200, --held 0,1000,10000

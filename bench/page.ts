@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
-const path = fileURLToPath(new URL('../docs/BENCHMARKS.md', import.meta.url));
+const path = fileURLToPath(new URL('../docs/reference/benchmarks.md', import.meta.url));
 
 /** A section in the making: printed as it grows, and written into the page when asked to. */
 export interface Section {

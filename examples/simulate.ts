@@ -1,4 +1,4 @@
-// Hedgerow's simulated cluster from outside: a workload and a promise of one's own, under faults. docs/HARNESS.md explains
+// Hedgerow's simulated cluster from outside: a workload and a promise of one's own, under faults. docs/how-to/simulator.md explains
 // it. Run it with `npm run example -- simulate`.
 import {
   allCheckers,

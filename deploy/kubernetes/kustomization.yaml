@@ -1,4 +1,4 @@
-# kubectl apply -k deploy/kubernetes: see docs/KUBERNETES.md.
+# kubectl apply -k deploy/kubernetes: see docs/how-to/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: hedgerow

@@ -13,7 +13,7 @@ export interface Page {
   untyped(): readonly string[];
 }
 
-/** `name`: as in docs/, `DOCKER.md`. */
+/** `name`: as in docs/, `how-to/docker.md`. */
 export function openPage(name: string): Page {
   const text = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
   const scripts = Array.from(

@@ -1,4 +1,4 @@
-// Hosts on one link, each with an agent, a driver and a dockerd of its own, set up as docs/DOCKER.md says.
+// Hosts on one link, each with an agent, a driver and a dockerd of its own, set up as docs/how-to/docker.md says.
 
 import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
@@ -17,8 +17,8 @@ import { debian13, debian13Root } from './debian13.ts';
 import { openPage, type Page, poolsOn } from './docPage.ts';
 import { layRootfs } from './setting.ts';
 
-/** docs/DOCKER.md. */
-export const page: Page = openPage('DOCKER.md');
+/** docs/how-to/docker.md. */
+export const page: Page = openPage('how-to/docker.md');
 
 /** Why this machine's Docker is on all hosts; undefined where some have that of Debian 13. */
 export const whyNoDebian13 = requires(debian13);

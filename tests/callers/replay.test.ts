@@ -13,7 +13,7 @@ import { pageNetwork } from './page.ts';
 import { createSetting, heldBy, needed, pluginDir, type Setting } from './setting.ts';
 
 const binaries = [...needed, 'ptp', 'iptables'];
-const withPorts = JSON.parse(openPage('NOMAD.md').file('/opt/cni/config/pods.conflist'));
+const withPorts = JSON.parse(openPage('how-to/nomad.md').file('/opt/cni/config/pods.conflist'));
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('calls, replayed', () => {
   let cleanup: Cleanup;

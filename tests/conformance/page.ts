@@ -10,7 +10,7 @@ const HEAD = `# Conformance of CNI IPAM plugins
 
 This page is written by \`npm run conformance\`; a test holds it to what a run yields.
 
-The suite in [tests/conformance](../tests/conformance) takes any IPAM plugin as a black box: it runs the executable as a container
+The suite in [tests/conformance](../../tests/conformance) takes any IPAM plugin as a black box: it runs the executable as a container
 runtime would, and checks what the [specification of CNI](https://github.com/containernetworking/cni/blob/spec-v1.1.0/SPEC.md)
 says, rule by rule. A rule is
 
@@ -32,11 +32,11 @@ node tests/conformance/main.ts --plugin /opt/cni/bin/my-ipam --config my-ipam.js
 
 \`my-ipam.json\` may be a network configuration as you give it to a runtime, with its \`ipam\`: then the contract is checked, and
 nothing that must be claimed. To claim more, make it an object with the configuration in \`network\`, and in \`claims\` what
-[claims.ts](../tests/conformance/claims.ts) names. \`{state}\` stands for a fresh directory, wherever it occurs. \`prepare\` and \`remove\` are
+[claims.ts](../../tests/conformance/claims.ts) names. \`{state}\` stands for a fresh directory, wherever it occurs. \`prepare\` and \`remove\` are
 programs with their arguments that run before and after each rule; \`netns\` is the
 network namespace to name, if it must exist; \`age\` makes what is held look old, for a GC that spares what is new. Addresses that
-are freed must be usable at once: switch a rest time off. Two examples: [hostLocal.json](../tests/conformance/subjects/hostLocal.json) and
-[static.json](../tests/conformance/subjects/static.json).
+are freed must be usable at once: switch a rest time off. Two examples: [hostLocal.json](../../tests/conformance/subjects/hostLocal.json) and
+[static.json](../../tests/conformance/subjects/static.json).
 
 \`--only del,gc\` chooses groups or single rules, \`--json\` prints the outcomes for a program. The exit status is 1 when a **must** is
 broken.

@@ -1,4 +1,4 @@
-// What deploy/kubernetes has is what Kubernetes takes, and what docs/KUBERNETES.md says of it is there.
+// What deploy/kubernetes has is what Kubernetes takes, and what docs/how-to/kubernetes.md says of it is there.
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ const root = join(deploy, '../..');
 const { version } = JSON.parse(
   readFileSync(join(root, 'packages/node-agent/package.json'), 'utf8'),
 );
-const page = readFileSync(join(root, 'docs/KUBERNETES.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/how-to/kubernetes.md'), 'utf8');
 
 describe.skipIf(requires({ binaries: ['kubectl'] }))('deploy/kubernetes', () => {
   let manifests: readonly Manifest[];

@@ -1,5 +1,5 @@
-// The packages on machines that have a C library, a shell, `rm` and nothing else: there the lines of docs/INSTALL.md and
-// docs/UPGRADE.md are typed. With WHOLE_DEBIAN=1 the first of them is a Debian 12 as debootstrap makes it, with its apt.
+// The packages on machines that have a C library, a shell, `rm` and nothing else: there the lines of docs/how-to/install.md and
+// docs/how-to/upgrade.md are typed. With WHOLE_DEBIAN=1 the first of them is a Debian 12 as debootstrap makes it, with its apt.
 
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-// The commands that docs/INSTALL.md and docs/UPGRADE.md tell their readers to type.
+// The commands that docs/how-to/install.md and docs/how-to/upgrade.md tell their readers to type.
 
 import { readFileSync } from 'node:fs';
 
@@ -11,7 +11,7 @@ export interface Block {
 }
 
 /** Pages whose commands are run. */
-export const pages = ['INSTALL.md', 'UPGRADE.md'] as const;
+export const pages = ['how-to/install.md', 'how-to/upgrade.md'] as const;
 
 /** All blocks of a page. */
 export function blocksOf(page: (typeof pages)[number]): readonly Block[] {

@@ -1,4 +1,4 @@
-// What docs/INSTALL.md and docs/UPGRADE.md say, typed on two machines: one gets the Debian package, the other the archive.
+// What docs/how-to/install.md and docs/how-to/upgrade.md say, typed on two machines: one gets the Debian package, the other the archive.
 
 import { existsSync, lstatSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,16 +23,16 @@ const units = 'lib/systemd/system/hedgerow.service';
 
 /** Both machines become members of one cluster, whose containers get different addresses. */
 export async function install(debian: Machine, other: Machine): Promise<void> {
-  const token = await typeAll(debian, commandsAfter('INSTALL.md', typed.first));
-  await typeAll(other, commandsAfter('INSTALL.md', typed.archive));
-  const [, ...further] = commandsAfter('INSTALL.md', typed.others);
+  const token = await typeAll(debian, commandsAfter('how-to/install.md', typed.first));
+  await typeAll(other, commandsAfter('how-to/install.md', typed.archive));
+  const [, ...further] = commandsAfter('how-to/install.md', typed.others);
   await typeAll(other, further, token);
   // Only a machine with systemd can have it started at each boot.
   const [helper, link] = ['usr/bin/deb-systemd-helper', `${wanted}/hedgerow.service`].map((path) =>
     lstatSync(join(debian.root, path), { throwIfNoEntry: false }),
   );
   expect(link === undefined).toBe(helper === undefined);
-  const [status = '', members = ''] = commandsAfter('INSTALL.md', typed.look);
+  const [status = '', members = ''] = commandsAfter('how-to/install.md', typed.look);
   expect((await debian.type(status)).stdout).toContain('ready');
   expect((await other.type(members)).stdout.match(/12D3KooW/g)?.length).toBeGreaterThanOrEqual(2);
   expect((await debian.type('/usr/lib/netavark/hedgerow info')).stdout).toContain('api_version');
@@ -47,10 +47,10 @@ export async function install(debian: Machine, other: Machine): Promise<void> {
 export async function upgradeAndRemove(debian: Machine): Promise<void> {
   const options = join(debian.root, 'etc/hedgerow/config.yaml');
   writeFileSync(options, `${readFileSync(options, 'utf8')}name: alder\n`);
-  await typeAll(debian, commandsAfter('UPGRADE.md', typed.upgrade));
+  await typeAll(debian, commandsAfter('how-to/upgrade.md', typed.upgrade));
   expect(readFileSync(options, 'utf8')).toContain('\nname: alder\n');
   expect((await call(debian, '/opt/cni/bin/hedgerow-ipam', 'DEL')).ok).toBe(true);
-  const [leave = '', purge = ''] = commandsAfter('UPGRADE.md', typed.remove);
+  const [leave = '', purge = ''] = commandsAfter('how-to/upgrade.md', typed.remove);
   expect((await debian.type(leave)).stdout).toContain('This node has left');
   expect(await debian.untilEnded()).toBe(0);
   const { stdout, stderr } = await debian.type(purge);

@@ -1,4 +1,4 @@
-// Every program in docs/HARNESS.md runs, and prints what stands below it, but for numbers and lines of histories: these change
+// Every program in docs/how-to/simulator.md runs, and prints what stands below it, but for numbers and lines of histories: these change
 // with the protocol. `UPDATE_GUIDE=1` writes them anew; then read the diff.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -6,7 +6,7 @@ import { allFaultEvents, faultTable } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { mustRun } from '../support/run.ts';
 
-const path = fileURLToPath(new URL('../../docs/HARNESS.md', import.meta.url));
+const path = fileURLToPath(new URL('../../docs/how-to/simulator.md', import.meta.url));
 const guide = readFileSync(path, 'utf8');
 /** Many times what one takes alone. */
 const timeoutMs = 240_000;

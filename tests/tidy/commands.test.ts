@@ -74,7 +74,7 @@ it('pages name every `npm run` that is there, in CONTRIBUTING.md, and no other',
   const pages = [
     'README.md',
     'CONTRIBUTING.md',
-    ...globSync('{docs,packages/*}/*.md', { cwd: root }),
+    ...globSync(['docs/**/*.md', 'packages/*/*.md'], { cwd: root }),
   ];
   expect(pages.flatMap(namedIn).filter((name) => !there.includes(name))).toEqual([]);
   // `npm test` is the one that needs no `run`.

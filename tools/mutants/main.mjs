@@ -1,5 +1,5 @@
 // `npm run mutants`: changes core's code in small ways and looks whether the tests beside it notice. Writes
-// the counts to docs/simulation/mutationScore.json and its table into docs/SIMULATION.md.
+// the counts to docs/simulation/mutationScore.json and its table into docs/reference/simulation.md.
 //
 //   npm run mutants                           all folders
 //   npm run mutants -- ownership --fresh      one folder, forgetting earlier runs
@@ -15,7 +15,7 @@ import { countsOf, least, scoreOf, survivors } from './score.mjs';
 
 const FOLDERS = ['entries', 'ownership', 'estate', 'register'];
 const SCORES = 'docs/simulation/mutationScore.json';
-const PAGE = 'docs/SIMULATION.md';
+const PAGE = 'docs/reference/simulation.md';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -27,7 +27,7 @@ const dns = { nameservers: ['10.1.0.53'], search: ['example.com'] };
 export const hedgerow: Subject = {
   name: 'hedgerow-ipam',
   plugin: fileURLToPath(new URL('../../../dist/bin/hedgerow-ipam', import.meta.url)),
-  documentation: '[CNI reference](reference/cni.md)',
+  documentation: '[CNI reference](cni.md)',
   notes:
     'its GC spares what is younger than a minute, so the set-up makes what is held look older; ' +
     'its STATUS fails on a full node only when `notReadyWhenFull` is set, as it is where that is checked; ' +

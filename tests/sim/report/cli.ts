@@ -1,4 +1,4 @@
-// Measures and writes docs/SIMULATION.md: `npm run sim:report --minutes 10`. What became of the mutants is read from
+// Measures and writes docs/reference/simulation.md: `npm run sim:report --minutes 10`. What became of the mutants is read from
 // docs/simulation/mutants.json, which `npm run sim:mutants --record` writes.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -32,7 +32,7 @@ const swarm =
 const lies = JSON.parse(readFileSync(join(docs, 'simulation/lies.json'), 'utf8')) as Lies;
 // With `--keep` the run alone is written anew: speeds and convergence stay as they were measured.
 if (values.keep) {
-  const path = join(docs, 'SIMULATION.md');
+  const path = join(docs, 'reference/simulation.md');
   writeFileSync(path, withSwarm(readFileSync(path, 'utf8'), swarm, lies));
   process.exit();
 }
@@ -50,5 +50,5 @@ const codeMutants = JSON.parse(
 ) as CodeScore;
 mkdirSync(join(docs, 'simulation'), { recursive: true });
 const page = pageOf({ swarm, lies, speeds, costs, convergence, mutants, codeMutants });
-writeFileSync(join(docs, 'SIMULATION.md'), page);
+writeFileSync(join(docs, 'reference/simulation.md'), page);
 writeFileSync(join(docs, 'simulation/convergence.svg'), pictureOf(convergence));

@@ -1,4 +1,4 @@
-// The part of docs/SIMULATION.md about mutants of core's code, out of what `npm run mutants` counted.
+// The part of docs/reference/simulation.md about mutants of core's code, out of what `npm run mutants` counted.
 
 /** What became of the mutants of one folder of core. */
 interface FolderScore {

@@ -1,5 +1,5 @@
 // Counts how often each kind of lie was told to honest members, all checkers looking on: `node -C hedgerow-source
-// tests/sim/report/lies.ts --each 100000`, and writes docs/simulation/lies.json and its section of docs/SIMULATION.md. What is said may be wrong in every message
+// tests/sim/report/lies.ts --each 100000`, and writes docs/simulation/lies.json and its section of docs/reference/simulation.md. What is said may be wrong in every message
 // that a member can send. What it signs is well signed.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -43,6 +43,6 @@ function record(): void {
   };
   const docs = join(dirname(fileURLToPath(import.meta.url)), '../../../docs');
   writeFileSync(join(docs, 'simulation/lies.json'), `${JSON.stringify(lies, undefined, 2)}\n`);
-  const page = join(docs, 'SIMULATION.md');
+  const page = join(docs, 'reference/simulation.md');
   writeFileSync(page, withSection(readFileSync(page, 'utf8'), liesSection(lies)));
 }

@@ -1,4 +1,4 @@
-// What docs/SIMULATION.md says of lies.
+// What docs/reference/simulation.md says of lies.
 import { faultTable } from '@hedgerow/core/testing';
 import { table } from './table.ts';
 

@@ -1,4 +1,4 @@
-// docs/SIMULATION.md out of what was measured. No number here is written by hand.
+// docs/reference/simulation.md out of what was measured. No number here is written by hand.
 import { faultNames, faultTable, isSpecial } from '@hedgerow/core/testing';
 import { type CodeScore, codeMutantsSection } from './codeMutants.ts';
 import type { Convergence } from './convergence.ts';
@@ -27,8 +27,8 @@ export function pageOf(measured: Measured): string {
   return [
     '# The simulated cluster',
     '',
-    'Written by `npm run sim:report`; every number is measured. How to run it: [CONTRIBUTING](../CONTRIBUTING.md). What the',
-    'numbers S1 to L4 mean: [invariants](explanation/guarantees.md#invariants).',
+    'Written by `npm run sim:report`; every number is measured. How to run it: [CONTRIBUTING](../../CONTRIBUTING.md). What the',
+    'numbers S1 to L4 mean: [invariants](../explanation/guarantees.md#invariants).',
     '',
     ...runSection(swarm),
     ...liesSection(measured.lies),
@@ -148,7 +148,7 @@ function convergenceSection({ convergence }: Measured): readonly string[] {
     'Everybody is connected to everybody here, and a message travels for 0.5 to 2.5 ms: hops of a real gossip mesh are not in',
     'these times. What a loss leaves behind is found by comparing hashes with one peer every half minute or so.',
     '',
-    '![convergence time against cluster size](simulation/convergence.svg)',
+    '![convergence time against cluster size](../simulation/convergence.svg)',
     '',
     table(
       ['nodes', 'measured', 'records', 'median', 'worst'],

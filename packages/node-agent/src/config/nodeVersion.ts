@@ -9,6 +9,6 @@ export function unsupportedNode(version: string): string | undefined {
   if (major >= 24 || (major === 22 && minor >= 18)) return undefined;
   return (
     `needs Node 22.18 or later (but not 23), and this is ${version}. Install Node 24, or use the npm package ` +
-    '"hedgerow", whose programs bring their own Node (see docs/INSTALL.md). Nothing was changed.'
+    '"hedgerow", whose programs bring their own Node (see docs/how-to/install.md). Nothing was changed.'
   );
 }

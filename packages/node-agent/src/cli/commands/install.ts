@@ -178,7 +178,7 @@ function readProgram(name: keyof typeof programs): Result<Uint8Array> {
   const which = name === 'hedgerow' ? 'driver for Podman' : name;
   return refuse(
     'install',
-    `There is no ${which} beside this program: @hedgerow/node-agent does not include it. Install the npm package "hedgerow" or a system package (see docs/INSTALL.md).`,
+    `There is no ${which} beside this program: @hedgerow/node-agent does not include it. Install the npm package "hedgerow" or a system package (see docs/how-to/install.md).`,
   );
 }
 
