@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { must } from '@hedgerow/core';
-import { askAgent } from '../../packages/node-agent/src/api/index.ts';
+import { callAgent } from '../../packages/node-agent/src/api/index.ts';
 import type { MigrationReport } from '../../packages/node-agent/src/report/index.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
@@ -130,8 +130,7 @@ function machineOf(name: string, host: PrivateHost, node: TestNode): Machine {
       await remove(conf, id);
       return undefined;
     },
-    migration: async () =>
-      must(await askAgent<readonly MigrationReport[]>(node.place.runDir, '/v1/migrations'))[0],
+    migration: async () => must(await callAgent(node.place.runDir, 'GET /v1/migrations'))[0],
   };
 }
 

@@ -14,7 +14,7 @@ import { type ClusterState, rangesIn, readCluster } from './fence.ts';
 import { isReserved, planSteps, poolOf } from './plan.ts';
 import type { Foreign, Plan, PoolRange, Site, Source } from './types.ts';
 
-/** Codes of its plan: `engine`, `unknown`, `other-ipam`, `blind`, `io`, and those of `askAgent`. */
+/** Codes of its plan: `engine`, `unknown`, `other-ipam`, `blind`, `io`, and those of `callAgent`. */
 export function dockerSource(site: Site, engine: string, name: string): Source {
   return {
     ranges: 'unknown',

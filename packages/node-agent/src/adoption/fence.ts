@@ -1,7 +1,7 @@
 /** What an import asks of the agent: the pools, their migrations, and the steps that change the fence. */
 import { ok, type Result } from '@hedgerow/core';
 import { covers, formatPrefix, overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { askAgent } from '../api/index.ts';
+import { callAgent } from '../api/index.ts';
 import type { MigrationReport, MigrationStep, PoolReport } from '../report/index.ts';
 import type { PoolRange, Site } from './types.ts';
 
@@ -11,11 +11,11 @@ export interface ClusterState {
   readonly migrations: readonly MigrationReport[];
 }
 
-/** Codes: those of `askAgent`. */
+/** Codes: those of `callAgent`. */
 export async function readCluster({ runDir }: Site): Promise<Result<ClusterState>> {
-  const pools = await askAgent<readonly PoolReport[]>(runDir, '/v1/pools');
+  const pools = await callAgent(runDir, 'GET /v1/pools');
   if (!pools.ok) return pools;
-  const migrations = await askAgent<readonly MigrationReport[]>(runDir, '/v1/migrations');
+  const migrations = await callAgent(runDir, 'GET /v1/migrations');
   return migrations.ok ? ok({ pools: pools.value, migrations: migrations.value }) : migrations;
 }
 
@@ -25,7 +25,7 @@ export async function migrate(
   steps: readonly MigrationStep[],
 ): Promise<Result<void>> {
   for (const step of steps) {
-    const taken = await askAgent<MigrationReport>(runDir, '/v1/migrations', step);
+    const taken = await callAgent(runDir, 'POST /v1/migrations', step);
     if (!taken.ok) return taken;
   }
   return ok(undefined);

@@ -21,7 +21,7 @@ export interface CniNetwork {
   readonly options: ReadOptions;
 }
 
-/** Codes of its plan: `blind`, those of the readers, of `Allocator` and of `askAgent`. */
+/** Codes of its plan: `blind`, those of the readers, of `Allocator` and of `callAgent`. */
 export function cniSource(site: Site, network: CniNetwork): Source {
   return {
     ranges: network.allocator === 'host-local' ? 'per-node' : 'shared',

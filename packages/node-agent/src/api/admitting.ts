@@ -1,7 +1,15 @@
 /** Operations on tokens and members. What an authority signs comes signed: its key never gets to the agent. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import { maxTokenTtlMs } from '../token/index.ts';
+import type {
+  AuthoritiesPlan,
+  AuthoritiesReport,
+  KeyChangeReport,
+  MemberReport,
+  RevocationPlan,
+  TokenReport,
+} from '../report/index.ts';
+import { maxTokenTtlMs, type TokenWish } from '../token/index.ts';
 import {
   authoritiesPlanSchema,
   authoritiesSchema,
@@ -9,12 +17,13 @@ import {
   membersSchema,
   revocationSchema,
   role,
+  type TokenAnswer,
   tokenReportSchema,
   tokenSchema,
   tokensSchema,
 } from './admittingSchemas.ts';
 import { base64, bytesOf } from './base64.ts';
-import { nothing, type Operation, operation } from './operation.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
 const member = z.string().min(1).max(253);
 const tokenWish = z.strictObject({
@@ -30,13 +39,33 @@ const tokenWish = z.strictObject({
   prepared: z.strictObject({ signed: base64, bearer: base64.exactOptional() }).exactOptional(),
 });
 
-/** See `Operation`. */
-export const admitting: readonly Operation[] = [
-  operation({
+/** The body of `POST /v1/tokens`. */
+export interface TokenRequest extends Omit<TokenWish, 'ttlMs'> {
+  readonly ttlSeconds?: number;
+  readonly prepared?: { readonly signed: string; readonly bearer?: string };
+}
+
+/** The routes for tokens, members and keys. */
+export interface AdmittingRoutes {
+  'POST /v1/tokens': Route<TokenRequest, TokenAnswer>;
+  'GET /v1/tokens': Route<Nothing, readonly TokenReport[]>;
+  'POST /v1/tokens/revoke': Route<{ readonly id: string }, TokenReport>;
+  'GET /v1/members': Route<Nothing, readonly MemberReport[]>;
+  'GET /v1/members/revocation': Route<{ readonly member: string }, RevocationPlan>;
+  'GET /v1/authorities': Route<Nothing, AuthoritiesReport>;
+  'GET /v1/authorities/vote': Route<
+    { readonly keys: string; readonly voter: string },
+    AuthoritiesPlan
+  >;
+  'POST /v1/key': Route<{ readonly end?: boolean; readonly force?: boolean }, KeyChangeReport>;
+  'POST /v1/members': Route<{ readonly entries: readonly string[] }, Nothing>;
+}
+
+/** Their handlers. */
+export const admitting: Handlers<AdmittingRoutes> = {
+  'POST /v1/tokens': {
     id: 'createToken',
-    method: 'POST',
-    path: '/v1/tokens',
-    summary: 'Make a join token',
+    summary: 'Create a join token',
     input: tokenWish,
     output: tokenSchema,
     run(agent, { ttlSeconds, prepared, ...wish }) {
@@ -52,80 +81,64 @@ export const admitting: readonly Operation[] = [
       );
       return token.ok ? ok({ token: token.value }) : token;
     },
-  }),
-  operation({
+  },
+  'GET /v1/tokens': {
     id: 'listTokens',
-    method: 'GET',
-    path: '/v1/tokens',
-    summary: 'Join tokens that were made or used at this node, and who joined by them',
+    summary: 'Tokens created or used on this node, and the members that joined with them',
     input: nothing,
     output: tokensSchema,
     run: (agent) => agent.tokens(),
-  }),
-  operation({
+  },
+  'POST /v1/tokens/revoke': {
     id: 'revokeToken',
-    method: 'POST',
-    path: '/v1/tokens/revoke',
-    summary: 'Let nobody in by a token at this node any more',
+    summary: 'Revoke a token on this node',
     input: z.strictObject({ id: member }),
     output: tokenReportSchema,
     run: (agent, { id }) => agent.revokeToken(id),
-  }),
-  operation({
+  },
+  'GET /v1/members': {
     id: 'listMembers',
-    method: 'GET',
-    path: '/v1/members',
-    summary: 'All members of the cluster, with their roles and who admitted them',
+    summary: 'All members, with their roles and sponsors',
     input: nothing,
     output: membersSchema,
     run: (agent) => ok(agent.members()),
-  }),
-  operation({
+  },
+  'GET /v1/members/revocation': {
     id: 'getRevocation',
-    method: 'GET',
-    path: '/v1/members/revocation',
-    summary: 'What an authority signs to take a member out',
+    summary: 'What an authority signs to revoke a member',
     input: z.strictObject({ member }),
     output: revocationSchema,
     run: (agent, wish) => agent.planRevocation(wish.member),
-  }),
-  operation({
+  },
+  'GET /v1/authorities': {
     id: 'listAuthorities',
-    method: 'GET',
-    path: '/v1/authorities',
-    summary: 'Whose keys say who is a member',
+    summary: 'The authority keys',
     input: nothing,
     output: authoritiesSchema,
     run: (agent) => ok(agent.authorities()),
-  }),
-  operation({
+  },
+  'GET /v1/authorities/vote': {
     id: 'getVote',
-    method: 'GET',
-    path: '/v1/authorities/vote',
     summary: 'What an authority signs to vote for the next authorities',
     input: z.strictObject({ keys: z.string().max(1024), voter: member }),
     output: authoritiesPlanSchema,
     run: (agent, { keys, voter }) => agent.planAuthorities(keys.split(','), voter),
-  }),
-  operation({
+  },
+  'POST /v1/key': {
     id: 'changeKey',
-    method: 'POST',
-    path: '/v1/key',
-    summary: 'Give all members a new pre-shared key, or end the one before it',
+    summary: 'Rotate the pre-shared key, or retire the previous one',
     input: z.strictObject({ end: z.boolean().exactOptional(), force: z.boolean().exactOptional() }),
     output: keyChangeSchema,
     run: (agent, { end, force }) => agent.changeKey(end, force),
-  }),
-  operation({
+  },
+  'POST /v1/members': {
     id: 'publishMembership',
-    method: 'POST',
-    path: '/v1/members',
-    summary: 'Publish what an authority signed about members, pools or disputes',
+    summary: 'Publish signed entries about members, pools or disputes',
     input: z.strictObject({ entries: z.array(base64).min(1).max(1000) }),
     output: nothing,
     run(agent, { entries }) {
       const published = agent.publishMembership(entries.map(bytesOf));
       return published.ok ? ok({}) : published;
     },
-  }),
-];
+  },
+};

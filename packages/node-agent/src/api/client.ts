@@ -1,31 +1,54 @@
-/** Asks the agent of this node. Light on purpose: commands that only ask start fast. */
+/** The typed client of the local API. It imports only the types of the operations, so commands load neither the server nor its schemas. */
 import { request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { readAgentFile } from '@hedgerow/core/claims';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { layoutIn } from '@hedgerow/core/internal/layouts';
-import { version } from '../report/index.ts';
+import { type JournalEntry, version } from '../report/index.ts';
 import { nodeFiles, ordinaryReasons } from '../rundir/index.ts';
-import { apiSocketPath } from './handle.ts';
+import { apiSocketPath, streamPath } from './handle.ts';
 import { agentLacks, agentOf623671a, agentOfVersion, isOf623671a } from './olderAgent.ts';
+import type { Routes } from './operations.ts';
 
 const timeoutMs = 10_000;
 
 /** What the agent of 623671a answers in the shape of today. It would misread other requests, or ignore some of their fields. */
-const sharedWith623671a = /^\/v1\/(map|addresses|address|address\/release|gc|leave)(\?|$)/;
+const sharedWith623671a = /^\/v1\/(map|addresses|address|address\/release|gc|leave)$/;
 
-/** One question. `body` makes it a POST. Refusals: `agent-down`, `agent`, `agent-version`, and what the agent refuses. */
-export async function askAgent<T>(
+/** A route of the local API, such as `GET /v1/status`. */
+export type RouteName = keyof Routes;
+
+/** What a route answers. */
+export type OutputOf<Name extends RouteName> = Routes[Name]['output'];
+
+/** The arguments after a route's name: its input, which is optional if it has no required field. */
+export type Call<Name extends RouteName> =
+  Record<never, never> extends Routes[Name]['input']
+    ? readonly [input?: Routes[Name]['input']]
+    : readonly [input: Routes[Name]['input']];
+
+/** Calls one route of this node's agent. Refusals: `agent-down`, `agent`, `agent-version`, and those of the agent. */
+export async function callAgent<Name extends RouteName>(
   runDir: string,
-  path: string,
-  body?: unknown,
-): Promise<Result<T>> {
-  if (sharedWith623671a.test(path) || layoutIn(nodeFiles, runDir) !== 1)
-    return send(runDir, path, body);
-  const status = await send(runDir, '/v1/status');
-  if (!status.ok) return status;
-  return isOf623671a(status.value) ? agentOf623671a() : send(runDir, path, body);
+  route: Name,
+  ...[input]: Call<Name>
+): Promise<Result<OutputOf<Name>>> {
+  const [method, path = ''] = route.split(' ');
+  if (!sharedWith623671a.test(path) && layoutIn(nodeFiles, runDir) === 1) {
+    const status = await send(runDir, '/v1/status');
+    if (!status.ok) return status;
+    if (isOf623671a(status.value)) return agentOf623671a();
+  }
+  if (method === 'POST') return send(runDir, path, input ?? {});
+  return send(runDir, `${path}${queryOf(input ?? {})}`);
+}
+
+function queryOf(input: object): string {
+  const pairs = Object.entries(input)
+    .filter(([, value]) => value !== undefined)
+    .map(([name, value]) => `${name}=${encodeURIComponent(value)}`);
+  return pairs.length === 0 ? '' : `?${pairs.join('&')}`;
 }
 
 /** Refuses when an agent answers whose version is not that of this program. Code: `agent-version`. */
@@ -61,14 +84,15 @@ function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T
 }
 
 /**
- * Gives each server-sent event of a path to `read`, parsed, until the agent ends. Refusals: `agent-down`, `agent`; a stream
+ * Passes each event after the number `after` to `read`, until the agent ends. Refusals: `agent-down`, `agent`; a stream
  * that ended is `agent-down` too.
  */
-export function followAgent<T>(
+export function followEvents(
   runDir: string,
-  path: string,
-  read: (event: T) => void,
+  after: number,
+  read: (event: JournalEntry) => void,
 ): Promise<Result<never>> {
+  const path = `${streamPath}${queryOf({ after })}`;
   const socketPath = apiSocketPath(runDir);
   return new Promise((resolve) => {
     const call = request({ socketPath, path, agent: false }, (response) => {

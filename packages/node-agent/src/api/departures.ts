@@ -1,9 +1,11 @@
 /** Operations on members that go. */
 import { ok } from '@hedgerow/core';
+import type { GiveUpOrder, Order } from '@hedgerow/core/entries';
 import * as z from 'zod';
-import { base64, bytesOf } from './base64.ts';
+import type { ForgetReport, LeaveReport, NamedMember } from '../report/index.ts';
+import { base64, bytesOf, type Encoded } from './base64.ts';
 import { forgetSchema, leaveSchema, namedMember } from './departureSchemas.ts';
-import { nothing, type Operation, operation } from './operation.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
 const text = z.string().min(1).max(253);
 const whichMember = z.strictObject({ member: text });
@@ -25,22 +27,38 @@ function signed<T extends { readonly signature: string }>(
   return { ...order, signature: bytesOf(order.signature) };
 }
 
-/** See `Operation`. */
-export const departures: readonly Operation[] = [
-  operation({
+/** The body of `POST /v1/forget`. */
+interface ForgetRequest {
+  readonly member: string;
+  readonly now?: boolean | undefined;
+  readonly unsafe?: { readonly orders: readonly Encoded<GiveUpOrder>[] } | undefined;
+  readonly order?: Encoded<Order> | undefined;
+}
+
+/** The routes for `forget` and `leave`. */
+export interface DepartureRoutes {
+  'GET /v1/forget': Route<{ readonly member: string }, ForgetReport>;
+  'POST /v1/forget': Route<ForgetRequest, ForgetReport>;
+  'GET /v1/leave': Route<Nothing, LeaveReport>;
+  'POST /v1/leave': Route<Nothing, LeaveReport>;
+  'POST /v1/members/leave': Route<
+    { readonly member: string; readonly order?: Encoded<Order> | undefined },
+    NamedMember
+  >;
+}
+
+/** Their handlers. */
+export const departures: Handlers<DepartureRoutes> = {
+  'GET /v1/forget': {
     id: 'getForget',
-    method: 'GET',
-    path: '/v1/forget',
-    summary: 'What a member owns that may be forgotten, and how the last forget of it ended',
+    summary: 'What a member owns, and the result of the last attempt to forget it',
     input: whichMember,
     output: forgetSchema,
     run: (agent, { member }) => agent.aboutForget(member),
-  }),
-  operation({
+  },
+  'POST /v1/forget': {
     id: 'forget',
-    method: 'POST',
-    path: '/v1/forget',
-    summary: 'Take what a member owns that is off for good; answers at once, ask again for the end',
+    summary: 'Start to forget a permanently stopped member; returns at once, so poll with GET',
     input: forget,
     output: forgetSchema,
     run: (agent, { member, now, unsafe, order }) =>
@@ -50,32 +68,26 @@ export const departures: readonly Operation[] = [
         unsafe && { orders: unsafe.orders.map(signed) },
         order && signed(order),
       ),
-  }),
-  operation({
+  },
+  'GET /v1/leave': {
     id: 'getLeave',
-    method: 'GET',
-    path: '/v1/leave',
-    summary: 'How far this node is with leaving',
+    summary: "This node's progress in leaving",
     input: nothing,
     output: leaveSchema,
     run: (agent) => ok(agent.leaving()),
-  }),
-  operation({
+  },
+  'POST /v1/leave': {
     id: 'leave',
-    method: 'POST',
-    path: '/v1/leave',
-    summary: 'Hand over what this node owns and stop; answers at once, ask again for the end',
+    summary: 'Start to leave the cluster; returns at once, so poll with GET',
     input: nothing,
     output: leaveSchema,
     run: (agent) => agent.leave(),
-  }),
-  operation({
+  },
+  'POST /v1/members/leave': {
     id: 'orderLeave',
-    method: 'POST',
-    path: '/v1/members/leave',
-    summary: 'Have another node leave the cluster, by the word of an operator or an authority',
+    summary: 'Order another node to leave, as an operator or an authority',
     input: leaveOrder,
     output: namedMember,
     run: (agent, { member, order }) => agent.orderLeave(member, order && signed(order)),
-  }),
-];
+  },
+};

@@ -4,7 +4,7 @@ import { ok } from '@hedgerow/core';
 import type { RulingBody } from '@hedgerow/core/entries';
 import * as z from 'zod';
 import type { DisputesReport, NamedMember, RulingPlan } from '../report/index.ts';
-import { nothing, type Operation, operation } from './operation.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
 const named: z.ZodType<NamedMember> = z.object({ member: z.string(), name: z.string() });
 
@@ -37,23 +37,28 @@ const planSchema: z.ZodType<RulingPlan> = z.object({
   waitsFor: z.array(named),
 });
 
-/** See `Operation`. */
-export const disputes: readonly Operation[] = [
-  operation({
+/** The routes for disputes. */
+export interface DisputeRoutes {
+  'GET /v1/disputes': Route<Nothing, DisputesReport>;
+  'GET /v1/disputes/ruling': Route<
+    { readonly against: string; readonly writer: string },
+    RulingPlan
+  >;
+}
+
+/** Their handlers. */
+export const disputes: Handlers<DisputeRoutes> = {
+  'GET /v1/disputes': {
     id: 'listDisputes',
-    method: 'GET',
-    path: '/v1/disputes',
-    summary: 'Addresses that a member gave away more than once, and who has them',
+    summary: 'Addresses that a member granted more than once, and who has them',
     input: nothing,
     output: disputesSchema,
     run: (agent) => ok(agent.disputes()),
-  }),
-  operation({
+  },
+  'GET /v1/disputes/ruling': {
     id: 'getRuling',
-    method: 'GET',
-    path: '/v1/disputes/ruling',
     summary:
-      'What an authority signs to end all disputes; `against` names who gives way, a member on each line',
+      'What an authority signs to resolve all disputes; `against` names the members that yield, one per line',
     input: z.strictObject({
       against: z.string().max(8192),
       writer: z.string().min(1).max(128),
@@ -64,5 +69,5 @@ export const disputes: readonly Operation[] = [
         against.split('\n').filter((name) => name !== ''),
         writer,
       ),
-  }),
-];
+  },
+};

@@ -1,44 +1,20 @@
 /** The part of an agent that the local API shows. */
 import type { Agent } from '../agent/index.ts';
 
-/** A running agent, as far as the API is concerned. */
-export type AgentHandle = Pick<
+/** A running agent without what only the program that embeds it may use. */
+export type AgentHandle = Omit<
   Agent,
-  | 'status'
-  | 'nodes'
-  | 'askNode'
-  | 'map'
-  | 'journal'
-  | 'addresses'
-  | 'showAddress'
-  | 'showBlock'
-  | 'releaseAddress'
-  | 'collectGarbage'
-  | 'aboutLoss'
-  | 'acceptLoss'
-  | 'createToken'
-  | 'tokens'
-  | 'revokeToken'
-  | 'members'
-  | 'planRevocation'
-  | 'authorities'
-  | 'planAuthorities'
-  | 'pools'
-  | 'planPool'
-  | 'planAddition'
-  | 'migrations'
-  | 'migrate'
-  | 'disputes'
-  | 'planRuling'
-  | 'publishMembership'
-  | 'changeKey'
-  | 'aboutForget'
-  | 'forget'
-  | 'leave'
-  | 'leaving'
-  | 'orderLeave'
-  | 'on'
-  | 'off'
+  | 'member'
+  | 'network'
+  | 'listening'
+  | 'counts'
+  | 'takeAdds'
+  | 'podUse'
+  | 'untilReady'
+  | 'allocate'
+  | 'release'
+  | 'stop'
+  | typeof Symbol.asyncDispose
 >;
 
 /** Where the API of an agent listens. */

@@ -1,3 +1,11 @@
-export type { TokenAnswer } from './admittingSchemas.ts';
-export { askAgent, checkAgentVersion, followAgent } from './client.ts';
-export { type AgentHandle, apiSocketPath, streamPath } from './handle.ts';
+export type { TokenRequest } from './admitting.ts';
+export type { Encoded } from './base64.ts';
+export {
+  type Call,
+  callAgent,
+  checkAgentVersion,
+  followEvents,
+  type OutputOf,
+  type RouteName,
+} from './client.ts';
+export { type AgentHandle, apiSocketPath } from './handle.ts';

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import type { AgentEvents } from '../agent/index.ts';
 import type { JournalEntry } from '../report/index.ts';
-import { followAgent } from './client.ts';
-import { streamPath } from './handle.ts';
+import { followEvents } from './client.ts';
 import { startApi } from './server.ts';
 import { testAgent } from './testAgent.ts';
 
@@ -23,7 +22,7 @@ test('whoever follows gets what was, then what comes, until the agent ends', asy
   const server = await startApi(dir, agent);
   if (!server.ok) throw new Error(server.error.message);
   const read: JournalEntry[] = [];
-  const following = followAgent<JournalEntry>(dir, streamPath, (entry) => read.push(entry));
+  const following = followEvents(dir, 0, (entry) => read.push(entry));
   const [first] = testAgent.journal() as [JournalEntry];
   await expect.poll(() => read, { timeout: 30_000 }).toEqual([first]);
   const next = { ...first, number: 2, message: 'birch joined' };

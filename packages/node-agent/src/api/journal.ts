@@ -4,7 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
 import type { JournalEntry } from '../report/index.ts';
 import { type AgentHandle, streamPath } from './handle.ts';
-import { type Operation, operation } from './operation.ts';
+import type { Handlers, Route } from './operation.ts';
 import { count } from './schemas.ts';
 import { addStream } from './stream.ts';
 
@@ -37,19 +37,21 @@ const entry: z.ZodType<JournalEntry> = z.object({
 // A query is text.
 const which = z.strictObject({ after: z.coerce.number().int().min(0).exactOptional() });
 
-/** The list; see `addJournalStream` for the stream. */
-export const journal: readonly Operation[] = [
-  operation({
+/** The routes for the event log; see `addJournalStream` for the stream. */
+export interface JournalRoutes {
+  'GET /v1/events': Route<{ readonly after?: number }, readonly JournalEntry[]>;
+}
+
+/** Their handlers. */
+export const journal: Handlers<JournalRoutes> = {
+  'GET /v1/events': {
     id: 'listEvents',
-    method: 'GET',
-    path: '/v1/events',
-    summary:
-      'What happened since the agent started, at most the last 1000; /v1/events/stream goes on',
+    summary: 'The last 1,000 events since the agent started; /v1/events/stream follows new ones',
     input: which,
     output: z.array(entry),
     run: (agent, { after }) => ok(agent.journal(after)),
-  }),
-];
+  },
+};
 
 /** Serves entries as server-sent events, each with its number as id, until the reader or the server goes. */
 export function addJournalStream(

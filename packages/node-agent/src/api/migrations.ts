@@ -1,8 +1,8 @@
 /** Operations on migrations from other allocators. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import type { MigrationStep } from '../report/index.ts';
-import { nothing, type Operation, operation } from './operation.ts';
+import type { MigrationReport, MigrationStep } from '../report/index.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 import { migrationSchema } from './schemas.ts';
 
 const pool = z.string().min(1).max(63);
@@ -29,24 +29,26 @@ const stepSchema: z.ZodType<MigrationStep> = z.discriminatedUnion('step', [
   z.strictObject({ pool, step: z.literal('end'), force: flag, abandon: flag }),
 ]);
 
-/** See `Operation`. */
-export const migrations: readonly Operation[] = [
-  operation({
+/** The routes for migrations. */
+export interface MigrationRoutes {
+  'GET /v1/migrations': Route<Nothing, readonly MigrationReport[]>;
+  'POST /v1/migrations': Route<MigrationStep, MigrationReport>;
+}
+
+/** Their handlers. */
+export const migrations: Handlers<MigrationRoutes> = {
+  'GET /v1/migrations': {
     id: 'listMigrations',
-    method: 'GET',
-    path: '/v1/migrations',
-    summary: 'The latest migration of each pool that has had one: what is fenced, and why',
+    summary: "Each pool's latest migration: what is fenced, and why",
     input: nothing,
     output: z.array(migrationSchema).readonly(),
     run: (agent) => ok(agent.migrations()),
-  }),
-  operation({
+  },
+  'POST /v1/migrations': {
     id: 'migrate',
-    method: 'POST',
-    path: '/v1/migrations',
-    summary: 'Take one step in the migration of a pool from another allocator',
+    summary: "Take one step of a pool's migration from another allocator",
     input: stepSchema,
     output: migrationSchema,
     run: (agent, step) => agent.migrate(step),
-  }),
-];
+  },
+};

@@ -1,13 +1,23 @@
-/** The shape of what the local API can do. */
+/** The shape of the local API's operations. The server, the OpenAPI description and the client's types all come from them. */
 import type { Result } from '@hedgerow/core';
 import * as z from 'zod';
 import type { AgentHandle } from './handle.ts';
 
-/** One operation. `input` describes the query of a GET and the JSON body of a POST. */
-export interface Operation<Input = unknown, Output = unknown> {
+/** The types of one route. `Input` is the query of a GET or the JSON body of a POST. */
+export interface Route<Input, Output> {
+  readonly input: Input;
+  readonly output: Output;
+}
+
+/** An input or an output without fields. */
+export type Nothing = Readonly<Record<string, never>>;
+
+/** The schema of `Nothing`. */
+export const nothing: z.ZodType<Nothing> = z.strictObject({});
+
+/** How the agent serves a route. */
+interface Handler<Input, Output> {
   readonly id: string;
-  readonly method: 'GET' | 'POST';
-  readonly path: string;
   readonly summary: string;
   readonly input: z.ZodType<Input>;
   readonly output: z.ZodType<Output>;
@@ -15,10 +25,25 @@ export interface Operation<Input = unknown, Output = unknown> {
   run(agent: AgentHandle, input: Input): Result<Output> | Promise<Result<Output>>;
 }
 
-/** The input of an operation that takes none. */
-export const nothing: z.ZodType<Readonly<Record<string, never>>> = z.strictObject({});
+/** One handler for each route, keyed by `METHOD /path`. The compiler checks its schemas against the route's types. */
+export type Handlers<Routes> = {
+  readonly [Key in keyof Routes]: Routes[Key] extends Route<infer Input, infer Output>
+    ? Handler<Input, Output>
+    : never;
+};
 
-/** An operation of the table. What `run` gets and returns has the types of the two schemas. */
-export function operation<Input, Output>(described: Operation<Input, Output>): Operation {
-  return described;
+/** A handler with its method and path. */
+export interface Operation extends Handler<unknown, unknown> {
+  readonly method: 'GET' | 'POST';
+  readonly path: string;
+}
+
+/** The handlers as a list, in their order. */
+export function operationsOf(
+  handlers: Readonly<Record<string, Handler<unknown, unknown>>>,
+): readonly Operation[] {
+  return Object.entries(handlers).map(([route, handler]) => {
+    const [method, path] = route.split(' ') as [Operation['method'], string];
+    return { ...handler, method, path };
+  });
 }

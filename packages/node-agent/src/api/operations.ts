@@ -1,6 +1,17 @@
 /** What the local API can do: one table, from which the server and the OpenAPI description are made. */
 import { ok, refuse } from '@hedgerow/core';
 import * as z from 'zod';
+import type {
+  AddressDetail,
+  AddressReport,
+  BlockReport,
+  GcReport,
+  LossReport,
+  MapReport,
+  NodeReport,
+  ReleaseReport,
+  Status,
+} from '../report/index.ts';
 import {
   addressDetailSchema,
   blockSchema,
@@ -8,14 +19,21 @@ import {
   lossSchema,
   releaseSchema,
 } from './addressSchemas.ts';
-import { admitting } from './admitting.ts';
-import { departures } from './departures.ts';
-import { disputes } from './disputes.ts';
-import { journal } from './journal.ts';
-import { migrations } from './migrations.ts';
+import { type AdmittingRoutes, admitting } from './admitting.ts';
+import { type DepartureRoutes, departures } from './departures.ts';
+import { type DisputeRoutes, disputes } from './disputes.ts';
+import { type JournalRoutes, journal } from './journal.ts';
+import { type MigrationRoutes, migrations } from './migrations.ts';
 import { nodesSchema } from './nodeSchemas.ts';
-import { nothing, type Operation, operation } from './operation.ts';
-import { pools } from './pools.ts';
+import {
+  type Handlers,
+  type Nothing,
+  nothing,
+  type Operation,
+  operationsOf,
+  type Route,
+} from './operation.ts';
+import { type PoolRoutes, pools } from './pools.ts';
 import { addressesSchema, mapSchema, statusSchema } from './schemas.ts';
 
 const whichPool = z.strictObject({ pool: z.string().min(1).max(63).optional() });
@@ -27,31 +45,41 @@ const release = z.strictObject({
 });
 const collect = z.strictObject({ dryRun: z.boolean().optional() });
 
-/** All operations. */
-export const operations: readonly Operation[] = [
-  operation({
+/** The routes for this node and its addresses. */
+interface NodeRoutes {
+  'GET /v1/status': Route<Nothing, Status>;
+  'GET /v1/nodes': Route<Nothing, readonly NodeReport[]>;
+  'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
+  'GET /v1/addresses': Route<Nothing, readonly AddressReport[]>;
+  'GET /v1/address': Route<{ readonly address: string }, AddressDetail>;
+  'GET /v1/block': Route<{ readonly block: string }, BlockReport>;
+  'POST /v1/address/release': Route<
+    { readonly address: string; readonly force?: boolean | undefined },
+    ReleaseReport
+  >;
+  'POST /v1/gc': Route<{ readonly dryRun?: boolean | undefined }, GcReport>;
+  'GET /v1/run-dir/loss': Route<Nothing, LossReport>;
+  'POST /v1/run-dir/loss': Route<Nothing, LossReport>;
+}
+
+const node: Handlers<NodeRoutes> = {
+  'GET /v1/status': {
     id: 'getStatus',
-    method: 'GET',
-    path: '/v1/status',
-    summary: 'This node: its pools, blocks and peers, what it waits for and why',
+    summary: "This node's pools, blocks, peers, alarms and waiting codes",
     input: nothing,
     output: statusSchema,
     run: (agent) => ok(agent.status()),
-  }),
-  operation({
+  },
+  'GET /v1/nodes': {
     id: 'listNodes',
-    method: 'GET',
-    path: '/v1/nodes',
-    summary: 'All members with what they own and use; those that are connected are asked',
+    summary: 'All members, with the space that they own and use; queries the connected ones',
     input: nothing,
     output: nodesSchema,
     run: async (agent) => ok(await agent.nodes()),
-  }),
-  operation({
+  },
+  'GET /v1/map': {
     id: 'getMap',
-    method: 'GET',
-    path: '/v1/map',
-    summary: 'Who owns what, as far as this node knows',
+    summary: "This node's ownership view",
     input: whichPool,
     output: mapSchema,
     run(agent, { pool }) {
@@ -60,75 +88,75 @@ export const operations: readonly Operation[] = [
       const names = agent.map().pools.map(({ name }) => name);
       return refuse('unknown-pool', `No pool is named "${pool}". There are: ${names.join(', ')}.`);
     },
-  }),
-  operation({
+  },
+  'GET /v1/addresses': {
     id: 'listAddresses',
-    method: 'GET',
-    path: '/v1/addresses',
-    summary: 'Addresses that are held on this node',
+    summary: 'The allocations on this node',
     input: nothing,
     output: addressesSchema,
     run: (agent) => ok(agent.addresses()),
-  }),
-  operation({
+  },
+  'GET /v1/address': {
     id: 'showAddress',
-    method: 'GET',
-    path: '/v1/address',
-    summary: 'All that this node knows about an address',
+    summary: 'What this node knows about one address',
     input: whichAddress,
     output: addressDetailSchema,
     run: (agent, { address }) => agent.showAddress(address),
-  }),
-  operation({
+  },
+  'GET /v1/block': {
     id: 'showBlock',
-    method: 'GET',
-    path: '/v1/block',
-    summary:
-      'Which addresses of a block no container can have now, and why, as far as they are on this node',
+    summary: 'The addresses of a local block that cannot be allocated now, and why',
     input: whichBlock,
     output: blockSchema,
     run: (agent, { block }) => agent.showBlock(block),
-  }),
-  operation({
+  },
+  'POST /v1/address/release': {
     id: 'releaseAddress',
-    method: 'POST',
-    path: '/v1/address/release',
-    summary: 'Free what holds an address on this node; refused while its container may use it',
+    summary: 'Release an address on this node; refused while its container may use it',
     input: release,
     output: releaseSchema,
     run: (agent, { address, force }) => agent.releaseAddress(address, force),
-  }),
-  operation({
+  },
+  'POST /v1/gc': {
     id: 'collectGarbage',
-    method: 'POST',
-    path: '/v1/gc',
-    summary: 'Look now for addresses whose container is gone, and free those that are for sure',
+    summary: 'Release the addresses of containers that are certainly gone',
     input: collect,
     output: gcSchema,
     run: async (agent, { dryRun }) => ok(await agent.collectGarbage(dryRun)),
-  }),
-  operation({
+  },
+  'GET /v1/run-dir/loss': {
     id: 'getLoss',
-    method: 'GET',
-    path: '/v1/run-dir/loss',
-    summary: 'Blocks that the run directory lost while containers may have lived',
+    summary: 'Blocks that the run directory lost while containers may have been running',
     input: nothing,
     output: lossSchema,
     run: async (agent) => ok(await agent.aboutLoss()),
-  }),
-  operation({
+  },
+  'POST /v1/run-dir/loss': {
     id: 'acceptLoss',
-    method: 'POST',
-    path: '/v1/run-dir/loss',
-    summary: 'Use lost blocks again: your word that no container lives which had an address there',
+    summary: 'Confirm that no container uses the lost blocks, and use them again',
     input: nothing,
     output: lossSchema,
     run: (agent) => agent.acceptLoss(),
-  }),
+  },
+};
+
+/** The input and output of every route. `callAgent` takes its types from here. */
+export interface Routes
+  extends NodeRoutes,
+    JournalRoutes,
+    AdmittingRoutes,
+    PoolRoutes,
+    MigrationRoutes,
+    DisputeRoutes,
+    DepartureRoutes {}
+
+/** All operations. */
+export const operations: readonly Operation[] = operationsOf({
+  ...node,
   ...journal,
   ...admitting,
   ...pools,
   ...migrations,
   ...disputes,
   ...departures,
-];
+});

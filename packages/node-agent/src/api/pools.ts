@@ -1,25 +1,32 @@
 /** Operations on pools. What changes one comes signed by an authority: see `POST /v1/members`. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import { nothing, type Operation, operation } from './operation.ts';
+import type { AdditionPlan, PoolPlan, PoolReport } from '../report/index.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 import { additionPlanSchema, poolPlanSchema, poolsSchema } from './poolSchemas.ts';
 
-/** See `Operation`. */
-export const pools: readonly Operation[] = [
-  operation({
+/** The routes for pools. */
+export interface PoolRoutes {
+  'GET /v1/pools': Route<Nothing, readonly PoolReport[]>;
+  'GET /v1/pools/change': Route<
+    { readonly pool: string; readonly set: string; readonly writer: string },
+    PoolPlan
+  >;
+  'GET /v1/pools/addition': Route<{ readonly pool: string; readonly writer: string }, AdditionPlan>;
+}
+
+/** Their handlers. */
+export const pools: Handlers<PoolRoutes> = {
+  'GET /v1/pools': {
     id: 'listPools',
-    method: 'GET',
-    path: '/v1/pools',
-    summary: 'What pools are like, and what containers here have of them that nobody gets any more',
+    summary: 'Pool properties, and local allocations that the pools no longer allow',
     input: nothing,
     output: poolsSchema,
     run: (agent) => ok(agent.pools()),
-  }),
-  operation({
+  },
+  'GET /v1/pools/change': {
     id: 'getPoolChange',
-    method: 'GET',
-    path: '/v1/pools/change',
-    summary: 'What an authority signs to change a pool; `set` has a KEY=VALUE on each line',
+    summary: 'What an authority signs to change a pool; `set` has one KEY=VALUE per line',
     input: z.strictObject({
       pool: z.string().min(1).max(63),
       set: z.string().min(1).max(8192),
@@ -27,18 +34,16 @@ export const pools: readonly Operation[] = [
     }),
     output: poolPlanSchema,
     run: (agent, { pool, set, writer }) => agent.planPool(pool, set.split('\n'), writer),
-  }),
-  operation({
+  },
+  'GET /v1/pools/addition': {
     id: 'getPoolAddition',
-    method: 'GET',
-    path: '/v1/pools/addition',
     summary:
-      'What an authority signs to add a pool, written as for `init`; refused as `same` once it is there',
+      'What an authority signs to add a pool, in the syntax of `init`; refused with `same` once the pool exists',
     input: z.strictObject({
       pool: z.string().min(1).max(8192),
       writer: z.string().min(1).max(128),
     }),
     output: additionPlanSchema,
     run: (agent, { pool, writer }) => agent.planAddition(pool, writer),
-  }),
-];
+  },
+};

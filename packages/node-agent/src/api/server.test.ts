@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { askAgent } from './client.ts';
+import { callAgent } from './client.ts';
 import { type ApiServer, createApi, startApi } from './server.ts';
 import { testAgent } from './testAgent.ts';
 
@@ -45,10 +45,10 @@ describe('the socket', () => {
   test('is there for its owner only, and answers questions and wishes', async () => {
     expect(await serve()).toBe('serving');
     expect(statSync(join(dir, 'api.sock')).mode & 0o777).toBe(0o600);
-    expect(await askAgent(dir, '/v1/status')).toEqual(ok(testAgent.status()));
-    expect(await askAgent(dir, '/v1/leave', {})).toEqual(ok({ state: 'leaving', waiting: [] }));
+    expect(await callAgent(dir, 'GET /v1/status')).toEqual(ok(testAgent.status()));
+    expect(await callAgent(dir, 'POST /v1/leave')).toEqual(ok({ state: 'leaving', waiting: [] }));
     const refusal = { code: 'self', message: 'that is us' };
-    expect(await askAgent(dir, '/v1/forget', { member: 'self' })).toEqual({
+    expect(await callAgent(dir, 'POST /v1/forget', { member: 'self' })).toEqual({
       ok: false,
       error: refusal,
     });
@@ -72,13 +72,13 @@ describe('the socket', () => {
     await serve();
     rmSync(join(dir, 'api.sock'));
     await expect.poll(() => existsSync(join(dir, 'api.sock')), { timeout: 10_000 }).toBe(true);
-    expect(await askAgent(dir, '/v1/status')).toEqual(ok(testAgent.status()));
+    expect(await callAgent(dir, 'GET /v1/status')).toEqual(ok(testAgent.status()));
   });
 });
 
 describe('who asks is told in words', () => {
   test('that no agent runs', async () => {
-    expect(await askAgent(dir, '/v1/status')).toMatchObject({
+    expect(await callAgent(dir, 'GET /v1/status')).toMatchObject({
       error: { code: 'agent-down', message: expect.stringContaining('hedgerow agent') },
     });
   });
@@ -86,7 +86,7 @@ describe('who asks is told in words', () => {
   test('that something else answers', async () => {
     const other = createServer((_request, response) => response.writeHead(502).end('<html>'));
     await new Promise<void>((resolve) => other.listen(join(dir, 'api.sock'), resolve));
-    expect(await askAgent(dir, '/v1/status')).toMatchObject({
+    expect(await callAgent(dir, 'GET /v1/status')).toMatchObject({
       error: { code: 'agent', message: expect.stringContaining('not JSON (HTTP 502)') },
     });
     await new Promise((resolve) => other.close(resolve));

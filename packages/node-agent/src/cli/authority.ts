@@ -5,9 +5,8 @@ import { type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import type { SignedEntry } from '@hedgerow/core/entries';
 import type { Command } from 'commander';
-import { askAgent } from '../api/index.ts';
+import { callAgent } from '../api/index.ts';
 import type { Config } from '../config/index.ts';
-import type { AuthoritiesReport } from '../report/index.ts';
 import type { CommandContext } from './commands/types.ts';
 import { passphraseOf, passphraseOption } from './passphrase.ts';
 
@@ -51,7 +50,7 @@ export async function countingAuthority(
 ): Promise<Result<Signer, { readonly code: string; readonly message: string }>> {
   const signer = await authorityOf(context);
   if (!signer.ok) return signer;
-  const known = await askAgent<AuthoritiesReport>(context.config.run, '/v1/authorities');
+  const known = await callAgent(context.config.run, 'GET /v1/authorities');
   if (!known.ok) return known;
   const { member } = signer.value;
   if (known.value.authorities.some(({ key }) => key === member)) return signer;
@@ -83,7 +82,7 @@ export async function publish(
     portion.push(entry);
     const length = portion.join().length + (encoded[at + 1]?.length ?? maxPortion);
     if (length < maxPortion) continue;
-    const published = await askAgent(run, '/v1/members', { entries: portion });
+    const published = await callAgent(run, 'POST /v1/members', { entries: portion });
     if (!published.ok) return published;
     portion = [];
   }

@@ -2,13 +2,12 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import type { Order } from '@hedgerow/core/entries';
-import { askAgent } from '../api/index.ts';
-import type { Status } from '../report/index.ts';
+import { callAgent, type Encoded } from '../api/index.ts';
 import { authorityOf } from './authority.ts';
 import type { CommandContext } from './commands/types.ts';
 
 /** An order as the API takes it, or nothing. */
-type Said = Result<{ readonly order?: object }>;
+type Said = Result<{ readonly order?: Encoded<Order> }>;
 
 /** The order of the authority whose key the flag names; nothing where it names none. */
 export async function orderOf(
@@ -29,7 +28,7 @@ export async function orderBy(
   member: string,
   what: 'forget' | 'leave',
 ): Promise<Said> {
-  const status = await askAgent<Status>(runDir, '/v1/status');
+  const status = await callAgent(runDir, 'GET /v1/status');
   if (!status.ok) return status;
   const { signLeaveOrder, signOrder } = await import('@hedgerow/core/entries');
   const sign = what === 'leave' ? signLeaveOrder : signOrder;
@@ -37,6 +36,6 @@ export async function orderBy(
 }
 
 /** As the API takes it. */
-export function inText(order: Order): object {
+export function inText<T extends Order>(order: T): Encoded<T> {
   return { ...order, signature: Buffer.from(order.signature).toString('base64') };
 }

@@ -3,8 +3,7 @@
  * first: then each may let in others and have a dead one forgotten, and no node is special, not even the one that was first.
  */
 import { ok, type Result } from '@hedgerow/core';
-import { askAgent, type TokenAnswer } from '../api/index.ts';
-import type { MemberReport, Status } from '../report/index.ts';
+import { callAgent } from '../api/index.ts';
 import { admission } from './admission.ts';
 import { publish } from './authority.ts';
 import type { CommandContext } from './commands/types.ts';
@@ -19,7 +18,7 @@ export async function renewedToken(
   { ttlMs, authorityKey }: { readonly ttlMs: number; readonly authorityKey: string | undefined },
 ): Promise<Result<string>> {
   const status = await waitFor(
-    async () => ok(await askAgent<Status>(config.run, '/v1/status')),
+    async () => ok(await callAgent(config.run, 'GET /v1/status')),
     (answer) => answer.ok || answer.error.code !== 'agent-down',
     patienceMs,
   );
@@ -31,7 +30,7 @@ export async function renewedToken(
       : await promoteAll(config, status.value.value.network, authorityKey);
   if (!promoted.ok) return promoted;
   const ttlSeconds = Math.floor(ttlMs / 1000);
-  const made = await askAgent<TokenAnswer>(config.run, '/v1/tokens', { ttlSeconds });
+  const made = await callAgent(config.run, 'POST /v1/tokens', { ttlSeconds });
   return made.ok ? ok(made.value.token) : made;
 }
 
@@ -40,7 +39,7 @@ async function promoteAll(
   network: string,
   authorityKey: string,
 ): Promise<Result<unknown>> {
-  const members = await askAgent<readonly MemberReport[]>(config.run, '/v1/members');
+  const members = await callAgent(config.run, 'GET /v1/members');
   if (!members.ok) return members;
   const plain = members.value.filter(({ role, isGone }) => role === 'member' && !isGone);
   if (plain.length === 0) return ok(undefined);

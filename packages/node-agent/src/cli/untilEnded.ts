@@ -1,6 +1,6 @@
 /** Waits for an agent that is about to end: whoever starts another one right after must not find it. */
 import { ok, type Result } from '@hedgerow/core';
-import { askAgent } from '../api/index.ts';
+import { callAgent } from '../api/index.ts';
 import type { Config } from '../config/index.ts';
 import { waitFor } from './waitFor.ts';
 
@@ -11,7 +11,7 @@ export async function untilEnded(
 ): Promise<boolean> {
   const { openState } = await import('../store/index.ts');
   const hasEnded = async (): Promise<Result<boolean>> => {
-    const answer = await askAgent(run, '/v1/leave');
+    const answer = await callAgent(run, 'GET /v1/leave');
     if (answer.ok || answer.error.code !== 'agent-down') return ok(false);
     // The last thing that an agent lets go of.
     const opened = openState(state);

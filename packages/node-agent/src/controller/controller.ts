@@ -7,10 +7,11 @@ import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
+import type { Order } from '@hedgerow/core/entries';
 import type { Log } from '../agent/index.ts';
-import { askAgent } from '../api/index.ts';
+import { callAgent, type Encoded } from '../api/index.ts';
 import { type KubernetesClient, watchNodes } from '../kubernetes/index.ts';
-import type { ForgetReport, PeerStatus, Status } from '../report/index.ts';
+import type { PeerStatus } from '../report/index.ts';
 import { decide } from './decide.ts';
 import { type Lease, openLease } from './lease.ts';
 
@@ -28,7 +29,7 @@ export interface ControllerOptions {
   readonly order: (
     member: MemberId,
     what: 'forget' | 'leave',
-  ) => Promise<Result<{ readonly order?: object }>>;
+  ) => Promise<Result<{ readonly order?: Encoded<Order> }>>;
   readonly log: Log;
 }
 
@@ -85,7 +86,7 @@ async function look(
 ): Promise<Result<boolean>> {
   if (nodes === undefined) return ok(false);
   // Without its agent it could do nothing, and leaves the Lease to another one.
-  const status = await askAgent<Status>(options.runDir, '/v1/status');
+  const status = await callAgent(options.runDir, 'GET /v1/status');
   if (!status.ok) return status;
   if (!/^(ready|isolated)$/.test(status.value.state)) {
     return refuse('not-ready', `the agent of this node is ${status.value.state}`);
@@ -100,7 +101,9 @@ async function look(
   for (const peer of decided.leave) await haveLeave(options, peer);
   for (const peer of decided.forget) await forget(options, peer, ordered);
   // Last, as another controller goes on then: this one's agent orders nothing any more.
-  const left = decided.leavesHere ? await askAgent(options.runDir, '/v1/leave', {}) : ok(undefined);
+  const left = decided.leavesHere
+    ? await callAgent(options.runDir, 'POST /v1/leave')
+    : ok(undefined);
   return left.ok ? ok(true) : left;
 }
 
@@ -112,14 +115,14 @@ async function forget(
   const nowMs = performance.now();
   const lastMs = ordered.get(member) ?? Number.NEGATIVE_INFINITY;
   if (nowMs - lastMs < Math.min(againMs, afterMs)) return;
-  const before = await askAgent<ForgetReport>(runDir, `/v1/forget?member=${member}`);
+  const before = await callAgent(runDir, 'GET /v1/forget', { member });
   if (before.ok && (before.value.isGone || before.value.state === 'running')) return;
   if (before.ok && before.value.state === 'refused')
     log.warn({ member, name }, `not forgotten: ${before.value.message}`);
   ordered.set(member, nowMs);
   const signed = await order(member, 'forget');
   const body = { member, ...(signed.ok ? signed.value : {}) };
-  const begun = signed.ok ? await askAgent<ForgetReport>(runDir, '/v1/forget', body) : signed;
+  const begun = signed.ok ? await callAgent(runDir, 'POST /v1/forget', body) : signed;
   if (begun.ok)
     log.info({ member, name }, `forgets ${name}: its Node is gone, and nobody hears it`);
   else log.warn({ member, name }, `cannot forget ${name}: ${begun.error.message}`);
@@ -131,7 +134,7 @@ async function haveLeave(
 ): Promise<void> {
   const signed = await order(member, 'leave');
   const body = { member, ...(signed.ok ? signed.value : {}) };
-  const told = signed.ok ? await askAgent(runDir, '/v1/members/leave', body) : signed;
+  const told = signed.ok ? await callAgent(runDir, 'POST /v1/members/leave', body) : signed;
   if (!told.ok) log.warn({ member, name }, `cannot have ${name} leave: ${told.error.message}`);
   else log.info({ member, name }, `has ${name} leave, as its Node says`);
 }

@@ -1,7 +1,7 @@
 /** Collects what checks look at. Each part works whatever became of the others. */
-import { askAgent } from '../api/index.ts';
+import { callAgent } from '../api/index.ts';
 import type { Config } from '../config/index.ts';
-import { type NodeReport, type Status, version } from '../report/index.ts';
+import { type NodeReport, version } from '../report/index.ts';
 import { checkStateDirectory, openState } from '../store/index.ts';
 import { endpointOf, tryConnect } from './connect.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
@@ -59,9 +59,9 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
 }
 
 async function askAll(run: string): Promise<AgentFacts> {
-  const status = await askAgent<Status>(run, '/v1/status');
+  const status = await callAgent(run, 'GET /v1/status');
   if (!status.ok) return { problem: status.error.message };
-  const nodes = await askAgent<readonly NodeReport[]>(run, '/v1/nodes');
+  const nodes = await callAgent(run, 'GET /v1/nodes');
   return { status: status.value, ...(nodes.ok ? { nodes: nodes.value } : {}) };
 }
 

@@ -1,14 +1,6 @@
 /** `hedgerow addr`: the addresses of this node, one by one. */
-import {
-  type AddressDetail,
-  type AddressReport,
-  addressesText,
-  addressText,
-  type GcReport,
-  gcText,
-  type ReleaseReport,
-  releaseText,
-} from '../../report/index.ts';
+import { callAgent } from '../../api/index.ts';
+import { addressesText, addressText, gcText, releaseText } from '../../report/index.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -20,7 +12,8 @@ export const addrLs: CommandSpec = {
   usage: 'ls',
   help: 'addresses that are held on this node',
   options: [],
-  run: (context) => show<readonly AddressReport[]>(context, '/v1/addresses', addressesText),
+  run: (context) =>
+    show(context, callAgent(context.config.run, 'GET /v1/addresses'), addressesText),
 };
 
 /** `hedgerow addr show` */
@@ -30,8 +23,12 @@ export const addrShow: CommandSpec = {
   help: 'who holds an address, since when, and which node owns it',
   options: [],
   run: (context) => {
-    const address = encodeURIComponent(context.command.args[0] ?? '');
-    return show<AddressDetail>(context, `/v1/address?address=${address}`, addressText);
+    const address = context.command.args[0] ?? '';
+    return show(
+      context,
+      callAgent(context.config.run, 'GET /v1/address', { address }),
+      addressText,
+    );
   },
 };
 
@@ -47,7 +44,11 @@ export const addrRelease: CommandSpec = {
   run: (context) => {
     const { force = false } = context.command.opts<{ force?: boolean }>();
     const body = { address: context.command.args[0] ?? '', force };
-    return show<ReleaseReport>(context, '/v1/address/release', releaseText, body);
+    return show(
+      context,
+      callAgent(context.config.run, 'POST /v1/address/release', body),
+      releaseText,
+    );
   },
 };
 
@@ -62,6 +63,6 @@ export const addrGc: CommandSpec = {
   },
   run: (context) => {
     const { dryRun = false } = context.command.opts<{ dryRun?: boolean }>();
-    return show<GcReport>(context, '/v1/gc', gcText, { dryRun });
+    return show(context, callAgent(context.config.run, 'POST /v1/gc', { dryRun }), gcText);
   },
 };

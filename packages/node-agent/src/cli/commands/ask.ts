@@ -1,29 +1,29 @@
-/** Commands that ask the running agent and print its answer. */
+/** Commands that call the running agent and print its answer. */
 import type { Result } from '@hedgerow/core';
-import { askAgent } from '../../api/index.ts';
+import { type Call, callAgent, type OutputOf } from '../../api/index.ts';
 import type { NodeReport } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import type { CommandContext } from './types.ts';
 
-/** Asks the agent and prints its answer as text, or as JSON when that is wanted. */
+/** Prints the result of `callAgent`: as text, or as JSON with `--json`. */
 export async function show<T>(
   context: CommandContext,
-  path: string,
+  call: Promise<Result<T>>,
   text: (answer: T) => string,
-  body?: unknown,
 ): Promise<Result<unknown>> {
-  const answer = await askAgent<T>(context.config.run, path, body);
+  const answer = await call;
   return answer.ok ? say(context, answer.value, text) : answer;
 }
 
-/** An answer with all members beside it, as far as the agent knows them; one of an older version does not tell. */
-export async function askWithNodes<T extends object>(
+/** Calls a route and adds the list of all members, unless the agent is too old to report it. */
+export async function askWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'>(
   run: string,
-  path: string,
-): Promise<Result<T & { readonly nodes?: readonly NodeReport[] }>> {
+  route: Name,
+  ...input: Call<Name>
+): Promise<Result<OutputOf<Name> & { readonly nodes?: readonly NodeReport[] }>> {
   const [answer, nodes] = await Promise.all([
-    askAgent<T>(run, path),
-    askAgent<readonly NodeReport[]>(run, '/v1/nodes'),
+    callAgent(run, route, ...input),
+    callAgent(run, 'GET /v1/nodes'),
   ]);
   if (!answer.ok || !nodes.ok) return answer;
   return { ok: true, value: { ...answer.value, nodes: nodes.value } };

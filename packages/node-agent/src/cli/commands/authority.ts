@@ -1,12 +1,7 @@
 /** `hedgerow authority`: the keys that say who is a member. */
 import type { Result } from '@hedgerow/core';
-import { askAgent } from '../../api/index.ts';
-import {
-  type AuthoritiesPlan,
-  type AuthoritiesReport,
-  authoritiesText,
-  votedText,
-} from '../../report/index.ts';
+import { callAgent } from '../../api/index.ts';
+import { authoritiesText, votedText } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { newPassphrase, passphraseOf, passphraseOption } from '../passphrase.ts';
@@ -21,7 +16,8 @@ export const authorityLs: CommandSpec = {
   usage: 'ls',
   help: 'whose keys count, and how many members are here by the word of one alone',
   options: [],
-  run: (context) => show<AuthoritiesReport>(context, '/v1/authorities', authoritiesText),
+  run: (context) =>
+    show(context, callAgent(context.config.run, 'GET /v1/authorities'), authoritiesText),
 };
 
 /** `hedgerow authority create` */
@@ -80,8 +76,8 @@ export const authoritySet: CommandSpec = {
     const signer = await authorityOf(context);
     if (!signer.ok) return signer;
     const voter = signer.value.member;
-    const query = new URLSearchParams({ keys: command.args.join(','), voter });
-    const plan = await askAgent<AuthoritiesPlan>(config.run, `/v1/authorities/vote?${query}`);
+    const query = { keys: command.args.join(','), voter };
+    const plan = await callAgent(config.run, 'GET /v1/authorities/vote', query);
     if (!plan.ok) return orUnchanged(context, plan);
     const { signAdmission, signAuthorities, signProperties, signRevocation, signRuling } =
       await import('@hedgerow/core/entries');

@@ -1,11 +1,6 @@
 /** `hedgerow dispute`: addresses that a member gave away more than once. */
-import { askAgent } from '../../api/index.ts';
-import {
-  type DisputesReport,
-  disputesText,
-  type RulingPlan,
-  ruledText,
-} from '../../report/index.ts';
+import { callAgent } from '../../api/index.ts';
+import { disputesText, ruledText } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { show } from './ask.ts';
@@ -19,7 +14,7 @@ export const disputeLs: CommandSpec = {
   usage: 'ls',
   help: 'addresses that a member gave away more than once: who signed that, and who has them',
   options: [],
-  run: (context) => show<DisputesReport>(context, '/v1/disputes', disputesText),
+  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/disputes'), disputesText),
 };
 
 /** `hedgerow dispute end` */
@@ -43,11 +38,11 @@ export const disputeEnd: CommandSpec = {
     const signer = await authorityOf(context);
     if (!signer.ok) return signer;
     const { against = [] } = command.opts<{ against?: readonly string[] }>();
-    const query = new URLSearchParams({
+    const query = {
       against: against.join('\n'),
       writer: signer.value.member,
-    });
-    const plan = await askAgent<RulingPlan>(config.run, `/v1/disputes/ruling?${query}`);
+    };
+    const plan = await callAgent(config.run, 'GET /v1/disputes/ruling', query);
     if (!plan.ok) return plan;
     const { signRuling } = await import('@hedgerow/core/entries');
     const rulings = plan.value.rulings.map((body) => signRuling(signer.value, body));

@@ -1,6 +1,6 @@
 /** `hedgerow events`: what happened on this node since its agent started. */
 import { ok, type Result } from '@hedgerow/core';
-import { askAgent, followAgent, streamPath } from '../../api/index.ts';
+import { callAgent, followEvents } from '../../api/index.ts';
 import { entryText, type JournalEntry } from '../../report/index.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -16,7 +16,7 @@ export const events: CommandSpec = {
   },
   run: async (context) => {
     const { config, command } = context;
-    const known = await askAgent<readonly JournalEntry[]>(config.run, '/v1/events');
+    const known = await callAgent(config.run, 'GET /v1/events');
     if (!known.ok) return known;
     if (command.opts<{ follow?: boolean }>().follow === true) return follow(context, known.value);
     for (const entry of known.value) print(context, entry);
@@ -26,8 +26,7 @@ export const events: CommandSpec = {
 
 function follow(context: CommandContext, known: readonly JournalEntry[]): Promise<Result<never>> {
   const first = Math.max(0, (known.at(-1)?.number ?? 0) - before);
-  const path = `${streamPath}?after=${first}`;
-  return followAgent<JournalEntry>(context.config.run, path, (entry) => print(context, entry));
+  return followEvents(context.config.run, first, (entry) => print(context, entry));
 }
 
 /** With --json one object a line, so that a pipe can read them one by one. */

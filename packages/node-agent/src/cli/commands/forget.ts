@@ -1,13 +1,13 @@
 /** `hedgerow forget`: the operator's word that a member is off for good. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import { askAgent } from '../../api/index.ts';
+import { callAgent, type Encoded } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
 import {
   type ForgetReport,
   forgetPlanText,
   forgottenText,
-  type Status,
   shortId,
   unsafePlanText,
 } from '../../report/index.ts';
@@ -75,7 +75,7 @@ export const forget: CommandSpec = {
       if (!meant.ok) return meant;
     }
     const asked = { member, now, ...orders.value };
-    const begun = await askAgent<ForgetReport>(config.run, '/v1/forget', asked);
+    const begun = await callAgent(config.run, 'POST /v1/forget', asked);
     if (!begun.ok) return begun;
     const ended: ForgetReport[] = [];
     for (const each of plans.value) {
@@ -93,10 +93,10 @@ export const forget: CommandSpec = {
 async function ordersOf(
   context: CommandContext,
   lost: Reports,
-): Promise<Result<{ readonly unsafe: object }>> {
+): Promise<Result<{ readonly unsafe: { readonly orders: readonly Encoded<GiveUpOrder>[] } }>> {
   const signer = await authorityOf(context);
   if (!signer.ok) return signer;
-  const status = await askAgent<Status>(context.config.run, '/v1/status');
+  const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) return status;
   const { network, member: heir } = status.value;
   const { signGiveUp } = await import('@hedgerow/core/entries');
@@ -110,8 +110,7 @@ async function plansOf(
 ): Promise<Result<Reports>> {
   const plans: ForgetReport[] = [];
   for (const text of members) {
-    const query = `/v1/forget?member=${encodeURIComponent(text)}`;
-    const plan = await askAgent<ForgetReport>(config.run, query);
+    const plan = await callAgent(config.run, 'GET /v1/forget', { member: text });
     if (!plan.ok) return plan;
     plans.push(plan.value);
   }
@@ -131,7 +130,7 @@ async function untilDone(
   unsafe: boolean,
 ): Promise<Result<ForgetReport>> {
   const last = await waitFor(
-    () => askAgent<ForgetReport>(context.config.run, `/v1/forget?member=${member}`),
+    () => callAgent(context.config.run, 'GET /v1/forget', { member }),
     ({ state }) => state !== 'running',
     timeoutMs,
   );

@@ -1,9 +1,8 @@
 /** `hedgerow join TOKEN`: makes this node a member. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
-import { askAgent } from '../../api/index.ts';
+import { callAgent } from '../../api/index.ts';
 import { nodeOptions } from '../../config/index.ts';
-import type { Status } from '../../report/index.ts';
 import { agentCommand, routesHint } from '../agentCommand.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
@@ -83,7 +82,7 @@ Start it:  ${start}
  * more wants it back.
  */
 export async function memberHere({ config }: CommandContext): Promise<Result<Member | undefined>> {
-  const status = await askAgent<Status>(config.run, '/v1/status');
+  const status = await callAgent(config.run, 'GET /v1/status');
   if (status.ok) {
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
     return isRevoked ? refuse('revoked', revokedText) : status;

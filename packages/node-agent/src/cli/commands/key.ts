@@ -1,5 +1,6 @@
 /** `hedgerow key`: this node's key ahead of its membership, for a list of founders. */
-import { type KeyChangeReport, keyChangeText } from '../../report/index.ts';
+import { callAgent } from '../../api/index.ts';
+import { keyChangeText } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { show } from './ask.ts';
@@ -36,7 +37,11 @@ export const keyRotate: CommandSpec = {
   },
   run: (context) => {
     const { end = false, force = false } = context.command.opts<RotateFlags>();
-    return show<KeyChangeReport>(context, '/v1/key', keyChangeText, { end, force });
+    return show(
+      context,
+      callAgent(context.config.run, 'POST /v1/key', { end, force }),
+      keyChangeText,
+    );
   },
 };
 

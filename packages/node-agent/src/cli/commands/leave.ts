@@ -2,14 +2,9 @@
 import { existsSync } from 'node:fs';
 import { type Result, refuse } from '@hedgerow/core';
 import { identityOf, refusal } from '@hedgerow/core/internal/diagnostics';
-import { askAgent } from '../../api/index.ts';
+import { callAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
-import {
-  type ForgetReport,
-  type LeaveReport,
-  type NamedMember,
-  shortId,
-} from '../../report/index.ts';
+import { type LeaveReport, shortId } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
 import { orderOf } from '../order.ts';
@@ -52,7 +47,7 @@ export const leave: CommandSpec = {
     if (timeoutMs === undefined) return badTimeout(timeout);
     const [other] = command.args;
     if (other !== undefined) return leaveThere(context, other);
-    const begun = await askAgent<LeaveReport>(config.run, '/v1/leave', {});
+    const begun = await callAgent(config.run, 'POST /v1/leave');
     if (!begun.ok) return begun;
     const key = await keyLeftIn(context);
     if (key !== undefined) {
@@ -80,13 +75,12 @@ export const leave: CommandSpec = {
 /** Passes the word on, and does not wait: that node may go on for hours, until its containers have ended. */
 async function leaveThere(context: CommandContext, text: string): Promise<Result<unknown>> {
   const { run } = context.config;
-  const query = `/v1/forget?member=${encodeURIComponent(text)}`;
-  const found = await askAgent<ForgetReport>(run, query);
+  const found = await callAgent(run, 'GET /v1/forget', { member: text });
   if (!found.ok) return found;
   const { member } = found.value;
   const order = await orderOf(context, member, 'leave');
   if (!order.ok) return order;
-  const asked = await askAgent<NamedMember>(run, '/v1/members/leave', { member, ...order.value });
+  const asked = await callAgent(run, 'POST /v1/members/leave', { member, ...order.value });
   if (!asked.ok) return asked;
   return say(context, asked.value, ({ name }) => {
     const who = name || shortId(member);
@@ -102,7 +96,7 @@ function hasEnded({ state }: LeaveReport): boolean {
 function progress({ config, io }: CommandContext): () => Promise<Result<LeaveReport>> {
   const told = new Set<string>();
   return async () => {
-    const answer = await askAgent<LeaveReport>(config.run, '/v1/leave');
+    const answer = await callAgent(config.run, 'GET /v1/leave');
     for (const each of answer.ok ? answer.value.waiting : []) {
       const about = identityOf(each);
       if (!told.has(about)) io.err(`waiting: ${each.message}`);

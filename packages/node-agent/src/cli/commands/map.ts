@@ -1,5 +1,5 @@
 /** `hedgerow map`: the address space as a picture. */
-import { type MapReport, mapText } from '../../report/index.ts';
+import { mapText } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { askWithNodes } from './ask.ts';
 import type { CommandSpec } from './types.ts';
@@ -15,8 +15,7 @@ export const map: CommandSpec = {
   async run(context) {
     const { config, command, io } = context;
     const { pool } = command.opts<{ pool?: string }>();
-    const query = pool === undefined ? '' : `?pool=${encodeURIComponent(pool)}`;
-    const report = await askWithNodes<MapReport>(config.run, `/v1/map${query}`);
+    const report = await askWithNodes(config.run, 'GET /v1/map', { pool });
     return report.ok ? say(context, report.value, (drawn) => mapText(drawn, io)) : report;
   },
 };

@@ -1,14 +1,7 @@
 /** `hedgerow member`: who belongs to the cluster, and who does not any more. */
 import { ok } from '@hedgerow/core';
-import { askAgent } from '../../api/index.ts';
-import {
-  type MemberReport,
-  membersText,
-  type RevocationPlan,
-  revocationPlanText,
-  revokedText,
-  shortId,
-} from '../../report/index.ts';
+import { callAgent } from '../../api/index.ts';
+import { membersText, revocationPlanText, revokedText, shortId } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
 import { confirm } from '../confirm.ts';
@@ -23,7 +16,7 @@ export const memberLs: CommandSpec = {
   usage: 'ls',
   help: 'all members, with their roles and who admitted them',
   options: [],
-  run: (context) => show<readonly MemberReport[]>(context, '/v1/members', membersText),
+  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/members'), membersText),
 };
 
 /** `hedgerow member revoke` */
@@ -40,8 +33,8 @@ export const memberRevoke: CommandSpec = {
     const { config, command, io } = context;
     const signer = await countingAuthority(context);
     if (!signer.ok) return signer;
-    const query = `/v1/members/revocation?member=${encodeURIComponent(command.args[0] ?? '')}`;
-    const plan = await askAgent<RevocationPlan>(config.run, query);
+    const query = { member: command.args[0] ?? '' };
+    const plan = await callAgent(config.run, 'GET /v1/members/revocation', query);
     if (!plan.ok) return plan;
     io.err(revocationPlanText(plan.value));
     const { yes = false } = command.opts<{ yes?: boolean }>();

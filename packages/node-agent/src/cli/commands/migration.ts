@@ -1,7 +1,7 @@
 /** `hedgerow migration`: the fence that keeps Hedgerow away from addresses of another allocator. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
-import { askAgent } from '../../api/index.ts';
+import { callAgent } from '../../api/index.ts';
 import {
   type MigrationReport,
   type MigrationStep,
@@ -13,7 +13,6 @@ import { show } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'migration';
-const path = '/v1/migrations';
 
 /** `hedgerow migration status` */
 export const migrationStatus: CommandSpec = {
@@ -21,7 +20,8 @@ export const migrationStatus: CommandSpec = {
   usage: 'status',
   help: 'show what is fenced in each pool, why, and what is left to do',
   options: [],
-  run: (context) => show<readonly MigrationReport[]>(context, path, migrationsText),
+  run: (context) =>
+    show(context, callAgent(context.config.run, 'GET /v1/migrations'), migrationsText),
 };
 
 /** `hedgerow migration begin` */
@@ -78,7 +78,7 @@ export const migrationRelease: CommandSpec = {
   help: 'stop fencing addresses that old containers of this node held; the containers must have ended',
   options: [],
   async run(context) {
-    const all = await askAgent<readonly MigrationReport[]>(context.config.run, path);
+    const all = await callAgent(context.config.run, 'GET /v1/migrations');
     if (!all.ok) return all;
     const byPool = new Map<string, string[]>();
     for (const text of context.command.args) {
@@ -92,7 +92,7 @@ export const migrationRelease: CommandSpec = {
     const reports: MigrationReport[] = [];
     for (const [pool, held] of byPool) {
       const step: MigrationStep = { pool, step: 'release', held };
-      const released = await askAgent<MigrationReport>(context.config.run, path, step);
+      const released = await callAgent(context.config.run, 'POST /v1/migrations', step);
       if (!released.ok) return released;
       reports.push(released.value);
     }
@@ -108,12 +108,12 @@ function notHeld(address: string): Result<never> {
 }
 
 function take(context: CommandContext, step: MigrationStep): Promise<Result<unknown>> {
-  return show<MigrationReport>(context, path, migrationText, step);
+  return show(context, callAgent(context.config.run, 'POST /v1/migrations', step), migrationText);
 }
 
 /** The pool that `end` means where none is named: the only one with anything fenced, or the only one that had a migration. */
 async function onlyPool({ config }: CommandContext): Promise<Result<string>> {
-  const all = await askAgent<readonly MigrationReport[]>(config.run, path);
+  const all = await callAgent(config.run, 'GET /v1/migrations');
   if (!all.ok) return all;
   const fencing = all.value.filter((each) => each.state === 'open' || each.fencedAddresses > 0);
   const [first, ...others] = (fencing.length > 0 ? fencing : all.value).map(({ pool }) => pool);

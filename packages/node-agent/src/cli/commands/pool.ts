@@ -2,8 +2,8 @@
 
 import type { Result } from '@hedgerow/core';
 import { poolProperties, settingsHelp } from '@hedgerow/core/internal/pool';
-import { askAgent } from '../../api/index.ts';
-import { changedPoolText, type PoolPlan, type PoolReport, poolsText } from '../../report/index.ts';
+import { callAgent } from '../../api/index.ts';
+import { changedPoolText, type PoolPlan, poolsText } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { show } from './ask.ts';
@@ -17,7 +17,7 @@ export const poolLs: CommandSpec = {
   usage: 'ls',
   help: 'what pools are like, and which containers here have addresses that nobody gets any more',
   options: [],
-  run: (context) => show<readonly PoolReport[]>(context, '/v1/pools', poolsText),
+  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/pools'), poolsText),
 };
 
 /** `hedgerow pool set` */
@@ -54,8 +54,8 @@ export async function changePool(
   const signer = await authorityOf(context);
   if (!signer.ok) return signer;
   const writer = signer.value.member;
-  const query = new URLSearchParams({ pool, set: changes.join('\n'), writer });
-  const plan = await askAgent<PoolPlan>(config.run, `/v1/pools/change?${query}`);
+  const query = { pool, set: changes.join('\n'), writer };
+  const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
   if (!plan.ok) return plan;
   const { signProperties } = await import('@hedgerow/core/entries');
   const published = await publish(config, [signProperties(signer.value, plan.value.change)]);

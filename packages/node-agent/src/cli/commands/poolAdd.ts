@@ -1,14 +1,9 @@
 /** `hedgerow pool add`: one more pool, on all nodes, while they run. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Pool, poolWarnings } from '@hedgerow/core/pool';
-import { askAgent } from '../../api/index.ts';
+import { callAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
-import {
-  type AdditionPlan,
-  type MigrationStep,
-  type PoolReport,
-  poolsText,
-} from '../../report/index.ts';
+import { type MigrationStep, poolsText } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { confirm } from '../confirm.ts';
@@ -45,11 +40,11 @@ export const poolAdd: CommandSpec = {
     if (timeoutMs === undefined) return badTimeout(timeout);
     const signer = await authorityOf(context);
     if (!signer.ok) return signer;
-    const query = new URLSearchParams({
+    const query = {
       pool: command.args[0] ?? '',
       writer: signer.value.member,
-    });
-    const ask = () => askAgent<AdditionPlan>(config.run, `/v1/pools/addition?${query}`);
+    };
+    const ask = () => callAgent(config.run, 'GET /v1/pools/addition', query);
     const plan = await ask();
     if (!plan.ok) return orUnchanged(context, plan);
     const { addition, isAsked } = plan.value;
@@ -81,7 +76,7 @@ export const poolAdd: CommandSpec = {
     }
     // It is there, or another pool has its name or addresses.
     if (last.error.code !== 'same') return last;
-    const pools = await askAgent<readonly PoolReport[]>(config.run, '/v1/pools');
+    const pools = await callAgent(config.run, 'GET /v1/pools');
     if (!pools.ok) return pools;
     const added = pools.value.filter(({ name }) => name === pool.name);
     say(context, added[0], () => `Added, on each node as it hears of it:\n${poolsText(added)}`);
@@ -92,5 +87,5 @@ export const poolAdd: CommandSpec = {
 /** All members confirm the fence before the pool exists, so none ever allocates there without it. */
 function fence(run: string, { name, prefix }: Pool): Promise<Result<unknown>> {
   const step: MigrationStep = { pool: name, step: 'begin', range: [prefix], isNewPool: true };
-  return askAgent(run, '/v1/migrations', step);
+  return callAgent(run, 'POST /v1/migrations', step);
 }

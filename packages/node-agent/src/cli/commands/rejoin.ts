@@ -1,7 +1,7 @@
 /** `hedgerow rejoin TOKEN`: the way back of a machine that was forgotten, or has left. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import { askAgent } from '../../api/index.ts';
+import { callAgent } from '../../api/index.ts';
 import { nodeOptions } from '../../config/index.ts';
 import type { Status } from '../../report/index.ts';
 import { say } from '../answer.ts';
@@ -29,7 +29,7 @@ export const rejoin: CommandSpec = {
     const token = await givenToken(command, io);
     const usable = await checkToken(token, waitMs.value > 0);
     if (!usable.ok) return usable;
-    const status = await askAgent<Status>(config.run, '/v1/status');
+    const status = await callAgent(config.run, 'GET /v1/status');
     if (status.ok) {
       if (status.value.state === 'leaving') return refusal('leaving', 'rejoin', {});
       const other = await otherCluster(context, status.value.network, token);

@@ -1,12 +1,11 @@
 /** `hedgerow run-dir accept-loss`: the operator's word that no container lives which had an address before. */
 import { ok, type Result } from '@hedgerow/core';
-import { askAgent } from '../../api/index.ts';
+import { callAgent } from '../../api/index.ts';
 import { acceptedLossText, type LossReport, lossPlanText } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { confirm } from '../confirm.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-const path = '/v1/run-dir/loss';
 const word = 'none lives';
 
 /** Who answers: the agent, or its state directory while it is stopped. */
@@ -51,11 +50,11 @@ async function accept(context: CommandContext, source: Source): Promise<Result<u
 }
 
 async function sourceOf({ config }: CommandContext): Promise<Result<Source>> {
-  const first = await askAgent<LossReport>(config.run, path);
+  const first = await callAgent(config.run, 'GET /v1/run-dir/loss');
   if (first.ok || first.error.code !== 'agent-down') {
     return ok({
       report: async () => first,
-      accept: () => askAgent<LossReport>(config.run, path, {}),
+      accept: () => callAgent(config.run, 'POST /v1/run-dir/loss'),
       close: () => undefined,
     });
   }

@@ -1,7 +1,7 @@
 /** `hedgerow status`: how this node is, once, again and again, or as soon as it is ready. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { askAgent } from '../../api/index.ts';
+import { callAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
 import { printable, type Status, statusText } from '../../report/index.ts';
 import { say } from '../answer.ts';
@@ -38,7 +38,7 @@ export const status: CommandSpec = {
     const waited = wait === undefined ? ok(undefined) : await untilReady(context, wait, timeout);
     if (!waited.ok) return waited;
     if (watch) return watchStatus(context);
-    const look = await askWithNodes<Status>(context.config.run, '/v1/status');
+    const look = await askWithNodes(context.config.run, 'GET /v1/status');
     return look.ok ? say(context, look.value, (told) => statusText(told, context.io)) : look;
   },
 };
@@ -54,7 +54,7 @@ async function untilReady(
   if (timeoutMs === undefined) return badTimeout(timeout);
   let why = '';
   const look = async (): Promise<Result<boolean>> => {
-    const answer = await askAgent<Status>(config.run, '/v1/status');
+    const answer = await callAgent(config.run, 'GET /v1/status');
     why = answer.ok ? reasonOf(answer.value) : answer.error.message;
     if (!answer.ok) return answer.error.code === 'agent-down' ? ok(false) : answer;
     // One that is cut off from all others gives addresses too.
@@ -78,7 +78,7 @@ async function watchStatus({ config, io }: CommandContext): Promise<Result<unkno
   const ending = io.untilStopped();
   const draw = io.redraw ?? io.out;
   for (;;) {
-    const look = await askWithNodes<Status>(config.run, '/v1/status');
+    const look = await askWithNodes(config.run, 'GET /v1/status');
     if (config.json) io.out(JSON.stringify(look.ok ? look.value : look.error));
     else draw(look.ok ? statusText(printable(look.value), io) : `hedgerow: ${look.error.message}`);
     const ended = await Promise.race([ending, sleep(watchPauseMs)]);

@@ -2,15 +2,9 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import type { Role, SignedEntry } from '@hedgerow/core/entries';
-import { askAgent, type TokenAnswer } from '../../api/index.ts';
+import { callAgent, type TokenRequest } from '../../api/index.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
-import {
-  type MemberReport,
-  type Status,
-  shortId,
-  type TokenReport,
-  tokensText,
-} from '../../report/index.ts';
+import { shortId, type TokenReport, tokensText } from '../../report/index.ts';
 import { invite, maxTokenTtlMs, type TokenWish, tokenWarnings } from '../../token/index.ts';
 import { admission } from '../admission.ts';
 import { say } from '../answer.ts';
@@ -56,7 +50,7 @@ export const tokenCreate: CommandSpec = {
     const isByAuthority = command.opts<Flags>().authorityKey !== undefined;
     const asked = isByAuthority ? await prepared(context, wish.value) : ok(asking(wish.value));
     if (!asked.ok) return asked;
-    const made = await askAgent<TokenAnswer>(config.run, '/v1/tokens', asked.value.body);
+    const made = await callAgent(config.run, 'POST /v1/tokens', asked.value.body);
     if (!made.ok) return made;
     const admitted = await publish(config, asked.value.admissions);
     if (!admitted.ok) return admitted;
@@ -71,7 +65,7 @@ export const tokenLs: CommandSpec = {
   usage: 'ls',
   help: 'tokens that were made or used at this node, and how many joined by them',
   options: [],
-  run: (context) => show<readonly TokenReport[]>(context, '/v1/tokens', tokensText),
+  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/tokens'), tokensText),
 };
 
 /** `hedgerow token revoke` */
@@ -90,7 +84,7 @@ export const tokenRevoke: CommandSpec = {
     // First: with a key that cannot be read, or counts no more, half of it would be done.
     const signer = await countingAuthority(context);
     if (!signer.ok && signer.error.code !== 'key-missing') return signer;
-    const revoked = await askAgent<TokenReport>(config.run, '/v1/tokens/revoke', { id });
+    const revoked = await callAgent(config.run, 'POST /v1/tokens/revoke', { id });
     if (signer.ok) return revokeEverywhere(context, signer.value, revoked, id);
     if (!revoked.ok) return revoked;
     const others = await othersOf(config, revoked.value);
@@ -105,7 +99,7 @@ async function othersOf(
   { run }: Config,
   { acceptedBy }: TokenReport,
 ): Promise<Result<readonly string[]>> {
-  const status = await askAgent<Status>(run, '/v1/status');
+  const status = await callAgent(run, 'GET /v1/status');
   if (!status.ok) return status;
   const { member: self, peers } = status.value;
   const nameOf = (id: string): string =>
@@ -129,7 +123,7 @@ async function revokeEverywhere(
 ): Promise<Result<unknown>> {
   if (!revoked.ok && !memberShape.test(id)) return revoked;
   const { config } = context;
-  const members = await askAgent<readonly MemberReport[]>(config.run, '/v1/members');
+  const members = await callAgent(config.run, 'GET /v1/members');
   if (!members.ok) return members;
   if (members.value.some(({ member }) => member === id)) {
     return refuse(
@@ -138,7 +132,7 @@ async function revokeEverywhere(
     );
   }
   const token = revoked.ok ? revoked.value : { id, state: 'revoked' };
-  const status = await askAgent<Status>(config.run, '/v1/status');
+  const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
   const { signRevocation } = await import('@hedgerow/core/entries');
   // A token is named by a key, as a member is: one list of what was revoked does for both.
@@ -178,13 +172,13 @@ function wishOf({ ttl, uses, for: member, role }: Flags): Result<TokenWish> {
   });
 }
 
-function bodyOf({ ttlMs = 0, ...wish }: TokenWish): object {
+function bodyOf({ ttlMs = 0, ...wish }: TokenWish): TokenRequest {
   return { ...wish, ttlSeconds: Math.floor(ttlMs / 1000) };
 }
 
 /** What the agent is asked for, and what is published once it has said yes. */
 interface Asked {
-  readonly body: object;
+  readonly body: TokenRequest;
   readonly admissions: readonly SignedEntry[];
 }
 
@@ -197,7 +191,7 @@ async function prepared(context: CommandContext, wish: TokenWish): Promise<Resul
   const { config } = context;
   const signer = await countingAuthority(context);
   if (!signer.ok) return signer;
-  const status = await askAgent<Status>(config.run, '/v1/status');
+  const status = await callAgent(config.run, 'GET /v1/status');
   if (!status.ok) return status;
   const { network, member: counter } = status.value;
   const { member, role = 'member' } = wish;
