@@ -1,4 +1,4 @@
-# Options of every agent, and of the new cluster: docs/COMMANDS.md has them all.
+# Options of every agent, and of the new cluster: docs/reference/cli.md has them all.
 
 # What pods get their addresses from. Kubernetes needs not know it; where kube-proxy has a --cluster-cidr it must be the same.
 # For dual stack add one like default6=fd00:10:244::/56, and name both in 05-hedgerow.conflist.

@@ -1,4 +1,4 @@
-// docs/COMMANDS.md, out of the table of commands: what the help says, in one page.
+// docs/reference/cli.md, out of the table of commands: what the help says, in one page.
 import { fileURLToPath } from 'node:url';
 import { exitCodes } from '../../packages/node-agent/src/cli/exitCodes.ts';
 import { createProgram } from '../../packages/node-agent/src/cli/program.ts';
@@ -16,7 +16,7 @@ type Option = Command['options'][number];
 
 /** Where the page lies. */
 export const commandsFile: string = fileURLToPath(
-  new URL('../../docs/COMMANDS.md', import.meta.url),
+  new URL('../../docs/reference/cli.md', import.meta.url),
 );
 
 /** The command line, for who only looks at it. */

@@ -1,4 +1,4 @@
-// Writes docs/api and docs/COMMANDS.md: `npm run api`.
+// Writes docs/api and docs/reference/cli.md: `npm run api`.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { commandsFile, commandsPage } from './commandsPage.ts';

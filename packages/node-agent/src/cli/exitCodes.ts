@@ -1,4 +1,4 @@
-/** What a command ends with. docs/COMMANDS.md shows this table. */
+/** What a command ends with. docs/reference/cli.md shows this table. */
 import type { Refusal } from '@hedgerow/core';
 
 /** By name, with what each means. */
