@@ -28,7 +28,7 @@ export async function start(node: TestNode): Promise<Started> {
   const agent = node.start();
   for (let waitedMs = 0; waitedMs < 300_000; waitedMs += 20) {
     await sleep(20);
-    const [line] = /^.*"gives addresses"}$/m.exec(log().slice(before)) ?? [];
+    const [line] = /^.*"ready to allocate addresses"}$/m.exec(log().slice(before)) ?? [];
     if (line === undefined) continue;
     const { afterMs, messages } = JSON.parse(line);
     return { node, agent, afterMs, messages: messages.sent, cpuMs: usageOf(agent.pid).cpuMs };

@@ -28,18 +28,18 @@ export function program(): Command {
 const head = `<!-- Written by \`npm run api\` from the table of commands. -->
 # Commands
 
-\`hedgerow help COMMAND\` says the same. Options that all commands take may stand before the command too:
+\`hedgerow help COMMAND\` prints the same text. Options that all commands accept may also precede the command:
 \`hedgerow --json status\`.
 
-With \`--json\` exactly one JSON document comes on standard output: the answer, or what went wrong as
-\`{ "code": "...", "message": "..." }\`; the exit code says which. \`code\` is a stable word for programs, \`message\` is for
-people. Warnings, progress and questions go to standard error. \`status --watch\` and \`events\` print one document a line.
+With \`--json\`, a command prints exactly one JSON document on standard output: its result, or an error as
+\`{ "code": "...", "message": "..." }\`. The exit code tells which. \`code\` is stable and meant for programs; \`message\` may
+change. Warnings, progress and prompts go to standard error. \`status --watch\` and \`events\` print one document per line.
 
-Members may be named by their name, their id, or the start of the id, as \`status\`, \`map\` and \`member ls\` show it.
+Identify a member by its name, its id or a prefix of its id, as \`status\`, \`map\` and \`member ls\` show them.
 `;
 
-const configuration = `An option is taken from the command line, else from the environment, else from the configuration file:
-\`--config FILE\`, \`HEDGEROW_CONFIG\`, or \`${defaultConfigFile}\`, which may be missing. The file is YAML:
+const configuration = `The command line overrides the environment, which overrides the configuration file. That file is
+\`--config FILE\`, \`HEDGEROW_CONFIG\`, or \`${defaultConfigFile}\`, which is optional. Its format is YAML:
 
 \`\`\`yaml
 state: /srv/hedgerow
@@ -47,8 +47,8 @@ routes: host-gw
 listen: [/ip4/0.0.0.0/tcp/4710]
 \`\`\`
 
-In a variable the entries of a list are separated by commas, those of \`HEDGEROW_POOL\` by spaces. Options that are not in this
-table are words about one moment, such as \`--yes\` or \`--alone\`: they stand on the command line only.
+In a variable, separate list entries with commas; \`HEDGEROW_POOL\` uses spaces. Options that are not in this
+table, such as \`--yes\` or \`--alone\`, apply to one invocation and are accepted only on the command line.
 `;
 
 /** All of it. */
@@ -62,7 +62,7 @@ export function commandsPage(): string {
   const root = program();
   return [
     head,
-    `## Exit codes\n\n${markdown(['code', 'means'], codes)}`,
+    `## Exit codes\n\n${markdown(['code', 'meaning'], codes)}`,
     `## Configuration\n\n${configuration}\n${markdown(['key', 'variable', 'default'], keys)}`,
     `## Options of all commands\n\n${optionsOf(root.options)}`,
     ...leaves(root).map((command) => section(command, root)),
@@ -97,7 +97,7 @@ function optionsOf(options: readonly Option[]): string {
       /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
     return [code(flags), what, codeOf(standard)];
   });
-  return markdown(['option', 'what it does', 'default'], rows);
+  return markdown(['option', 'description', 'default'], rows);
 }
 
 function code(text: string): string {

@@ -48,7 +48,7 @@ it('leaves everything as it was when it fails', async () => {
   mkdirSync(join(home, 'hedgerow-ipam', 'in the way'), { recursive: true });
   const ran = await install('.');
   expect(ran.code).toBe(1);
-  expect(ran.stderr).toContain('is as it was');
+  expect(ran.stderr).toContain('was not changed');
   expect(readdirSync(home)).toEqual(['hedgerow-ipam']);
 });
 

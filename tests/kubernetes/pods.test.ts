@@ -151,7 +151,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
       }
       expect(await bootstrap(cedar)).toMatchObject({
         code: 0,
-        stdout: expect.stringContaining('There is a cluster already'),
+        stdout: expect.stringContaining('already exists'),
       });
       expect(api.value('hedgerow-authority', 'authority.key')).toHaveLength(68);
       for (const node of nodes.slice(0, 2)) await startAgent(node);

@@ -47,7 +47,7 @@ describe.skipIf(blocked)('a member that only the operator does not hear', () => 
     for (const words of [[], ['--now']]) {
       const { code, stderr } = await operator.node.cli('forget', victim.name, '--yes', ...words);
       expect(code).toBe(1);
-      const seenBy = stderr.split('Not forgotten: ')[1]?.match(/\bn[^4\D]\b/g) ?? [];
+      const seenBy = stderr.split('not forgotten: ')[1]?.match(/\bn[^4\D]\b/g) ?? [];
       expect(seenBy).not.toEqual([]);
       expect(stderr).toContain(notForgotten('still-running', { member: victim.name, seenBy }));
       expect(stderr).toContain('Nothing was changed.');

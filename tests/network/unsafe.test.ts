@@ -93,7 +93,7 @@ describe.skipIf(blocked)('three of five machines are lost for good', () => {
 
   test('nothing happens without a typed word, the key of an authority, or all who are lost', async () => {
     const unasked = await forget('n1', 'n4', 'n5');
-    expect(unasked).toMatchObject({ code: 2, stderr: expect.stringContaining('say --yes') });
+    expect(unasked).toMatchObject({ code: 2, stderr: expect.stringContaining('--yes') });
     const { node } = heir();
     const all = ['forget', 'n1', 'n4', 'n5', '--unsafe', '--yes'];
     const keyless = await node.cli(...all);
@@ -121,7 +121,7 @@ describe.skipIf(blocked)('three of five machines are lost for good', () => {
     const shown = ({ name, id }: HostNode): string => `${name} (${id.slice(0, 16)})`;
     const who = lost.map(shown);
     expect(said.stderr).toContain(
-      `Give up ${who.join(', ')} without a quorum of guardians: your word that all of this is off for good.`,
+      `Force-forget ${who.join(', ')} without a quorum of guardians: you confirm that each is permanently off.`,
     );
     for (const each of who) expect(said.stdout).toContain(`${each} is forgotten: `);
     expect(said.stdout).toContain(`Heir: ${shown(heir())}.`);

@@ -52,8 +52,8 @@ describe.skipIf(requires({ binaries: ['groff'] }))('the manual', () => {
     const input = pages.get('hedgerow-token.1') ?? '';
     const args = ['-k', '-man', '-Tascii', '-P-cbou'];
     const text = execFileSync('groff', args, { input, encoding: 'utf8' }).replaceAll(/\s+/g, ' ');
-    expect(text).toContain('hedgerow token create [options] make a join token and print it.');
-    expect(text).toContain('--ttl <time> how long it may be used');
+    expect(text).toContain('hedgerow token create [options] create a join token');
+    expect(text).toContain('--ttl <time> how long');
   });
 });
 

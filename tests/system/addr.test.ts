@@ -48,11 +48,9 @@ describe('addr show', () => {
   it('says that it rests, is reserved, is nobody’s, or lies in no pool', async () => {
     const address = addressOf(await node.cni('ADD', 'web-1'));
     await node.cni('DEL', 'web-1');
-    expect((await hedgerow('addr', 'show', address)).out).toMatch(
-      /freed and rests for another \d+ s/,
-    );
-    expect((await hedgerow('addr', 'show', '10.96.0.1')).out).toMatch(/nobody: it is the gateway/);
-    expect((await hedgerow('addr', 'show', '10.96.0.9')).out).toMatch(/held by +nobody$/m);
+    expect((await hedgerow('addr', 'show', address)).out).toMatch(/cooldown for another \d+ s/);
+    expect((await hedgerow('addr', 'show', '10.96.0.1')).out).toMatch(/no container: .*gateway/);
+    expect((await hedgerow('addr', 'show', '10.96.0.9')).out).toMatch(/held by +no container$/m);
     expect((await hedgerow('addr', 'show', '192.0.2.1')).out).toMatch(/no pool contains it/);
     const wrong = await hedgerow('addr', 'show', '10.96.0.300');
     expect(wrong).toMatchObject({ code: 2, out: '' });
@@ -73,9 +71,9 @@ describe('addr show', () => {
     });
     expect(shown).toMatch(new RegExp(`owner +b ${other.member.slice(0, 16)}, by ${owned}`));
     expect(shown).toMatch(/not on this node/);
-    expect(shown).toMatch(/held by +nobody here; ask its owner/);
+    expect(shown).toMatch(/held by +no container on this node/);
     const released = await hedgerow('addr', 'release', address);
-    expect(released.err).toMatch(/Nobody holds .* belongs to b: ask there/);
+    expect(released.err).toMatch(/belongs to b:/);
     await until('the plugin can say so too', async () => {
       const ips = { runtimeConfig: { ips: [address] }, capabilities: { ips: true } };
       const refused = await node.cni('ADD', 'wish', { more: ips });
@@ -107,11 +105,11 @@ describe('addr release', () => {
     expect(await node.agent.podUse()).toEqual(uses);
     rmSync(netns);
     const { code, out } = await hedgerow('addr', 'release', address);
-    expect(out).toBe(`freed ${address} of pool default, which lab/web-1 (pods/web-1:eth0) held`);
+    expect(out).toBe(`released ${address} of pool default, which lab/web-1 (pods/web-1:eth0) held`);
     expect(code).toBe(0);
     expect(node.held()).toEqual([]);
     expect(await node.agent.podUse()).toEqual([]);
-    expect((await hedgerow('addr', 'show', address)).out).toMatch(/rests for another/);
+    expect((await hedgerow('addr', 'show', address)).out).toMatch(/cooldown/);
   });
 
   it('refuses while the namespace is there, unless --force', async () => {
@@ -133,7 +131,7 @@ describe('addr release', () => {
 
   it.each([
     ['10.96.0.9', 1, /Nobody holds 10\.96\.0\.9 on this node; nothing was changed/],
-    ['192.0.2.1', 2, /is in no pool; there are: default \(10\.96\.0\.0\/24\)/],
+    ['192.0.2.1', 2, /not in any pool.*default \(10\.96\.0\.0\/24\)/],
     ['web-1', 2, /web-1/],
   ])('refuses %s', async (address, code, message) => {
     const refused = await hedgerow('addr', 'release', address);
@@ -151,12 +149,12 @@ test('addr gc tells what it frees, what it would free, and why the rest stays', 
   const address = addressOf(await node.cni('ADD', 'web-1', { netns }));
   const dry = await hedgerow('addr', 'gc', '--dry-run');
   expect(dry.code).toBe(0);
-  expect(dry.out).toMatch(/^would free 0 addresses of containers that are gone\n/);
+  expect(dry.out).toMatch(/^would release 0 addresses of containers that are gone\n/);
   expect(dry.out).toMatch(
     new RegExp(`kept +${address} +pods/web-1:eth0 +${netns} is there, but no`),
   );
   const { out } = await hedgerow('addr', 'gc');
-  expect(out).toMatch(/^freed 0 addresses .*, and 0 leftovers of killed plugins\n/);
+  expect(out).toMatch(/^released 0 addresses .*, and 0 files .*\n/);
   const report = JSON.parse((await hedgerow('addr', 'gc', '--json')).out);
   expect(report).toMatchObject({ dryRun: false, leaks: [{ state: 'kept', address }] });
   expect(node.held()).toHaveLength(1);

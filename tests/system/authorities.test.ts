@@ -55,7 +55,9 @@ it('the first authority hands over to another, and whom it admitted stays', asyn
   expect(await authorities()).toEqual([a, b].sort());
   expect(await set(second, b)).toMatchObject({ stdout: expect.stringContaining('1 more') });
   expect(await authorities()).toHaveLength(2);
-  expect(await set(first, b)).toMatchObject({ stdout: expect.stringContaining('from now on') });
+  expect(await set(first, b)).toMatchObject({
+    stdout: expect.stringContaining('authorities are now'),
+  });
   expect(await authorities()).toEqual([b]);
 
   expect(await alder.json('pool', 'ls')).toMatchObject([{ quota: 70 }]);
@@ -82,7 +84,9 @@ it('two of three authorities say who the next ones are, and the one that is out 
   // Another list is another vote: it does not add up with the first.
   expect(await set(first, a, b)).toMatchObject({ stdout: expect.stringContaining('1 more') });
   expect(await authorities()).toHaveLength(3);
-  expect(await set(third, b, c)).toMatchObject({ stdout: expect.stringContaining('from now on') });
+  expect(await set(third, b, c)).toMatchObject({
+    stdout: expect.stringContaining('authorities are now'),
+  });
   expect(await authorities()).toEqual([b, c].sort());
   expect(await set(first, a)).toMatchObject({ code: 1 });
   expect(await authorities()).toEqual([b, c].sort());

@@ -144,7 +144,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     expect(existsSync(join(victim.place.stateDir, 'former'))).toBe(false);
     expect(await rejoin()).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('member now'),
+      stdout: expect.stringContaining('now a member'),
     });
     expect(await rejoin()).toMatchObject({
       code: 0,

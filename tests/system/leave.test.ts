@@ -54,6 +54,6 @@ it('names the key of the authority that lies in the directory of a node that has
   const { code, stdout, stderr } = await first.cli('leave');
   expect(code).toBe(0);
   const key = join(first.place.stateDir, 'authority.key');
-  expect(stderr).toContain(`${key} is the key of an authority`);
-  expect(stdout).toContain(`${key}, the key of an authority: copy that`);
+  expect(stderr).toContain(`${key} is an authority key`);
+  expect(stdout).toContain(`copy the authority key ${key}`);
 });

@@ -35,7 +35,7 @@ it.each(['runs', 'is stopped'])('a word brings it back while the agent %s', asyn
   }
   expect(await node.cli('run-dir', 'accept-loss')).toMatchObject({
     code: 2,
-    stderr: expect.stringMatching(/no container of this node lives .*say --yes/s),
+    stderr: expect.stringMatching(/you confirm .*--yes/s),
   });
   expect(await node.cli('run-dir', 'accept-loss', '--yes')).toMatchObject({
     code: 0,

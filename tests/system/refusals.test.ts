@@ -180,14 +180,14 @@ describe.skipIf(requires({ root: true }))('as another user', () => {
 
 it('an answer that cannot be written is told in a line', () => {
   const ran = spawnSync('sh', ['-c', '"$0" help >/dev/full', hedgerow], { encoding: 'utf8' });
-  const line = /^hedgerow: The answer could not be written.*ENOSPC.*\n$/;
+  const line = /^hedgerow: .*standard output.*ENOSPC.*\n$/;
   expect(ran).toMatchObject({ status: 1, stderr: expect.stringMatching(line) });
 });
 
 it('a file that is no socket stays where a socket was to be', async () => {
   const path = join(home, 'hedgerow.spec');
   writeFileSync(path, 'mine');
-  expectRefused(await node.cli('docker', '--socket', path), /is no socket. Nothing was changed/);
+  expectRefused(await node.cli('docker', '--socket', path), /not a socket/);
   expect(readFileSync(path, 'utf8')).toBe('mine');
 });
 

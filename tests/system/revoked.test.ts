@@ -55,7 +55,10 @@ it('a sponsor is revoked, whom it let in stays, and it cannot come back', async 
   chmodSync(key, 0o600);
   const foreign = join(b.place.stateDir, 'key');
   const wrong = await a.cli('member', 'revoke', 'b', '--yes', '--authority-key', foreign);
-  expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('that of no authority') });
+  expect(wrong).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('hedgerow authority ls'),
+  });
   expect(await members()).toHaveLength(3);
 
   const revoked = await a.cli('member', 'revoke', 'b', '--yes', '--authority-key', key);
@@ -136,7 +139,7 @@ it('what it had is not given out while it runs, though it was forgotten and nobo
   expect(revoked).toMatchObject({ code: 0 });
   await until('b came to the door', async () => {
     const plan = await a.cli('forget', 'b');
-    return plan.stderr.includes('IT RUNS');
+    return plan.stderr.includes('STILL RUNNING');
   });
   expect(await a.cli('forget', 'b', '--yes')).toMatchObject({ code: 0 });
   const usesOf = async (): Promise<readonly string[]> => {

@@ -21,15 +21,33 @@ export async function jsonAnswers(
     if (module === undefined) continue;
     const hasCommands = source.fileName.includes(`${cli}commands/`);
     const values = hasCommands ? await import(pathToFileURL(source.fileName).href) : {};
-    for (const { name, valueDeclaration } of checker.getExportsOfModule(module)) {
-      const command = name === 'complain' ? 'errors' : commandName(values[name]);
-      if (command === undefined || valueDeclaration === undefined) continue;
-      const shapes = printedBy(valueDeclaration).map((type) => reader.shapeOf(type));
+    const defined = checker
+      .getExportsOfModule(module)
+      .flatMap((symbol) => definitionsIn(checker, symbol, values[symbol.name]));
+    for (const [command, declaration] of defined) {
+      if (command === undefined || declaration === undefined) continue;
+      const shapes = printedBy(declaration).map((type) => reader.shapeOf(type));
       if (shapes.length > 0)
         items.push([`--json of ${command}`, { use: 'read', shape: unionOf(shapes) }]);
     }
   }
   return items;
+}
+
+/** The names and declarations of the commands in one export, which is a command or a list of them. */
+function definitionsIn(
+  checker: ts.TypeChecker,
+  { name, valueDeclaration }: ts.Symbol,
+  value: unknown,
+): readonly (readonly [string | undefined, ts.Node | undefined])[] {
+  const list =
+    valueDeclaration && ts.isVariableDeclaration(valueDeclaration) && valueDeclaration.initializer;
+  if (!Array.isArray(value) || !list || !ts.isArrayLiteralExpression(list))
+    return [[name === 'complain' ? 'errors' : commandName(value), valueDeclaration]];
+  return list.elements.map((element, at) => [
+    commandName(value[at]),
+    checker.getSymbolAtLocation(element)?.valueDeclaration,
+  ]);
 }
 
 function commandName(value: unknown): string | undefined {

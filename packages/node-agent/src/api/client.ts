@@ -114,11 +114,14 @@ function readAnswer<T>(path: string, status: number, text: string): Result<T> {
     if (status === 200) return ok(data);
     const {
       code = 'agent',
-      message = `The agent refused, and does not say why (HTTP ${status}).`,
+      message = `The agent refused the request without a reason (HTTP ${status}). Check its log.`,
     } = data;
     return refuse(`${code}`, `${message}`);
   } catch {
-    return refuse('agent', `The agent answered something that is not JSON (HTTP ${status}).`);
+    return refuse(
+      'agent',
+      `The agent's response is not JSON (HTTP ${status}). Check that --run names its run directory.`,
+    );
   }
 }
 
@@ -143,12 +146,12 @@ function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
   if (error.code === 'ENOTDIR') {
     return refuse(
       'config',
-      `There can be no ${socketPath}: a part of that path is a file. Name the run directory of the agent with --run.`,
+      `Cannot open ${socketPath}: part of that path is a file. Pass the run directory of the agent with --run.`,
     );
   }
   const isSlow = error.code === 'ETIMEDOUT';
   const advice = isSlow
-    ? ' It hangs, or is very busy: `hedgerow status` shows later whether anything was done.'
+    ? ' The agent is hung or overloaded. Run `hedgerow status` later to see whether the request took effect.'
     : '';
-  return refuse('agent', `Cannot ask the agent on ${socketPath}: ${error.message}.${advice}`);
+  return refuse('agent', `Cannot reach the agent on ${socketPath}: ${error.message}.${advice}`);
 }

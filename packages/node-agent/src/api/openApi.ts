@@ -16,7 +16,8 @@ export function openApi(): Readonly<Record<string, unknown>> {
     info: {
       title: 'Hedgerow local API',
       version: '1',
-      description: 'Served on the Unix socket api.sock in the run directory, for its owner only.',
+      description:
+        'Served on the Unix socket api.sock in the run directory. Only the owner of the socket can connect.',
     },
     paths,
   };
@@ -29,8 +30,8 @@ function describeOperation(operation: Operation): Readonly<Record<string, unknow
     summary,
     ...describeInput(operation),
     responses: {
-      200: { description: 'Done', ...jsonContent(output) },
-      default: { description: 'Refused', ...jsonContent(errorSchema) },
+      200: { description: 'Success', ...jsonContent(output) },
+      default: { description: 'Error', ...jsonContent(errorSchema) },
     },
   };
 }

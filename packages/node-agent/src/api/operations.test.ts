@@ -142,7 +142,12 @@ describe('an operation', () => {
 
 describe('what the agent refuses is a 409 with its code and sentence', () => {
   test.each([
-    ['GET /v1/map?pool=x', undefined, 'unknown-pool', 'No pool is named "x". There are: default.'],
+    [
+      'GET /v1/map?pool=x',
+      undefined,
+      'unknown-pool',
+      'No pool is named "x". Available pools: default.',
+    ],
     ['GET /v1/address?address=10.0.0.66', undefined, 'address', 'that is none'],
     ['POST /v1/address/release', { address: '10.0.0.66' }, 'in-use', 'its container runs'],
     ['POST /v1/tokens', { ttlSeconds: 1 }, 'storage-full', 'no room'],

@@ -86,7 +86,10 @@ const node: Handlers<NodeRoutes> = {
       const report = agent.map(pool);
       if (pool === undefined || report.pools.length > 0) return ok(report);
       const names = agent.map().pools.map(({ name }) => name);
-      return refuse('unknown-pool', `No pool is named "${pool}". There are: ${names.join(', ')}.`);
+      return refuse(
+        'unknown-pool',
+        `No pool is named "${pool}". Available pools: ${names.join(', ')}.`,
+      );
     },
   },
   'GET /v1/addresses': {

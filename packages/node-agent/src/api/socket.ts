@@ -13,7 +13,7 @@ export async function clearSocket(
   if (!lstatSync(path).isSocket())
     return refuse(
       'socket',
-      `${path} is there and is no socket. Nothing was changed: remove it, or name another path.`,
+      `${path} exists and is not a socket. Nothing was changed. Remove it, or use another path.`,
     );
   if (await answers(path)) return refuse('already-running', taken);
   try {

@@ -32,7 +32,7 @@ export function routesHint(command: string): string {
   const how = command.startsWith('systemctl')
     ? 'routes: host-gw in /etc/hedgerow/config.yaml'
     : '--routes host-gw';
-  return `(with ${how} it leads to the containers of other nodes)`;
+  return `(add ${how} to install routes to containers on other nodes)`;
 }
 
 function quoted(word: string): string {

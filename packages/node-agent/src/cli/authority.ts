@@ -13,7 +13,7 @@ import { passphraseOf, passphraseOption } from './passphrase.ts';
 /** Adds the flags that name the key of an authority, and what opens it. */
 export function withAuthorityKey(
   command: Command,
-  help = 'key of an authority (default: authority.key in the state directory)',
+  help = 'authority key (default: authority.key in the state directory)',
 ): void {
   command.option('--authority-key <file>', help);
   passphraseOption(command);
@@ -58,11 +58,11 @@ export async function countingAuthority(
   if (authorityKey !== undefined) {
     return refuse(
       'not-authority',
-      `${authorityKey} has the key ${member}, which is that of no authority of this cluster, or of none any more: "hedgerow authority ls" shows whose ` +
-        'counts. Nothing was changed.',
+      `${authorityKey} contains the key ${member}, which is not a current authority of this cluster. "hedgerow authority ls" lists the ` +
+        'current keys. Nothing was changed.',
     );
   }
-  const message = `authority.key in ${context.config.state} is the key of no authority any more: move it away`;
+  const message = `authority.key in ${context.config.state} is no longer an authority key of this cluster. Move it out of the state directory.`;
   context.io.err(`warning: ${message}`);
   return refuse('key-missing', message);
 }

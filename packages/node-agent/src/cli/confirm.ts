@@ -7,10 +7,13 @@ export async function confirm(io: Io, word: string): Promise<Result<void>> {
   if (io.ask === undefined) {
     return refuse(
       'usage',
-      'This is no terminal, so nobody can be asked: say --yes. Nothing was changed.',
+      'Cannot ask for confirmation: standard input is not a terminal. Add --yes to confirm. Nothing was changed.',
     );
   }
-  const typed = await io.ask(`Type ${word} to go on: `);
+  const typed = await io.ask(`Type ${word} to continue: `);
   if (typed.trim() === word) return ok(undefined);
-  return refuse('not-confirmed', `That is not "${word}". Nothing was changed.`);
+  return refuse(
+    'not-confirmed',
+    `Not confirmed: the input did not match "${word}". Nothing was changed.`,
+  );
 }

@@ -23,13 +23,13 @@ export function crowdWarnings(
     const has = `pool ${pool.name}: ${pool.prefix} has ${blocks} blocks of /${pool.blockLength} for ${members} nodes, so`;
     const why =
       blocks < members
-        ? 'some nodes will have no address to give'
-        : 'once it is nearly full, free addresses lie in open blocks of nodes that do not need them';
+        ? 'some nodes will have no addresses to allocate'
+        : 'once it is nearly full, free addresses will be stranded in open blocks of nodes that do not need them';
     const finer = Math.min(bits, length + Math.ceil(Math.log2(fineBlocks * members)));
     const advice =
       finer > pool.blockLength
-        ? `Make it with block=${finer}, or take a larger prefix.`
-        : 'Take a larger prefix.';
-    return [`${has} ${why}. ${advice} Blocks of a pool cannot change later.`];
+        ? `Create it with block=${finer}, or use a larger prefix.`
+        : 'Use a larger prefix.';
+    return [`${has} ${why}. ${advice} The block size cannot be changed later.`];
   });
 }

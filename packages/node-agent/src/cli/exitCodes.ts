@@ -3,15 +3,16 @@ import type { Refusal } from '@hedgerow/core';
 
 /** By name, with what each means. */
 export const exitCodes = {
-  done: { code: 0, means: 'done, or the help that was asked for' },
+  done: { code: 0, means: 'success, including requested help' },
   failed: {
     code: 1,
-    means: 'failed: refused, not done in time, or no agent answers. The message says what to do',
+    means:
+      'failure: the request was refused or timed out, or the agent is unreachable. The message says what to do',
   },
   usage: {
     code: 2,
     means:
-      'wrong usage: what was typed or configured cannot be, or names what is not there. Nothing was changed',
+      'usage error: an argument or setting is invalid, or names something that does not exist. Nothing was changed',
   },
 } as const;
 

@@ -86,7 +86,7 @@ describe('forget', () => {
   test('says what will happen, takes the typed name, and waits for the end', async () => {
     const asked = await serve({ forgets: [ok(plan), ok(running), ok(done)] });
     const ran = await hedgerow('forget birch', 'birch');
-    expect(ran.err).toMatch(/default {2}10\.0\.1\.0\/24.*rest for 24 h.*Type birch to go on: /s);
+    expect(ran.err).toMatch(/default {2}10\.0\.1\.0\/24.*hold-down of 24 h.*Type birch /s);
     expect(ran).toMatchObject({
       code: 0,
       out: 'birch (12D3b) is forgotten: this node has its addresses now. Heir: alder (12D3a).',
@@ -95,8 +95,8 @@ describe('forget', () => {
   });
 
   test.each([
-    ['another word', 'brich', 1, /That is not "birch"\. Nothing was changed/],
-    ['no terminal', undefined, 2, /no terminal.*--yes/],
+    ['another word', 'brich', 1, /"birch".*Nothing was changed/],
+    ['no terminal', undefined, 2, /--yes/],
   ])('changes nothing with %s', async (_name, typed, code, expected) => {
     const asked = await serve({ forgets: [ok(plan)] });
     const ran = await hedgerow('forget birch', typed);
@@ -131,7 +131,7 @@ describe('forget', () => {
     await serve({ forgets: [ok(plan), ok(refused)] });
     expect(await hedgerow('forget birch --yes')).toMatchObject({
       code: 1,
-      err: expect.stringMatching(/Not forgotten: birch is connected\. Nothing was changed\.$/),
+      err: expect.stringMatching(/birch is connected\. Nothing was changed\.$/),
     });
     await server?.close();
     await serve({ forgets: [ok(plan), ok(running)] });
@@ -154,7 +154,7 @@ describe('forget', () => {
     });
     const ran = await hedgerow(`forget birch oak --unsafe ${keyFlag()}`, 'birch oak');
     expect(ran.err).toMatch(
-      /birch \(12D3b\): 256 addresses in 1 piece\n.*no way back.*Type birch oak to/s,
+      /birch \(12D3b\): 256 addresses in 1 prefix\n.*cannot be undone.*Type birch oak to/s,
     );
     expect(ran.code).toBe(0);
     expect(ran.out.split('\n')).toHaveLength(2);
@@ -175,7 +175,7 @@ describe('forget', () => {
     await server?.close();
     await serve({ forgets: [ok({ ...plan, isGone: true }), ok(ends)] });
     const ran = await hedgerow(`forget birch --unsafe --yes ${keyFlag()}`);
-    expect(ran.err).toMatch(/Not forgotten: no complete answer came from oak\.$/);
+    expect(ran.err).toMatch(/no complete answer came from oak\.$/);
   });
 
   test('--unsafe without the key of an authority changes nothing, and says where it is', async () => {
@@ -191,7 +191,7 @@ describe('forget', () => {
     const asked = await serve({ forgets: [ok(plan)] });
     expect(await hedgerow('forget birch oak --yes')).toMatchObject({
       code: 2,
-      err: expect.stringMatching(/only with --unsafe/),
+      err: expect.stringMatching(/--unsafe/),
     });
     expect(asked).toEqual([]);
   });

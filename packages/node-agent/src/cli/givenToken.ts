@@ -39,7 +39,7 @@ async function textFrom({ word, file }: Given, io: Io): Promise<Result<string>> 
   if ((word === undefined) === (file === undefined)) {
     return refuse(
       'usage',
-      'Give one token: as an argument, as - for standard input, or with --token-file.',
+      'Pass exactly one token: as an argument, as - for standard input, or with --token-file.',
     );
   }
   if (file !== undefined) return tokenIn(file, io);

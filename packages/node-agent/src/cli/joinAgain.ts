@@ -29,7 +29,7 @@ export async function joinAgain({ rejoin, state, run }: Config, io: Io): Promise
       const clear = checkBeforeJoin({ config: { run, state } }, token);
       return clear.ok ? joinAnew({ stateDir: state, token }) : clear;
     },
-    tell: (why) => io.err(`Not yet, trying for ${waitMs / 60_000}m: ${why}`),
+    tell: (why) => io.err(`Cannot join yet, retrying for ${waitMs / 60_000}m: ${why}`),
     waitMs,
   });
 }

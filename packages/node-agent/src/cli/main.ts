@@ -11,7 +11,7 @@ process.stdout.on('error', ({ code, message }: NodeJS.ErrnoException) => {
   isUnwritten = true;
   process.exitCode = 1;
   process.stderr.write(
-    `hedgerow: The answer could not be written to standard output: ${message}. What the command does was done all the same.\n`,
+    `hedgerow: Cannot write the result to standard output: ${message}. The command itself still ran.\n`,
   );
 });
 

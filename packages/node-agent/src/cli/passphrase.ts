@@ -9,7 +9,10 @@ type Asking = Pick<CommandContext, 'command' | 'io'>;
 
 /** Adds the flag that names a file with the passphrase. */
 export function passphraseOption(command: Command): void {
-  command.option('--passphrase-file <file>', 'its first line opens the key, where that has one');
+  command.option(
+    '--passphrase-file <file>',
+    'read the passphrase of an encrypted authority key from the first line of this file',
+  );
 }
 
 /** What opens this key of an authority; undefined for one that needs none, or where nobody says. Codes: `passphrase-file`. */
@@ -33,13 +36,14 @@ export async function newPassphrase({ command, io }: Asking): Promise<Result<str
   if (io.askSecret === undefined) {
     return refuse(
       'usage',
-      'This is no terminal, so nobody can be asked: say --new-passphrase-file. Nothing was changed.',
+      'Cannot ask for a passphrase: standard input is not a terminal. Pass --new-passphrase-file. Nothing was changed.',
     );
   }
   const typed = await io.askSecret('New passphrase: ');
-  if (typed === '') return refuse('passphrase', 'It cannot be empty. Nothing was changed.');
-  if (typed === (await io.askSecret('The same again: '))) return ok(typed);
-  return refuse('passphrase', 'These are two passphrases. Nothing was changed.');
+  if (typed === '')
+    return refuse('passphrase', 'The passphrase cannot be empty. Nothing was changed.');
+  if (typed === (await io.askSecret('Repeat the passphrase: '))) return ok(typed);
+  return refuse('passphrase', 'The passphrases do not match. Nothing was changed.');
 }
 
 /** Earlier versions took a byte order mark as part of the passphrase. `opens` recognizes a key that was sealed that way. */

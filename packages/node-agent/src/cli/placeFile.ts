@@ -34,7 +34,10 @@ export function placeFile(target: string, contents: Uint8Array, mode: number): R
     return ok(undefined);
   } catch (error) {
     rmSync(beside, { force: true });
-    return refuse('install', `${target} is as it was: ${fileErrorText(error)}.`);
+    return refuse(
+      'install',
+      `Cannot write ${target}: ${fileErrorText(error)}. The file was not changed.`,
+    );
   }
 }
 
@@ -43,7 +46,7 @@ export function checkDirectory(directory: string): Result<void> {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory()) return ok(undefined);
   return refuse(
     'install',
-    `There is no directory ${directory}, so nothing was installed. Name the one where your container runtime looks, or ` +
-      'make it first.',
+    `There is no directory ${directory}, so nothing was installed. Pass the directory that your container runtime uses, or ` +
+      'create it first.',
   );
 }

@@ -61,7 +61,7 @@ export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
   }
   if (version === asked) return { contents, warnings };
   const text = `${JSON.stringify({ ...network, cniVersion: version }, undefined, 2)}\n`;
-  const older = `a plugin in ${binDir} does not know CNI ${asked}: the network has ${version}, in which runtimes ask neither STATUS nor GC`;
+  const older = `a plugin in ${binDir} does not support CNI ${asked}, so the network was installed with version ${version}, in which runtimes call neither STATUS nor GC`;
   return { contents: Buffer.from(text), warnings: [...warnings, older] };
 }
 

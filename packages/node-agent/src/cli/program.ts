@@ -1,23 +1,23 @@
 /** The command line as the parser has it, made out of the table of commands. */
 import { Command } from 'commander';
 import { version } from '../report/index.ts';
-import { commands } from './commands/all.ts';
+import { sections } from './commands/all.ts';
 import type { CommandSpec } from './commands/types.ts';
 import type { Io } from './io.ts';
 import { addCommonOptions, addOptions } from './options.ts';
 import { explain, nameOf, unknownCommand, unknownOption, WrongUsage } from './wrongUsage.ts';
 
 const groups: Readonly<Record<string, string>> = {
-  token: 'tokens that let nodes join',
-  member: 'who belongs to the cluster',
-  authority: 'whose keys say who is a member',
-  pool: 'which pools there are, and what they are like',
-  dispute: 'addresses that were given away more than once',
-  addr: 'addresses on this node',
+  token: 'manage join tokens',
+  member: 'list and revoke members',
+  authority: 'manage the keys that admit and revoke members',
+  pool: 'list, add and change address pools',
+  dispute: 'list and resolve disputes over addresses that were granted twice',
+  addr: 'inspect and release the addresses on this node',
   import: 'take over from another allocator; running containers keep their addresses',
   migration: 'fence the addresses of another allocator while a pool moves to Hedgerow',
-  'run-dir': 'what the agent and the plugin share on this node',
-  kubernetes: 'what pods of deploy/kubernetes do that run once',
+  'run-dir': 'recover the run directory, which the agent and the plugin share',
+  kubernetes: 'run the one-time jobs of deploy/kubernetes',
 };
 
 /** What a program needs of the process to show help. */
@@ -30,7 +30,7 @@ export function createProgram(
 ): Command {
   const width = (): number => io.width ?? 100;
   const program = new Command('hedgerow')
-    .description('IP addresses for containers on many machines, with no central store')
+    .description('IP address management for containers on many hosts, with no central store')
     .version(version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'show this help')
     // `key` takes the options that `key rotate` takes: each counts where it stands.
@@ -44,15 +44,21 @@ export function createProgram(
       getErrHelpWidth: width,
     });
   addCommonOptions(program);
-  for (const spec of commands) {
-    const parent = spec.group === undefined ? program : groupOf(program, spec.group);
-    const command = speaking(parent.command(spec.usage)).description(spec.help);
-    addOptions(command, spec.options);
-    spec.setUp?.(command);
-    addCommonOptions(command);
-    command.action(() => run(spec, command));
+  for (const [heading, specs] of Object.entries(sections)) {
+    program.commandsGroup(`${heading}:`);
+    for (const spec of specs) {
+      const parent = spec.group === undefined ? program : groupOf(program, spec.group);
+      const command = speaking(parent.command(spec.usage)).description(spec.help);
+      addOptions(command, spec.options);
+      spec.setUp?.(command);
+      addCommonOptions(command);
+      command.action(() => run(spec, command));
+    }
   }
-  const help = speaking(program.command('help [command...]')).description('show help of a command');
+  program.commandsGroup('Help:');
+  const help = speaking(program.command('help [command...]')).description(
+    'show the help of a command',
+  );
   help.action((words: readonly string[]) => helpOf(program, words));
   return asGroup(program);
 }

@@ -80,7 +80,7 @@ describe('init', () => {
     });
     const below = await hedgerow(`agent --state ${file}/below`);
     expect(below.err).toMatch(/a part of its path is a file/);
-    expect((await hedgerow(`status --run ${file}`)).err).toMatch(/a part of that path is a file/);
+    expect((await hedgerow(`status --run ${file}`)).err).toMatch(/is a file.*--run/);
   });
 });
 
@@ -135,9 +135,9 @@ test('init, agent, token, join and the questions, one after the other', async ()
     .toMatchObject({ name: 'alder', state: 'ready', pools: [{ name: 'default' }] });
   expect((await hedgerow('map')).out).toMatch(/^default {2}10\.244\.0\.0\/16 .*\n.*([A-Z])\1{15}/);
   for (const [words, known] of [
-    ['map --pool none', 'There are: default'],
+    ['map --pool none', 'default'],
     ['addr show banana', 'banana'],
-    ['addr release 192.0.2.1', 'is in no pool'],
+    ['addr release 192.0.2.1', 'not in any pool'],
     ['forget nobody --yes', 'No member is called "nobody"'],
     ['token revoke nope', 'token ls'],
   ] as const) {
@@ -149,7 +149,7 @@ test('init, agent, token, join and the questions, one after the other', async ()
   const watched = await hedgerow('status --watch', 'a', Promise.resolve('SIGINT'));
   expect(watched).toMatchObject({ code: 0, out: expect.stringMatching(/^alder {2}ready\n/) });
   expect((await hedgerow('events')).out).toMatch(/info {3}this node is ready/);
-  expect((await hedgerow('addr ls')).out).toBe('no address is held on this node');
+  expect((await hedgerow('addr ls')).out).toMatch(/^no addresses/);
   const second = await hedgerow(`agent ${reach}`);
   expect(second).toMatchObject({ code: 1, err: expect.stringContaining('already') });
   expect((await hedgerow('key rotate')).out).toMatch(/hedgerow key rotate --end$/);

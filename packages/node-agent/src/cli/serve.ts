@@ -68,7 +68,7 @@ async function serveMap(
     const safer = '--ui 127.0.0.1:4711, and on the other host: ssh -L 4711:127.0.0.1:4711';
     log.warn(
       {},
-      `other hosts can reach the live map on ${endpoint}, and whoever listens on the way learns its address. Safer: ${safer}`,
+      `other hosts can reach the live map on ${endpoint}, and an eavesdropper can read its secret URL. Safer: ${safer}`,
     );
   }
   return ui;

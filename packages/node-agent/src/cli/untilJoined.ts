@@ -67,7 +67,7 @@ export async function untilJoined<T>(trying: Trying<T>): Promise<Result<T>> {
 export function waitOption(command: Command): void {
   command.option(
     '--wait <time>',
-    'try again for so long while nobody answers, or the file is missing',
+    'how long to retry while no sponsor answers or the token file is missing',
     '0s',
   );
 }

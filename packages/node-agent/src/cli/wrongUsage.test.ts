@@ -21,7 +21,7 @@ const pool = '--pool default=10.244.0.0/16';
 /** What the parser finds, and what to say of it. */
 const unparsed: readonly (readonly [string, RegExp])[] = [
   ['stauts', /no command "hedgerow stauts"\. Did you mean status\?/],
-  ['evict', /no command "hedgerow evict"\. There are: init, agent/],
+  ['evict', /no command "hedgerow evict".* init, join/],
   ['evict --help', /no command "hedgerow evict"/],
   ['help nope', /no command "hedgerow nope"/],
   ['help token crate', /no command "hedgerow token crate"\. Did you mean create\?/],
@@ -30,11 +30,11 @@ const unparsed: readonly (readonly [string, RegExp])[] = [
   ['key rotat', /Did you mean rotate\?/],
   ['status --jsn', /no option --jsn\. Did you mean --json\?/],
   ['status --json=yes', /--json takes no value/],
-  ['status now', /takes no arguments, and "now" is one too many/],
-  ['addr show 10.0.0.1 10.0.0.2', /takes only <address>, and "10\.0\.0\.2" is one too many/],
+  ['status now', /no arguments.*"now"/],
+  ['addr show 10.0.0.1 10.0.0.2', /only <address>.*"10\.0\.0\.2"/],
   ['init --pol default=10.0.0.0/16', /no option --pol\. Did you mean --pool\?/],
   ['init --pool', /--pool needs a value: --pool <spec>/],
-  [`${pool} init`, /--pool is no option of hedgerow: .* as in hedgerow init --pool/],
+  [`${pool} init`, /hedgerow init --pool/],
   ['forget', /hedgerow forget needs <member>\.\.\./],
   ['token revoke', /hedgerow token revoke needs <id>/],
 ];
@@ -46,8 +46,8 @@ const refused: readonly (readonly [string, RegExp])[] = [
   ['forget birch --timeout soon', /--timeout must be a duration, .*"soon"/],
   ['leave --timeout 1', /--timeout must be a duration/],
   ['agent --reclaim-delay 5s', /--reclaim-delay: .*3 heartbeats/],
-  ['join', /Give one token/],
-  ['init', /needs a pool of addresses/],
+  ['join', /--token-file/],
+  ['init', /--pool NAME=CIDR/],
   ['init --pool default', /write NAME=CIDR/],
   ['init --pool default=10.0.0.5/24', /bits set beyond/],
   ['init --pool default=10.0.0.0/24,block=20', /block length from 24 to 32/],
@@ -59,8 +59,8 @@ const refused: readonly (readonly [string, RegExp])[] = [
   ['token create --ttl soon', /--ttl must be a duration/],
   ['token create --ttl 366d', /from 1s to 365d/],
   ['token create --uses 0', /--uses must be a whole number/],
-  ['token create --for birch', /--for must be the whole id/],
-  ['token create --role king', /--role must be member, sponsor, operator/],
+  ['token create --for birch', /--for .*"hedgerow key"/],
+  ['token create --role king', /--role .*member, sponsor, operator/],
 ];
 
 describe('wrong usage is exit code 2, in our words', () => {
@@ -91,34 +91,19 @@ describe('help that was asked for', () => {
     const { code, out } = await hedgerow('--help');
     expect(code).toBe(0);
     const offered = out.split('\n').map((line) => /^ {2}([a-z][a-z-]+)/.exec(line)?.[1]);
-    expect(offered.filter(Boolean)).toEqual([
-      'init',
-      'agent',
-      'join',
-      'rejoin',
-      'key',
-      'token',
-      'member',
-      'authority',
-      'pool',
-      'dispute',
-      'status',
-      'map',
-      'doctor',
-      'events',
-      'addr',
-      'run-dir',
-      'install',
-      'uninstall',
-      'docker',
-      'kubernetes',
-      'controller',
-      'import',
-      'migration',
-      'leave',
-      'forget',
+    const names = [
+      'init join agent install uninstall',
+      'status map doctor events addr run-dir',
+      'pool dispute',
+      'member token leave forget rejoin key authority',
+      'docker kubernetes controller',
+      'import migration',
       'help',
-    ]);
+    ];
+    expect(offered.filter(Boolean)).toEqual(names.join(' ').split(' '));
+    // Each group has its own heading.
+    const firsts = Array.from(out.matchAll(/^[A-Z].*:\n {2}([a-z]+)/gm), ([, name]) => name);
+    expect(firsts).toEqual(names.map((group) => group.split(' ')[0]));
   });
 
   test('is the same by `help` and by `--help`, with defaults', async () => {

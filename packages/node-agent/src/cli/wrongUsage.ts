@@ -45,7 +45,7 @@ export function unknownOption(command: Command, typed: string): string {
   const owners = subcommands(command).filter(({ options }) => options.some((o) => o.long === flag));
   const [owner] = owners;
   if (owner !== undefined) {
-    return `${flag} is no option of ${nameOf(command)}: write it after the command, as in ${nameOf(owner)} ${flag}.`;
+    return `${flag} is not an option of ${nameOf(command)}: write it after the command, as in ${nameOf(owner)} ${flag}.`;
   }
   return `There is no option ${flag}.${didYouMean(flag.replace(/^-+/, ''), flags, '--')}`;
 }
@@ -54,7 +54,7 @@ export function unknownOption(command: Command, typed: string): string {
 export function unknownCommand(group: Command, typed: string): string {
   const names = group.commands.map((command) => command.name());
   const guess = didYouMean(typed, names);
-  const all = guess === '' ? ` There are: ${names.join(', ')}.` : guess;
+  const all = guess === '' ? ` Available commands: ${names.join(', ')}.` : guess;
   return `There is no command "${nameOf(group)} ${typed}".${all}`;
 }
 
@@ -70,7 +70,7 @@ function excess(command: Command): string {
   const extra = command.args.slice(expected).join(' ');
   if (command.commands.length > 0) return unknownCommand(command, extra);
   const takes = expected === 0 ? 'no arguments' : `only ${argumentsOf(command)}`;
-  return `${nameOf(command)} takes ${takes}, and "${extra}" is one too many.`;
+  return `${nameOf(command)} takes ${takes}, but also got "${extra}".`;
 }
 
 function argumentsOf({ registeredArguments }: Command): string {

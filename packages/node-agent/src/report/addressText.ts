@@ -19,7 +19,7 @@ export function containerText(
 
 /** Text of `addr ls`. */
 export function addressesText(addresses: readonly AddressReport[]): string {
-  if (addresses.length === 0) return 'no address is held on this node';
+  if (addresses.length === 0) return 'no addresses are allocated on this node';
   const titles = ['ADDRESS', 'POD', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
   const rows = addresses.map((row) => [
     row.address,
@@ -50,50 +50,54 @@ export function addressText(detail: AddressDetail): string {
 }
 
 function ownerText({ owner }: AddressDetail): string {
-  if (owner === undefined) return 'nobody, as far as this node knows';
+  if (owner === undefined) return 'unknown to this node';
   const { member, name, isSelf, prefix, version, disputed } = owner;
   const who = isSelf ? 'this node' : `${name || '?'} ${shortId(member)}`;
-  return `${who}, by ${prefix} version ${version}${disputed ? ', DISPUTED' : ''}`;
+  return `${who}, as part of ${prefix} version ${version}${disputed ? ', DISPUTED' : ''}`;
 }
 
 function holdText({ holder, reserved, restLeftMs, keptLeftMs, owner }: AddressDetail): string {
   if (holder !== undefined) {
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
   }
-  if (reserved !== undefined) return `nobody: ${reserved}`;
+  if (reserved !== undefined) return `no container: ${reserved}`;
   if (keptLeftMs !== undefined) {
-    return `nobody; it is kept for the name that had it for another ${timeText(keptLeftMs)}`;
+    return `no container; reserved for its previous holder for another ${timeText(keptLeftMs)}`;
   }
   if (restLeftMs !== undefined) {
-    return `nobody; it was freed and rests for another ${Math.ceil(restLeftMs / 1000)} s`;
+    return `no container; released and in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
   }
-  return owner === undefined || owner.isSelf ? 'nobody' : 'nobody here; ask its owner';
+  return owner === undefined || owner.isSelf
+    ? 'no container'
+    : 'no container on this node; run this command on the owner';
 }
 
 function holderRows(holder: AddressHolder): readonly (readonly [string, string])[] {
   return [
     ...(holder.pod === undefined ? [] : [['pod', holder.pod] as const]),
-    ['since', holder.since ?? 'not known: its record is gone'],
-    ['namespace', `${holder.netns ?? 'not known'}  ${holder.netnsState}`],
+    ['since', holder.since ?? 'unknown: its record is gone'],
+    ['namespace', `${holder.netns ?? 'unknown'}  ${holder.netnsState}`],
     ['claim', holder.claim],
   ];
 }
 
 /** Text of `addr release`: one line. */
 export function releaseText({ address, pool, holder }: ReleaseReport): string {
-  return `freed ${address} of pool ${pool}, which ${containerText(holder)} held`;
+  return `released ${address} of pool ${pool}, which ${containerText(holder)} held`;
 }
 
 /** Text of `addr gc`. */
 export function gcText({ dryRun, leaks, swept }: GcReport): string {
   const freed = leaks.filter(({ state }) => state === (dryRun ? 'due' : 'freed')).length;
   const words = `${freed} ${freed === 1 ? 'address' : 'addresses'} of containers that are gone`;
-  const head = dryRun ? `would free ${words}` : `freed ${words}`;
-  const rest = dryRun ? '' : `, and ${swept.entries + swept.leftovers} leftovers of killed plugins`;
+  const head = dryRun ? `would release ${words}` : `released ${words}`;
+  const rest = dryRun
+    ? ''
+    : `, and ${swept.entries + swept.leftovers} files left by interrupted plugin calls`;
   return leaks.length === 0 ? head + rest : `${head}${rest}\n${table(leaks.map(row))}`;
 }
 
 function row(leak: LeakReport): readonly string[] {
   const { address = '-', state, reason } = leak;
-  return [state, address, containerText(leak), reason];
+  return [state === 'freed' ? 'released' : state, address, containerText(leak), reason];
 }

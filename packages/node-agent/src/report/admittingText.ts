@@ -11,7 +11,7 @@ import { shortId, table, titled } from './terminal.ts';
 
 /** Text of `token ls`. */
 export function tokensText(tokens: readonly TokenReport[]): string {
-  if (tokens.length === 0) return 'no join token was made or used at this node';
+  if (tokens.length === 0) return 'no join tokens were created or used on this node';
   return table(
     tokens.map(({ id, role, state, expiresAt, uses, member, joined }) => [
       shortId(id),
@@ -44,18 +44,18 @@ export function membersText(members: readonly MemberReport[]): string {
 export function revocationPlanText({ member, name, admitted }: RevocationPlan): string {
   const others = admitted.map((each) => each.name || shortId(each.member)).join(', ');
   return [
-    `Revoke ${name || '?'} (${shortId(member)}): nobody talks to it any more, and it never comes back under its key.`,
-    'Its containers keep their addresses, and what it owns stays its own: power it off, then run "hedgerow forget".',
+    `Revoke ${name || '?'} (${shortId(member)}): all members will refuse its connections, and its key can never join again.`,
+    'Its containers keep their addresses, and it keeps its address space. To reclaim the space, power it off, then run "hedgerow forget".',
     ...(others === ''
       ? []
-      : [`It admitted ${others}: they stay. Revoke those that you do not know too.`]),
+      : [`It admitted ${others}. They remain members: also revoke any that you do not recognize.`]),
   ].join('\n');
 }
 
 /** What `member revoke` says in the end. */
 export function revokedText({ member, name }: RevocationPlan): string {
   if (name === '') return `${shortId(member)} is revoked. It never started, so it owned nothing.`;
-  return `${name} is revoked. Power it off, then get its addresses back with: hedgerow forget ${name}`;
+  return `${name} is revoked. Power it off, then reclaim its address space with: hedgerow forget ${name}`;
 }
 
 /** Text of `authority ls`. */
@@ -63,7 +63,7 @@ export function authoritiesText({ authorities }: AuthoritiesReport): string {
   return table(
     authorities.map(({ key, admitted }) => [
       key,
-      admitted === 0 ? '' : `${admitted} admitted by its word alone`,
+      admitted === 0 ? '' : `${admitted} admitted by this key only`,
     ]),
   );
 }
@@ -72,9 +72,9 @@ export function authoritiesText({ authorities }: AuthoritiesReport): string {
 export function votedText({ vote, voted, needed }: AuthoritiesPlan, voter: string): string {
   const missing = needed - new Set([...voted, voter]).size;
   const { authorities } = vote;
-  if (missing <= 0) return `Authorities from now on: ${authorities.join(', ')}`;
+  if (missing <= 0) return `The authorities are now: ${authorities.join(', ')}`;
   return (
-    `Your vote is with the cluster. Nothing changes before ${missing} more of today's authorities say the same:\n` +
+    `Your vote is recorded. The change takes effect when ${missing} more of the current authorities run:\n` +
     `  hedgerow authority set ${authorities.join(' ')} --authority-key FILE`
   );
 }
@@ -86,9 +86,9 @@ export function keyChangeText({ keys, lacking }: KeyChangeReport): string {
     const out =
       names === ''
         ? ''
-        : ` Shut out, until "hedgerow key renew" gives them the key of a new token: ${names}.`;
-    return `One pre-shared key is accepted now. Tokens from before it are of no use any more.${out}`;
+        : ` These members cannot connect until you run "hedgerow key renew" on them with a new token: ${names}.`;
+    return `Only the current pre-shared key is accepted now. Tokens with an earlier key are invalid.${out}`;
   }
-  const first = names === '' ? '' : `, once these have it too: ${names}`;
-  return `Members get a new pre-shared key, and new tokens have it. End the one before with: hedgerow key rotate --end${first}`;
+  const first = names === '' ? '' : `\nFirst wait until these members have the new key: ${names}`;
+  return `A new pre-shared key is being distributed, and new tokens contain it. Retire the previous key with: hedgerow key rotate --end${first}`;
 }

@@ -20,16 +20,16 @@ const report: ForgetReport = {
 describe('before a member is forgotten', () => {
   test('people read whom it hits, what goes, and what must be true', () => {
     const text = forgetPlanText(report, false);
-    expect(text).toMatch(/^Forget birch \(12D3b\): .*heard it 2 h ago/);
+    expect(text).toMatch(/^Forget birch \(12D3b\): .*2 h ago/);
     expect(text).toContain('  default  10.0.1.0/24  256 addresses\n');
     expect(text).toContain('  six  fd00::/64  2^53 or more addresses\n');
-    expect(text).toContain('rest for 24 h');
-    expect(text).toContain('power it off first');
+    expect(text).toContain('hold-down of 24 h');
+    expect(text).toContain('Power it off');
   });
 
   test('--now says that nothing rests', () => {
-    expect(forgetPlanText(report, true)).toMatch(/given out again at once \(--now\)/);
-    expect(forgetPlanText(report, true)).not.toContain('rest for');
+    expect(forgetPlanText(report, true)).toMatch(/immediately \(--now\)/);
+    expect(forgetPlanText(report, true)).not.toContain('hold-down');
   });
 
   test('many pieces are cut short, and nothing is said so', () => {
@@ -38,8 +38,8 @@ describe('before a member is forgotten', () => {
     const text = forgetPlanText({ ...report, owned: many, name: '', lastHeardMs: null }, false);
     expect(text.match(/10\.0\.1\.0/g)).toHaveLength(8);
     expect(text).toContain('  and 22 more prefixes\n');
-    expect(text).toMatch(/^Forget 12D3b: .*remembers no word from it/);
-    expect(forgetPlanText({ ...report, owned: [] }, false)).toContain('it owns nothing');
+    expect(text).toMatch(/^Forget 12D3b: .*no record of contact/);
+    expect(forgetPlanText({ ...report, owned: [] }, false)).toContain('no address space');
   });
 });
 

@@ -14,24 +14,24 @@ export function forgetPlanText(report: ForgetReport, now: boolean): string {
   });
   const more = owned.length - rows.length;
   return [
-    `Forget ${whoText(report)}: your word that it is off for good. ${heard}`,
-    owned.length === 0 ? 'As far as this node knows it owns nothing.' : 'It owns:',
+    `Forget ${whoText(report)}: you confirm that it is permanently off. ${heard}`,
+    owned.length === 0 ? 'This node knows of no address space that it owns.' : 'It owns:',
     ...rows,
     ...(more > 0 ? [`  and ${plural(more, 'more prefix')}`] : []),
-    `All of it goes to this node for good, or to one that keeps its register. ${restText(report, now)}`,
-    'If it still runs, its containers and new ones get the same addresses: power it off first. It can come',
-    'back only as a new member, with an empty state directory.',
+    `All its space passes permanently to this node or to one of its guardians. ${restText(report, now)}`,
+    'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
+    'It can return only as a new member, with an empty state directory.',
   ].join('\n');
 }
 
 /** How sure it is that it is off. */
 function heardText({ lastHeardMs, triedMs, isRevoked }: ForgetReport): string {
   if (triedMs !== undefined)
-    return `IT RUNS: ${timeText(triedMs)} ago it tried to connect here, and was turned away, as it was revoked.`;
+    return `IT IS STILL RUNNING: it tried to connect ${timeText(triedMs)} ago, and was rejected because it is revoked.`;
   if (isRevoked === true)
-    return 'It was revoked, so nobody listens to it: that it is not heard does not say that it is off.';
-  if (lastHeardMs === null) return 'This node remembers no word from it.';
-  return `This node heard it ${timeText(lastHeardMs)} ago.`;
+    return 'It is revoked, so members ignore it: the lack of contact does not prove that it is off.';
+  if (lastHeardMs === null) return 'This node has no record of contact with it.';
+  return `Its last contact with this node was ${timeText(lastHeardMs)} ago.`;
 }
 
 /** What will happen when these members are given up by a census. */
@@ -40,22 +40,22 @@ export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): 
   const who = reports.map(whoText).join(', ');
   const rows = reports.map((each) => {
     const size = each.owned.reduce((sum, { size: more }) => sum + more, 0);
-    return `  ${whoText(each)}: ${amount(size)} addresses in ${plural(each.owned.length, 'piece')}`;
+    return `  ${whoText(each)}: ${amount(size)} addresses in ${plural(each.owned.length, 'prefix')}`;
   });
   return [
-    `Give up ${who} without a quorum of guardians: your word that all of this is off for good.`,
-    'As far as this node knows they own:',
+    `Force-forget ${who} without a quorum of guardians: you confirm that each is permanently off.`,
+    'According to this node, they own:',
     ...rows,
-    'Every living member is asked what it has. What is theirs and nobody has comes to this node. Members that',
-    'answer take nothing from them any more and keep their registers no longer: there is no way back from the',
-    `first answer on. ${first === undefined ? '' : restText(first, now)}`,
-    'If one of them still runs, or a member lives that this node has never heard of, addresses get used twice.',
+    'This node polls every remaining member, and takes over the part of that space that no other member owns.',
+    'A member that answers rejects their grants and stops guarding their registers. This cannot be undone after the',
+    `first answer. ${first === undefined ? '' : restText(first, now)}`,
+    'Addresses can be duplicated if one of them still runs, or if a running member is unknown to this node.',
   ].join('\n');
 }
 
 function restText({ restMs }: ForgetReport, now: boolean): string {
-  if (now) return 'Its addresses are given out again at once (--now).';
-  return `Addresses that its containers had rest for ${timeText(restMs)} before they are given out again.`;
+  if (now) return 'The addresses can be allocated again immediately (--now).';
+  return `Addresses that may have been in use are allocated again only after a hold-down of ${timeText(restMs)}.`;
 }
 
 /** How a `forget` ended that was carried out. */

@@ -14,19 +14,19 @@ const dispute = {
 it('disputes are told by who has the addresses, and who else was given them', () => {
   expect(disputesText({ disputes: [dispute], total: 1, waitsFor: [] })).toBe(
     [
-      '  ADDRESSES      POOL     GIVEN TWICE BY  KNOWN SINCE (UTC)  WHO HAS THEM  ALSO GIVEN TO',
-      '  10.244.1.0/24  default  alder           2026-12-21 07:51   birch         cedar',
+      '  ADDRESSES      POOL     GRANTED TWICE BY  KNOWN SINCE (UTC)  ACCEPTED BY  ALSO GRANTED TO',
+      '  10.244.1.0/24  default  alder             2026-12-21 07:51   birch        cedar',
     ].join('\n'),
   );
   const many = Array.from({ length: 6 }, (_, at) => named(`n${at}`));
   const disputes = [{ ...dispute, taken: [], alsoGiven: many }];
   const text = disputesText({ disputes, total: 3, waitsFor: [named('cedar')] });
-  expect(text).toMatch(/nobody +n0, n1, n2, n3, 2 more\nand 2 more\nSome .* none of them: cedar\./);
+  expect(text).toMatch(/none +n0, n1, n2, n3, 2 more\nand 2 more\nSome .* none of them: cedar\./);
   expect(disputesText({ disputes: [], total: 0, waitsFor: [] })).toBe('no addresses are disputed');
 });
 
 it('who has to give way is named when a dispute ends', () => {
-  expect(ruledText({ rulings: [], disputes: 1, waitsFor: [] })).toMatch(/^1 dispute ends: [^\n]*$/);
+  expect(ruledText({ rulings: [], disputes: 1, waitsFor: [] })).toMatch(/^1 dispute [^\n]*$/);
   const text = ruledText({ rulings: [], disputes: 2, waitsFor: [named('cedar')] });
-  expect(text).toMatch(/^2 disputes end: .*\n.*: cedar\./);
+  expect(text).toMatch(/^2 disputes .*\n.*: cedar\./);
 });

@@ -13,23 +13,23 @@ export function disputesText({ disputes, total, waitsFor }: DisputesReport): str
     pool,
     nameOf(signer),
     since.slice(0, 'yyyy-mm-ddThh:mm'.length).replace('T', ' '),
-    namesOf(taken) || 'nobody',
+    namesOf(taken) || 'none',
     namesOf(alsoGiven),
   ]);
-  const titles = ['ADDRESSES', 'POOL', 'GIVEN TWICE BY', 'KNOWN SINCE (UTC)', 'WHO HAS THEM'];
+  const titles = ['ADDRESSES', 'POOL', 'GRANTED TWICE BY', 'KNOWN SINCE (UTC)', 'ACCEPTED BY'];
   const more = total > disputes.length ? [`and ${total - disputes.length} more`] : [];
   const waits = waitsFor.length === 0 ? [] : [waitsText(waitsFor)];
-  return [titled([...titles, 'ALSO GIVEN TO'], rows), ...more, ...waits].join('\n');
+  return [titled([...titles, 'ALSO GRANTED TO'], rows), ...more, ...waits].join('\n');
 }
 
 /** What `dispute end` says in the end. */
 export function ruledText({ disputes, waitsFor }: RulingPlan): string {
-  const what = `${plural(disputes, 'dispute')} ${disputes === 1 ? 'ends' : 'end'}: who has the addresses keeps them, and whoever signed them away can do so no more.`;
+  const what = `${plural(disputes, 'dispute')} resolved: the members that accepted the addresses keep them, and the donor cannot grant them again.`;
   return waitsFor.length === 0 ? what : `${what}\n${waitsText(waitsFor)}`;
 }
 
 function waitsText(members: readonly NamedMember[]): string {
-  return `Some addresses stay closed until these say that they have none of them: ${namesOf(members)}. That takes a moment, or as long as containers live there. Who is off for good, or lies: revoke or forget it, and type "hedgerow dispute end" again.`;
+  return `Some addresses stay closed until these members confirm that they use none of them: ${namesOf(members)}. A member confirms once its containers with those addresses have ended. If one is permanently off or compromised, revoke or forget it, then run "hedgerow dispute end" again.`;
 }
 
 function namesOf(members: readonly NamedMember[]): string {

@@ -1,20 +1,20 @@
 /** Why a file operation failed, for whoever named the file: an errno says little to most people. */
 
 const words: Readonly<Record<string, string>> = {
-  ENOENT: 'it is not there',
-  EACCES: 'this user may not do that there, root may',
-  EPERM: 'this user may not do that there',
+  ENOENT: 'it does not exist',
+  EACCES: 'permission denied; try as root',
+  EPERM: 'the operation is not permitted',
   EISDIR: 'it is a directory, not a file',
   ENOTDIR: 'a part of its path is a file, not a directory',
-  EEXIST: 'there is a file of that name',
+  EEXIST: 'a file of that name already exists',
   EROFS: 'its file system is read-only',
   ENOSPC: 'the disk is full, or has no inodes left',
-  EDQUOT: 'the quota on the disk is used up',
-  ELOOP: 'its path has symbolic links that lead in a circle',
+  EDQUOT: 'the disk quota is exceeded',
+  ELOOP: 'its path has a loop of symbolic links',
   ENAMETOOLONG: 'its name is too long',
 };
 
-/** With the errno, for those who look it up: `it is not there (ENOENT)`. */
+/** With the errno, for those who look it up: `it does not exist (ENOENT)`. */
 export function fileErrorText(error: unknown): string {
   const { code = '', message } = error as { readonly code?: string; readonly message?: string };
   const known = words[code];

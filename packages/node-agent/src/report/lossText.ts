@@ -8,16 +8,16 @@ const maxRows = 8;
 /** What the operator vouches for. */
 export function lossPlanText({ lost }: LossReport): string {
   const rows = lost.slice(0, maxRows).map(({ pool, prefix, lost: what }) => {
-    return `  ${pool}  ${prefix}${what === 'record' ? '  taken, and nobody knows by whom' : ''}`;
+    return `  ${pool}  ${prefix}${what === 'record' ? '  allocated to an unknown container' : ''}`;
   });
   const more = lost.length - rows.length;
   return [
-    'The run directory has lost which addresses of these blocks are taken:',
+    'The run directory has lost the allocation records of these blocks:',
     ...rows,
     ...(more > 0 ? [`  and ${plural(more, 'more block')}`] : []),
-    'Use them again: your word that no container of this node lives which had an address before that. It is right after a',
-    'restart of a node that is itself a container, and once you have stopped all containers. Where one still runs, its',
-    'address is given to another: stop it first.',
+    'To use them again, you confirm that no container on this node still has an address from before the loss. This is true',
+    'after you stop all containers, or after a restart of a node that is itself a container. Stop any such container',
+    'first, or its address can be allocated twice.',
   ].join('\n');
 }
 

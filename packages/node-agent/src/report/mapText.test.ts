@@ -65,9 +65,9 @@ describe('the map', () => {
       `  ${b}  birch (this node)  34.4 %  88     mb`,
     ];
     expect(mapText(half, { colour: false }).split('\n')).toEqual([
-      'default  10.0.0.0/24  6 pieces, one cell is a /28',
+      'default  10.0.0.0/24  6 prefixes, one cell is a /28',
       `  10.0.0.0  ${a?.repeat(8)}${b?.repeat(6)}!.`,
-      '  !  two members own it',
+      '  !  disputed: granted to two members',
       ...rows.sort(),
     ]);
   });
@@ -82,10 +82,10 @@ describe('the map', () => {
       `            xxxxxxxx2# ~  x`,
       '  1-9  tenths of its open blocks are in use',
       '  #    full',
-      '  ~    rests: a forgotten node had it',
-      '  x    its node is not heard',
+      '  ~    in hold-down: a forgotten node owned it',
+      '  x    its node is unreachable',
     ]);
-    expect(lines.join('\n')).toMatch(/alder .* not heard .*ma/);
+    expect(lines.join('\n')).toMatch(/alder .* unreachable .*ma/);
     expect(lines.join('\n')).toMatch(/birch .* 17 in use .*mb/);
   });
 

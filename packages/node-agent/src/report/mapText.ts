@@ -25,9 +25,9 @@ const step = 16;
 const signs: Readonly<Record<string, string>> = {
   '1-9': 'tenths of its open blocks are in use',
   '#': 'full',
-  '~': 'rests: a forgotten node had it',
-  x: 'its node is not heard',
-  '!': 'two members own it',
+  '~': 'in hold-down: a forgotten node owned it',
+  x: 'its node is unreachable',
+  '!': 'disputed: granted to two members',
 };
 
 /** The picture, ready to print, without a final newline. */
@@ -76,7 +76,7 @@ function poolText(pool: PoolMap, report: Drawn, badges: Badges, screen: Screen):
     if (under.trim() !== '') rows.push(['', under]);
   }
   const cell = `one cell is a /${prefix.length + Math.log2(cells.length)}`;
-  const title = `${pool.name}  ${pool.prefix}  ${plural(pool.pieces.length, 'piece')}, ${cell}`;
+  const title = `${pool.name}  ${pool.prefix}  ${plural(pool.pieces.length, 'prefix')}, ${cell}`;
   const legend = [...pool.shares].sort((a, b) => orderOf(a, badges) - orderOf(b, badges));
   const shares = legend.map((share) => shareRow(share, pool, report, badges, colour));
   return [title, table(rows), ...keyOf(uses, cells), table(shares)].join('\n');
@@ -124,7 +124,7 @@ function shareRow(
   const badge = badges.get(member);
   const node = nodes.find((each) => each.member === member);
   const used = node?.told?.pools.find((each) => each.pool === pool.name)?.used;
-  const states = { here: '', connected: '', silent: 'not heard', gone: 'gone', apart: '' };
+  const states = { here: '', connected: '', silent: 'unreachable', gone: 'gone', apart: '' };
   return [
     paint(badge?.letter ?? '.', badge?.colour, colour),
     `${name || '?'}${member === self ? ' (this node)' : ''}`,

@@ -55,7 +55,7 @@ function totalText(nodes: readonly NodeReport[]): string {
   const told = nodes.filter((node) => node.told !== undefined);
   if (told.length === 0) return '';
   const used = told.reduce((sum, node) => sum + (usedBy(node)?.used ?? 0), 0);
-  const where = told.length === nodes.length ? '' : ` on the ${told.length} that say so`;
+  const where = told.length === nodes.length ? '' : ` on the ${told.length} that reported`;
   return `, ${used} ${used === 1 ? 'address' : 'addresses'} in use${where}`;
 }
 
@@ -64,18 +64,18 @@ function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: 
   if (peer?.revoked === true && state !== 'gone') {
     return tint('revoked: forget it once it is off', 'bad', colour);
   }
-  const ago = heard === null ? 'never heard' : `heard ${timeText(heard)} ago`;
+  const ago = heard === null ? 'no contact yet' : `last contact ${timeText(heard)} ago`;
   switch (state) {
     case 'here':
       return 'this node';
     case 'connected':
       return 'connected';
     case 'apart':
-      return tint('not connected, need not be', 'quiet', colour);
+      return tint('no direct connection needed', 'quiet', colour);
     case 'gone':
-      return tint(peer === undefined ? 'gone' : 'gone, still runs', 'bad', colour);
+      return tint(peer === undefined ? 'gone' : 'gone, but still running', 'bad', colour);
     default:
-      return tint(`not connected, ${ago}`, 'doubtful', colour);
+      return tint(`unreachable, ${ago}`, 'doubtful', colour);
   }
 }
 

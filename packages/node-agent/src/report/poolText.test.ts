@@ -41,7 +41,7 @@ test('pools as they are written on a command line, with what containers keep', (
     '  lan      192.0.2.0/24  block=28  subnet=pool   gateway=192.0.2.254  routes=none     rest=30s  quota=90%',
     '    exclude=192.0.2.0/28',
     '    exclude=192.0.2.77/32',
-    '    Containers of this node keep what nobody else gets any more, until they end:',
+    '    The pool no longer allows these addresses. Containers on this node keep them until they end:',
     '      192.0.2.77  lab/web-1 (pods/c1:eth0)',
   ]);
 });
@@ -56,10 +56,10 @@ test('what a change did', () => {
   const before: PoolReport = { ...lan, routes: 'default', exclude: [], kept: [] };
   const text = changedPoolText({ change, before, after: lan, warnings: ['Look out.'] });
   expect(text.split('\n')).toEqual([
-    'Pool lan from now on:',
+    'Changed pool lan:',
     '  exclude=192.0.2.0/28 192.0.2.77/32, was nothing',
     '  routes=none, was default',
-    'Containers of this node keep what nobody else gets any more, until they end:',
+    'The pool no longer allows these addresses. Containers on this node keep them until they end:',
     '  192.0.2.77  lab/web-1 (pods/c1:eth0)',
     'Look out.',
   ]);

@@ -33,9 +33,7 @@ export function changedPoolText({ before, after, warnings }: PoolPlan): string {
     );
     return was === is ? [] : [`  ${property.key}=${is}, was ${was}`];
   });
-  return [`Pool ${after.name} from now on:`, ...changes, ...keptLines(after), ...warnings].join(
-    '\n',
-  );
+  return [`Changed pool ${after.name}:`, ...changes, ...keptLines(after), ...warnings].join('\n');
 }
 
 /** The value as it is typed on a command line; a list yields one string per item. */
@@ -69,7 +67,7 @@ function seldomLine(pool: PoolReport): readonly string[] {
 function keptLines({ kept }: PoolReport): readonly string[] {
   if (kept.length === 0) return [];
   return [
-    'Containers of this node keep what nobody else gets any more, until they end:',
+    'The pool no longer allows these addresses. Containers on this node keep them until they end:',
     ...kept.map((each) => `  ${each.address}  ${containerText(each)}`),
   ];
 }

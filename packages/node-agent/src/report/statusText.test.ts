@@ -57,17 +57,17 @@ test('a status says first what is wrong, then what is there, and whom this node 
       '  agent    version 0.1.0, up 2 h',
       '',
       'pool default  10.0.0.0/24  1 block of /28: 13 in use, 0 free, 128 in reserve',
-      "  10.0.0.0/28    committed  13 of 13 in use; 3 of 16 are no container's",
+      '  10.0.0.0/28    committed  13 of 13 in use; 3 of 16 cannot be allocated',
       '  10.0.0.128/25  reserve    128 addresses',
       '',
       'guardians  this node itself',
       '',
       '4 nodes',
-      '           STATE                       ID',
-      '  dogwood  gone, still runs            12D3d',
-      '  ?        not connected, never heard  12D3c',
-      '  alder    this node                   12D3KooWalderald',
-      '  birch    connected                   12D3b',
+      '           STATE                        ID',
+      '  dogwood  gone, but still running      12D3d',
+      '  ?        unreachable, no contact yet  12D3c',
+      '  alder    this node                    12D3KooWalderald',
+      '  birch    connected                    12D3b',
     ].join('\n'),
   );
 });
@@ -92,10 +92,10 @@ describe('nodes', () => {
   test('are shown with what each has in use, as far as it says', () => {
     const silent: NodeReport = { ...known, member: '12D3b', name: 'birch', state: 'silent' };
     const text = statusText({ ...status, nodes: [here, silent] }, plain);
-    expect(text).toContain('2 nodes, 3 addresses in use on the 1 that say so\n');
+    expect(text).toContain('2 nodes, 3 addresses in use on the 1 that reported\n');
     expect(text).toMatch(/^ +STATE +IN USE +VERSION +UP +ID$/m);
     expect(text).toMatch(
-      /birch +not connected, heard 0 s ago .*\n +x +this node +3 of 13 +0\.1\.0 +90 s/,
+      /birch +unreachable, last contact 0 s ago .*\n +x +this node +3 of 13 +0\.1\.0 +90 s/,
     );
   });
 
@@ -151,7 +151,7 @@ test('the many pieces of a large reserve are one row', () => {
 });
 
 test('addresses are listed with who holds them, by the name that people know', () => {
-  expect(addressesText([])).toBe('no address is held on this node');
+  expect(addressesText([])).toMatch(/^no addresses/);
   const row = {
     address: '10.0.0.3',
     pool: 'default',
@@ -176,7 +176,7 @@ test('a status with a thousand disputes tells three, and how many more there are
   const text = statusText({ ...status, alarms: [...disputes, ...status.alarms] }, plain);
   expect(text.match(/dispute \d+/g)).toEqual(['dispute 0', 'dispute 1', 'dispute 2']);
   expect(text).toContain(
-    '\n    997 more of the kind dispute: hedgerow status --json has all\n  ! wiped:',
+    '\n    997 more dispute alarms: hedgerow status --json lists all\n  ! wiped:',
   );
 });
 

@@ -65,8 +65,7 @@ function alarmLines(alarms: Status['alarms']): readonly string[] {
     const alike = alarms.filter((one) => one.code === code);
     const left = alike.length - maxAlike;
     const lines = alike.slice(0, maxAlike).map(({ message }) => `  ! ${code}: ${message}`);
-    if (left > 0)
-      lines.push(`    ${left} more of the kind ${code}: hedgerow status --json has all`);
+    if (left > 0) lines.push(`    ${left} more ${code} alarms: hedgerow status --json lists all`);
     const steps = (alike[0]?.steps ?? []).map((step, at) => `    ${at + 1}. ${step}`);
     return [...lines, ...steps, ...runbookLines(alike)];
   });
@@ -122,9 +121,10 @@ function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[]
 /** A block of 16 addresses may have 13 for containers: the network's own, the gateway's, and excluded ones are no one's. */
 function rowOf(holding: HoldingStatus): readonly string[] {
   const { prefix, use, used, size, usable = size, closed } = holding;
-  if (use !== 'committed') return [prefix, use, `${amount(size)} addresses`];
-  if (closed) return [prefix, use, `${used} in use; closed, gives no new ones`];
-  const kept = usable < size ? `; ${size - usable} of ${size} are no container's` : '';
+  if (use !== 'committed')
+    return [prefix, use === 'resting' ? 'hold-down' : use, `${amount(size)} addresses`];
+  if (closed) return [prefix, use, `${used} in use; closed to new allocations`];
+  const kept = usable < size ? `; ${size - usable} of ${size} cannot be allocated` : '';
   return [prefix, use, `${used} of ${usable} in use${kept}`];
 }
 

@@ -65,11 +65,14 @@ export function releaseAddress(
     if (released.ok || released.error.code !== 'free') return released;
     const owner = ownerIn(parts, pool, address);
     if (owner === undefined || owner.isSelf) return released;
-    const where = `${owner.prefix} belongs to ${owner.name || owner.member}: ask there`;
+    const where = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that node`;
     return refuse('free', `${released.error.message} ${where}.`);
   }
   const pools = parts.pools.map(({ name, prefix }) => `${name} (${prefix})`).join(', ');
-  return refuse('unknown', `${formatAddress(address)} is in no pool; there are: ${pools}.`);
+  return refuse(
+    'unknown',
+    `${formatAddress(address)} is not in any pool. Available pools: ${pools}.`,
+  );
 }
 
 function locate({ pools }: Parts, text: string): Result<Located> {

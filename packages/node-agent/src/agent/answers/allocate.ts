@@ -34,7 +34,9 @@ export async function allocate(
   });
   if (!given.ok) return given;
   const [first] = given.value;
-  return first === undefined ? refuse('no-space', `Pool ${pool} gave nothing.`) : ok(first);
+  return first === undefined
+    ? refuse('no-space', `No address was allocated from pool ${pool}.`)
+    : ok(first);
 }
 
 /** See `Agent.release`. */

@@ -127,7 +127,7 @@ describe('the release of an address by an operator', () => {
     expect(agent.releaseAddress('192.0.2.1')).toMatchObject({
       error: {
         code: 'unknown',
-        message: '192.0.2.1 is in no pool; there are: default (10.244.0.0/20).',
+        message: expect.stringContaining('default (10.244.0.0/20)'),
       },
     });
   });

@@ -30,7 +30,7 @@ export function showBlock(parts: Parts, text: string): Result<BlockReport> {
   const pool = parts.pools.find((each) => covers(prefixOf(each.prefix), prefix));
   if (pool === undefined || pool.blockLength !== prefix.length) {
     const blocks = parts.pools.map((each) => `/${each.blockLength} in ${each.prefix}`);
-    return refuse('block', `${text} is no block of a pool. Blocks are ${blocks.join(', ')}.`);
+    return refuse('block', `${text} is not a block of any pool. Blocks are ${blocks.join(', ')}.`);
   }
   const block = formatPrefix(prefix);
   const place = placeOf(parts);

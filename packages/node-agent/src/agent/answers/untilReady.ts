@@ -20,7 +20,7 @@ export function untilReady(
       end(
         ending.aborted
           ? stopped()
-          : refuse('aborted', 'The caller gave up waiting for this node to be ready.'),
+          : refuse('aborted', 'The caller aborted the wait for this node to become ready.'),
       );
     if (ending.aborted || signal.aborted) return onAbort();
     if (givesAddresses(agent.status().state)) return onReady();
@@ -33,6 +33,6 @@ export function untilReady(
 export function stopped(): ReturnType<typeof refuse<'stopped'>> {
   return refuse(
     'stopped',
-    'This agent was stopped. Containers keep their addresses; create an agent on the same state to go on.',
+    'This agent was stopped. Containers keep their addresses. To continue, create a new agent with the same state directory.',
   );
 }

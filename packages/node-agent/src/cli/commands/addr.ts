@@ -7,20 +7,20 @@ import type { CommandSpec } from './types.ts';
 const group = 'addr';
 
 /** `hedgerow addr ls` */
-export const addrLs: CommandSpec = {
+const addrLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'addresses that are held on this node',
+  help: 'list the addresses allocated on this node',
   options: [],
   run: (context) =>
     show(context, callAgent(context.config.run, 'GET /v1/addresses'), addressesText),
 };
 
 /** `hedgerow addr show` */
-export const addrShow: CommandSpec = {
+const addrShow: CommandSpec = {
   group,
   usage: 'show <address>',
-  help: 'who holds an address, since when, and which node owns it',
+  help: 'show an address: its container, its allocation time and the node that owns it',
   options: [],
   run: (context) => {
     const address = context.command.args[0] ?? '';
@@ -33,13 +33,16 @@ export const addrShow: CommandSpec = {
 };
 
 /** `hedgerow addr release` */
-export const addrRelease: CommandSpec = {
+const addrRelease: CommandSpec = {
   group,
   usage: 'release <address>',
-  help: 'free an address whose container is gone',
+  help: 'release an address whose container is gone',
   options: [],
   setUp: (command) => {
-    command.option('--force', 'also when its container may still use it');
+    command.option(
+      '--force',
+      'release it even if its container may still use it; this can duplicate the address',
+    );
   },
   run: (context) => {
     const { force = false } = context.command.opts<{ force?: boolean }>();
@@ -53,16 +56,22 @@ export const addrRelease: CommandSpec = {
 };
 
 /** `hedgerow addr gc` */
-export const addrGc: CommandSpec = {
+const addrGc: CommandSpec = {
   group,
   usage: 'gc',
-  help: 'look for addresses of containers that are gone, and free them',
+  help: 'find and release the addresses of containers that are gone',
   options: [],
   setUp: (command) => {
-    command.option('--dry-run', 'only say what would be freed, and why the rest would not');
+    command.option(
+      '--dry-run',
+      'only show what would be released, and why other addresses would be kept',
+    );
   },
   run: (context) => {
     const { dryRun = false } = context.command.opts<{ dryRun?: boolean }>();
     return show(context, callAgent(context.config.run, 'POST /v1/gc', { dryRun }), gcText);
   },
 };
+
+/** The commands of this file, in the order of the help. */
+export const addrCommands: readonly CommandSpec[] = [addrLs, addrShow, addrRelease, addrGc];

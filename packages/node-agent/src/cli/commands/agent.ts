@@ -20,12 +20,15 @@ interface Words {
 /** Logs to stderr, one JSON object a line. */
 export const agent: CommandSpec = {
   usage: 'agent',
-  help: 'run this node in the foreground',
+  help: 'run the agent of this node in the foreground',
   options: [...nodeOptions, ...daemonOptions],
   setUp: (command) => {
     command
-      .option('--adopt', 'your word that this machine is the rightful one, though its ids changed')
-      .option('--alone', 'your word that no other member is left to ask');
+      .option(
+        '--adopt',
+        'confirm that this machine is the only one with this state directory, although its machine ids changed',
+      )
+      .option('--alone', 'confirm that no other member is left to verify the state of this node');
   },
   async run(context) {
     const { config, command, io } = context;
@@ -58,7 +61,7 @@ async function runUntilEnd(
   );
   running.on('ready', () => {
     const { messages } = running.counts();
-    log.info({ afterMs: Math.round(performance.now()), messages }, 'gives addresses');
+    log.info({ afterMs: Math.round(performance.now()), messages }, 'ready to allocate addresses');
   });
   const free = untilFree(running, config);
   const servers = await serve(config, running, log);
@@ -73,5 +76,5 @@ async function runUntilEnd(
   await running.stop();
   if (reason === 'forgotten') return forgottenEnd;
   if (typeof reason === 'string') return ok(undefined);
-  return refuse('failed', `The agent stopped because its own state is broken: ${reason.message}`);
+  return refuse('failed', `The agent stopped after an internal failure: ${reason.message}`);
 }

@@ -11,20 +11,20 @@ import type { CommandSpec } from './types.ts';
 const group = 'authority';
 
 /** `hedgerow authority ls` */
-export const authorityLs: CommandSpec = {
+const authorityLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'whose keys count, and how many members are here by the word of one alone',
+  help: 'list the authority keys, and how many members depend on each for their admission',
   options: [],
   run: (context) =>
     show(context, callAgent(context.config.run, 'GET /v1/authorities'), authoritiesText),
 };
 
 /** `hedgerow authority create` */
-export const authorityCreate: CommandSpec = {
+const authorityCreate: CommandSpec = {
   group,
   usage: 'create <file>',
-  help: 'make the key of an authority, and print its public half; it counts once it is set',
+  help: 'create an authority key and print its public key; `authority set` activates it',
   options: [],
   async run(context) {
     const { createKey, writeKey } = await import('../../keys/index.ts');
@@ -35,14 +35,17 @@ export const authorityCreate: CommandSpec = {
 };
 
 /** `hedgerow authority seal` */
-export const authoritySeal: CommandSpec = {
+const authoritySeal: CommandSpec = {
   group,
   usage: 'seal <file>',
-  help: 'close the key of an authority by a passphrase, or by another one',
+  help: 'encrypt an authority key with a passphrase, or change its passphrase',
   options: [],
   setUp: (command) => {
     passphraseOption(command);
-    command.option('--new-passphrase-file <file>', 'its first line is the new passphrase');
+    command.option(
+      '--new-passphrase-file <file>',
+      'read the new passphrase from the first line of this file',
+    );
   },
   async run(context) {
     const path = context.command.args[0] ?? '';
@@ -58,19 +61,22 @@ export const authoritySeal: CommandSpec = {
     return say(
       context,
       { key: key.value.member, file: path },
-      ({ file }) => `${file} is closed. Without the passphrase nobody can use it, you neither.`,
+      ({ file }) => `${file} is now encrypted. The key cannot be recovered without the passphrase.`,
     );
   },
 };
 
 /** `hedgerow authority set` */
-export const authoritySet: CommandSpec = {
+const authoritySet: CommandSpec = {
   group,
   usage: 'set <key...>',
-  help: 'vote for these as the only authorities; more than half of those of today must',
+  help: 'vote to replace the authorities with these keys; a majority of the current authorities must vote',
   options: [],
   setUp: (command) =>
-    withAuthorityKey(command, 'whose vote it is (default: authority.key in the state directory)'),
+    withAuthorityKey(
+      command,
+      'key of the authority that votes (default: authority.key in the state directory)',
+    ),
   async run(context): Promise<Result<unknown>> {
     const { config, command } = context;
     const signer = await authorityOf(context);
@@ -92,3 +98,11 @@ export const authoritySet: CommandSpec = {
     return published.ok ? say(context, plan.value, (told) => votedText(told, voter)) : published;
   },
 };
+
+/** The commands of this file, in the order of the help. */
+export const authorityCommands: readonly CommandSpec[] = [
+  authorityLs,
+  authorityCreate,
+  authoritySeal,
+  authoritySet,
+];

@@ -16,16 +16,24 @@ interface Flags {
 /** Logs to stderr, one JSON object a line. */
 export const controller: CommandSpec = {
   usage: 'controller',
-  help: 'in a pod: forget members whose Nodes are gone from Kubernetes, in the foreground',
+  help: 'forget members whose Kubernetes Nodes were deleted; runs in a pod, in the foreground',
   options: [],
   setUp: (command) => {
     command
-      .option('--after <time>', 'for so long a Node must be gone: 12h, 2d', '1d')
-      .option('--lease <name>', 'the Lease by which one of several acts', 'hedgerow-controller')
-      .option('--look-every <time>', 'how often it looks', '15s')
+      .option(
+        '--after <time>',
+        'how long a Node must be absent before its member is forgotten, such as 12h or 2d',
+        '1d',
+      )
+      .option(
+        '--lease <name>',
+        'the Lease that elects the active controller',
+        'hedgerow-controller',
+      )
+      .option('--look-every <time>', 'interval between checks of the Nodes', '15s')
       .option(
         '--authority-secret <name>',
-        'the Secret with the key that signs its orders, as "authority.key"; where it is empty the agent must be that of an operator',
+        'the Secret whose "authority.key" signs the orders; if it is empty, this node must be an operator',
         'hedgerow-authority',
       );
   },

@@ -9,29 +9,26 @@ import type { CommandSpec } from './types.ts';
 const group = 'dispute';
 
 /** `hedgerow dispute ls` */
-export const disputeLs: CommandSpec = {
+const disputeLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'addresses that a member gave away more than once: who signed that, and who has them',
+  help: 'list addresses that a member granted more than once, with the donor and the recipients',
   options: [],
   run: (context) => show(context, callAgent(context.config.run, 'GET /v1/disputes'), disputesText),
 };
 
 /** `hedgerow dispute end` */
-export const disputeEnd: CommandSpec = {
+const disputeEnd: CommandSpec = {
   group,
   usage: 'end',
-  help: 'have those who took disputed addresses keep them, for good, whatever is signed later',
+  help: 'resolve all disputes permanently: the members that accepted the addresses keep them',
   options: [],
   setUp: (command) => {
     command.option(
       '--against <member...>',
-      'who gives way where two members have the same addresses (by name, id, or start of the id)',
+      'members that yield where two members accepted the same addresses (name, id or id prefix)',
     );
-    withAuthorityKey(
-      command,
-      'key of an authority (default: authority.key in the state directory)',
-    );
+    withAuthorityKey(command);
   },
   async run(context) {
     const { config, command } = context;
@@ -50,3 +47,6 @@ export const disputeEnd: CommandSpec = {
     return published.ok ? say(context, plan.value, ruledText) : published;
   },
 };
+
+/** The commands of this file, in the order of the help. */
+export const disputeCommands: readonly CommandSpec[] = [disputeLs, disputeEnd];

@@ -13,18 +13,18 @@ interface Flags {
 /** Logs to stderr, one JSON object a line. */
 export const docker: CommandSpec = {
   usage: 'docker',
-  help: "give Docker's containers their addresses, in the foreground; needs no agent that runs",
+  help: 'run the Docker IPAM driver in the foreground; it keeps working while the agent is down',
   options: [],
   setUp: (command) => {
     command
       .option(
         '--socket <path>',
-        `where Docker asks for them (default: the socket that systemd hands over, or ${defaultSocket})`,
+        `socket on which the driver listens (default: the socket that systemd passes, or ${defaultSocket})`,
       )
-      .option('--engine <path>', "socket of Docker's own API", defaultEngine)
+      .option('--engine <path>', 'socket of the Docker API', defaultEngine)
       .option(
         '--look-every <time>',
-        'how often to look whether Docker still has what is held for it',
+        'interval between checks for allocations that Docker no longer uses',
         durationText(defaultLookMs),
       );
   },

@@ -20,12 +20,12 @@ export const doctor: CommandSpec = {
     command
       .option(
         '--bin-dir <dir>',
-        `where CNI plugins are (repeatable) (default: ${binDirs.join(', ')})`,
+        `directory of CNI plugins (repeatable) (default: ${binDirs.join(', ')})`,
         collect,
       )
       .option(
         '--conf-dir <dir>',
-        `where CNI networks are (repeatable) (default: ${confDirs.join(', ')})`,
+        `directory of CNI network configurations (repeatable) (default: ${confDirs.join(', ')})`,
         collect,
       );
   },
@@ -36,6 +36,6 @@ export const doctor: CommandSpec = {
     const { diagnose, doctorText, gatherFacts } = await import('../../doctor/index.ts');
     const diagnosis = diagnose(await gatherFacts(config, places));
     const told = say(context, diagnosis, (all) => doctorText(all, io));
-    return diagnosis.problems === 0 ? told : refuse(alreadySaid, 'something does not work');
+    return diagnosis.problems === 0 ? told : refuse(alreadySaid, 'at least one check failed');
   },
 };

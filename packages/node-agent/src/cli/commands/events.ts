@@ -9,10 +9,10 @@ const before = 10;
 
 export const events: CommandSpec = {
   usage: 'events',
-  help: 'what happened on this node since its agent started, oldest first',
+  help: 'list the events on this node since its agent started, oldest first',
   options: [],
   setUp: (command) => {
-    command.option('-f, --follow', `the last ${before}, and what happens from now on`);
+    command.option('-f, --follow', `print the last ${before} events, then follow new ones`);
   },
   run: async (context) => {
     const { config, command } = context;

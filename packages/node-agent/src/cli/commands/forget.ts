@@ -30,21 +30,18 @@ type Reports = readonly [ForgetReport, ...(readonly ForgetReport[])];
 /** Says what will happen, asks, and waits for the end. */
 export const forget: CommandSpec = {
   usage: 'forget <member...>',
-  help: 'take what a member owns that is off for good (by name, id, or start of the id)',
+  help: 'remove a permanently stopped member (name, id or id prefix) and reclaim its address space',
   options: [],
   setUp: (command) => {
     command
-      .option('--now', 'give its addresses out at once: no container of it can still use them')
-      .option('--yes', 'do not ask')
+      .option('--now', 'skip the hold-down; safe only if none of its containers still runs')
+      .option('--yes', 'do not ask for confirmation')
       .option(
         '--unsafe',
-        'no quorum of its guardians is left: ask all living members what they have',
+        'force-forget members whose guardians have lost their quorum, by polling all remaining members',
       )
-      .option('--timeout <time>', 'how long to wait for the end: 30s, 5m', '1m');
-    withAuthorityKey(
-      command,
-      "key of an authority; an operator's node needs none, but for --unsafe",
-    );
+      .option('--timeout <time>', 'how long to wait for the result, such as 30s or 5m', '1m');
+    withAuthorityKey(command, 'authority key; on an operator node, only --unsafe needs it');
   },
   async run(context) {
     const { config, command, io } = context;
@@ -54,7 +51,7 @@ export const forget: CommandSpec = {
     if (command.args.length > 1 && !unsafe) {
       return refuse(
         'usage',
-        'Several members at once only with --unsafe; forget one after the other.',
+        'Only --unsafe accepts several members. Run "hedgerow forget" once for each member.',
       );
     }
     const plans = await plansOf(context, command.args);
@@ -115,7 +112,9 @@ async function plansOf(
     plans.push(plan.value);
   }
   const [first, ...others] = plans;
-  return first === undefined ? refuse('usage', 'Name a member.') : ok([first, ...others]);
+  return first === undefined
+    ? refuse('usage', 'Name a member: "hedgerow member ls" lists them.')
+    : ok([first, ...others]);
 }
 
 function wordOf(reports: Reports): string {
@@ -138,7 +137,7 @@ async function untilDone(
   const report = last.value;
   if (report.state === 'refused') {
     const after = unsafe ? '' : ' Nothing was changed.';
-    return refuse('refused', `Not forgotten: ${report.message}.${after}`);
+    return refuse('refused', `The member was not forgotten: ${report.message}.${after}`);
   }
   if (report.state === 'running') {
     const detail = report.message ?? 'its guardians have not answered yet';

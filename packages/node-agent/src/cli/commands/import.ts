@@ -29,7 +29,7 @@ interface Flags {
 }
 
 /** `hedgerow import host-local` */
-export const importHostLocal: CommandSpec = {
+const importHostLocal: CommandSpec = {
   group,
   usage: 'host-local',
   help: 'take over a CNI network from host-local on this node; running containers keep their addresses',
@@ -45,7 +45,7 @@ export const importHostLocal: CommandSpec = {
 };
 
 /** `hedgerow import whereabouts` */
-export const importWhereabouts: CommandSpec = {
+const importWhereabouts: CommandSpec = {
   group,
   usage: 'whereabouts',
   help: 'take over a CNI network from whereabouts on this node; running pods keep their addresses',
@@ -58,7 +58,7 @@ export const importWhereabouts: CommandSpec = {
 };
 
 /** `hedgerow import docker` */
-export const importDocker: CommandSpec = {
+const importDocker: CommandSpec = {
   group,
   usage: 'docker',
   help: "keep Hedgerow out of a Docker network's addresses until that network is removed; run it again afterwards",
@@ -239,3 +239,10 @@ function sayUndone(context: CommandContext, way: Result<WayBack>): Result<unknow
     ].join('\n'),
   );
 }
+
+/** The commands of this file, in the order of the help. */
+export const importCommands: readonly CommandSpec[] = [
+  importHostLocal,
+  importWhereabouts,
+  importDocker,
+];

@@ -23,7 +23,7 @@ const steps = `1. On every node, with its agent stopped:   hedgerow import 62367
 2. On one node, with all those files:       hedgerow import 623671a --found *.json --yes
 3. Start its agent. On every other node:    hedgerow import 623671a TOKEN --yes`;
 
-const notYet = 'Nothing was changed: --yes does it.';
+const notYet = 'Nothing was changed: add --yes to run this step.';
 
 /** Each of its three steps may be repeated. */
 export const import623671a: CommandSpec = {
@@ -45,7 +45,7 @@ export const import623671a: CommandSpec = {
         '--gone <member...>',
         'with --found: these members have no export because they are permanently off',
       )
-      .option('--yes', 'do it; without this the step is only checked');
+      .option('--yes', 'run the step; without this option it is only checked');
     tokenOptions(command);
     waitOption(command);
   },
@@ -173,7 +173,7 @@ async function joinStep(context: CommandContext): Promise<Result<unknown>> {
       const read = decodeToken(token);
       return read.ok ? joinAsFounder(placesOf(context), token, isDry(context)) : read;
     },
-    tell: (why) => io.err(`Not yet, trying again: ${why}`),
+    tell: (why) => io.err(`Cannot join yet, retrying: ${why}`),
     waitMs: waitMs.value,
   });
   if (!node.ok) return node;

@@ -20,7 +20,7 @@ import type { CommandContext, CommandSpec } from './types.ts';
 /** Prints what was made, and a join token as the last line. */
 export const init: CommandSpec = {
   usage: 'init',
-  help: 'make a new cluster, with this node as its first member',
+  help: 'create a cluster with this node as its first member',
   options: [...initOptions, ...nodeOptions],
   setUp: (command) => {
     withAuthorityKey(
@@ -28,7 +28,7 @@ export const init: CommandSpec = {
         '--migrating',
         'another allocator still uses the pools: fence them until `migration end`',
       ),
-      'where to write the key that says who is a member (default: authority.key in the state directory)',
+      'where to write the authority key (default: authority.key in the state directory)',
     );
     ignoreLiveOption(command);
   },
@@ -91,13 +91,13 @@ function madeText(
   { member, network, authorityKey, token }: Founded & { readonly token: string },
 ): string {
   const start = agentCommand(command);
-  return `Made a new cluster. This node is its first member.
+  return `Created a new cluster. This node is its first member.
   member   ${member}
-  network  ${network}
+  cluster  ${network}
   state    ${config.state}
 
-Keep ${authorityKey} in a safe place, off this machine: whoever has it says who is a member. It is needed to
-revoke one, to add and change pools, and to let nodes in or forget them when no operator is left.
+Keep ${authorityKey} in a safe place, off this machine: this authority key controls membership. You need it to
+revoke members, to add and change pools, and to admit or forget nodes when no operator is left.
 
 Start this node:           ${start}
                            ${routesHint(start)}
@@ -110,7 +110,7 @@ export function parsePools(specs: readonly string[]): Result<readonly Pool[]> {
   if (specs.length === 0) {
     return refuse(
       'usage',
-      'A cluster needs a pool of addresses: name one with --pool NAME=CIDR, as in --pool default=10.244.0.0/16.',
+      'A cluster needs an address pool. Add one with --pool NAME=CIDR, as in --pool default=10.244.0.0/16.',
     );
   }
   const pools: Pool[] = [];

@@ -35,15 +35,15 @@ interface Place {
 }
 
 /** The file of the network comes last: from then on the runtime calls the plugin. */
-export const install: CommandSpec = {
+const install: CommandSpec = {
   usage: 'install',
-  help: 'put the CNI plugin, the driver for Podman, and the file of a network, where a container runtime looks for them',
+  help: 'install the CNI plugin, the Podman driver and a network configuration for a container runtime',
   options: [],
   setUp: (command) => {
-    flags(command, 'FILE that describes the network, as docs/how-to/cni-runtimes.md has them');
+    flags(command, 'network configuration to install; see docs/how-to/cni-runtimes.md');
     command.option(
       '--standard',
-      'also the standard plugins that came with this program, where the runtime has none of that name',
+      'also install the bundled standard CNI plugins that --bin-dir lacks',
     );
   },
   async run(context) {
@@ -79,11 +79,11 @@ export const install: CommandSpec = {
  * The file of the network goes first: no runtime calls a plugin that is not there. A program that other networks need stays:
  * without it their containers could not give back what they have.
  */
-export const uninstall: CommandSpec = {
+const uninstall: CommandSpec = {
   usage: 'uninstall',
-  help: 'take them away again; containers that run keep their addresses',
+  help: 'remove the files that `install` wrote; running containers keep their addresses',
   options: [],
-  setUp: (command) => flags(command, 'FILE that was installed; its name is enough'),
+  setUp: (command) => flags(command, 'network configuration to remove; its file name is enough'),
   async run(context) {
     const places = placesOf(context, false);
     if (!places.ok) return places;
@@ -101,7 +101,10 @@ export const uninstall: CommandSpec = {
       try {
         rmSync(to);
       } catch (error) {
-        return refuse('install', `Not everything is gone: ${fileErrorText(error)}.`);
+        return refuse(
+          'install',
+          `Cannot remove ${to}: ${fileErrorText(error)}. Fix this and run the command again.`,
+        );
       }
       removed.push(to);
     }
@@ -116,16 +119,22 @@ function isScript(content: Uint8Array): boolean {
 
 function needsCheckout(to: string): string {
   return (
-    `warning: ${to} runs on Node, slowly, and out of the folder that it was built in: it stops working when that is moved or removed. ` +
-    'Build again with a C compiler (apt-get install gcc libc6-dev make xz-utils), and install that'
+    `warning: ${to} is a slow Node script that depends on its build directory. It stops working if that directory is moved or removed. ` +
+    'Rebuild with a C compiler (apt-get install gcc libc6-dev make xz-utils), then install again.'
   );
 }
 
 function flags(command: Command, conf: string): void {
   command
-    .option('--bin-dir <dir>', 'where the runtime looks for plugins: /opt/cni/bin or /usr/lib/cni')
-    .option('--netavark-dir <dir>', 'where Podman looks for drivers: /usr/local/lib/netavark')
-    .option('--conf-dir <dir>', 'where the runtime looks for networks: /etc/cni/net.d')
+    .option(
+      '--bin-dir <dir>',
+      'CNI plugin directory of the runtime, such as /opt/cni/bin or /usr/lib/cni',
+    )
+    .option('--netavark-dir <dir>', 'driver directory of Podman, such as /usr/local/lib/netavark')
+    .option(
+      '--conf-dir <dir>',
+      'network configuration directory of the runtime, such as /etc/cni/net.d',
+    )
     .option('--conf <file>', conf);
 }
 
@@ -145,7 +154,7 @@ function placesOf({ command }: CommandContext, needsPlugin: boolean): Result<rea
   if (lacksPlugin || (confDir === undefined) !== (conf === undefined)) {
     return refuse(
       'usage',
-      'Name --bin-dir, as in /opt/cni/bin; and for a network both --conf-dir, as in /etc/cni/net.d, and --conf.',
+      'Pass --bin-dir, such as /opt/cni/bin. For a network, pass both --conf-dir, such as /etc/cni/net.d, and --conf.',
     );
   }
   const places: Place[] = [];
@@ -175,7 +184,7 @@ function readProgram(name: keyof typeof programs): Result<Uint8Array> {
     const forward = `#!/bin/sh\nexec '${built.replaceAll("'", "'\\''")}' "$@"\n`;
     return ok(isScript(content) ? Buffer.from(forward) : content);
   }
-  const which = name === 'hedgerow' ? 'driver for Podman' : name;
+  const which = name === 'hedgerow' ? 'Podman driver' : name;
   return refuse(
     'install',
     `There is no ${which} beside this program: @hedgerow/node-agent does not include it. Install the npm package "hedgerow" or a system package (see docs/how-to/install.md).`,
@@ -195,7 +204,7 @@ function readConf(path: string): Result<Uint8Array> {
     if (typeof network === 'string' && network !== '') return ok(contents);
     return refuse(
       'install',
-      `${path} describes no network: it has no "name". Nothing was changed.`,
+      `${path} is not a network configuration: it has no "name". Nothing was changed.`,
     );
   } catch (error) {
     const why = error instanceof SyntaxError ? error.message : fileErrorText(error);
@@ -206,7 +215,10 @@ function readConf(path: string): Result<Uint8Array> {
 function sayAll(context: CommandContext, what: string, files: readonly string[]): Result<unknown> {
   return say(context, { [what]: files }, () =>
     files.length === 0
-      ? `nothing to be ${what}`
+      ? `no files were ${what}`
       : files.map((file) => `${what} ${file}`).join('\n'),
   );
 }
+
+/** The commands of this file, in the order of the help. */
+export const installCommands: readonly CommandSpec[] = [install, uninstall];

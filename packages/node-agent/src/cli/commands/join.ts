@@ -24,14 +24,11 @@ interface Member {
 /** Needs a member that answers at the token's addresses. */
 export const join: CommandSpec = {
   usage: 'join [token]',
-  help: 'make this node a member of the cluster that the token names (-: read it from standard input)',
+  help: 'join a cluster with a token; pass - to read the token from standard input',
   options: nodeOptions,
   setUp: (command) => {
     tokenOptions(command);
-    command.option(
-      '--if-needed',
-      'do nothing, and call it done, where this node is a member already',
-    );
+    command.option('--if-needed', 'succeed without changes if this node is already a member');
     waitOption(command);
     ignoreLiveOption(command);
   },
@@ -54,7 +51,7 @@ export const join: CommandSpec = {
         return clear.ok ? joins({ stateDir: config.state, token }) : clear;
       },
       ...(ifNeeded ? { known: () => memberHere(context) } : {}),
-      tell: (why) => io.err(`Not yet, trying again: ${why}`),
+      tell: (why) => io.err(`Cannot join yet, retrying: ${why}`),
       waitMs: waitMs.value,
     });
     return born.ok ? sayJoined(context, born.value) : born;
@@ -67,9 +64,9 @@ export function sayJoined(context: CommandContext, born: Member): Result<unknown
   return say(
     context,
     born,
-    ({ member, network }) => `This node is a member now.
+    ({ member, network }) => `This node is now a member.
   member   ${member}
-  network  ${network}
+  cluster  ${network}
   state    ${context.config.state}
 
 Start it:  ${start}
@@ -94,8 +91,8 @@ export async function memberHere({ config }: CommandContext): Promise<Result<Mem
 
 /** To somebody who wants to bring back what an authority took out. */
 export const revokedText: string =
-  'An authority took this node out of the cluster, so it does not come back by itself. If it may, move its state directory away ' +
-  'and join by a new token. Nothing was changed.';
+  'An authority revoked this node, so it cannot rejoin with its old key. To admit it again, move its state directory away ' +
+  'and run "hedgerow join" with a new token. Nothing was changed.';
 
 /** A token that is at hand must be of the same cluster: else somebody thinks that this node is elsewhere. */
 async function sayKnown(context: CommandContext, known: Member): Promise<Result<unknown>> {
@@ -105,7 +102,7 @@ async function sayKnown(context: CommandContext, known: Member): Promise<Result<
   if (!token.ok && token.error.code === 'usage') return token;
   const other = await otherCluster(context, network, token);
   if (other !== undefined) return other;
-  return say(context, { member, network }, () => `This node is a member already: ${member}`);
+  return say(context, { member, network }, () => `This node is already a member: ${member}`);
 }
 
 /** The refusal for a token of a cluster that this node does not belong to. */
@@ -119,7 +116,7 @@ export async function otherCluster(
   if (!read.ok || read.value.invitation.network === network) return undefined;
   return refuse(
     'other-network',
-    `This node is a member of another cluster (${network}), not of the token's. Nothing was changed. To bring it there, ` +
-      `let it leave ("hedgerow leave"), move ${config.state} away, and join again.`,
+    `This node is a member of another cluster (${network}), so it cannot use this token. Nothing was changed. To change clusters, ` +
+      `run "hedgerow leave", move ${config.state} away, and join again.`,
   );
 }

@@ -7,9 +7,9 @@ import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 
 /** Prints the member id that this node will have. Asked again, it prints the same. */
-export const key: CommandSpec = {
+const key: CommandSpec = {
   usage: 'key',
-  help: 'make the key of this node ahead of init or join, and print its member id',
+  help: 'create the key of this node before init or join and print its member id; the subcommands manage the pre-shared key',
   options: [],
   async run(context) {
     const { prepareKey } = await import('../../store/index.ts');
@@ -25,15 +25,18 @@ interface RotateFlags {
 }
 
 /** `hedgerow key rotate` */
-export const keyRotate: CommandSpec = {
+const keyRotate: CommandSpec = {
   group: 'key',
   usage: 'rotate',
-  help: 'give all members a new pre-shared key; the one before is accepted until --end',
+  help: 'distribute a new pre-shared key; members accept the previous key until --end',
   options: [],
   setUp: (command) => {
     command
-      .option('--end', 'refuse the key before: old tokens and whoever stole it are shut out')
-      .option('--force', 'with --end, also while members do not have the new key');
+      .option(
+        '--end',
+        'retire the previous key; this invalidates older tokens and stolen copies of the key',
+      )
+      .option('--force', 'with --end: proceed even if some members lack the new key');
   },
   run: (context) => {
     const { end = false, force = false } = context.command.opts<RotateFlags>();
@@ -46,10 +49,10 @@ export const keyRotate: CommandSpec = {
 };
 
 /** `hedgerow key renew` */
-export const keyRenew: CommandSpec = {
+const keyRenew: CommandSpec = {
   group: 'key',
   usage: 'renew [token]',
-  help: 'give a member that was off while the key changed the new one, out of a new token',
+  help: 'install the current pre-shared key from a new token, on a member that missed a rotation',
   options: [],
   setUp: tokenOptions,
   async run(context) {
@@ -60,8 +63,11 @@ export const keyRenew: CommandSpec = {
     const renewed = renewMember(config.state, token.value);
     if (!renewed.ok) return renewed;
     const text = renewed.value
-      ? 'This node has the pre-shared key of the token, beside what it had. Start its agent: others say which one counts.'
-      : 'This node had the pre-shared key of the token already. Nothing was changed.';
+      ? 'Added the pre-shared key of the token to this node. Start the agent: it learns from other members which key is current.'
+      : 'This node already has the pre-shared key of the token. Nothing was changed.';
     return say(context, { state: config.state, changed: renewed.value }, () => text);
   },
 };
+
+/** The commands of this file, in the order of the help. */
+export const keyCommands: readonly CommandSpec[] = [key, keyRotate, keyRenew];

@@ -38,10 +38,10 @@ interface Setting extends Flags {
 }
 
 /** `hedgerow kubernetes init` */
-export const kubernetesInit: CommandSpec = {
+const kubernetesInit: CommandSpec = {
   group,
   usage: 'init',
-  help: 'in a pod: make a cluster unless there is one, and put the token by which nodes join into a Secret',
+  help: 'create a cluster unless one exists, and store its join token in a Secret; runs in a pod',
   options: [...initOptions, ...nodeOptions],
   setUp: (command) => {
     secretOptions(command);
@@ -74,10 +74,10 @@ export const kubernetesInit: CommandSpec = {
 };
 
 /** `hedgerow kubernetes renew` */
-export const kubernetesRenew: CommandSpec = {
+const kubernetesRenew: CommandSpec = {
   group,
   usage: 'renew',
-  help: 'in a pod: put a new token into the Secret, and let every node admit others',
+  help: 'store a new join token in the Secret, and make every member an operator; runs in a pod',
   options: [],
   setUp: secretOptions,
   async run(context) {
@@ -92,15 +92,15 @@ function secretOptions(command: Command): void {
   command
     .option(
       '--join-secret <name>',
-      'the Secret that gets the token, as its key "token"',
+      'the Secret that stores the join token, under the key "token"',
       'hedgerow-join',
     )
     .option(
       '--authority-secret <name>',
-      'the Secret that keeps the key which says who is a member',
+      'the Secret that stores the authority key',
       'hedgerow-authority',
     )
-    .option('--ttl <time>', 'how long the token may be used', '30d');
+    .option('--ttl <time>', 'how long the token is valid', '30d');
 }
 
 function settingOf({ command, io }: CommandContext): Result<Setting> {
@@ -165,7 +165,10 @@ async function found(
   const { cluster, authorities } = config.newCluster;
   return withKey(client, authoritySecret, async (authorityKey) => {
     if (authorityKey === undefined) {
-      return refuse('kubernetes', `The Secret ${authoritySecret} lost its key. Try again.`);
+      return refuse(
+        'kubernetes',
+        `The Secret ${authoritySecret} no longer contains the authority key. Run the command again.`,
+      );
     }
     const { state: stateDir } = config;
     const made = foundAside({ stateDir, cluster, pools, authorities, authorityKey });
@@ -189,8 +192,8 @@ async function settle(context: CommandContext, text: string): Promise<Result<unk
   const isFirst = first.value !== undefined;
   return say(context, { network, isFirst }, () =>
     isFirst
-      ? `Made a new cluster, with this node as its first member: ${network}`
-      : `There is a cluster already: ${network}`,
+      ? `Created a new cluster, with this node as its first member: ${network}`
+      : `A cluster already exists: ${network}`,
   );
 }
 
@@ -205,5 +208,8 @@ async function renew(
   if (!token.ok) return token;
   const written = await writeValue(client, secret, tokenKey, token.value);
   if (!written.ok) return written;
-  return say(context, { renewed: joinSecret }, () => `Put a new token into Secret ${joinSecret}.`);
+  return say(context, { renewed: joinSecret }, () => `Stored a new token in Secret ${joinSecret}.`);
 }
+
+/** The commands of this file, in the order of the help. */
+export const kubernetesCommands: readonly CommandSpec[] = [kubernetesInit, kubernetesRenew];

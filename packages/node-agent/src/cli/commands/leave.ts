@@ -16,7 +16,7 @@ import type { CommandContext, CommandSpec } from './types.ts';
 const endingMs = 15_000;
 
 const leftText =
-  'This node has left: others have all that it owned, and its agent has stopped. Its state directory is of no use any more';
+  'This node has left: other members own its address space, and its agent has stopped. You can remove its state directory';
 
 /** The key of an authority, where one lies in the state directory: whoever leaves removes that next. */
 async function keyLeftIn({ config }: CommandContext): Promise<string | undefined> {
@@ -26,18 +26,22 @@ async function keyLeftIn({ config }: CommandContext): Promise<string | undefined
 }
 
 const withoutKey =
-  'Without it nobody may be left who lets in members, adds pools or ends disputes: no node keeps another copy';
+  'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
 
 /** Starts it, tells what it waits for, and ends when the node has left and its agent has ended. */
 export const leave: CommandSpec = {
   usage: 'leave [member]',
-  help: 'hand all that this node owns to the others, then stop its agent; or have another node do so',
+  help: 'hand over all address space of this node and stop its agent, or order another member to do so',
   options: [],
   setUp: (command) => {
-    command.option('--timeout <time>', 'how long to wait for the end: 30s, 5m', '10m');
+    command.option(
+      '--timeout <time>',
+      'how long to wait until this node has left, such as 30s or 5m',
+      '10m',
+    );
     withAuthorityKey(
       command,
-      "for another node: key of an authority; an operator's node needs none",
+      'authority key that signs the order for another member; an operator node needs none',
     );
   },
   async run(context) {
@@ -51,9 +55,7 @@ export const leave: CommandSpec = {
     if (!begun.ok) return begun;
     const key = await keyLeftIn(context);
     if (key !== undefined) {
-      io.err(
-        `warning: ${key} is the key of an authority. Copy it to where it is safe. ${withoutKey}.`,
-      );
+      io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${withoutKey}.`);
     }
     const last = await waitFor(progress(context), hasEnded, timeoutMs);
     if (!last.ok) return last;
@@ -62,12 +64,14 @@ export const leave: CommandSpec = {
       return refusal('timeout', 'leave', { timeout });
     }
     if (!(await untilEnded(config, endingMs))) {
-      io.err('warning: the agent of this node still runs. Stop it before another one is started.');
+      io.err(
+        'warning: the agent of this node is still running. Stop it before you start another one.',
+      );
     }
     return say(context, last.value, () =>
       key === undefined
         ? `${leftText}.`
-        : `${leftText}, but for ${key}, the key of an authority: copy that before you remove the rest. ${withoutKey}.`,
+        : `${leftText}, but first copy the authority key ${key} to a safe place. ${withoutKey}.`,
     );
   },
 };
@@ -84,7 +88,7 @@ async function leaveThere(context: CommandContext, text: string): Promise<Result
   if (!asked.ok) return asked;
   return say(context, asked.value, ({ name }) => {
     const who = name || shortId(member);
-    return `${who} was told to leave: it gives out no new address, hands on its blocks as its containers end, and stops then.`;
+    return `${who} was ordered to leave. It allocates no new addresses, hands over its blocks as its containers end, and then stops.`;
   });
 }
 

@@ -7,10 +7,10 @@ import type { CommandSpec } from './types.ts';
 /** Drawn as wide as the terminal. */
 export const map: CommandSpec = {
   usage: 'map',
-  help: 'who owns what and how it is used; a picture of the address space',
+  help: 'draw the address space: which member owns each part, and how full it is',
   options: [],
   setUp: (command) => {
-    command.option('--pool <name>', 'only this pool');
+    command.option('--pool <name>', 'show only this pool');
   },
   async run(context) {
     const { config, command, io } = context;

@@ -11,22 +11,22 @@ import type { CommandSpec } from './types.ts';
 const group = 'member';
 
 /** `hedgerow member ls` */
-export const memberLs: CommandSpec = {
+const memberLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'all members, with their roles and who admitted them',
+  help: 'list all members with their roles and sponsors',
   options: [],
   run: (context) => show(context, callAgent(context.config.run, 'GET /v1/members'), membersText),
 };
 
 /** `hedgerow member revoke` */
-export const memberRevoke: CommandSpec = {
+const memberRevoke: CommandSpec = {
   group,
   usage: 'revoke <member>',
-  help: 'shut a member out for good, stolen or not (by name, id, or start of the id)',
+  help: 'permanently bar a member (name, id or id prefix) from the cluster',
   options: [],
   setUp: (command) => {
-    command.option('--yes', 'do not ask');
+    command.option('--yes', 'do not ask for confirmation');
     withAuthorityKey(command);
   },
   async run(context) {
@@ -51,3 +51,6 @@ export const memberRevoke: CommandSpec = {
     return published.ok ? say(context, plan.value, revokedText) : published;
   },
 };
+
+/** The commands of this file, in the order of the help. */
+export const memberCommands: readonly CommandSpec[] = [memberLs, memberRevoke];

@@ -15,7 +15,7 @@ import type { CommandContext, CommandSpec } from './types.ts';
 const group = 'migration';
 
 /** `hedgerow migration status` */
-export const migrationStatus: CommandSpec = {
+const migrationStatus: CommandSpec = {
   group,
   usage: 'status',
   help: 'show what is fenced in each pool, why, and what is left to do',
@@ -25,7 +25,7 @@ export const migrationStatus: CommandSpec = {
 };
 
 /** `hedgerow migration begin` */
-export const migrationBegin: CommandSpec = {
+const migrationBegin: CommandSpec = {
   group,
   usage: 'begin <pool>',
   help: 'fence a pool on all nodes before the first import; a pool that is in use needs an operator',
@@ -44,7 +44,7 @@ export const migrationBegin: CommandSpec = {
 };
 
 /** `hedgerow migration end` */
-export const migrationEnd: CommandSpec = {
+const migrationEnd: CommandSpec = {
   group,
   usage: 'end [pool]',
   help: 'lift the fence on all nodes, once no machine uses the old allocator; run it on an operator',
@@ -53,11 +53,11 @@ export const migrationEnd: CommandSpec = {
     command
       .option(
         '--force',
-        'also if some members have not imported, because they never used the old allocator',
+        'proceed even if some members have not imported, because they never used the old allocator',
       )
       .option(
         '--abandon',
-        'also if an import is unfinished or undone: duplicates addresses if the old allocator still runs',
+        'proceed even if an import is unfinished or undone: duplicates addresses if the old allocator still runs',
       );
   },
   async run(context) {
@@ -72,7 +72,7 @@ export const migrationEnd: CommandSpec = {
 };
 
 /** `hedgerow migration release` */
-export const migrationRelease: CommandSpec = {
+const migrationRelease: CommandSpec = {
   group,
   usage: 'release <address...>',
   help: 'stop fencing addresses that old containers of this node held; the containers must have ended',
@@ -121,3 +121,11 @@ async function onlyPool({ config }: CommandContext): Promise<Result<string>> {
   if (others.length === 0) return ok(first);
   return refuse('usage', `Name the pool: ${[first, ...others].join(' or ')}.`);
 }
+
+/** The commands of this file, in the order of the help. */
+export const migrationCommands: readonly CommandSpec[] = [
+  migrationStatus,
+  migrationBegin,
+  migrationEnd,
+  migrationRelease,
+];

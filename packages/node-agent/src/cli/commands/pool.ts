@@ -12,16 +12,16 @@ import type { CommandContext, CommandSpec } from './types.ts';
 const group = 'pool';
 
 /** `hedgerow pool ls` */
-export const poolLs: CommandSpec = {
+const poolLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'what pools are like, and which containers here have addresses that nobody gets any more',
+  help: 'list the pools with their properties, and local allocations that they no longer allow',
   options: [],
   run: (context) => show(context, callAgent(context.config.run, 'GET /v1/pools'), poolsText),
 };
 
 /** `hedgerow pool set` */
-export const poolSet: CommandSpec = {
+const poolSet: CommandSpec = {
   group,
   usage: 'set <pool> <key=value...>',
   help: 'change the properties of a pool on all nodes',
@@ -61,3 +61,6 @@ export async function changePool(
   const published = await publish(config, [signProperties(signer.value, plan.value.change)]);
   return published.ok ? plan : published;
 }
+
+/** The commands of this file, in the order of the help. */
+export const poolCommands: readonly CommandSpec[] = [poolLs, poolSet];

@@ -21,17 +21,18 @@ interface Flags {
 export const poolAdd: CommandSpec = {
   group: 'pool',
   usage: 'add <pool>',
-  help: 'add a pool on all nodes, for good: NAME=CIDR[,...], written as for init',
+  help: 'permanently add a pool on all nodes: NAME=CIDR[,KEY=VALUE...], as for init',
   options: [],
   setUp: (command) => {
     command
-      .option('--yes', 'do not ask, whatever speaks against it')
+      .option('--yes', 'do not ask for confirmation, even after warnings')
       .option('--migrating', 'another allocator still uses it: fence it until `migration end`')
-      .option('--timeout <time>', 'how long to wait until it is there: 30s, 5m', '30s');
-    withAuthorityKey(
-      command,
-      'key of an authority (default: authority.key in the state directory)',
-    );
+      .option(
+        '--timeout <time>',
+        'how long to wait until the pool exists, such as 30s or 5m',
+        '30s',
+      );
+    withAuthorityKey(command);
   },
   async run(context) {
     const { config, command, io } = context;
@@ -56,7 +57,7 @@ export const poolAdd: CommandSpec = {
     for (const warning of [...warnings, ...live]) io.err(`warning: ${warning}`);
     if (!isAsked) {
       if (warnings.length > 0 && !yes) {
-        io.err('No pool can be removed, nor get another prefix.');
+        io.err('A pool cannot be removed later, and its prefix cannot change.');
         const meant = await confirm(io, pool.name);
         if (!meant.ok) return meant;
       }
@@ -70,8 +71,8 @@ export const poolAdd: CommandSpec = {
     if (last.ok) {
       return refuse(
         'timeout',
-        `Pool ${pool.name} is asked for and not there within ${timeout}: it waits ${last.value.waits}. ` +
-          'It comes by itself; the same command again waits for it.',
+        `Pool ${pool.name} was requested, but was not added within ${timeout}: it waits ${last.value.waits}. ` +
+          'The request stays active. Run the same command again to keep waiting.',
       );
     }
     // It is there, or another pool has its name or addresses.
@@ -79,7 +80,11 @@ export const poolAdd: CommandSpec = {
     const pools = await callAgent(config.run, 'GET /v1/pools');
     if (!pools.ok) return pools;
     const added = pools.value.filter(({ name }) => name === pool.name);
-    say(context, added[0], () => `Added, on each node as it hears of it:\n${poolsText(added)}`);
+    say(
+      context,
+      added[0],
+      () => `Added the pool. Other nodes learn of it by gossip:\n${poolsText(added)}`,
+    );
     return ok(undefined);
   },
 };

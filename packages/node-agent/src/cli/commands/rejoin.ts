@@ -14,7 +14,7 @@ import type { CommandContext, CommandSpec } from './types.ts';
 /** May be said at each start of a machine: a member that lives is left alone. */
 export const rejoin: CommandSpec = {
   usage: 'rejoin [token]',
-  help: 'make a node that was forgotten, or has left, a new member: its old state goes aside (-: read the token from standard input)',
+  help: 'join as a new member after forget or leave, and archive the old state; pass - to read the token from standard input',
   options: nodeOptions,
   setUp: (command) => {
     tokenOptions(command);
@@ -52,7 +52,7 @@ export const rejoin: CommandSpec = {
         const clear = checkBeforeJoin(context, text);
         return clear.ok ? joinAnew({ stateDir, token: text }) : clear;
       },
-      tell: (why) => io.err(`Not yet, trying for ${wait}: ${why}`),
+      tell: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${why}`),
       waitMs: waitMs.value,
     });
     return born.ok ? sayJoined(context, born.value) : born;
@@ -83,6 +83,6 @@ function sayWell(
   return say(
     context,
     { member, network },
-    () => `This node is a member, and nobody forgot it as far as it knows: ${member}`,
+    () => `This node is still a member and has no record of being forgotten: ${member}`,
   );
 }

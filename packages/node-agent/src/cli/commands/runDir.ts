@@ -6,7 +6,7 @@ import { say } from '../answer.ts';
 import { confirm } from '../confirm.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
-const word = 'none lives';
+const word = 'accept-loss';
 
 /** Who answers: the agent, or its state directory while it is stopped. */
 interface Source {
@@ -19,10 +19,10 @@ interface Source {
 export const acceptLoss: CommandSpec = {
   group: 'run-dir',
   usage: 'accept-loss',
-  help: 'use blocks again whose files were lost: your word that no container of before lives',
+  help: 'reuse blocks whose allocation records were lost; confirms that no container still uses them',
   options: [],
   setUp: (command) => {
-    command.option('--yes', 'do not ask');
+    command.option('--yes', 'do not ask for confirmation');
   },
   async run(context) {
     const source = await sourceOf(context);

@@ -23,13 +23,16 @@ const mostReasons = 3;
 /** Ends with 0 whatever the node's state is, but for `--wait`. */
 export const status: CommandSpec = {
   usage: 'status',
-  help: 'this node, what is wrong, its pools and blocks, and all nodes that it knows',
+  help: 'show the state of this node, its alarms, pools and blocks, and all known members',
   options: [],
   setUp: (command) => {
     command
-      .option('-w, --watch', 'show it again every 2 s')
-      .option('--wait <state>', 'end once the node is "ready": it gives addresses to containers')
-      .option('--timeout <time>', 'with --wait, how long at most: 30s, 5m', '1m');
+      .option('-w, --watch', 'refresh every 2 s')
+      .option(
+        '--wait <state>',
+        'wait until the node is "ready", which means that it can allocate addresses',
+      )
+      .option('--timeout <time>', 'with --wait: how long to wait, such as 30s or 5m', '1m');
   },
   async run(context) {
     const { wait, watch = false, timeout } = context.command.opts<Flags>();

@@ -26,22 +26,28 @@ interface Flags {
 }
 
 /** `hedgerow token create` */
-export const tokenCreate: CommandSpec = {
+const tokenCreate: CommandSpec = {
   group,
   usage: 'create',
-  help: 'make a join token and print it',
+  help: 'create a join token and print it',
   options: [],
   setUp: (command) => {
     command
-      .option('--ttl <time>', 'how long it may be used: 30m, 1h, 7d', '24h')
-      .option('--uses <n>', 'so many nodes may join by it (default: 1,024)')
-      .option('--for <member>', 'only this one may, whose id "hedgerow key" prints there')
+      .option('--ttl <time>', 'how long the token is valid, such as 30m or 7d', '24h')
+      .option('--uses <n>', 'how many nodes may join with the token (default: 1,024)')
+      .option(
+        '--for <member>',
+        'admit only the node with this member id, which "hedgerow key" prints on that node',
+      )
       .option(
         '--role <role>',
-        'member; sponsor, who may let in others; operator, who may also order a forget',
+        'role of the joining nodes: member, sponsor (may admit nodes) or operator (may also forget members)',
         'member',
       );
-    withAuthorityKey(command, 'sign it with this key, where this node may not let in anybody');
+    withAuthorityKey(
+      command,
+      'sign the token with this authority key; required if this node is not a sponsor',
+    );
   },
   async run(context) {
     const wish = wishOf(context.command.opts<Flags>());
@@ -60,22 +66,22 @@ export const tokenCreate: CommandSpec = {
 };
 
 /** `hedgerow token ls` */
-export const tokenLs: CommandSpec = {
+const tokenLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'tokens that were made or used at this node, and how many joined by them',
+  help: 'list the tokens created or used on this node, and how many nodes joined with each',
   options: [],
   run: (context) => show(context, callAgent(context.config.run, 'GET /v1/tokens'), tokensText),
 };
 
 /** `hedgerow token revoke` */
-export const tokenRevoke: CommandSpec = {
+const tokenRevoke: CommandSpec = {
   group,
   usage: 'revoke <id>',
-  help: 'let nobody in by a token any more (by id, or start of it, as "token ls" prints it)',
+  help: 'revoke a token by its id or id prefix, as "token ls" prints it',
   options: [],
   setUp: (command) =>
-    withAuthorityKey(command, 'key of an authority: then all sponsors refuse the token'),
+    withAuthorityKey(command, 'authority key; with it, all sponsors reject the token'),
   async run(context) {
     const { config, command } = context;
     const id = (command.args[0] ?? '').replace(/\.+$/, '');
@@ -90,7 +96,7 @@ export const tokenRevoke: CommandSpec = {
     const others = await othersOf(config, revoked.value);
     if (!others.ok) return others;
     const where = others.value.length === 0 ? '' : hereOnly(others.value);
-    return say(context, revoked.value, (token) => `nobody joins by ${token.id} any more${where}`);
+    return say(context, revoked.value, (token) => `Revoked token ${token.id}${where}`);
   },
 };
 
@@ -109,7 +115,7 @@ async function othersOf(
 
 function hereOnly(sponsors: readonly string[]): string {
   return (
-    ' at this node. Other sponsors do not know that: name the key of an authority with --authority-key, or repeat it on ' +
+    ' on this node only. Other sponsors still accept it: pass --authority-key, or repeat the command on ' +
     `each of ${sponsors.join(', ')}`
   );
 }
@@ -128,7 +134,7 @@ async function revokeEverywhere(
   if (members.value.some(({ member }) => member === id)) {
     return refuse(
       'unknown-token',
-      `${id} is a member, and no token: "hedgerow member revoke" takes it out. Nothing was changed.`,
+      `${id} is a member, not a token. To revoke a member, run "hedgerow member revoke". Nothing was changed.`,
     );
   }
   const token = revoked.ok ? revoked.value : { id, state: 'revoked' };
@@ -142,9 +148,9 @@ async function revokeEverywhere(
   const member = revoked.ok ? revoked.value.member : undefined;
   const stays =
     member !== undefined && members.value.some((each) => each.member === member)
-      ? `; ${shortId(member)}, for whom it was, is a member: "hedgerow member revoke" takes it out`
+      ? `. It was for ${shortId(member)}, which remains a member until you run "hedgerow member revoke".`
       : '';
-  return say(context, token, () => `nobody joins by ${token.id} any more${stays}`);
+  return say(context, token, () => `Revoked token ${token.id}${stays}`);
 }
 
 function wishOf({ ttl, uses, for: member, role }: Flags): Result<TokenWish> {
@@ -158,11 +164,11 @@ function wishOf({ ttl, uses, for: member, role }: Flags): Result<TokenWish> {
   if (member !== undefined && !memberShape.test(member)) {
     return refuse(
       'usage',
-      `--for must be the whole id that "hedgerow key" prints there, not "${member}".`,
+      `--for must be the full member id that "hedgerow key" prints on the joining node, not "${member}".`,
     );
   }
   if (!roles.includes(role)) {
-    return refuse('usage', `--role must be ${roles.join(', ')}, not "${role}".`);
+    return refuse('usage', `--role must be one of ${roles.join(', ')}, not "${role}".`);
   }
   return ok({
     ttlMs,
@@ -206,3 +212,6 @@ async function prepared(context: CommandContext, wish: TokenWish): Promise<Resul
   const admitted = await admission(signer.value, { network, member, role });
   return ok({ body: { prepared: { signed } }, admissions: [admitted] });
 }
+
+/** The commands of this file, in the order of the help. */
+export const tokenCommands: readonly CommandSpec[] = [tokenCreate, tokenLs, tokenRevoke];
