@@ -72,7 +72,7 @@ async function makeEither() {
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     say(`  no static executable: ${error.message}`);
-    say('  the plugin runs on Node instead: it works, but an ADD takes 40 ms and not 2');
+    say('  the plugin runs on Node instead: it works, but an ADD takes 40 ms instead of 2 ms');
     await makeScripts();
     isWished = false;
   }
@@ -83,7 +83,7 @@ async function makeArm64() {
   const quickjs = await findCrossQuickJs();
   const emulator = findProgram('qemu-aarch64-static');
   await makeExecutables(quickjs, '-arm64', emulator && [emulator]);
-  if (!emulator) say('  not loaded in advance, and not tried out: qemu-aarch64-static is missing');
+  if (!emulator) say('  not preloaded and not tested: qemu-aarch64-static is missing');
 }
 
 /** `runner` runs them here: nothing, an emulator, or undefined when there is none. Gives the size of all bundles. */
@@ -129,7 +129,8 @@ function tryOut({ trial }, path, runner = []) {
     const [command, ...args] = [...runner, path, ...trial.words];
     answer = execFileSync(command, args, { ...options, stdio: ['pipe', 'pipe', 'ignore'] });
   } catch (error) {
-    throw new Failure(`what was built does not run: ${error.message}`);
+    throw new Failure(`the built plugin does not run: ${error.message}`);
   }
-  if (!answer.includes(trial.says)) throw new Failure(`what was built answers ${answer}`);
+  if (!answer.includes(trial.says))
+    throw new Failure(`the built plugin gave an unexpected answer: ${answer}`);
 }

@@ -26,10 +26,10 @@ export async function loopbackDemo(base: string, cleanup: Cleanup): Promise<void
   const taken = await addMany(cluster, summary);
   showAddresses(cluster, taken);
   await killOne(cluster, taken, summary);
-  heading('How long one new block takes, with a donor on loopback');
+  heading('Time to get a new block from a donor on loopback');
   const measured = await measureNewBlocks(cluster, await loopbackAddress());
   summary.push([
-    '"no free address" to answer, a new block from a donor',
+    'from "no free address" to an address in a donor\'s block',
     `${millis(median(measured))} median of ${measured.length}`,
   ]);
   heading('Summary');
@@ -50,7 +50,7 @@ async function grow(cluster: Cluster, summary: Summary): Promise<void> {
     const wish = { name, address: await loopbackAddress() };
     const added = cluster.addNode(wish).then(({ agent }) => usageOf(agent.pid));
     if (first === undefined) await added;
-    line('the address space, one cell a block of 16 addresses, a letter for each node:');
+    line('the address space (each cell is a block of 16 addresses, each letter a node):');
     const watched = watchMap(first ?? onlyNode(cluster), 'default', index + 1);
     const [{ cpuMs, residentMb }] = await Promise.all([added, watched]);
     ready.push(cpuMs);
@@ -62,7 +62,7 @@ async function grow(cluster: Cluster, summary: Summary): Promise<void> {
 }
 
 function onlyNode({ nodes: [node] }: Cluster): Node {
-  if (node === undefined) throw new Error('no node was made');
+  if (node === undefined) throw new Error('no node was created');
   return node;
 }
 
@@ -72,9 +72,7 @@ type Taken = Map<Node, Map<string, string>>;
 async function addMany(cluster: Cluster, summary: Summary): Promise<Taken> {
   const total = addsPerNode * cluster.nodes.length;
   const burst = (addsPerNode - oneByOne) * cluster.nodes.length;
-  heading(
-    `${total} times ADD through hedgerow-ipam: ${total - burst} one by one, ${burst} at once`,
-  );
+  heading(`${total} ADDs through hedgerow-ipam: ${total - burst} one by one, ${burst} at once`);
   const taken: Taken = new Map(cluster.nodes.map((node) => [node, new Map()]));
   const single: number[] = [];
   const add = async (node: Node, id: string): Promise<number> => {
@@ -101,7 +99,7 @@ async function addMany(cluster: Cluster, summary: Summary): Promise<Taken> {
 }
 
 function showAddresses(cluster: Cluster, taken: Taken): void {
-  heading('Who has which address');
+  heading('Allocated addresses');
   const all = [...taken.values()].flatMap((pods) => [...pods.values()]);
   const rows = cluster.nodes.map((node) => [...(taken.get(node)?.values() ?? [])]);
   columns([
@@ -109,8 +107,8 @@ function showAddresses(cluster: Cluster, taken: Taken): void {
     ...Array.from({ length: addsPerNode }, (_, at) => rows.map((row) => row[at] ?? '')),
   ]);
   const distinct = new Set(all).size;
-  if (distinct !== all.length) throw new Error(`${all.length - distinct} addresses repeat`);
-  line(`${all.length} addresses, ${distinct} distinct: none repeats`);
+  if (distinct !== all.length) throw new Error(`${all.length - distinct} addresses are duplicates`);
+  line(`${all.length} addresses, ${distinct} distinct: no duplicates`);
 }
 
 async function killOne(cluster: Cluster, taken: Taken, summary: Summary): Promise<void> {
@@ -126,15 +124,15 @@ async function killOne(cluster: Cluster, taken: Taken, summary: Summary): Promis
   ] as const) {
     const answer = await ipam(node, 'ADD', id);
     const address = addressOf(answer);
-    if (whole.includes(address)) throw new Error(`${address} was given twice`);
+    if (whole.includes(address)) throw new Error(`${address} was allocated twice`);
     line(`ADD on ${node.place.name}: ${address} in ${millis(answer.ms)}`);
   }
   const gone = await ipam(birch, 'DEL', 'birch-0');
   if (!gone.ok) throw new Error(`DEL failed: ${JSON.stringify(gone.answer)}`);
   line(`DEL on birch, whose agent is dead: done in ${millis(gone.ms)}`);
   const peers = (await alder.agent.status()).peers;
-  line(`alder hears: ${peers.map((p) => `${p.name} ${p.connected ? 'yes' : 'no'}`).join(', ')}`);
-  heading('birch again: hedgerow agent');
+  line(`peers of alder: ${peers.map((p) => `${p.name} ${p.connected ? 'yes' : 'no'}`).join(', ')}`);
+  heading('Restart birch: hedgerow agent');
   const begun = performance.now();
   await cluster.restart(birch);
   const restartMs = performance.now() - begun;

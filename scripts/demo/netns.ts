@@ -39,7 +39,7 @@ export async function netnsDemo(base: string, cleanup: Cleanup): Promise<void> {
   const lan = await createLan(cleanup);
   const hosts = await addHosts(lan, createCluster(base, [pool], cleanup));
   const [alder, birch] = hosts;
-  if (alder === undefined || birch === undefined) throw new Error('no host was made');
+  if (alder === undefined || birch === undefined) throw new Error('no host was created');
   await podsBy('ptp', lan, hosts, alder, summary);
   await podsBy('bridge', lan, hosts, birch, summary);
   heading('Summary');
@@ -68,7 +68,7 @@ async function podsBy(
   busy: NodeHost,
   summary: string[][],
 ): Promise<void> {
-  heading(`Two pods on each host by the standard plugin "${main}" with our IPAM`);
+  heading(`Two pods on each host, with the standard plugin "${main}" and hedgerow-ipam`);
   const pods: Pod[] = [];
   const add = async (on: NodeHost, letter: string): Promise<void> => {
     const { name } = on.node.place;
@@ -116,10 +116,10 @@ async function useUpBlocks(node: Node, main: string): Promise<readonly string[]>
     const address = addressOf(await ipam(node, 'ADD', id));
     taken.push(id);
     if (!before.some((prefix) => covers(prefix, address))) {
-      line(`${taken.length} addresses taken without pods; the last one is ${address}`);
+      line(`${taken.length} addresses allocated without pods; the last one is ${address}`);
       return taken;
     }
-    if (taken.length > poolSize) throw new Error('no block of another host came');
+    if (taken.length > poolSize) throw new Error('no block arrived from another host');
   }
 }
 

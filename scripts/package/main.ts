@@ -42,8 +42,9 @@ function wishOf(args: readonly string[]): Parameters<typeof makePackages>[0] | s
     const unknown = only.find((name) => !kinds.some((kind) => kind === name));
     if (unknown !== undefined) return `There is no kind of package "${unknown}".`;
     const chosen = targets.filter((target) => arch.includes(target.arch));
-    if (chosen.length < new Set(arch).size) return `Packages are not made for ${arch.join(', ')}.`;
-    if (!/^\d$/.test(compression)) return '--compression is a digit.';
+    if (chosen.length < new Set(arch).size)
+      return `Packages cannot be built for ${arch.join(', ')}.`;
+    if (!/^\d$/.test(compression)) return '--compression must be a digit from 0 to 9.';
     return { only: only as readonly Kind[], targets: chosen, compression: Number(compression) };
   } catch (error) {
     return (error as Error).message;
@@ -54,7 +55,7 @@ function wishOf(args: readonly string[]): Parameters<typeof makePackages>[0] | s
 function possible(): readonly string[] {
   return targets.flatMap((target) => {
     const missing = missingFor(target);
-    if (missing !== undefined) say(`Left out: ${missing}.`);
+    if (missing !== undefined) say(`Skipped: ${missing}.`);
     return missing === undefined ? [target.arch] : [];
   });
 }

@@ -100,16 +100,17 @@ async function makeFor(
 /** What is missing here to make packages for this processor; undefined where nothing is. */
 export function missingFor({ arch }: Target): string | undefined {
   if (arch === process.arch) return undefined;
-  if (arch !== 'arm64') return `packages for ${arch} can be made on such a machine only`;
+  if (arch !== 'arm64')
+    return `packages for ${arch} can only be built on a machine of that architecture`;
   if (findProgram(TARGETS.arm64.compiler) !== undefined) return undefined;
-  return `those for arm64 need ${TARGETS.arm64.compiler} (Debian: apt-get install gcc-aarch64-linux-gnu libc6-dev-arm64-cross)`;
+  return `packages for arm64 need ${TARGETS.arm64.compiler} (Debian: apt-get install gcc-aarch64-linux-gnu libc6-dev-arm64-cross)`;
 }
 
 /** The build makes the plugin for this processor; that for arm64 can be made anywhere, that for x64 only there. */
 async function buildForeignPlugin(target: Target): Promise<void> {
   const { arch } = target;
   const missing = missingFor(target);
-  if (missing !== undefined) throw new Failure(`Nothing was made: ${missing}.`);
+  if (missing !== undefined) throw new Failure(`Nothing was built: ${missing}.`);
   const script = join(root, 'scripts', 'buildPlugin.mjs');
   await step(`building the plugin for ${arch}`, () =>
     quiet(process.execPath, [script, `--${arch}`]),

@@ -33,7 +33,7 @@ export async function bundleFor(runtime, entry, outfile) {
     plugins: [builtInModules],
     outfile,
   }).catch((error) => {
-    throw new Failure(`the plugin's sources do not bundle:\n${error.message}`);
+    throw new Failure(`cannot bundle the plugin's sources:\n${error.message}`);
   });
   const bytes = Object.values(result.metafile.outputs)[0].bytes;
   return { metafile: result.metafile, bytes };

@@ -54,6 +54,6 @@ function tune(source) {
 
 function replaceOnce(text, old, by) {
   const parts = text.split(old);
-  if (parts.length !== 2) throw new Failure('this qjsc writes another main() than is known');
+  if (parts.length !== 2) throw new Failure('this qjsc generates an unsupported main()');
   return parts.join(by);
 }

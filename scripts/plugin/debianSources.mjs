@@ -28,7 +28,7 @@ function checkedArchive(name, folder) {
     .digest('hex');
   const line = sums.split('\n').find((one) => one.trim().endsWith(` ${archive}`));
   if (line?.trim().split(' ')[0] !== sum)
-    throw new Failure(`${archive} does not have its signed hash`);
+    throw new Failure(`${archive} does not match its signed hash`);
   const version = description.slice(name.length + 1, -'.dsc'.length);
   return { archive: join(folder, archive), version };
 }

@@ -26,7 +26,7 @@ export async function freeze(executable, runner) {
 function loadedMemory(elf, pictures) {
   const segment = writableSegment(elf);
   const [offset, stored, size] = [8, 32, 40].map((at) => Number(elf.readBigUInt64LE(segment + at)));
-  if (pictures.length !== 2 * size) throw new Failure('the picture of the memory is not whole');
+  if (pictures.length !== 2 * size) throw new Failure('the memory snapshot is incomplete');
   const memory = Buffer.alloc(size);
   elf.copy(memory, 0, offset, offset + stored);
   for (let at = 0; at < size; at++)

@@ -39,7 +39,9 @@ export async function findCrossQuickJs() {
   const { qjsc, version } = await builtFor('native');
   const cross = await builtFor('arm64');
   if (version !== cross.version)
-    throw new Failure(`qjsc is of QuickJS ${version}, the library for arm64 of ${cross.version}`);
+    throw new Failure(
+      `qjsc is from QuickJS ${version}, but the library for arm64 is from ${cross.version}`,
+    );
   return { ...cross, qjsc };
 }
 

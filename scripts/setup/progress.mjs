@@ -18,7 +18,7 @@ export function say(line) {
 export async function step(name, work) {
   const start = Date.now();
   say(`${name} ...`);
-  const still = setInterval(() => say(`  still at it (${seconds(start)})`), STILL_MS);
+  const still = setInterval(() => say(`  still running (${seconds(start)})`), STILL_MS);
   try {
     const result = await work();
     say(`  done in ${seconds(start)}`);

@@ -37,7 +37,7 @@ export async function findNode() {
   if (isMusl()) throw new Failure(tooOld('npm has no Node for musl systems'));
   const { platform, arch } = process;
   const { node: name } = packageNames(platform, arch, false);
-  const folder = await fetchNode(platform, arch, tooOld(`npm could not bring ${name}`));
+  const folder = await fetchNode(platform, arch, tooOld(`npm could not fetch ${name}`));
   return join(folder, 'bin', 'node');
 }
 
@@ -68,7 +68,7 @@ export async function findPnpm() {
   );
   const pnpm = join(directory, 'node_modules', name, 'pnpm');
   if (existsSync(pnpm)) return pnpm;
-  const advice = `npm could not bring ${name}. Is the network there? See \`npm ping\`.`;
+  const advice = `npm could not fetch ${name}. Check the network with \`npm ping\`.`;
   await step(`fetching pnpm ${PNPM_VERSION} from npm`, () =>
     fetchPackage({ name, version: PNPM_VERSION, directory, program: pnpm, advice }),
   );

@@ -79,7 +79,9 @@ export function describeCaller(
       await expectTalk(caller, early, late);
       // Half of what the blocks of a forgotten node rest: others may have them soon.
       letPass(12, runDir);
-      await expect(caller.start(unique('none'))).rejects.toThrow(/has not been heard for \d{5} s/);
+      await expect(caller.start(unique('none'))).rejects.toThrow(
+        /has sent no heartbeat for \d{5} s/,
+      );
       await caller.remove(early);
       await startAgain(setting);
       await caller.start(last);

@@ -55,7 +55,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Docker', () =>
     await first.type(page.after('Then, on any host:'));
     expect(await heldOn(first)).toContain('10.244.0.9');
     const wish = ['--network', 'pods', '--ip', '10.244.0.9', 'busybox', 'true'];
-    expect((await first.docker('run', ...wish)).stderr).toMatch(/is taken by docker\//);
+    expect((await first.docker('run', ...wish)).stderr).toMatch(/is in use by docker\//);
     expect((await second.docker('run', ...wish)).stderr).toMatch(/belongs to node d1/);
     expect(await heldOn(second)).toEqual([]);
   });
@@ -215,7 +215,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Docker', () =>
 /** Twelve hours later, which is half of what the blocks of a forgotten node rest, the agent is still dead. */
 async function expectNoneUntilBack(made: DockerHost): Promise<void> {
   letPass(12, made.node.place.runDir);
-  await expect(start(made, 'none')).rejects.toThrow(/has not been heard for \d{5} s/);
+  await expect(start(made, 'none')).rejects.toThrow(/has sent no heartbeat for \d{5} s/);
   await made.type('docker rm -f none many-0');
   await made.startAgent();
   await start(made, 'back');

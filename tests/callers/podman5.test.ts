@@ -32,7 +32,7 @@ describe.skipIf(requires(needs))('Podman 5', { timeout: patienceMs }, () => {
     const fetched = await second.type('busybox wget -q -O - http://192.0.2.1:8080/hostname');
     expect(fetched.stdout.trim()).not.toBe('');
     const wish = ['run', '--network', 'pods', '--ip', '10.244.0.9', 'busybox', 'true'];
-    expect((await first.podman(...wish)).stderr).toMatch(/is taken by db /);
+    expect((await first.podman(...wish)).stderr).toMatch(/is in use by db /);
     expect((await second.podman(...wish)).stderr).toMatch(/belongs to node p1/);
     await second.type(page.after('IPv4 and IPv6 at once:'));
     const both = await addressesOf(second, ['two']);

@@ -21,7 +21,7 @@ describe.skipIf(requires({ binaries: [plugin] }))('the built plugin', () => {
     ['CNI_CONTAINERID', '../../up', 4, /CNI_CONTAINERID is not valid/],
     ['CNI_CONTAINERID', '.', 4, /CNI_CONTAINERID is not valid/],
     ['CNI_CONTAINERID', 'a:b', 4, /CNI_CONTAINERID is not valid/],
-    ['CNI_CONTAINERID', 'x'.repeat(300), 4, /300 bytes; at most 255/],
+    ['CNI_CONTAINERID', 'x'.repeat(300), 4, /300 bytes; the limit is 255/],
     ['CNI_CONTAINERID', 'x'.repeat(252), 4, /257 bytes together/],
     ['CNI_CONTAINERID', 'x'.repeat(100_000), 4, /100000 bytes/],
     ['CNI_CONTAINERID', 'naïve', 4, /CNI_CONTAINERID is not valid/],
@@ -100,7 +100,10 @@ describe.skipIf(requires({ binaries: [plugin] }))('the built plugin', () => {
       for (const CNI_COMMAND of ['ADD', 'GC', 'STATUS', ...refused]) {
         const more = { cniVersion: '1.1.0', 'cni.dev/valid-attachments': [] };
         const said = call(config(run, more), { CNI_COMMAND });
-        expect(said).toMatchObject({ code: 102, words: expect.stringContaining('of one version') });
+        expect(said).toMatchObject({
+          code: 102,
+          words: expect.stringContaining('the same version'),
+        });
       }
     },
   );

@@ -34,15 +34,18 @@ const wish = (...ips: readonly string[]): object => ({ runtimeConfig: { ips } })
 
 describe.skipIf(requires({ binaries: [plugin] }))('a requested address', () => {
   test.each([
-    ['10.245.0.1', /10\.245\.0\.1 lies outside the pools of this network: default/],
-    ['10.244.7.9', /belongs to node alder and did not come .*: try again in a minute, or start/],
+    ['10.245.0.1', /10\.245\.0\.1 is outside the pools of this network: default/],
+    [
+      '10.244.7.9',
+      /belongs to node alder and was not transferred .*: try again in a minute, or start/,
+    ],
     // It may be this node's own, and open a moment later.
     ['10.244.8.9', /10\.244\.8\.8\/30, which is not open on this node/, 11],
-    ['10.244.1.1', /is taken by pods\/other:eth0/],
+    ['10.244.1.1', /is in use by pods\/other:eth0/],
     ['10.244.0.0', /network/],
     ['10.244.0.1', /gateway/],
     ['10.244.255.255', /broadcast/],
-    ['10.244.1.2', /it is excluded here/],
+    ['10.244.1.2', /this network excludes it/],
   ])('%s is refused with the reason', (address, reason, code = 103) => {
     const run = open();
     const hint = { prefix: prefixOf('10.244.7.0/24'), name: 'alder' };

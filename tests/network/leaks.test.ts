@@ -136,7 +136,7 @@ describe.skipIf(blocked)('addresses of containers that are gone', () => {
     const child = await enter(path);
     await looks(1);
     await removeName(path);
-    expect((await looks(4))[0]?.reason).toMatch(/still uses/);
+    expect((await looks(4))[0]?.reason).toMatch(/still in use/);
     expect(held()).toEqual([address]);
     child.kill('SIGKILL');
     await new Promise((resolve) => child.once('close', resolve));
@@ -152,7 +152,7 @@ describe.skipIf(blocked)('addresses of containers that are gone', () => {
     await addTo('c1', path);
     await looks(1);
     await removeName(path);
-    expect((await looks(4))[0]?.reason).toMatch(/still uses/);
+    expect((await looks(4))[0]?.reason).toMatch(/still in use/);
     await mustRun('umount', [second]);
     expect((await looks(1))[0]?.state).toBe('freed');
   });
@@ -163,14 +163,14 @@ describe.skipIf(blocked)('addresses of containers that are gone', () => {
     await looks(1);
     await mustRun('mount', ['-t', 'tmpfs', 'tmpfs', names]);
     cleanup.add('tmpfs', () => run('umount', ['--lazy', names]));
-    expect((await looks(4))[0]?.reason).toMatch(/not the directory any more/);
+    expect((await looks(4))[0]?.reason).toMatch(/no longer the directory/);
     await mustRun('umount', [names]);
     expect(await looks(1)).toEqual([]);
     await mustRun('umount', [path]);
     renameSync(names, `${names}.away`);
     expect((await looks(4))[0]?.reason).toMatch(/ENOENT/);
     mkdirSync(names);
-    expect((await looks(4))[0]?.reason).toMatch(/not the directory any more/);
+    expect((await looks(4))[0]?.reason).toMatch(/no longer the directory/);
     expect(held()).toEqual([address]);
   });
 
@@ -179,7 +179,7 @@ describe.skipIf(blocked)('addresses of containers that are gone', () => {
     await addTo('c1', path);
     await looks(1);
     await mustRun('umount', [path]);
-    expect((await looks(4))[0]?.reason).toMatch(/no namespace can be seen behind it/);
+    expect((await looks(4))[0]?.reason).toMatch(/no namespace is visible/);
     expect(held()).toHaveLength(1);
   });
 

@@ -105,7 +105,7 @@ async function prepare({ host, type }: TypedHost): Promise<void> {
 async function untilAllIsWell({ name, type }: TypedHost): Promise<void> {
   await until(`nothing is wrong on ${name}`, async () => {
     const { stdout } = await type('hedgerow doctor');
-    if (!stdout.startsWith('nothing is wrong here')) throw new Error(stdout);
+    if (!stdout.startsWith('no problems found')) throw new Error(stdout);
     return true;
   });
 }

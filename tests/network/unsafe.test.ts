@@ -100,7 +100,7 @@ describe.skipIf(blocked)('three of five machines are lost for good', () => {
     expect(keyless).toMatchObject({ code: 1, stderr: expect.stringContaining('--authority-key') });
     const ownKey = join(node.place.stateDir, 'key');
     const own = await node.cli(...all, '--authority-key', ownKey);
-    expect(own).toMatchObject({ code: 1, stderr: expect.stringContaining('not that of an auth') });
+    expect(own).toMatchObject({ code: 1, stderr: expect.stringContaining('is not an authority') });
     const two = await forget('n1', 'n4', '--yes');
     expect(two).toMatchObject({ code: 1, stderr: expect.stringContaining('cannot be reached') });
     const alive = await forget('n3', 'n1', 'n4', 'n5', '--yes');

@@ -12,10 +12,10 @@ describe('npm run sim', () => {
   });
 
   it.each([
-    ['--seed', 'x', '--seed x: write a whole number from 0 on'],
-    ['--nodes', '0', '--nodes 0: write a whole number from 1 on'],
-    ['--hours', '10m', '--hours 10m: write a number from 0 on'],
-    ['--steps', '', '--steps : write a whole number from 1 on'],
+    ['--seed', 'x', '--seed x: write a whole number of at least 0'],
+    ['--nodes', '0', '--nodes 0: write a whole number of at least 1'],
+    ['--hours', '10m', '--hours 10m: write a number of at least 0'],
+    ['--steps', '', '--steps : write a whole number of at least 1'],
     ['--for', '10', '--for 10: write 30s, 10m or 2h'],
     ['--faults', '{lose:0.1}', '--faults {lose:0.1}: write rates by name as JSON'],
     ['--faults', '{"loose":0.1}', 'no fault is named loose: lose, '],
@@ -28,7 +28,7 @@ describe('npm run sim', () => {
     const cli = fileURLToPath(new URL('cli.ts', import.meta.url));
     const flags = ['--conditions=hedgerow-source', '--no-warnings'];
     const { code, stdout, stderr } = await run(process.execPath, [...flags, cli, '--fautls', '{}']);
-    const said = "Unknown option '--fautls'; --help says what there is\n";
+    const said = "Unknown option '--fautls'; see --help\n";
     expect({ code, stdout, stderr }).toEqual({ code: 2, stdout: '', stderr: said });
   });
 });

@@ -53,7 +53,9 @@ function numberOf(name: string, text: string, least: number): number {
   const isPart = name === 'hours';
   const shape = isPart ? /^\d*\.?\d+$/ : /^\d+$/;
   if (shape.test(text) && Number(text) >= least) return Number(text);
-  throw new Error(`--${name} ${text}: write a ${isPart ? '' : 'whole '}number from ${least} on`);
+  throw new Error(
+    `--${name} ${text}: write a ${isPart ? '' : 'whole '}number of at least ${least}`,
+  );
 }
 
 function faultsOf(text: string): Faults {
@@ -74,6 +76,7 @@ function durationOf(text: string): number {
 
 function scriptIn(path: string): Script {
   const { script } = JSON.parse(readFileSync(path, 'utf8')) as { readonly script?: Script };
-  if (script === undefined) throw new Error(`--replay ${path}: no run is stored there`);
+  if (script === undefined)
+    throw new Error(`--replay ${path}: the file does not contain a stored run`);
   return script;
 }

@@ -19,7 +19,7 @@ npm run sim -- --replay FILE [--claims] [--night] [--trace]
 
 Runs one seed, or with --for as many as fit, from --seed on. --faults takes rates by name, {"lose":0.1}; without it
 each seed draws its own mix. --claims: the real run directory over files in memory, in place of a model. --night: the mix, nodes and
-hours of the nightly run's seed. What breaks a promise is shortened and written to a file for --replay.`;
+hours of the nightly run's seed. A run that violates an invariant is shortened and written to a file for --replay.`;
 
 const values = argumentsOrExit();
 
@@ -36,7 +36,7 @@ function argumentsOrExit(): Arguments {
     return readArguments(process.argv.slice(2));
   } catch (error) {
     const [line] = (error as Error).message.split('\n');
-    process.stderr.write(`${line}; --help says what there is\n`);
+    process.stderr.write(`${line}; see --help\n`);
     process.exit(2);
   }
 }
@@ -102,7 +102,7 @@ function verdict({ violation, hash, steps, simulatedMs }: Outcome, command: stri
   const hours = (simulatedMs / 3_600_000).toFixed(2);
   say(`${steps} steps, ${hours} simulated hours, hash ${hash}`, 0);
   if (command !== '') say(`again: ${command}`, 0);
-  if (violation === undefined) return say('all promises kept', 0);
+  if (violation === undefined) return say('no invariant was violated', 0);
   return say(
     `${violation.invariant} is broken at ${violation.atMs / 1_000} s: ${violation.message}`,
     1,
@@ -112,7 +112,8 @@ function verdict({ violation, hash, steps, simulatedMs }: Outcome, command: stri
 function broken(outcome: Outcome, seed: number): number {
   verdict(outcome, commandOf(seed));
   const short = shrink(outcome.listed, optionsOf(seed));
-  if (short === undefined) return say('the list of what happened does not fail: tell us', 2);
+  if (short === undefined)
+    return say('the recorded events do not reproduce the failure: please report it', 2);
   const path = `hedgerow-sim-${seed}.json`;
   writeFileSync(path, `${JSON.stringify(short, undefined, 1)}\n`);
   return say(

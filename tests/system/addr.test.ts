@@ -116,7 +116,7 @@ describe('addr release', () => {
     const address = addressOf(await node.cni('ADD', 'web-1', { netns }));
     const refused = await hedgerow('addr', 'release', address);
     expect(refused).toMatchObject({ code: 1, out: '' });
-    expect(refused.err).toMatch(/is held by pods\/web-1:eth0.*is there.*--force/);
+    expect(refused.err).toMatch(/is allocated to pods\/web-1:eth0.*exists.*--force/);
     expect(node.held()).toHaveLength(1);
     expect((await hedgerow('addr', 'release', address, '--force')).code).toBe(0);
     expect(node.held()).toEqual([]);
@@ -125,12 +125,12 @@ describe('addr release', () => {
   it('refuses when nobody can tell', async () => {
     const { address } = must(await node.agent.allocate({ pool: 'default', attachment: 'lib' }));
     const refused = await hedgerow('addr', 'release', address);
-    expect(refused.err).toMatch(/nobody can tell whether it is in use/);
+    expect(refused.err).toMatch(/unknown whether it is in use/);
     expect(node.held()).toHaveLength(1);
   });
 
   it.each([
-    ['10.96.0.9', 1, /Nobody holds 10\.96\.0\.9 on this node; nothing was changed/],
+    ['10.96.0.9', 1, /10\.96\.0\.9 is not allocated on this node; nothing was changed/],
     ['192.0.2.1', 2, /not in any pool.*default \(10\.96\.0\.0\/24\)/],
     ['web-1', 2, /web-1/],
   ])('refuses %s', async (address, code, message) => {
@@ -150,9 +150,7 @@ test('addr gc tells what it frees, what it would free, and why the rest stays', 
   const dry = await hedgerow('addr', 'gc', '--dry-run');
   expect(dry.code).toBe(0);
   expect(dry.out).toMatch(/^would release 0 addresses of containers that are gone\n/);
-  expect(dry.out).toMatch(
-    new RegExp(`kept +${address} +pods/web-1:eth0 +${netns} is there, but no`),
-  );
+  expect(dry.out).toMatch(new RegExp(`kept +${address} +pods/web-1:eth0 +${netns} exists, but no`));
   const { out } = await hedgerow('addr', 'gc');
   expect(out).toMatch(/^released 0 addresses .*, and 0 files .*\n/);
   const report = JSON.parse((await hedgerow('addr', 'gc', '--json')).out);

@@ -104,12 +104,15 @@ it('a key that is closed by a passphrase signs with it alone', async () => {
   const without = await alder.cli(...create);
   expect(without).toMatchObject({ code: 1, stderr: expect.stringContaining('--passphrase-file') });
   const wrong = await alder.cli(...create, '--passphrase-file', blue);
-  expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('does not open') });
+  expect(wrong).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('is wrong, or the file is corrupt'),
+  });
   expect(await alder.cli(...create, '--passphrase-file', green)).toMatchObject({ code: 0 });
   const change = ['pool', 'set', 'default', 'rest=1m', '--passphrase-file', blue];
   expect(await alder.cli(...change)).toMatchObject({
     code: 1,
-    stderr: expect.stringContaining('does not open'),
+    stderr: expect.stringContaining('is wrong, or the file is corrupt'),
   });
 });
 

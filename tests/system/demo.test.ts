@@ -18,8 +18,10 @@ async function demo(...args: readonly string[]): Promise<string> {
 describe('npm run demo', { timeout: timeoutMs + 10_000 }, () => {
   it('ends with its summary', async () => {
     const told = await demo();
-    expect(told).toMatch(/60 addresses, 60 distinct: none repeats/);
-    expect(told).toMatch(/Summary\n.*a new block from a donor .* median of 9\n.*Cleaned up\.$/ms);
+    expect(told).toMatch(/60 addresses, 60 distinct: no duplicates/);
+    expect(told).toMatch(
+      /Summary\n.*an address in a donor's block .* median of 9\n.*Cleaned up\.$/ms,
+    );
   });
 
   const needs = { root: true, netns: true, binaries: ['ip', 'ping', 'ptp', 'bridge'] };

@@ -60,7 +60,10 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
       expect((await b.json<{ pools: unknown }>('map')).pools).toEqual(before.pools);
       // Who is told that something was done may go home.
       const set = await a.cli('pool', 'set', 'default', 'exclude=10.82.0.0/32');
-      expect(set).toMatchObject({ code: 1, stderr: expect.stringContaining('Not stored') });
+      expect(set).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('neither stored nor sent'),
+      });
       // Addresses of open blocks need no database.
       addressOf(await a.cni('ADD', 'local'));
 

@@ -88,7 +88,10 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     });
     const foreign = join(birch.place.stateDir, 'key');
     const wrong = await birch.cli(...words, '--authority-key', foreign);
-    expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('not that of an') });
+    expect(wrong).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('is not an authority'),
+    });
     const key = join(alder.place.stateDir, 'authority.key');
     await until('it is forgotten', async () => {
       const { code, stderr } = await birch.cli(...words, '--authority-key', key);
@@ -171,10 +174,13 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
   it('whose plugin stopped at half of the rest gives nothing more until its agent knows what it owns', async () => {
     const added = async (): Promise<unknown> =>
       (await victim.cni('ADD', 'c1', { waitMs: 0 })).answer;
-    const stopped = { code: 11, details: expect.stringContaining('may belong to others by now') };
+    const stopped = {
+      code: 11,
+      details: expect.stringContaining('may have been reclaimed by other nodes'),
+    };
     await agent.kill();
     await until('its agent is silent for too long', async () => {
-      return JSON.stringify(await added()).includes('has not been heard');
+      return JSON.stringify(await added()).includes('has sent no heartbeat');
     });
     // A start that is refused knows nothing, however often a supervisor repeats it.
     const refused = victim.start(...timing, '--listen', '/ip4/192.0.2.1/tcp/4710');
@@ -185,8 +191,8 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     await until('it answers', () => agent.status());
     expect(await added()).toMatchObject({
       code: 11,
-      msg: 'the agent has started and does not know yet what this node owns',
-      details: expect.stringMatching(/may belong to others by now; .*guardians/),
+      msg: 'the agent is starting and has not yet confirmed which blocks this node owns',
+      details: expect.stringMatching(/may have been reclaimed by other nodes; .*guardians/),
     });
     for (const [node] of others) node.start(...timing);
     await agent.untilReady();

@@ -31,7 +31,9 @@ it('a key is changed while members talk, and the old one opens nothing in the en
   // Refused while anybody lacks it, and c does.
   const lacking = (): readonly string[] => {
     const ended = a.changeKey(true);
-    return ended.ok ? [] : (ended.error.message.split(' did not')[0]?.split(', ') ?? []);
+    return ended.ok
+      ? []
+      : (ended.error.message.match(/new key from (.*?), which/)?.[1]?.split(', ') ?? []);
   };
   await until('b has the new key', () => lacking().join() === 'c');
   const fresh = must(a.createToken());

@@ -49,7 +49,7 @@ it('containers get addresses of an added pool on every node, also when the first
   });
   expect(await birch.cli(...words)).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('Pool more (10.79.0.0/22) is there'),
+    stdout: expect.stringContaining('Pool more (10.79.0.0/22) already exists'),
   });
   const others: readonly Running[] = [
     [birch, second],

@@ -233,10 +233,7 @@ describe('join refuses', () => {
     const foreign = decodeToken(await other.init(pool));
     if (!foreign.ok) throw new Error(foreign.error.message);
     const { signed, bearer = new Uint8Array(32) } = foreign.value;
-    await expectNoJoin(
-      changed({ signed, bearer }),
-      /other network.*Clusters born separately never mix/s,
-    );
+    await expectNoJoin(changed({ signed, bearer }), /other cluster.*cannot merge/s);
   });
 
   it('a node that is a member already', async () => {

@@ -70,7 +70,7 @@ it('a sponsor is revoked, whom it let in stays, and it cannot come back', async 
   });
   const isTold = async (): Promise<boolean> => {
     const waiting = JSON.stringify((await agents[1]?.status())?.waiting);
-    if (waiting.includes('took it out for good')) return true;
+    if (waiting.includes('an authority revoked it')) return true;
     throw new Error(waiting);
   };
   await until('b reads why', isTold);
@@ -81,7 +81,7 @@ it('a sponsor is revoked, whom it let in stays, and it cannot come back', async 
     ['token', 'create'],
   ]) {
     const said = await b.cli(...words, '--authority-key', key);
-    expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining('nobody hears it') });
+    expect(said).toMatchObject({ code: 1, stderr: expect.stringContaining('members ignore it') });
   }
   await agents[1]?.stop();
   agents[1] = b.start();

@@ -138,7 +138,7 @@ test('whatever is in agent.json, an ADD works while the agent was heard, and not
     node.files.writeText('/run/hedgerow/agent.json', text);
     expect(node.call(envOf('ADD', 'late'), sound).answer).toMatchObject({
       code: 11,
-      msg: expect.stringContaining('has not been heard'),
+      msg: expect.stringContaining('has sent no heartbeat'),
     });
   }
   node.files.unlink(`${node.place.boot}/heartbeat`);

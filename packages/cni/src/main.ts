@@ -57,7 +57,7 @@ export function main(port: Port): number {
   if (!result.ok) return fail(port, call.version, result.error);
   if (result.value === undefined || port.answer(`${JSON.stringify(result.value)}\n`)) return 0;
   call.undo();
-  port.log('hedgerow-ipam: the answer could not be written to standard output: nothing is held');
+  port.log('hedgerow-ipam: cannot write the result to standard output: nothing was allocated');
   return 1;
 }
 
@@ -88,10 +88,14 @@ function runVerb(port: Port, call: Call): CniResult<JsonObject | undefined> {
   const verb = verbs.get(command);
   if (verb === undefined) {
     const msg = `CNI_COMMAND ${JSON.stringify(command)} is not known`;
-    return cniError('environment', msg, `known are ${[...verbs.keys(), 'VERSION'].join(', ')}`);
+    return cniError('environment', msg, `use one of ${[...verbs.keys(), 'VERSION'].join(', ')}`);
   }
   if (!atLeast(version, verb.since))
-    return cniError('version', `${command} needs CNI ${verb.since}`, `the request says ${version}`);
+    return cniError(
+      'version',
+      `${command} needs CNI ${verb.since}`,
+      `the request has cniVersion ${version}`,
+    );
   const before = verb.isChained ? chainedResult(config.value, command) : undefined;
   if (before !== undefined) return ok(command === 'ADD' ? before : undefined);
   const ifUnheard = (undo: () => void): void => {
@@ -115,10 +119,10 @@ function readVersion({ cniVersion }: JsonObject, command: string): CniResult<Cni
 
 function checkVersion(asked: string | undefined): CniResult<CniVersion> {
   if (asked === undefined) {
-    const details = `write one into the network configuration: ${supportedVersions.join(', ')}`;
+    const details = `add it to the network configuration; supported versions: ${supportedVersions.join(', ')}`;
     return cniError('version', 'cniVersion is missing', details);
   }
   if (isSupported(asked)) return ok(asked);
   const msg = `version ${JSON.stringify(asked)} of CNI is not supported`;
-  return cniError('version', msg, `this plugin speaks ${supportedVersions.join(', ')}`);
+  return cniError('version', msg, `this plugin supports ${supportedVersions.join(', ')}`);
 }

@@ -20,7 +20,7 @@ test.each([
   [{ list: [] }, 'must have 1 entry or more'],
   [{ list: [undefined] }, 'is missing'],
   [{ text: 'long' }, 'must have 3 characters or less'],
-  [{ other: 1 }, 'has what is not known here: "other"'],
+  [{ other: 1 }, 'has unknown keys: "other"'],
   [{ own: 'b' }, 'must begin with an a'],
 ])('%j', (value, words) => {
   const parsed = shape.safeParse(value, { error: issueText });

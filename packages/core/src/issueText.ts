@@ -28,7 +28,7 @@ export function issueText(issue: z.core.$ZodRawIssue): string {
     case 'too_big':
       return sized(issue.origin, issue.maximum, 'or less');
     case 'unrecognized_keys':
-      return `has what is not known here: ${issue.keys.map((key) => `"${key}"`).join(', ')}`;
+      return `has unknown keys: ${issue.keys.map((key) => `"${key}"`).join(', ')}`;
     default:
       return 'is not valid';
   }

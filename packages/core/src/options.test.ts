@@ -25,14 +25,14 @@ const kinds = {
 it.each([
   [undefined, '`options` must be an object, not undefined'],
   [['a'], '`options` must be an object, not a list'],
-  [{}, '`name` must be a text, not undefined'],
-  [{ name: 5 }, '`name` must be a text, not 5'],
+  [{}, '`name` must be a string, not undefined'],
+  [{ name: 5 }, '`name` must be a string, not 5'],
   [{ name: 'a', waitMs: Number.NaN }, '`waitMs` must be a number, not NaN'],
-  [{ name: 'a', tags: '10.0.0.7' }, '`tags` must be a list of texts, not "10.0.0.7"'],
-  [{ name: 'a', tags: null }, '`tags` must be a list of texts, not null'],
-  [{ name: 'a', tags: {} }, '`tags` must be a list of texts, not an object'],
-  [{ name: 'a', tags: ['a', 5] }, '`tags[1]` must be a text, not 5'],
-  [{ name: 'a', owner: () => 1 }, '`owner` must be a text or an object, not a function'],
+  [{ name: 'a', tags: '10.0.0.7' }, '`tags` must be a list of strings, not "10.0.0.7"'],
+  [{ name: 'a', tags: null }, '`tags` must be a list of strings, not null'],
+  [{ name: 'a', tags: {} }, '`tags` must be a list of strings, not an object'],
+  [{ name: 'a', tags: ['a', 5] }, '`tags[1]` must be a string, not 5'],
+  [{ name: 'a', owner: () => 1 }, '`owner` must be a string or an object, not a function'],
   [{ name: 'a', signal: new AbortController() }, '`signal` must be an AbortSignal, not an object'],
 ])('%j is refused', (options, message) => {
   const refused = { ok: false, error: { code: 'bad-option', message } };
@@ -64,7 +64,7 @@ it.each([
   checkIfname,
 ])('%s refuses what is no text', (read) => {
   for (const value of [undefined, null, 5, {}, ['10.0.0.1']]) {
-    const error = { message: expect.stringMatching(/` must be a text, not \w/) };
+    const error = { message: expect.stringMatching(/` must be a string, not \w/) };
     expect(read(value as unknown as string)).toMatchObject({ ok: false, error });
   }
 });

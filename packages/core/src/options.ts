@@ -58,7 +58,7 @@ export function wrongKind(name: string, kind: OptionKind, value: unknown): strin
     const at = value.findIndex((each) => !isText(each));
     return wrongKind(`${name}[${at}]`, 'a text', value[at]);
   }
-  return `\`${name}\` must be ${kind}, not ${quote(value)}`;
+  return `\`${name}\` must be ${kind.replace('text', 'string')}, not ${quote(value)}`;
 }
 
 function isText(value: unknown): value is string {

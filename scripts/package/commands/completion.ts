@@ -29,7 +29,7 @@ _hedgerow() {
       compopt -o filenames 2>/dev/null
       mapfile -t COMPREPLY < <(compgen -d -- "$word")
       return ;;
-    # What follows these nobody can guess.
+    # The values of these options cannot be completed.
     ${withValue(all, (value) => value !== 'file' && value !== 'dir')}) return ;;
   esac
   case $path in

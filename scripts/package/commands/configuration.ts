@@ -14,7 +14,7 @@ export function exampleConfiguration(): string {
       const example = kind === 'list' ? `[${value}]` : value;
       return `\n# ${helpOf(option)}\n#${key}: ${example}\n`;
     });
-  return `# Options of Hedgerow on this node: see hedgerow-config(5). A flag or a variable such as HEDGEROW_LISTEN beats what
-# stands here. After a change: systemctl restart hedgerow
+  return `# Options of Hedgerow on this node: see hedgerow-config(5). A flag or a variable such as HEDGEROW_LISTEN overrides
+# this file. After a change: systemctl restart hedgerow
 ${lines.join('')}`;
 }

@@ -35,7 +35,7 @@ function programPage(
     '.I command',
     '[options]',
     '.SH COMMANDS',
-    'Each has a page of its own, such as',
+    'Each command has its own page, such as',
     '.BR hedgerow-init (1).',
     ...commands.flatMap((command) => item(command.words.join(' '), command.help)),
     '.SH COMMON OPTIONS',
@@ -43,7 +43,7 @@ function programPage(
     '.SH FILES',
     ...item('/etc/hedgerow/config.yaml', 'options, see hedgerow-config(5)'),
     ...item('/var/lib/hedgerow', 'key and database of this node: never copy or restore them'),
-    ...item('/run/hedgerow', 'what the agent and the CNI plugin share'),
+    ...item('/run/hedgerow', 'files shared by the agent and the CNI plugin'),
     '.SH EXIT STATUS',
     ...Object.values(exitCodes).flatMap(({ code, means }) => item(`${code}`, means)),
   ]);
@@ -76,8 +76,8 @@ function configurationPage(edition: Edition): string {
     '.I /etc/hedgerow/config.yaml',
     'has a line',
     '.B key: value',
-    'for each option that differs from its default. A flag of the same name beats the variable in the',
-    'environment, which beats the file. What is repeatable is a list.',
+    'for each option that differs from its default. A flag of the same name overrides the variable in the',
+    'environment, which overrides the file. A repeatable option is a list.',
     '.SH KEYS',
     ...allOptions.flatMap((option) =>
       item(

@@ -81,7 +81,7 @@ function librariesOf(
       if (found.has(name) || brought.has(name)) continue;
       const places = ['lib', 'usr/lib'].map((folder) => join(root, folder, triplet, name));
       const path = places.find((place) => existsSync(place));
-      if (path === undefined) throw new Failure(`${file} needs ${name}, which no package brings`);
+      if (path === undefined) throw new Failure(`${file} needs ${name}, which no package provides`);
       found.set(name, path);
       queue.push(path);
     }

@@ -73,7 +73,7 @@ export async function debianFiles(
   const folder = join(cache, 'package', `${shelf.suite}-${debian}`);
   if (!existsSync(folder)) {
     const [first] = shelf.packages;
-    await step(`fetching ${first} and its like for ${debian} from Debian`, () =>
+    await step(`fetching ${first} and related packages for ${debian} from Debian`, () =>
       fetchFiles(shelf, debian, folder),
     );
   }

@@ -36,7 +36,7 @@ function describe(folder: string): Part {
   const { name, version, license } = JSON.parse(
     readFileSync(join(folder, 'package.json'), 'utf8'),
   ) as { name: string; version: string; license?: string };
-  if (license === undefined) throw new Failure(`${name} does not say under which licence it is`);
+  if (license === undefined) throw new Failure(`${name} does not declare a licence`);
   const texts = readdirSync(folder).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
   return {
     name,
@@ -52,8 +52,8 @@ export async function pluginParts(): Promise<readonly Part[]> {
   const { parts } = await findQuickJs();
   if (parts === undefined) {
     throw new Failure(
-      'The plugin was made with a QuickJS that is installed here, and is linked with the C library of this machine, whose ' +
-        'licence asks for more than a package can give. Take qjsc out of PATH and build again.',
+      "The plugin was built with a locally installed QuickJS, and is linked with this machine's C " +
+        'library, whose licence terms the package cannot meet. Remove qjsc from PATH and build again.',
     );
   }
   return parts.map(({ name, version, licence }) => ({
@@ -94,6 +94,6 @@ export function licenceTexts(parts: readonly Part[]): string {
 
 /** Some packages name their licence and bring no text. Ours is under one of the usual two. */
 function textless(licence: string): string {
-  const ours = 'It comes without a text, and is passed on under Apache-2.0: see LICENSE.';
-  return licence.includes('Apache-2.0') ? ours : 'It comes without a text.';
+  const ours = 'It has no licence text, and is distributed under Apache-2.0: see LICENSE.';
+  return licence.includes('Apache-2.0') ? ours : 'It has no licence text.';
 }

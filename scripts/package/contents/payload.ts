@@ -29,7 +29,7 @@ export async function layPayload(
   target: Target,
   edition: Edition,
 ): Promise<readonly Part[]> {
-  const node = await fetchNode('linux', target.arch, 'Is the network there? See `npm ping`.');
+  const node = await fetchNode('linux', target.arch, 'Check the network with `npm ping`.');
   const debian = await debianFiles(target);
   const runtime = debian.parts.filter(({ name }) => runtimePackages.includes(name));
   const parts = [nodePart(node), ...(await pluginParts()), ...runtime, ...bundledPackages()];
@@ -115,6 +115,6 @@ export function builtProgram(name: string, { arch, machine }: Target): string {
   const head = readFileSync(path).subarray(0, 20);
   if (head.toString('latin1', 1, 4) === 'ELF' && head.readUInt16LE(18) === machine) return path;
   throw new Failure(
-    `${path} is no executable for ${arch}: it runs on this machine only. Install what the build asked for, and build again.`,
+    `${path} is not an executable for ${arch}: it runs on this machine only. Install the tools that the build reported missing, and build again.`,
   );
 }

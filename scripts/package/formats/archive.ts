@@ -45,7 +45,7 @@ export async function writeArchive(
   const gzip = { level: compression, chunkSize: 1024 * 1024 };
   const pack = compression === undefined ? new PassThrough() : createGzip(gzip);
   await pipeline(tar.stdout, hashing(plain), pack, hashing(packed), createWriteStream(file));
-  if ((await ended) !== 0) throw new Failure(`tar could not pack ${folder}; its words are above.`);
+  if ((await ended) !== 0) throw new Failure(`tar could not pack ${folder}; its output is above.`);
   return { plain: plain.digest('hex'), packed: packed.digest('hex') };
 }
 

@@ -52,10 +52,10 @@ Recommends: iproute2
 Suggests: containernetworking-plugins
 Section: net
 Priority: optional
-Description: IP addresses for containers on many machines, with no central store
- Each node runs an agent; the agents agree, by gossip, on who owns which block
- of addresses; a CNI IPAM plugin allocates inside the blocks of its node, without
- asking anybody. No address is ever live on two nodes.
+Description: IP address management for containers, with no central datastore
+ Each node runs an agent and owns blocks of a shared pool. Agents transfer blocks
+ through per-node consensus registers. A CNI IPAM plugin allocates locally from
+ the blocks of its node. No address is ever live on two nodes.
 `;
 }
 

@@ -22,12 +22,16 @@ const maxInputBytes: number = 4 * 1024 * 1024;
 export function readConfig(port: Port, mayBeEmpty: boolean = false): CniResult<JsonObject> {
   const text = port.readInput(maxInputBytes);
   if (text === undefined) {
-    const details = `at most ${maxInputBytes} bytes are read: this is no network configuration`;
+    const details = `the limit for a network configuration is ${maxInputBytes} bytes`;
     return cniError('decode', 'standard input is too long', details);
   }
   if (text.trim() === '' && mayBeEmpty) return ok({});
   if (text.trim() === '')
-    return cniError('decode', 'standard input is empty', 'a network configuration must be there');
+    return cniError(
+      'decode',
+      'standard input is empty',
+      'pass the network configuration on standard input',
+    );
   let parsed: unknown;
   try {
     parsed = JSON.parse(text);

@@ -25,8 +25,8 @@ const ours = [
   'runDir',
 ] as const;
 
-const poolsInstead = 'addresses come from the pools that `ipam.pools` names';
-const requestInstead = 'ask for an address by the `ips` of the runtime, or by `args.cni.ips`';
+const poolsInstead = 'addresses come from the pools in `ipam.pools`';
+const requestInstead = 'request an address with the `ips` capability or `args.cni.ips`';
 
 /**
  * Keys of host-local, whereabouts, static, Calico and Spiderpool, as `plain` has them; what to write instead. Plugins in Go take
@@ -61,7 +61,11 @@ export function checkIpamKeys(config: JsonObject): CniResult<undefined> {
     return cniError('config', `${outside} is outside ipam`, `move it into \`ipam\``);
   // CNI conventions: for host-local, where the network has this capability.
   if (isObject(config.runtimeConfig) && config.runtimeConfig.ipRanges !== undefined)
-    return cniError('config', 'runtimeConfig.ipRanges is not for hedgerow-ipam', poolsInstead);
+    return cniError(
+      'config',
+      'hedgerow-ipam does not support runtimeConfig.ipRanges',
+      poolsInstead,
+    );
   for (const key of Object.keys(ipam.value)) {
     if (ours.some((known) => known === key)) continue;
     const near = ours.find((known) => isSlip(plain(key), plain(known)));

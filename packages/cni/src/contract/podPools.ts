@@ -78,7 +78,7 @@ function chooseWanted(
   const pools = text.split(',').map((name) => name.trim());
   if (!isPoolList(pools)) {
     const msg = `${who} has no valid annotation ${poolsKey}: ${JSON.stringify(text)}`;
-    return cniError('config', msg, 'write names of different pools, with commas between them');
+    return cniError('config', msg, 'write distinct pool names, separated by commas');
   }
   const ipam = readObject(config.ipam, 'ipam');
   const allowed = ipam.ok ? readTexts(ipam.value.allowedPools, 'ipam.allowedPools') : ipam;
@@ -87,8 +87,8 @@ function chooseWanted(
   if (forbidden.length === 0) return ok({ pools, by: `its annotation ${poolsKey}`, ...named });
   return cniError(
     'config',
-    `${who} may not have addresses of pool ${forbidden.join(', ')}`,
-    `its annotation ${poolsKey} asks for them, and ipam.allowedPools of this network has ${allowed.value?.join(', ') || 'none'}: correct the one or the other`,
+    `${who} is not allowed to use pool ${forbidden.join(', ')}`,
+    `its annotation ${poolsKey} requests it, but ipam.allowedPools of this network has ${allowed.value?.join(', ') || 'none'}: correct one of them`,
   );
 }
 
@@ -121,7 +121,7 @@ function readGroups(config: JsonObject): CniResult<readonly Group[]> {
 }
 
 /** What must be where `isPoolList` is false. */
-export const poolList = 'a list of different pool names in small letters, at least one';
+export const poolList = 'a list of one or more distinct lowercase pool names';
 
 /** At least one name, all different, each that of a pool. */
 export function isPoolList(names: readonly string[]): boolean {

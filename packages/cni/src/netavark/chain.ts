@@ -32,7 +32,7 @@ export function mainPlugin(network: Network): Result<PluginConfig> {
     const takes = Object.keys(known).filter((each) => known[each]?.includes(type));
     return refuse(
       'options',
-      `A network of type ${type} takes no -o ${key}. It takes ${takes.join(', ')}.`,
+      `A network of type ${type} does not support -o ${key}. It supports ${takes.join(', ')}.`,
     );
   }
   const routes = routesOf(network);
@@ -59,8 +59,8 @@ export function isMasked({ options, isInternal }: Network): boolean {
 }
 
 const missingInterface: Readonly<Record<string, string>> = {
-  bridge: 'Name the bridge, which is made if need be: --interface-name pods0.',
-  macvlan: "Name the host's interface that is on the network: --interface-name eth0.",
+  bridge: 'Specify the bridge, which is created if necessary: --interface-name pods0.',
+  macvlan: 'Specify the host interface that is on the network: --interface-name eth0.',
 };
 
 /** All plugins for one container, in the order of ADD. Codes: those of `mainPlugin`. */
@@ -102,7 +102,10 @@ function routesOf({ routes, isInternal }: Network): Result<readonly JsonObject[]
   );
   if (strange !== undefined) {
     const text = `--route ${textIn(strange, 'destination')} must be a destination and a gateway`;
-    return refuse('route', `${text}: CNI ${cniVersion} knows no metrics and no other types.`);
+    return refuse(
+      'route',
+      `${text}: CNI ${cniVersion} does not support route metrics or other route types.`,
+    );
   }
   const own = routes.map((route) => ({
     dst: textIn(route, 'destination'),

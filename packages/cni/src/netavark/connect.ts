@@ -98,7 +98,8 @@ function statusOf(result: JsonObject, { interfaceName }: Connection): Result<Jso
   const own = objectsIn(result, 'interfaces').find(
     (each) => textIn(each, 'name') === interfaceName && textIn(each, 'sandbox') !== '',
   );
-  if (own === undefined) return refuse('plugin', `The plugin made no interface ${interfaceName}.`);
+  if (own === undefined)
+    return refuse('plugin', `The CNI plugin did not create the interface ${interfaceName}.`);
   const subnets = objectsIn(result, 'ips').map((each) => ({
     ipnet: textIn(each, 'address'),
     gateway: textIn(each, 'gateway') || null,

@@ -12,12 +12,12 @@ export function create(port: DriverPort, said: unknown): Result<JsonObject> {
   if (!network.ok) return network;
   const { all } = network.value;
   if (objectsIn(all, 'subnets').length > 0) {
-    const why = 'The pools of the cluster say which addresses containers get';
-    return refuse('subnet', `${why}: leave out --subnet, and name them by -o pools=default.`);
+    const why = 'Containers get their addresses from the pools of the cluster';
+    return refuse('subnet', `${why}: omit --subnet, and select pools with -o pools=default.`);
   }
   const ipam = isObject(all['ipam_options']) ? textIn(all['ipam_options'], 'driver') : '';
   if (ipam !== '' && ipam !== 'none') {
-    return refuse('ipam', `Hedgerow gives the addresses: leave out --ipam-driver ${ipam}.`);
+    return refuse('ipam', `Hedgerow allocates the addresses: omit --ipam-driver ${ipam}.`);
   }
   const main = mainPlugin(network.value);
   if (!main.ok) return main;

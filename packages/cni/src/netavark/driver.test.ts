@@ -81,16 +81,19 @@ function connection(more: object = {}, wish: object = {}, ports: readonly object
 
 describe('create', () => {
   it.each([
-    [{ subnets: [{ subnet: '10.0.0.0/8' }] }, 'leave out --subnet'],
-    [{ ipam_options: { driver: 'host-local' } }, 'leave out --ipam-driver host-local'],
+    [{ subnets: [{ subnet: '10.0.0.0/8' }] }, 'omit --subnet'],
+    [{ ipam_options: { driver: 'host-local' } }, 'omit --ipam-driver host-local'],
     [{ options: { type: 'ipvlan' } }, 'ptp, bridge or macvlan'],
-    [{ options: { pool: 'default' } }, 'takes no -o pool. It takes type, pools'],
-    [{ options: { type: 'macvlan', masquerade: 'true' } }, 'takes no -o masquerade'],
+    [{ options: { pool: 'default' } }, 'does not support -o pool. It supports type, pools'],
+    [{ options: { type: 'macvlan', masquerade: 'true' } }, 'does not support -o masquerade'],
     [{ options: { masquerade: 'yes' } }, 'true or false'],
     [{ options: { mtu: 'big' } }, 'must be a number'],
     [{ options: { type: 'bridge' } }, '--interface-name pods0'],
     [{ options: { type: 'macvlan' } }, '--interface-name eth0'],
-    [{ routes: [{ destination: '10.9.0.0/16', gateway: '10.244.0.1', metric: 5 }] }, 'no metrics'],
+    [
+      { routes: [{ destination: '10.9.0.0/16', gateway: '10.244.0.1', metric: 5 }] },
+      'route metrics',
+    ],
     [{ name: '' }, 'a network with a name'],
   ])('refuses %j', (more, text) => {
     const { status, answer, called } = call(['create'], { ...network, ...more });
@@ -192,7 +195,7 @@ it('tears down in the other order, and says nothing', () => {
 it('refuses what is not for it, in words', () => {
   expect(call([], '').answer).toMatchObject({ api_version: '1.0.0' });
   for (const [words, said, options, text] of [
-    [['run'], {}, {}, 'no verb "run"'],
+    [['run'], {}, {}, 'Unknown command "run"'],
     [['setup', '/n'], 'nonsense', {}, 'a network with a name'],
     [['setup', '/n'], { network }, {}, 'a container'],
     [['setup'], connection(), {}, 'path of a network namespace'],

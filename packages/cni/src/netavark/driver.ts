@@ -30,14 +30,14 @@ function answer(port: DriverPort): Result<object | undefined> {
   if (verb !== 'create' && verb !== 'setup' && verb !== 'teardown')
     return refuse(
       'usage',
-      `There is no verb ${JSON.stringify(verb)}: Podman runs this program by itself.`,
+      `Unknown command ${JSON.stringify(verb)}. This program is a network driver that Podman runs.`,
     );
   if (isRootless(port)) return refuse('rootless', rootlessText);
   const said = parse(port.readInput(maxInputBytes) ?? '');
   if (verb === 'create') return create(port, said);
   const connection = readConnection(said);
   if (!connection.ok) return connection;
-  if (netns === '') return refuse('usage', `${verb} takes the path of a network namespace.`);
+  if (netns === '') return refuse('usage', `${verb} requires the path of a network namespace.`);
   const { value } = connection;
   return verb === 'setup' ? setUp(port, value, netns) : tearDown(port, value, netns);
 }
@@ -50,8 +50,8 @@ function isRootless(port: DriverPort): boolean {
 }
 
 const rootlessText =
-  'Hedgerow serves only containers of root: those of other users are in a network of their own, in which the addresses of ' +
-  'this node mean nothing. Run podman as root, or take a network of another driver.';
+  'Hedgerow does not support rootless containers: the addresses of this node are not valid in ' +
+  'their private network. Run podman as root, or use a network with another driver.';
 
 function parse(text: string): unknown {
   try {

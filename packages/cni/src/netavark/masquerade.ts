@@ -85,8 +85,9 @@ function commentOf(owner: string): string {
 function change(port: DriverPort, lines: readonly string[]): Result<undefined> {
   const ended = nft(port, ['-f', '-'], `${lines.join('\n')}\n`);
   if (ended?.status === 0) return ok(undefined);
-  const why = ended === undefined ? 'There is no program nft: install nftables' : 'nft failed';
-  return refuse('nft', `${why}. A network with -o masquerade=false does without.`);
+  const why =
+    ended === undefined ? 'The nft program was not found: install nftables' : 'nft failed';
+  return refuse('nft', `${why}. A network with -o masquerade=false does not need it.`);
 }
 
 const programs = ['/usr/sbin/nft', '/sbin/nft', '/usr/bin/nft', '/usr/local/sbin/nft'];

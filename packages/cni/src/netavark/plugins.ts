@@ -34,7 +34,7 @@ export function callPlugin(
   const answer = parse(output);
   if (status === 0) return ok(answer);
   const said = [textIn(answer, 'msg'), textIn(answer, 'details')].filter((text) => text !== '');
-  const why = said.join(': ') || `it ended with status ${status}`;
+  const why = said.join(': ') || `it exited with status ${status}`;
   return refuse(`cni-${Number(answer['code'] ?? 0)}`, `${type}: ${why}`);
 }
 
@@ -53,8 +53,8 @@ function variablesOf(subject: Subject | undefined): Readonly<Record<string, stri
 function missingText(type: string): string {
   const from =
     type === 'hedgerow-ipam'
-      ? '`hedgerow install --bin-dir /opt/cni/bin` puts it there'
-      : 'it is one of the standard plugins: on Debian `apt install containernetworking-plugins`';
+      ? 'install it with `hedgerow install --bin-dir /opt/cni/bin`'
+      : 'install the standard CNI plugins (Debian: `apt install containernetworking-plugins`)';
   return `There is no plugin ${type} in ${folders.join(', ')}: ${from}.`;
 }
 

@@ -67,7 +67,7 @@ export function readConnection(value: unknown): Result<Connection> {
 }
 
 function strange(wanted: string): ReturnType<typeof refuse> {
-  const means = 'This program is a driver for Podman 4.5 and later, which runs it by itself';
+  const means = 'This program is a network driver that Podman 4.5 or later runs';
   return refuse('said', `Standard input must be ${wanted}. ${means}.`);
 }
 

@@ -40,7 +40,7 @@ export const quickjsDriverPort: DriverPort = {
 
 function pipe(): readonly [number, number] {
   const made = os.pipe();
-  if (made === null) throw new Error('no pipe could be made: too many open files?');
+  if (made === null) throw new Error('cannot create a pipe: check the limit on open files');
   return made;
 }
 

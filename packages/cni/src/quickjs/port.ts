@@ -70,7 +70,7 @@ export const quickjsPort: Port = {
   },
   randomId() {
     const bytes = readBytes('/dev/urandom', 16);
-    if (bytes.length !== 16) throw new Error('no randomness: /dev/urandom cannot be read');
+    if (bytes.length !== 16) throw new Error('cannot read /dev/urandom');
     let id = '';
     for (const byte of bytes) id += hexDigits.charAt(byte >> 4) + hexDigits.charAt(byte & 15);
     return id;

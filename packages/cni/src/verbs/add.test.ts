@@ -56,7 +56,7 @@ describe('ADD', () => {
         answer: {
           code: 105,
           msg: expect.stringMatching(/c1:eth0 already has .*10\.244\.0\.4 of pool default/),
-          details: expect.stringContaining('DEL first'),
+          details: expect.stringContaining('send DEL'),
         },
       });
     }
@@ -147,7 +147,7 @@ describe('ADD', () => {
     node.writeAgent({ pools: { default: { reason: 'no other member is reachable' } } });
     const exclude = ['10.244.0.0/17', '10.244.128.0/17'];
     const details =
-      'all addresses of pool default are excluded here: exclude fewer, or name another pool';
+      'this network excludes all addresses of pool default: exclude fewer, or use another pool';
     expect(add(node, 'c1', { exclude, waitMs: 0 }).answer).toMatchObject({ code: 11, details });
   });
 
@@ -190,14 +190,15 @@ describe('ADD', () => {
     node.clock.passedMs += 12 * 3_600_000 + 1;
     expect(add(node, 'c1').answer).toMatchObject({
       code: 11,
-      msg: 'the agent has not been heard for 43200 s',
+      msg: 'the agent has sent no heartbeat for 43200 s',
     });
     const reasons = ['no guardian is in reach'];
     node.writeAgent({ confirmedSeconds: 0, ready: false, reasons });
     expect(add(node, 'c1').answer).toMatchObject({
       code: 11,
-      msg: 'the agent has started and does not know yet what this node owns',
-      details: 'the blocks of this node may belong to others by now; no guardian is in reach',
+      msg: 'the agent is starting and has not yet confirmed which blocks this node owns',
+      details:
+        'the blocks of this node may have been reclaimed by other nodes; no guardian is in reach',
     });
     node.writeAgent({});
     expect(add(node, 'c1').status).toBe(0);

@@ -154,7 +154,7 @@ function wishesOf(pools: readonly OpenPool[], ipam: IpamConfig): CniResult<reado
   const requested = checkRequested(pools, ipam.requested, excluded);
   if (!requested.ok) {
     const code = requested.error.code === 'bad-request' ? 'config' : 'requestRefused';
-    return cniError(code, 'a requested address cannot be given', requested.error.message);
+    return cniError(code, 'cannot allocate a requested address', requested.error.message);
   }
   return ok(
     pools.map((pool) => {

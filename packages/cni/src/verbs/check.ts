@@ -33,7 +33,8 @@ export const check: Verb = (request) => {
   if (!ipam.ok) return ipam;
   const entered = enter(request);
   if (!entered.ok) return entered;
-  if (entered.value === 'absent') return mismatch('it holds nothing: there is no run directory');
+  if (entered.value === 'absent')
+    return mismatch('it has no address: the run directory does not exist');
   const { place, agent } = entered.value;
   const claims = claimsOf(port.files, place, attachment.value);
   if (typeof claims === 'string') return ioError('read the attachment', claims);
@@ -42,7 +43,7 @@ export const check: Verb = (request) => {
     const now = readPools(port, place, { pools: ipam.value.pools, by: 'ipam.pools' }, agent);
     // A pool that is unknown by now has nothing to say; one that cannot be read does.
     const isUnreadable = !now.ok && now.error.code !== errorCode.config;
-    return isUnreadable ? now : mismatch('it holds nothing');
+    return isUnreadable ? now : mismatch('it has no address');
   }
   const names = [...openPoolNames(port.files, place), ...held.map(({ pool }) => pool)];
   const all = { pools: [...new Set(names)], by: 'ipam.pools' };
@@ -66,26 +67,28 @@ function compare(
     list.some((one) => one.family === address.family && one.value === address.value);
   for (const { name, prefix } of pools) {
     const ours = held.filter(({ pool }) => pool === name);
-    if (ours.length === 0) return mismatch(`it holds no address of pool ${name}`);
+    if (ours.length === 0) return mismatch(`it has no address in pool ${name}`);
     const first = ours.find(({ address }) => !has(expected, address));
     if (first !== undefined)
-      return mismatch(`it holds ${formatAddress(first.address)}, which prevResult does not have`);
+      return mismatch(`it has ${formatAddress(first.address)}, which prevResult does not list`);
     const other = expected.filter((address) => contains(prefix, address));
     const foreign = other.find((address) => !ours.some((one) => has([one.address], address)));
     if (foreign !== undefined)
-      return mismatch(`prevResult has ${formatAddress(foreign)}, it holds ${listAddresses(ours)}`);
+      return mismatch(
+        `prevResult has ${formatAddress(foreign)}, but the attachment has ${listAddresses(ours)}`,
+      );
   }
   return ok(undefined);
 }
 
 function mismatch(details: string): ReturnType<typeof cniError> {
-  return cniError('mismatch', 'the attachment is not as its result says', details);
+  return cniError('mismatch', 'the attachment does not match prevResult', details);
 }
 
 /** The addresses of `prevResult.ips`. */
 function readPrevious(config: JsonObject): CniResult<readonly Address[]> {
   if (config.prevResult === undefined || config.prevResult === null)
-    return badField('prevResult', 'there for CHECK');
+    return badField('prevResult', 'present for CHECK');
   const result = config.prevResult;
   if (!isObject(result)) return badField('prevResult', 'an object');
   const ips = result.ips ?? [];

@@ -36,7 +36,7 @@ function free(request: Request, attachment: Attachment): CniResult<undefined> {
   const plain = inCni(checkPlain(port, wayToAttachment(place, attachment)));
   if (!plain.ok) return plain;
   const error = detach(port.files, place, attachment);
-  return error === undefined ? ok(undefined) : ioError('free the attachment', error);
+  return error === undefined ? ok(undefined) : ioError('release the attachment', error);
 }
 
 /**
@@ -47,7 +47,7 @@ function unlessMiswritten({ port }: Request, error: CniError): CniResult<undefin
   const isNamed = ['CNI_CONTAINERID', 'CNI_IFNAME'].every((name) => (port.env(name) ?? '') !== '');
   const isRefusedName = error.code === errorCode.environment && isNamed;
   if (error.code !== errorCode.config && !isRefusedName) return { ok: false, error };
-  port.log(`hedgerow-ipam: DEL frees nothing: ${error.msg}: ${error.details}`);
+  port.log(`hedgerow-ipam: DEL released nothing: ${error.msg}: ${error.details}`);
   return ok(undefined);
 }
 

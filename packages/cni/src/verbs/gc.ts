@@ -52,8 +52,8 @@ export const gc: Verb = (request) => {
   const list = failed.slice(0, shownFailures);
   const shown = list.map(({ attachment, error }) => `${attachmentName(attachment)}: ${error}`);
   const more = failed.length > shown.length ? ', ...' : '';
-  const details = `${shown.join(', ')}${more}; ${freed} others were freed`;
-  return cniError('io', `${failed.length} attachments could not be freed`, details);
+  const details = `${shown.join(', ')}${more}; ${freed} others were released`;
+  return cniError('io', `${failed.length} attachments could not be released`, details);
 };
 
 /**
@@ -71,7 +71,8 @@ function isNamespace({ files }: Port, path: string): boolean {
 /** Names of the valid attachments, in either key. An absent list is an error, `null` is an empty one. */
 function readValid(config: JsonObject): CniResult<ReadonlySet<string>> {
   const present = keys.filter((key) => config[key] !== undefined);
-  if (present.length === 0) return badField(keys[0], 'there for GC: nothing is freed without it');
+  if (present.length === 0)
+    return badField(keys[0], 'present for GC: nothing is released without it');
   const names = new Set<string>();
   for (const key of present) {
     const list = config[key] ?? [];

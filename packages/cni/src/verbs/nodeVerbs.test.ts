@@ -133,7 +133,7 @@ describe('GC', () => {
     expect([status, answer?.code, answer?.details]).toEqual([
       1,
       5,
-      'b:eth0: EIO; 2 others were freed',
+      'b:eth0: EIO; 2 others were released',
     ]);
     Object.assign(node.files, { unlink });
     expect(call(node, 'GC', { 'cni.dev/valid-attachments': [] }).status).toBe(0);

@@ -54,14 +54,10 @@ describe('an ADD', () => {
   });
 
   test.each([
-    [
-      'classic',
-      /^pod shop\/p may not have addresses of pool classic$/,
-      /allowedPools .* six, nowhere/,
-    ],
+    ['classic', /^pod shop\/p is not allowed to use pool classic$/, /allowedPools .* six, nowhere/],
     ['six,nowhere', /^pod shop\/p: there is no pool nowhere$/, /correct its annotation/],
     ['', /^pod shop\/p has no valid annotation hedgerow.dev\/pools: ""$/, /commas/],
-    ['six,six', /^pod shop\/p has no valid annotation/, /different/],
+    ['six,six', /^pod shop\/p has no valid annotation/, /distinct/],
   ])(
     'whose pod wants %j is refused by the name of the pod, and holds nothing',
     (wants, msg, details) => {

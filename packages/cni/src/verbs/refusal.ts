@@ -50,22 +50,22 @@ export function refusalOf(
       return cniError('tryAgain', refused.message, why);
     }
     case 'cancelled':
-      return cniError('tryAgain', refused.message, 'nothing is held; add it again');
+      return cniError('tryAgain', refused.message, 'nothing was allocated; repeat the ADD');
     case 'tidied':
-      return cniError('tryAgain', refused.message, `nothing is held; ${rebootAdvice}`);
+      return cniError('tryAgain', refused.message, `nothing was allocated; ${rebootAdvice}`);
     case 'io':
       return cniError(
         'io',
         refused.message,
-        `mend the file system of ${place.root}; whatever was claimed is undone, or will be by DEL`,
+        `repair the file system of ${place.root}; partial allocations were released, or will be by DEL`,
       );
     case 'held': {
       const details =
-        'its container may be using them, so they stay and nothing was added: send DEL first, then add it again; if that container is gone, `hedgerow addr gc` frees them';
+        'its container may be using them, so nothing was changed: send DEL, then repeat the ADD; if that container is gone, release them with `hedgerow addr gc`';
       return cniError('held', refused.message, details);
     }
     default: {
-      const details = 'request another address, or none; nothing new is held';
+      const details = 'request another address, or none; nothing was allocated';
       return cniError('requestRefused', refused.message, details);
     }
   }

@@ -46,6 +46,6 @@ function taken(pool: string, what: string, owner: string, router: string): CniRe
   return cniError(
     'config',
     `${what} is the address of a container: ${owner}`,
-    `nothing is held; remove that container. \`hedgerow pool set ${pool} gateway=${router}\` says to all networks which address is the router's`,
+    `nothing was allocated; remove that container. To reserve the router's address on all networks, run \`hedgerow pool set ${pool} gateway=${router}\``,
   );
 }

@@ -47,13 +47,17 @@ export const status: Verb = (request) => {
   if (!plain.ok) return plain;
   const missing = way.find((path) => port.files.lstat(path) === 'ENOENT');
   if (missing !== undefined)
-    return cniError('notAvailable', `${missing} is gone`, 'is the agent running?');
+    return cniError(
+      'notAvailable',
+      `${missing} is gone`,
+      'check that the agent is running with `hedgerow status`',
+    );
   const choices = allChoices(config, ipam.value.pools);
   if (!choices.ok) return choices;
   const most = Math.max(...choices.value.map(({ pools }) => pools.length));
   const error = tryWriting(port.files, place, most);
   if (error !== undefined)
-    return cniError('notAvailable', 'this node can give no address', unwritableText(error));
+    return cniError('notAvailable', 'this node cannot allocate addresses', unwritableText(error));
   const options = { ...ipam.value, notReadyWhenFull: notReadyWhenFull.value };
   const checked = choices.value.map((choice) => checkChoice(port, entered.value, choice, options));
   // Pods of one namespace that find nothing are no reason to evict all others.
@@ -99,7 +103,7 @@ function readWhenFull(port: Port, config: JsonObject): CniResult<boolean> {
   if (!ipam.ok) return ipam;
   const { notReadyWhenFull = false, reportFull } = ipam.value;
   if (reportFull !== undefined)
-    port.log('hedgerow-ipam: ipam.reportFull has no effect any more; see notReadyWhenFull');
+    port.log('hedgerow-ipam: ipam.reportFull no longer has an effect; see notReadyWhenFull');
   if (typeof notReadyWhenFull === 'boolean') return ok(notReadyWhenFull);
   return badField('ipam.notReadyWhenFull', 'true or false');
 }
@@ -121,7 +125,8 @@ function checkPool(
   const why = agent?.pools[pool.name]?.reason ?? agent?.reasons.join('; ');
   const unmarked = blocks.find(({ isMarked }) => !isMarked);
   const tidied = unmarked && unmarkedText(unmarked.block);
-  const details = tidied ?? (why || 'the agent asks the other nodes for one');
+  const details =
+    tidied ?? (why || 'the agent is requesting one from other nodes; see `hedgerow status`');
   if (open.length === 0)
     return cniError('notAvailable', `this node has no block of pool ${pool.name}`, details);
   if (!options.notReadyWhenFull) return ok(undefined);

@@ -24,8 +24,8 @@ describe('requested addresses', () => {
   test.each([
     [['10.245.0.1'], 103, /outside the pools/],
     [['10.244.0.1'], 103, /gateway/],
-    [['10.244.0.5', '10.244.0.6'], 103, /one address to an attachment/],
-    [['10.244.0.4'], 103, /is taken/],
+    [['10.244.0.5', '10.244.0.6'], 103, /one address per pool/],
+    [['10.244.0.4'], 103, /is in use/],
     [['10.244.99.4'], 11, /not open on this node/],
     [['10.244.0.06'], 7, /leading zero/],
     [['nonsense'], 7, /nonsense/],
@@ -84,7 +84,7 @@ describe('DEL', () => {
     const node = createTestNode(ipv4Block);
     expect(node.call(envOf('ADD'), config({}, more)).answer?.code).toBe(7);
     expect(node.call(envOf('DEL'), config({}, more))).toMatchObject({
-      ...{ status: 0, answer: undefined, log: expect.stringContaining('frees nothing') },
+      ...{ status: 0, answer: undefined, log: expect.stringContaining('released nothing') },
     });
   });
 
@@ -152,14 +152,14 @@ describe('CHECK', () => {
     node.files.unlink(`${node.place.boot}/pools/default/pool.json`);
     node.writeAgent({ bootId: 'b0071d00-0000-4000-8000-000000000000' });
     expect(node.call(envOf('CHECK'), config({}, { prevResult: ours })).answer).toMatchObject({
-      ...{ code: 11, msg: 'the agent has not been up since this machine started' },
+      ...{ code: 11, msg: 'the agent has not run since this machine booted' },
     });
   });
 
   test('of an attachment that holds nothing fails', () => {
     const node = createTestNode(ipv4Block);
     const { answer } = node.call(envOf('CHECK'), config({}, { prevResult: ours }));
-    expect(answer).toMatchObject({ code: 104, details: 'it holds nothing' });
+    expect(answer).toMatchObject({ code: 104, details: 'it has no address' });
   });
 
   test('goes by what is held, whatever pools the network names by now', () => {

@@ -22,8 +22,7 @@ export function explainAddress(text: string): string {
 }
 
 function ipv6Problem(text: string): string {
-  if (text.includes('%'))
-    return 'a zone id means something on one host only; leave out "%" and what follows';
+  if (text.includes('%')) return 'a zone id is valid on one host only; remove "%" and what follows';
   if (text.startsWith('[')) return 'write it without brackets and port';
   return 'IPv6 has eight groups of up to four hexadecimal digits, and "::" once for groups of zeros, as in fd00::1';
 }
@@ -32,7 +31,7 @@ function ipv4Problem(text: string): string {
   const octets = text.split('.', 5);
   const zero = octets.find((octet) => /^0\d/.test(octet));
   if (zero !== undefined && readIpv4(octets.map(dropZeros).join('.')) !== undefined) {
-    return `${quote(zero)} has a leading zero, which some programs read as octal; leave the zero out`;
+    return `${quote(zero)} has a leading zero, which some programs read as octal; remove the zero`;
   }
   return 'write four numbers from 0 to 255 as in 10.0.0.1, or IPv6 as in fd00::1';
 }

@@ -21,7 +21,7 @@ test.each([
   [
     ['10.1.2.3', '10.1.2.4'],
     'two-in-one-pool',
-    /10\.1\.2\.3 and 10\.1\.2\.4 are both of pool four/,
+    /10\.1\.2\.3 and 10\.1\.2\.4 are both in pool four/,
   ],
   [['10.1.2.3', '10.2.0.1'], 'outside', /outside the pools .* four \(10\.1\.0\.0\/16\), six/],
   [['10.1.0.0'], 'reserved', /network address of pool four/],
@@ -29,7 +29,7 @@ test.each([
   [['10.1.255.255/16'], 'reserved', /broadcast address of pool four/],
   [['fd00::40'], 'reserved', /subnet-router anycast address of block fd00::40\/122 of pool six/],
   [['fd00::7f'], 'reserved', /last address of block/],
-  [['10.1.7.9'], 'excluded', /it is excluded here/],
+  [['10.1.7.9'], 'excluded', /this network excludes it/],
   [['10.1.2.3/33'], 'bad-request', /prefix length from 0 to 32/],
   [['10.1.2.3/'], 'bad-request', /prefix length/],
   [['10.1.2.3/24/8'], 'bad-request', /prefix length/],

@@ -102,26 +102,29 @@ function placeOf(
   const pool = pools.find(({ prefix }) => contains(prefix, address));
   if (!pool) {
     const known = pools.map(({ name, prefix }) => `${name} (${formatPrefix(prefix)})`).join(', ');
-    const meaning = `${text} lies outside the pools of this network: ${known || 'none'}`;
-    return refuse('outside', `${meaning}; request an address of these, or name its pool as well`);
+    const meaning = `${text} is outside the pools of this network: ${known || 'none'}`;
+    return refuse(
+      'outside',
+      `${meaning}; request an address in one of these, or add its pool to the network`,
+    );
   }
   const block = blockOf(pool, address);
   const reason = reservedReason(pool, block, address, excluded);
   if (!reason) return ok({ pool, block, address });
   const code = reason === 'excluded' ? reason : 'reserved';
-  return refuse(code, `${text} cannot be given: ${explainReserved(pool, block, reason)}`);
+  return refuse(code, `${text} cannot be allocated: ${explainReserved(pool, block, reason)}`);
 }
 
 /** The reason as half a sentence about an address, for messages. */
 export function explainReserved(pool: BookPool, block: Prefix, reason: ReservedReason): string {
   if (reason === 'excluded')
-    return 'it is excluded here; request another, or change what is excluded';
+    return 'this network excludes it; request another, or change the exclusions';
   const whole = `pool ${pool.name} (${formatPrefix(pool.prefix)})`;
   if (reason === 'pool-excluded') return `${whole} excludes it for all networks; request another`;
   if (reason === 'fenced')
     return `it is fenced, because ${whole} is being migrated and the old allocator may use it; request another, or see \`hedgerow migration status\``;
   if (reason === 'perhaps-router')
-    return `many routers are there, and ${whole} names no gateway: run \`hedgerow pool set ${pool.name} gateway=ADDRESS\`, or request another`;
+    return `routers often use this address, and ${whole} has no gateway set: run \`hedgerow pool set ${pool.name} gateway=ADDRESS\`, or request another`;
   const owner = pool.subnet === 'pool' ? whole : `block ${formatPrefix(block)} of ${whole}`;
   const role = {
     network: 'network address',
@@ -135,6 +138,6 @@ export function explainReserved(pool: BookPool, block: Prefix, reason: ReservedR
 
 function refuseRival(place: Place, rival: Place): Result<never, RequestRefusal> {
   const both = `${formatAddress(rival.address)} and ${formatAddress(place.address)}`;
-  const meaning = `${both} are both of pool ${place.pool.name}, which gives one address to an attachment`;
+  const meaning = `${both} are both in pool ${place.pool.name}, and an attachment gets one address per pool`;
   return refuse('two-in-one-pool', `${meaning}; request one of them`);
 }

@@ -114,7 +114,7 @@ export function readAgentTimes(files: Files, place: RunPlace): AgentFile | undef
     confirmedSeconds,
     ready: wasReady === 1,
     wasReady: wasReady === 1,
-    reasons: ['agent.json cannot be read: `hedgerow status` says more'],
+    reasons: ['agent.json cannot be read: run `hedgerow status` for details'],
     forgetRestMs,
     pools: {},
   };

@@ -60,10 +60,10 @@ function tryOnce(
   const claims = claimsOf(files, place, attachment);
   if (typeof claims === 'string') return ioRefused(claims, 'read the attachment');
   const former = answeredBefore(context, claims);
-  if (typeof former === 'string') return ioRefused(former, 'end an unfinished ADD');
+  if (typeof former === 'string') return ioRefused(former, 'finish an interrupted ADD');
   if (former.length > 0) return answerAgain(context, former, wishes);
   const error = undoAll(files, place, attachment, claims);
-  if (error !== undefined) return ioRefused(error, 'undo an unfinished ADD');
+  if (error !== undefined) return ioRefused(error, 'undo an interrupted ADD');
   const add = context.newAdd();
   let count = 0;
   const newClaim = (): string => claimId(add, count++);
@@ -116,7 +116,7 @@ function claimAll(
   if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
   if (ending === 'answered' && held.every((one) => stillHolds(context, one))) return ok(held);
   const isEnded = ending === 'answered' || ending === 'undone' || isAbsent(ending);
-  return giveBack(context, held, isEnded ? cancelled() : ioRefused(ending, 'end the ADD'));
+  return giveBack(context, held, isEnded ? cancelled() : ioRefused(ending, 'finish the ADD'));
 }
 
 /** What the container is called, for lists, and which addresses are kept for a name from now on. */

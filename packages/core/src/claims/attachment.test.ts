@@ -26,7 +26,7 @@ test.each([
   ['container', { containerId: 'a:b' }, /container id/],
   ['container', { containerId: 'ü' }, /container id/],
   ['together', { containerId: 'c'.repeat(251) }, /256 bytes together/],
-  ['interface', { ifname: '..' }, /names nothing/],
+  ['interface', { ifname: '..' }, /not a usable name/],
   ['interface', { ifname: 'a/b' }, /interface name/],
   ['interface', { ifname: 'a:b' }, /interface name/],
   ['interface', { ifname: 'a b' }, /interface name/],

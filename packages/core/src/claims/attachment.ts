@@ -32,10 +32,10 @@ export function checkContainerId(name: string): Result<string, Refusal<'bad-name
 function checkName(what: string, name: string): Result<string, Refusal<'bad-name'>> {
   if (typeof name !== 'string') return refuse('bad-name', wrongKind(what, 'a text', name));
   if (name.length > maxNameBytes)
-    return refuse('bad-name', `the ${what} has ${name.length} bytes; at most ${maxNameBytes} fit`);
+    return refuse('bad-name', `the ${what} has ${name.length} bytes; the limit is ${maxNameBytes}`);
   if (nameShape.test(name)) return ok(name);
   const rule =
-    'it must start with a letter or digit and go on with letters, digits, "_", "." or "-"';
+    'it must start with a letter or digit and contain only letters, digits, "_", "." or "-"';
   return refuse('bad-name', `the ${what} ${quote(name)} is not allowed: ${rule}`);
 }
 
@@ -50,13 +50,13 @@ export function checkIfname(name: string): Result<string, Refusal<'bad-name'>> {
 }
 
 function ifnameProblem(name: string): string | undefined {
-  if (name.length === 0 || name === '.' || name === '..') return 'it names nothing';
-  if (name.length > maxIfnameBytes) return `Linux takes at most ${maxIfnameBytes} bytes`;
+  if (name.length === 0 || name === '.' || name === '..') return 'it is not a usable name';
+  if (name.length > maxIfnameBytes) return `Linux allows at most ${maxIfnameBytes} bytes`;
   for (let at = 0; at < name.length; at++) {
     const unit = name.charCodeAt(at);
     // Printable ASCII without space, "/" (47) and ":" (58).
     if (unit <= 32 || unit >= 127 || unit === 47 || unit === 58)
-      return 'it may have printable ASCII only, without space, "/" and ":"';
+      return 'it may contain only printable ASCII, without space, "/" and ":"';
   }
   return undefined;
 }

@@ -183,7 +183,7 @@ export function claimThis(
     const reason = reservedReason(pool, block, requested);
     if (reason !== undefined) {
       const why = explainReserved(pool, block, reason);
-      return refuseFor(pool, 'taken', `${formatAddress(requested)} cannot be given: ${why}`);
+      return refuseFor(pool, 'taken', `${formatAddress(requested)} cannot be allocated: ${why}`);
     }
     const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
     const isOpen = typeof stat !== 'string' && stat.kind === 'directory';

@@ -14,12 +14,13 @@ import { hasNewerLayout } from './layouts.ts';
 export function findPlace(host: Host, root: string): Result<RunPlace | 'absent', HostRefusal> {
   const stat = host.files.lstat(root);
   if (stat === 'ENOENT' || stat === 'ENOTDIR') return ok('absent');
-  if (typeof stat === 'string') return ioProblem(`look at ${root}`, stat);
+  if (typeof stat === 'string') return ioProblem(`inspect ${root}`, stat);
   if (stat.kind !== 'directory') return noDirectory(root, stat.kind);
   const uid = host.uid();
   const isForeign = stat.uid !== 0 && stat.uid !== uid;
   if (isForeign) return open(root, uid, `it belongs to user ${stat.uid}, not to user ${uid}`);
-  if ((stat.mode & 0o022) !== 0) return open(root, uid, 'others than its owner may write to it');
+  if ((stat.mode & 0o022) !== 0)
+    return open(root, uid, 'users other than its owner can write to it');
   const place = runPlace(root, host.bootId());
   return place === undefined
     ? refuseHost('io', 'the boot id of this machine cannot be read', 'is /proc mounted?')
@@ -53,14 +54,14 @@ export function holdsNothing(host: Host, root: string, attachment: Attachment): 
 }
 
 function noDirectory(path: string, kind: string): ReturnType<typeof refuseHost> {
-  const advice = `it is a ${kind}, not a directory; put the one back that was there, or remove this where none was`;
+  const advice = `it is a ${kind}, not a directory; restore the original directory, or remove this if there was none`;
   return refuseHost('unsafe-run-directory', `${path} is not safe to use`, advice);
 }
 
 /** Whoever removed it would put the node out of service: nobody would know any more which addresses are in use. */
 function open(root: string, uid: number, why: string): ReturnType<typeof refuseHost> {
   const owner = uid === 0 ? 'root' : uid;
-  const advice = `${why}; do not remove it, it says who has which address: \`chown ${owner} ${root} && chmod 755 ${root}\``;
+  const advice = `${why}; do not remove it, because it records the allocations. Run \`chown ${owner} ${root} && chmod 755 ${root}\``;
   return refuseHost('unsafe-run-directory', `${root} is not safe to use`, advice);
 }
 

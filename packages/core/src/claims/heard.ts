@@ -39,18 +39,18 @@ export function checkHeard(
   const silent = silentSeconds(clock, agent, 'confirmedSeconds');
   if (agent === undefined || silent === undefined) return notUp();
   if (agent.forgetRestMs === 0 || silent * 1000 <= agent.forgetRestMs / 2) return ok(undefined);
-  const reason = 'the blocks of this node may belong to others by now';
+  const reason = 'the blocks of this node may have been reclaimed by other nodes';
   if (!isRunning(clock, agent)) {
-    const message = `the agent has not been heard for ${Math.round(silent)} s`;
+    const message = `the agent has sent no heartbeat for ${Math.round(silent)} s`;
     return refuseHost('silent', message, `${reason}: start the agent`);
   }
-  const message = 'the agent has started and does not know yet what this node owns';
+  const message = 'the agent is starting and has not yet confirmed which blocks this node owns';
   return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
 }
 
 /** No agent was up on this boot. */
 export function notUp(): ReturnType<typeof refuseHost> {
-  const message = 'the agent has not been up since this machine started';
+  const message = 'the agent has not run since this machine booted';
   const advice = 'start it with `hedgerow agent`, or wait until it is up';
   return refuseHost('not-started', message, advice);
 }

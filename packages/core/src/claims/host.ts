@@ -52,6 +52,6 @@ export function ioProblem(doing: string, code: FileErrorCode): Refused {
 /** A file of ours that cannot be used. */
 export function fileProblem({ code, message }: FileRefusal): Refused {
   return code === 'other-layout'
-    ? refuseHost(code, 'another version made the run directory', message)
+    ? refuseHost(code, 'another version of Hedgerow created the run directory', message)
     : refuseHost('io', 'the run directory is damaged', message);
 }

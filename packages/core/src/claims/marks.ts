@@ -56,6 +56,7 @@ export function unmarkedBlocks(files: Files, place: RunPlace, pool: string): rea
 
 /** What it means that a block has lost its mark, in words. */
 export function unmarkedText(block: Prefix): string {
-  const text = `links were removed from the run directory, so nobody knows which addresses of block`;
+  const text =
+    'links were removed from the run directory, so it is unknown which addresses of block';
   return `${text} ${formatPrefix(block)} are in use`;
 }

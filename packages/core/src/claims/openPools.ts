@@ -51,8 +51,12 @@ function unknownPool(
   const isKnown =
     agent.pools[name] !== undefined || typeof files.lstat(poolPath(place, name)) !== 'string';
   if (isKnown) {
-    const advice = `somebody removed files from ${place.root}: the agent writes them anew, so start it, or wait a moment while it runs`;
-    return refuseHost('not-started', `the run directory says no more what pool ${name} is`, advice);
+    const advice = `files were removed from ${place.root}: start the agent, which restores them, or wait a moment if it is running`;
+    return refuseHost(
+      'not-started',
+      `the run directory no longer has the definition of pool ${name}`,
+      advice,
+    );
   }
   const there = openPoolNames(files, place).join(', ') || 'none';
   return refuseHost(

@@ -93,7 +93,7 @@ function isWhole(value: unknown, min: number, max: number): value is number {
 function bad(field: string): { readonly ok: false; readonly error: FileRefusal } {
   return refuse(
     'bad-file',
-    `pool.json has no valid ${field}: restart the agent, which writes it anew`,
+    `pool.json has no valid ${field}: restart the agent, which rewrites it`,
   );
 }
 
@@ -115,9 +115,9 @@ export function parseLayoutFile(
     return refuse('bad-file', `${what} has no layout version: restart the agent`);
   if (object.layout === layoutVersion) return ok(object);
   const age = object.layout > layoutVersion ? 'a newer' : 'an older';
-  const versions = `layout ${object.layout}, this program knows ${layoutVersion}`;
+  const versions = `layout ${object.layout}, this program supports ${layoutVersion}`;
   return refuse(
     'other-layout',
-    `${what} was written by ${age} version (${versions}): use the agent and the plugin of one version`,
+    `${what} was written by ${age} version (${versions}): use the same version of the agent and the plugin`,
   );
 }

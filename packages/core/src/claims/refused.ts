@@ -67,7 +67,7 @@ export function cancelled(): Refused {
 /** A file operation failed. */
 export function ioRefused(error: FileErrorCode, doing: string): Refused {
   const meaning = isAbsent(error)
-    ? 'the run directory is gone or was never filled'
-    : 'nothing is held';
+    ? 'the run directory is gone or was never initialized'
+    : 'nothing was allocated';
   return refuse('io', `cannot ${doing}: ${errnoText(error)}; ${meaning}`);
 }

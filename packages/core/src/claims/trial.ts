@@ -38,9 +38,9 @@ function realError(error: FileError): FileError {
 const whys: Readonly<Partial<Record<FileErrorCode, string>>> = {
   ENOSPC: 'no space or no inodes are left on its file system',
   EROFS: 'its file system is read-only',
-  EACCES: 'this user may not write there, root may',
-  EPERM: 'this user may not write there, root may',
-  ENOTDIR: 'a file lies where a directory must be',
+  EACCES: 'this user has no write permission; run as root',
+  EPERM: 'this user has no write permission; run as root',
+  ENOTDIR: 'a file exists where a directory is required',
 };
 
 /** An errno with what it means, where that can be told. */
@@ -51,6 +51,6 @@ export function errnoText(error: FileErrorCode): string {
 
 /** What it means for a run directory that an operation failed so, in words. */
 export function unwritableText(error: FileErrorCode): string {
-  const why = whys[error] ?? 'its file system does not work';
-  return `nothing can be written to the run directory, so containers get no addresses here: ${why} (${error})`;
+  const why = whys[error] ?? 'its file system failed';
+  return `the run directory is not writable, so this node cannot allocate addresses: ${why} (${error})`;
 }

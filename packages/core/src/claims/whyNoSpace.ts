@@ -31,7 +31,7 @@ export function whyNoSpace(
   const agent = readAgent(host, place);
   const file = agent.ok ? agent.value : undefined;
   if (!isRunning(host, file))
-    reasons.push('the agent is not running, so no block can come: start it');
+    reasons.push('the agent is not running, so no new block can be opened: start it');
   const hint = file?.pools[pool]?.reason;
   if (hint !== undefined) reasons.push(hint);
   if (reasons.length === 0) reasons.push(...(file?.reasons ?? []));
@@ -72,5 +72,5 @@ function whyExcluded(
   }
   return isAllExcluded(withoutFence(pool), [])
     ? `pool ${name} excludes all of its addresses: change its exclude`
-    : `all addresses of pool ${name} are excluded here: exclude fewer, or name another pool`;
+    : `this network excludes all addresses of pool ${name}: exclude fewer, or use another pool`;
 }

@@ -27,9 +27,9 @@ test('taken: says by which attachment', () => {
   const bed = bedOfTwo();
   bed.add(pod('a'));
   expect(request(bed, '10.244.0.4')).toBe(
-    'taken: 10.244.0.4 of pool default is taken by pods/a:eth0',
+    'taken: 10.244.0.4 of pool default is in use by pods/a:eth0',
   );
-  expect(request(bed, 'fd00::4')).toBe('taken: fd00::4 of pool six is taken by pods/a:eth0');
+  expect(request(bed, 'fd00::4')).toBe('taken: fd00::4 of pool six is in use by pods/a:eth0');
   expect(bed.remains().filter((path) => path.includes('/b:'))).toEqual([]);
 });
 
@@ -40,7 +40,7 @@ test('not open here: it may be a moment later, unless another node has it', () =
     { prefix: prefixOf('10.244.8.0/23'), name: 'node-b' },
   ]);
   expect(request(bed, '10.244.9.1')).toMatch(
-    /^not-here: .* belongs to node node-b and did not .*: try again/,
+    /^not-here: .* belongs to node node-b and was not transferred .*: try again/,
   );
   expect(bed.remains()).toEqual([]);
 });
@@ -49,8 +49,8 @@ test('not here: a block that is handed over gives nothing new', () => {
   const bed = bedOfTwo();
   bed.add(pod('a'));
   drainBlock(bed.files, bed.place, 'default', prefixOf('10.244.0.4/30'));
-  expect(request(bed, '10.244.0.5')).toMatch(/^not-here: .*handed over\)$/);
-  expect(request(bed, '10.244.0.4')).toMatch(/handed over\), and taken by pods\/a:eth0$/);
+  expect(request(bed, '10.244.0.5')).toMatch(/^not-here: .*no longer allocates from it$/);
+  expect(request(bed, '10.244.0.4')).toMatch(/allocates from it, and in use by pods\/a:eth0$/);
 });
 
 test('a resting address may be requested', () => {

@@ -14,8 +14,9 @@ import type { Files } from './types.ts';
 /** An address that another attachment of this node has. */
 export function whyTaken(files: Files, place: RunPlace, pool: OpenPool, address: Address): string {
   const owner = takenBy(files, place, pool, address);
-  const by = owner === undefined ? 'by an attachment that is just being changed' : `by ${owner}`;
-  return `${describe(pool, address)} is taken ${by}`;
+  const by =
+    owner === undefined ? 'by an attachment that is being added or deleted' : `by ${owner}`;
+  return `${describe(pool, address)} is in use ${by}`;
 }
 
 /** The attachment of this node that has the address, as `calledText` has it. */
@@ -84,13 +85,13 @@ export function whyNotHere(
   if (isUnmarked) return `${text} is closed: ${unmarkedText(block)}`;
   if (blockState(files, place, pool.name, block) === 'draining') {
     const owner = takenBy(files, place, pool, address);
-    const taken = owner === undefined ? '' : `, and taken by ${owner}`;
-    return `${text} this node gives no new addresses of (it is being handed over)${taken}`;
+    const taken = owner === undefined ? '' : `, and in use by ${owner}`;
+    return `${text} is being transferred, so this node no longer allocates from it${taken}`;
   }
   const node = ownerHint(files, place, pool.name, address);
   return node === undefined
     ? `${text} is not open on this node, and its agent has not opened it: see \`hedgerow status\``
-    : `${text} belongs to node ${node} and did not come from there (containers use that block, or did until now, or that node did not answer): try again in a minute, or start the container there`;
+    : `${text} belongs to node ${node} and was not transferred (containers use or recently used that block, or that node did not answer): try again in a minute, or start the container there`;
 }
 
 function describe(pool: OpenPool, address: Address): string {

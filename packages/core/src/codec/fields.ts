@@ -26,7 +26,7 @@ export const member: z.ZodType<MemberId> = z
 /** Nobody proposed what a seed carried in. */
 export const proposer: z.ZodType<string> = z
   .string()
-  .regex(/^[1-9A-HJ-NP-Za-km-z]{0,64}$/, 'a peer id, or nobody');
+  .regex(/^[1-9A-HJ-NP-Za-km-z]{0,64}$/, 'a peer id, or empty');
 export const hash: z.ZodType<string> = z.string().regex(/^[0-9a-f]{64}$/, '64 hex digits');
 export const nonce: z.ZodType<string> = z.string().regex(/^[!-~]{1,64}$/, 'up to 64 characters');
 /** '' before the first start. */

@@ -60,17 +60,19 @@ function authoritiesProblem(authorities: unknown): Problem {
   if (!isListOf(authorities, maxAuthorities, (text) => memberShape.test(text))) {
     return `the authorities are not a list of at most ${maxAuthorities} keys`;
   }
-  if (authorities.length === 0) return 'a cluster without an authority could never have one again';
+  if (authorities.length === 0) return 'a cluster must keep at least one authority';
   return isSorted(authorities) ? undefined : 'the authorities are not sorted or repeat';
 }
 
 function rulingProblem(stands: unknown, yields: unknown): Problem {
   const isRecords = isListOf(stands, maxUpheld, (id) => idShape.test(id)) && stands.length > 0;
-  if (!isRecords) return `a ruling upholds none, or more than ${maxUpheld}, or no records`;
+  if (!isRecords) return `a dispute resolution must uphold 1 to ${maxUpheld} valid records`;
   if (!isListOf(yields, maxYielding, (member) => memberShape.test(member))) {
-    return `who gives way is not a list of at most ${maxYielding} members`;
+    return `the yielding members are not a list of at most ${maxYielding} members`;
   }
-  return isSorted(stands) && isSorted(yields) ? undefined : 'a ruling is not sorted or repeats';
+  return isSorted(stands) && isSorted(yields)
+    ? undefined
+    : 'a dispute resolution is not sorted or has duplicates';
 }
 
 function isSorted(list: readonly string[]): boolean {

@@ -143,7 +143,7 @@ describe('bytes', () => {
     ['signature', { ...record, signature: new Uint8Array(63) }],
     ['certificate', { ...record, certificate: new Uint8Array(maxCertificateBytes + 1) }],
     ['no known type', { ...record, type: 'pool' }],
-    ['somebody else', { ...member, writer: 'eve' }],
+    ['another member', { ...member, writer: 'eve' }],
     ['writer', { ...record, writer: '' }],
     ['not a map', [record]],
     ['node addresses', { ...member, body: { ...memberBody, nodeAddresses: ['2001:DB8::1'] } }],

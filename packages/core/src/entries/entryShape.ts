@@ -63,7 +63,7 @@ export function checkEntry(value: unknown): Result<SignedEntry, Refusal<'malform
   if (problem === undefined) return ok(value as SignedEntry);
   return refuse(
     'malformed-entry',
-    `${problem}; the entry was left out, its publisher is broken or hostile`,
+    `${problem}; the entry was ignored, and its publisher is faulty or compromised`,
   );
 }
 
@@ -140,7 +140,7 @@ function memberProblem(body: unknown, writer: string): Problem {
     return 'the body of an announcement has missing or unknown fields';
   }
   if (!matches(body.network, networkShape)) return 'the network is not a network id';
-  if (body.member !== writer) return 'a member is announced by somebody else';
+  if (body.member !== writer) return 'the announcement was written by another member';
   if (!isCount(body.sequence)) return 'the sequence is not a whole number from 1 to 2^48';
   if (!matches(body.name, nameShape)) return 'the name of a member is not a host name';
   if (!matches(body.zone, zoneShape)) return 'the zone of a member is not a short word';

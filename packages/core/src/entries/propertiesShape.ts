@@ -28,7 +28,7 @@ export function wholePoolProblem(pool: unknown): Problem {
   if (!isCanonicalPrefix(prefix)) return 'the prefix of the pool is not a canonical CIDR prefix';
   if (!isWhole(blockLength, 1, 128)) return 'the block length of the pool is out of bounds';
   if (subnet !== 'pool' && subnet !== 'block') return 'the subnet is neither of pool nor of block';
-  if (Object.values(properties).includes(null)) return 'a property of the pool is nothing';
+  if (Object.values(properties).includes(null)) return 'a property of the pool has no value';
   const isBare = Object.keys(properties).length === 0;
   return propertiesProblem(name, isBare ? { routes: 'none' } : properties);
 }

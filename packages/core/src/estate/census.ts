@@ -23,8 +23,8 @@ export function isShut({ shut }: Estate, member: MemberId): boolean {
 
 /** Shuts a member out. */
 export function applyShut(estate: Estate, { member }: Census & { kind: 'shut' }): Changed {
-  if (isShut(estate, member)) return refuse('nothing', `${member} is shut out already`);
-  if (member === estate.member) return refuse('not-owner', 'no estate shuts its own member out');
+  if (isShut(estate, member)) return refuse('nothing', `${member} is already fenced`);
+  if (member === estate.member) return refuse('not-owner', 'a member cannot fence itself');
   const given = estate.outbox.filter(({ to }) => to === member).map(({ record }) => record);
   return ok({
     ...toPublish(estate, given),
@@ -38,7 +38,7 @@ export function applyInherit(
   estate: Estate,
   { from, counter, records, rest }: Census & { kind: 'inherit' },
 ): Changed {
-  if (!isShut(estate, from)) return refuse('shut', `${from} was not given up by a census`);
+  if (!isShut(estate, from)) return refuse('shut', `${from} was not force-forgotten`);
   const last = estate.in[from] ?? 0;
   if (counter !== last + 1 || records.length === 0) {
     return refuse('counter', `inheritance ${counter} from ${from} does not follow ${last}`);

@@ -84,7 +84,8 @@ function applyYield(estate: Estate, pool: string, prefix: Cidr): Changed {
 
 function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed {
   const { to, counter, record } = change;
-  if (isShut(estate, to)) return refuse('shut', `${to} was given up by a census: it gets nothing`);
+  if (isShut(estate, to))
+    return refuse('shut', `${to} was force-forgotten and cannot receive grants`);
   const last = estate.out[to] ?? 0;
   if (counter !== last + 1) {
     return refuse('counter', `grant ${counter} to ${to} does not follow ${last}`);
@@ -121,7 +122,7 @@ function isWhole(parts: readonly Holding[], cidr: Cidr): boolean {
 function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Changed {
   const { from, counter, record } = change;
   if (isShut(estate, from)) {
-    return refuse('shut', `${from} was given up by a census: nothing is taken from it`);
+    return refuse('shut', `${from} was force-forgotten: its grants are not accepted`);
   }
   const last = estate.in[from] ?? 0;
   if (counter !== last + 1) {

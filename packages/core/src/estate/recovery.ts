@@ -46,9 +46,9 @@ export function applyReclaim(
 ): Changed {
   const { kind, to, counter, records } = change;
   const rests = change.kind === 'reclaim' || change.now !== true;
-  if (to === estate.member) return refuse('not-owner', 'nobody inherits from itself');
+  if (to === estate.member) return refuse('not-owner', 'a member cannot be its own heir');
   if (kind === 'reclaim' && isShut(estate, to)) {
-    return refuse('shut', `${to} was given up by a census: it inherits nothing`);
+    return refuse('shut', `${to} was force-forgotten and cannot be an heir`);
   }
   const last = estate.out[to] ?? 0;
   const given = leaving(estate, kind);

@@ -136,7 +136,7 @@ export function afterStep(
   if (!fitsInEntry(next.value)) {
     return refuse(
       'too-many',
-      `The migration of pool ${known.pool} does not fit into one signed entry: a node may hold ${maxHeld} addresses, and a range may have ${maxRangePrefixes} prefixes. End some old containers on this node, or name a simpler range.`,
+      `The migration of pool ${known.pool} does not fit into one signed entry: a node may hold ${maxHeld} addresses, and a range may have ${maxRangePrefixes} prefixes. Stop some old containers on this node, or specify a simpler range.`,
     );
   }
   const last = known.fence.statements.get(known.self);
@@ -232,7 +232,7 @@ function end(
   if (hasBegun || (behind.length > 0 && force !== true)) {
     const names = behind.map((member) => `${member} (${stageText[stageOf(fence, member)]})`);
     const advice = hasBegun
-      ? 'If the old allocator and all its containers are gone from there, add `abandon`'
+      ? 'If the old allocator and all its containers are gone from those nodes, add `abandon`'
       : 'If these nodes never used the old allocator, add `force`';
     return refuse(
       'not-imported',

@@ -29,7 +29,7 @@ const member: z.ZodType<MemberId> = z
   .string()
   .regex(
     /^[1-9A-HJ-NP-Za-km-z]{40,64}$/,
-    'must be a peer id, as "hedgerow key" and "hedgerow authority create" print it',
+    'must be a peer id, as printed by "hedgerow key" or "hedgerow authority create"',
   );
 const cidr: z.ZodType<Cidr> = z.string().max(49);
 const genesisShape: z.ZodType<Genesis> = z.strictObject({
@@ -119,7 +119,10 @@ function checkFounders(genesis: Genesis): Result<true> {
       }
       const other = owned.find((each) => overlaps(prefixOf(each.prefix), prefix.value));
       if (other !== undefined) {
-        return refuse('genesis', `${part.prefix} and ${other.prefix} overlap: one owner each`);
+        return refuse(
+          'genesis',
+          `${part.prefix} and ${other.prefix} overlap: each address must have one owner`,
+        );
       }
       owned.push(part);
     }

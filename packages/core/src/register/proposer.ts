@@ -153,7 +153,7 @@ function onSeeded<V, C>(
   if (seeded.length < quorumOf(set)) return still(next);
   if (mayPropose(state.owner, [set], state.member)) return prepare(rules, next);
   // It has no say among the next guardians, and what they have decided since it cannot know.
-  return finish(next, { kind: 'unreachable', reason: 'other guardians keep the register now' });
+  return finish(next, { kind: 'unreachable', reason: 'the register has moved to other guardians' });
 }
 
 function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): ProposerStep<V, C> {
@@ -180,7 +180,7 @@ function mayGiveUp<V, C>({ goal, phase, member, owner }: ProposerState<V, C>): b
 
 function reasonOf<V, C>({ set, phase, owner }: ProposerState<V, C>): string {
   const what = `the register of ${owner} (epoch ${set.epoch})`;
-  if (phase.kind === 'waiting') return `others keep writing to ${what}`;
+  if (phase.kind === 'waiting') return `other members keep writing to ${what}`;
   if (phase.kind === 'enlisting') return `not all of the next guardians of ${what} answered`;
   return `fewer than ${quorumOf(set)} of ${set.members.length} guardians of ${what} answered`;
 }

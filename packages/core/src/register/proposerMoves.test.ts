@@ -120,7 +120,7 @@ describe('a change of guardians', () => {
   it('is over for a guardian that is not among the next ones once a quorum of them is seeded', () => {
     const [state, guardians] = ready('a');
     const moved = guardians.run(start(state, move), 'a', 'b', 'c', 'd', 'e');
-    const reason = 'other guardians keep the register now';
+    const reason = 'the register has moved to other guardians';
     expect(moved.outcome).toEqual({ kind: 'unreachable', reason });
     expect(moved.state.set).toEqual(next);
     const [late] = ready('b');

@@ -147,19 +147,19 @@ function refusal(left: Readonly<Record<LeftOut, number>>): Refusal<LeftOut> | un
   if (taken > 0) {
     return refuse(
       'taken',
-      `${taken} places hold other entries here: their publisher was restored from an old state. What fitted was accepted; comparing hashes with the sender brings the rest.`,
+      `${taken} log positions already hold different entries: their publisher was rolled back. The other entries were accepted; the next sync with the sender fetches the rest.`,
     ).error;
   }
   if (gap > 0) {
     return refuse(
       'gap',
-      `${gap} entries wait for earlier ones of their publishers, which did not arrive yet. What fitted was accepted; comparing hashes with the sender brings the rest.`,
+      `${gap} entries depend on earlier ones that have not arrived yet. The other entries were accepted; the next sync with the sender fetches the rest.`,
     ).error;
   }
   if (stranger > 0) {
     return refuse(
       'stranger',
-      `${stranger} entries are of publishers that do not show that they are members, and were left out. The peer that sent them is broken or hostile.`,
+      `${stranger} entries were ignored because their publishers have no proof of membership. The peer that sent them is faulty or compromised.`,
     ).error;
   }
   return undefined;

@@ -182,14 +182,14 @@ export abstract class CoreReplica implements Replica {
     const { member, introduces } = sender;
     const own = places.filter(({ publisher }) => publisher === member);
     if (introduces && this.admissions.isRevoked(member)) {
-      return refuse('invalid', 'an authority took this member out; nothing was changed').error;
+      return refuse('invalid', 'this member was revoked; nothing was changed').error;
     }
     if (introduces && own.length < places.length) {
-      const what = 'somebody shows as its own what others published; nothing was changed';
+      const what = 'a publisher presents entries of other members as its own; nothing was changed';
       return refuse('invalid', what).error;
     }
     if (this.core.log.countWith(member, own) <= maxLogs) return undefined;
-    const what = `a member begins more than ${maxLogs} logs, and an honest one has one for each store; nothing was changed`;
+    const what = `a member started more than ${maxLogs} logs, but needs only one per state directory; nothing was changed`;
     return refuse('invalid', what).error;
   }
 

@@ -51,11 +51,14 @@ const proven = proof(0) as Extract<SignedEntry, { type: 'register' }>;
 const forged = { ...grant(1), signature: new Uint8Array(64) };
 const foreign = { ...announcement('a', 1) } as Extract<SignedEntry, { type: 'member' }>;
 const lies: Readonly<Record<string, readonly [says: string, update: Uint8Array]>> = {
-  "somebody else's client id": ['not at this place', update({ signer: fakeSigner('b') })],
-  'a client id of nobody': ['not at this place', update({ client: 5 })],
-  'signed for another network': ['not at this place', update({ network: elsewhere })],
+  "somebody else's client id": [
+    'not published at this position',
+    update({ signer: fakeSigner('b') }),
+  ],
+  'a client id of nobody': ['not published at this position', update({ client: 5 })],
+  'signed for another network': ['not published at this position', update({ network: elsewhere })],
   'moved to another clock': [
-    'not at this place',
+    'not published at this position',
     update({}, (struct) => ({ ...struct, clock: 1, key: '' })),
   ],
   'moved to another clock, with its old key': [
@@ -69,7 +72,7 @@ const lies: Readonly<Record<string, readonly [says: string, update: Uint8Array]>
   'a key of another entry': ['key that is not its own', update({ id: entryId(grant(2)) })],
   'an entry nobody signed': ['not signed by its writer', update({ entry: forged })],
   'an entry of another network': [
-    'of another network',
+    'to another cluster',
     update({ entry: { ...foreign, body: { ...foreign.body, network: elsewhere } } }),
   ],
   'a proof nobody signed': [
@@ -77,7 +80,7 @@ const lies: Readonly<Record<string, readonly [says: string, update: Uint8Array]>
     update({ entry: { ...proven, writer: 'b' } }),
   ],
   'a proof of another network': [
-    'of another network',
+    'to another cluster',
     update({ entry: { ...proven, body: { ...proven.body, network: elsewhere } } }),
   ],
   'a proof of another owner': [

@@ -64,7 +64,7 @@ export function openTrusted({ client, clock, key, value }: Struct): Result<Place
 /** The id of an entry that belongs to this network and that its writer signed. */
 export function checkSigned(entry: SignedEntry, rules: GateRules): Result<RecordId, Refused> {
   const id = entryId(entry);
-  if (entry.body.network !== rules.network) return invalid(id, 'is of another network');
+  if (entry.body.network !== rules.network) return invalid(id, 'belongs to another cluster');
   if (!verifyEntry(entry, rules.verify)) return invalid(id, 'is not signed by its writer');
   return ok(id);
 }
@@ -84,7 +84,10 @@ function openStruct(struct: Struct, rules: GateRules): Result<Place, Refused> {
   if (struct.key !== '' && struct.key !== key)
     return invalid(name, 'has a key that is not its own');
   if (!verifyEnvelope(rules.network, { client, clock, key }, envelope, rules.verify)) {
-    return invalid(id, 'is not at this place by its publisher, or is of another network');
+    return invalid(
+      id,
+      'was not published at this position by its publisher, or belongs to another cluster',
+    );
   }
   const { publisher } = envelope;
   const bytes = key.length + value.length;
@@ -95,6 +98,6 @@ function openStruct(struct: Struct, rules: GateRules): Result<Place, Refused> {
 function invalid(name: string, what: string): { readonly ok: false; readonly error: Refused } {
   return refuse(
     'invalid',
-    `the entry ${name} ${what}. The whole update was refused and changed nothing; the peer that sent it is broken or hostile.`,
+    `the entry ${name} ${what}. The whole update was rejected and changed nothing; the peer that sent it is faulty or compromised.`,
   );
 }

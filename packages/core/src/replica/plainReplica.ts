@@ -155,7 +155,9 @@ export function plainPacker(client: number, publisher: MemberId, check: EntryChe
     idOf: (entry) => {
       const checked = check(entry);
       if (checked.ok) return checked.value;
-      throw new Error(`about to publish what everybody refuses: ${checked.error.message}`);
+      throw new Error(
+        `about to publish an entry that all members would reject: ${checked.error.message}`,
+      );
     },
     pack: (clock, entries) => {
       const places: Place[] = [];

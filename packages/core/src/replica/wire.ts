@@ -135,6 +135,6 @@ export function decodeVector(
 function invalid(what: string): { readonly ok: false; readonly error: Refusal<'invalid'> } {
   return refuse(
     'invalid',
-    `not an update or vector of this network: ${what}. Nothing was changed; ask the peer that sent it which version it runs.`,
+    `not an update or vector of this cluster: ${what}. Nothing was changed; check which version the sending peer runs.`,
   );
 }

@@ -33,7 +33,9 @@ export function yjsPacker(publisher: Publisher, bodies: Bodies): Packer {
       const shape = checkEntry(entry);
       const checked = shape.ok ? checkSigned(entry, publisher) : shape;
       if (checked.ok) return checked.value;
-      throw new Error(`about to publish what everybody refuses: ${checked.error.message}`);
+      throw new Error(
+        `about to publish an entry that all members would reject: ${checked.error.message}`,
+      );
     },
     pack: (clock, entries) => pack(publisher, clock, entries),
   };

@@ -95,7 +95,7 @@ function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: Poo
   if (from === undefined) return { state: 'adopt' };
   const isSticky = pool.stickyMs > 0 && each.stickyName !== undefined;
   if (facts.isInterleaved && !isSticky) return hold(facts, address, `node ${from} owns its block`);
-  return { state: 'adopt', from, reason: `its block is node ${from}'s, which is asked for it` };
+  return { state: 'adopt', from, reason: `its block is being requested from node ${from}` };
 }
 
 /** Hedgerow already has an allocation for the address on this node. */

@@ -110,7 +110,7 @@ export async function allocate(
 }
 
 function aborted(): Refused {
-  return refuse('aborted', 'The caller gave up waiting for an address; nothing is held.');
+  return refuse('aborted', 'The caller stopped waiting for an address; nothing was allocated.');
 }
 
 /** `asks`: for a block, where that may help. */

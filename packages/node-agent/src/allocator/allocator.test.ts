@@ -64,7 +64,7 @@ describe('beside an agent', () => {
     expect(docker.holder('10.244.2.9')).toEqual(ok(undefined));
     expect(docker.probe('10.1.0.1')).toMatchObject({ error: { code: 'outside' } });
     expect(docker.probe('10.244.0.1')).toMatchObject({ error: { code: 'reserved' } });
-    const taken = { code: 'taken', message: expect.stringContaining('taken by docker/b') };
+    const taken = { code: 'taken', message: expect.stringContaining('in use by docker/b') };
     expect(docker.probe('10.244.1.77')).toMatchObject({ error: taken });
   });
 
@@ -83,14 +83,18 @@ describe('beside an agent', () => {
       /there is no pool x: pools of this cluster: default, lan, six/,
     ],
     ['outside', { pools: ['lan'], requested: ['10.1.0.1'] }, /outside the pools/],
-    ['excluded', { pools: ['lan'], requested: ['10.9.0.9'], exclude: ['10.9.0.0/24'] }, /excluded/],
+    [
+      'excluded',
+      { pools: ['lan'], requested: ['10.9.0.9'], exclude: ['10.9.0.0/24'] },
+      /excludes it/,
+    ],
     ['reserved', { pools: ['default'], requested: ['10.244.0.1'] }, /gateway/],
-    ['taken', { pools: ['default'], requested: ['10.244.1.77'] }, /taken by docker\/b/],
+    ['taken', { pools: ['default'], requested: ['10.244.1.77'] }, /in use by docker\/b/],
     ['bad-name', { pools: ['lan'], attachment: 'a/b' }, /not allowed/],
     [
       'bad-option',
       { pools: 'lan' as unknown as string[] },
-      /^`pools` must be a list of texts, not "lan"$/,
+      /^`pools` must be a list of strings, not "lan"$/,
     ],
     ['bad-exclude', { pools: ['lan'], exclude: ['x'] }, /x/],
   ])('refuses with the code %s', async (code, wish, message) => {

@@ -38,7 +38,7 @@ export function enter({ host, root }: Ground): Result<RunPlace, HostRefusal> {
   const place = findPlace(host, root);
   if (!place.ok) return place;
   if (place.value !== 'absent') return ok(place.value);
-  const advice = `${root} does not exist; start it, or name its run directory`;
+  const advice = `${root} does not exist; start it, or specify its run directory`;
   return refuseHost('not-started', 'the agent has not been started', advice);
 }
 

@@ -104,7 +104,7 @@ export function locate(
   const [found] = checked.value;
   const pool = pools.find(({ name }) => name === found?.pool.name);
   if (found === undefined || pool === undefined)
-    return refuse('bad-request', `${text} is no address`);
+    return refuse('bad-request', `${text} is not an IP address`);
   return ok({ place, pool, address: found.address });
 }
 
@@ -243,5 +243,8 @@ function isOurs({ network }: Ground, holder: Attachment, by: Attachment | undefi
 }
 
 function io(code: FileErrorCode): Outcome<never> {
-  return refuse('io', `The run directory did not work (${code}); what is held stays held.`);
+  return refuse(
+    'io',
+    `Cannot access the run directory (${code}); existing allocations are unchanged.`,
+  );
 }

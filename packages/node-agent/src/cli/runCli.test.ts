@@ -76,7 +76,7 @@ describe('init', () => {
     const refused = await hedgerow(`init ${pool} --state ${file}`);
     expect(refused).toMatchObject({
       code: 1,
-      err: expect.stringMatching(/is a file\. Name a dir/),
+      err: expect.stringMatching(/is a file\. Specify a dir/),
     });
     const below = await hedgerow(`agent --state ${file}/below`);
     expect(below.err).toMatch(/a part of its path is a file/);
@@ -138,7 +138,7 @@ test('init, agent, token, join and the questions, one after the other', async ()
     ['map --pool none', 'default'],
     ['addr show banana', 'banana'],
     ['addr release 192.0.2.1', 'not in any pool'],
-    ['forget nobody --yes', 'No member is called "nobody"'],
+    ['forget nobody --yes', 'No member has the name or id prefix "nobody"'],
     ['token revoke nope', 'token ls'],
   ] as const) {
     expect(await hedgerow(words)).toMatchObject({ code: 2, err: expect.stringContaining(known) });

@@ -61,7 +61,7 @@ export async function runController(
       await sleep(lookMs, undefined, { signal: end.signal }).catch(() => undefined);
     }
   })();
-  log.info({ holder }, 'watches the Nodes of Kubernetes');
+  log.info({ holder }, 'watching Kubernetes Nodes');
   const reason = await untilStopped();
   log.info({ reason }, 'stopping');
   end.abort();
@@ -124,7 +124,7 @@ async function forget(
   const body = { member, ...(signed.ok ? signed.value : {}) };
   const begun = signed.ok ? await callAgent(runDir, 'POST /v1/forget', body) : signed;
   if (begun.ok)
-    log.info({ member, name }, `forgets ${name}: its Node is gone, and nobody hears it`);
+    log.info({ member, name }, `forgetting ${name}: its Node was deleted, and it is unreachable`);
   else log.warn({ member, name }, `cannot forget ${name}: ${begun.error.message}`);
 }
 
@@ -135,8 +135,8 @@ async function haveLeave(
   const signed = await order(member, 'leave');
   const body = { member, ...(signed.ok ? signed.value : {}) };
   const told = signed.ok ? await callAgent(runDir, 'POST /v1/members/leave', body) : signed;
-  if (!told.ok) log.warn({ member, name }, `cannot have ${name} leave: ${told.error.message}`);
-  else log.info({ member, name }, `has ${name} leave, as its Node says`);
+  if (!told.ok) log.warn({ member, name }, `cannot order ${name} to leave: ${told.error.message}`);
+  else log.info({ member, name }, `ordered ${name} to leave, as its Node requests`);
 }
 
 /** Tells each problem when it begins. */

@@ -47,7 +47,7 @@ test('nobody is forgotten who is heard, never had a Node, or shares its name', (
   look(0);
   for (const name of ['a', 'b', 'c']) nodes.delete(name);
   expect(forgets(9 * day)).toEqual([]);
-  expect(look(0).problems.join()).toMatch(/^two members are called c: .*with the id/);
+  expect(look(0).problems.join()).toMatch(/^two members are named c: .*with the id/);
 });
 
 test('the day begins anew when a member was heard meanwhile', () => {
@@ -102,5 +102,5 @@ test('the Nodes of another cluster mean nothing', () => {
   look(0);
   nodes.clear();
   const { forget, problems } = look(9 * day);
-  expect([forget, problems]).toEqual([[], [expect.stringContaining('me, is that of no Node')]]);
+  expect([forget, problems]).toEqual([[], [expect.stringContaining("has this agent's name, me")]]);
 });

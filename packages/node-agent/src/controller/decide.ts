@@ -52,7 +52,7 @@ export function decide(memory: Memory, look: Look): Decision {
   const { nodes, status } = look;
   const none = { forget: [], leave: [], leavesHere: false };
   if (!nodes.has(status.name)) {
-    const problem = `this agent's own name, ${status.name}, is that of no Node: nobody is forgotten by the Nodes of another cluster`;
+    const problem = `no Node has this agent's name, ${status.name}: no member is forgotten, because these Nodes may belong to another cluster`;
     return { ...none, memory, problems: [problem] };
   }
   const peers = status.peers.filter(({ gone }) => gone !== true);
@@ -84,7 +84,7 @@ export function decide(memory: Memory, look: Look): Decision {
     leavesHere: !twice.has(status.name) && nodes.get(status.name)?.isLeaving === true,
     problems: [...twice].map(
       (name) =>
-        `two members are called ${name}: neither is forgotten by its Node; run "hedgerow forget" with the id of the one that is off`,
+        `two members are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
     ),
   };
 }

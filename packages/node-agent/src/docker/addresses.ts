@@ -59,12 +59,12 @@ export async function requestAddress(state: DriverState, said: Said): Promise<An
 }
 
 const lostContent =
-  'The driver ended while Docker asked it for an address, and Docker asks again without saying for which network: start the container again';
+  "The driver restarted during an address request, and Docker's retry does not identify the network: start the container again";
 const strangeNetwork =
-  'This network was not made by this driver, or by another version of it: remove the network and create it again';
+  'This network was not created by this version of the driver: remove the network and create it again';
 const noMac =
-  'Docker asks for an address and does not say what for. A Swarm network gets its addresses from the nodes: create one with ' +
-  '--config-only on each node, then the network with --config-from';
+  'Docker requested an address without stating its purpose. For a Swarm network, create a network ' +
+  'with --config-only on each node, then the Swarm network with --config-from';
 
 /** The pool's own gateway, which no container gets anyway. */
 function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer {
@@ -72,19 +72,19 @@ function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer
   if (!pools.ok) return pools;
   const gateway = pools.value.find(({ name }) => name === pool)?.gateway;
   if (gateway !== undefined) return ok({ Address: `${gateway}/${prefix.length}`, Data: {} });
-  return refuse('no-gateway', `Pool ${pool} names no gateway: name one by --gateway`);
+  return refuse('no-gateway', `Pool ${pool} has no gateway: specify one with --gateway`);
 }
 
 /** Answers what was asked for and claims nothing: every host is asked for the same. */
 function keep({ allocator, kept }: DriverState, { prefix }: PoolId, address: Address): Answer {
   const text = formatAddress(address);
   if (!contains(prefix, address)) {
-    return refuse('outside', `${text} lies outside the subnet ${formatPrefix(prefix)}`);
+    return refuse('outside', `${text} is outside the subnet ${formatPrefix(prefix)}`);
   }
   const holder = allocator.holder(text);
   if (!holder.ok) return holder;
   if (holder.value !== undefined) {
-    return refuse('taken', `A container has ${text} already: see \`hedgerow addr show ${text}\``);
+    return refuse('taken', `A container already has ${text}: see \`hedgerow addr show ${text}\``);
   }
   const added = kept.add(text);
   return added.ok ? ok({ Address: `${text}/${prefix.length}`, Data: {} }) : added;
@@ -123,10 +123,10 @@ function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachmen
 function whyNot({ kept }: DriverState, { range }: PoolId, address: Address): string | undefined {
   const text = formatAddress(address);
   if (kept.all().has(text)) {
-    return `${text} is kept for others: a network on this host names it by --gateway or --aux-address`;
+    return `${text} is reserved by --gateway or --aux-address of a network on this host`;
   }
   if (range === undefined || contains(range, address)) return undefined;
-  return `${text} lies outside the --ip-range ${formatPrefix(range)} of this network`;
+  return `${text} is outside the --ip-range ${formatPrefix(range)} of this network`;
 }
 
 /** What an agent that starts will mend by itself. */

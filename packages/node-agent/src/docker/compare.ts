@@ -54,7 +54,8 @@ export function createLook({ allocator, kept, ask, tell }: Ground): () => Promis
   let missing: ReadonlySet<string> = new Set();
   let trouble = '';
   function say(message: string): void {
-    if (message !== trouble && message !== '') tell(`nothing is compared: ${message}`);
+    if (message !== trouble && message !== '')
+      tell(`skipped the check for leaked addresses: ${message}`);
     trouble = message;
   }
   return async () => {
@@ -68,7 +69,7 @@ export function createLook({ allocator, kept, ask, tell }: Ground): () => Promis
     missing = found.missing;
     for (const { attachment, address } of found.left) {
       const freed = allocator.release({ attachment, address });
-      if (freed.ok) tell(`freed ${address}, which no container of Docker has any more`);
+      if (freed.ok) tell(`released ${address}, which no Docker container uses any more`);
       else say(freed.error.message);
     }
     const removed = kept.remove(found.unnamed);

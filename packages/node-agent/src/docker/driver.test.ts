@@ -85,10 +85,10 @@ it('ends each connection with its answer: Docker repeats a call without its cont
 
 describe('a network', () => {
   it.each([
-    ['', undefined, /Name the pool: .*--subnet 10\.244\.0\.0\/22 for default/],
-    ['10.1.0.0/16', undefined, /No pool of the cluster is 10\.1\.0\.0\/16/],
+    ['', undefined, /Specify the pool: .*--subnet 10\.244\.0\.0\/22 for default/],
+    ['10.1.0.0/16', undefined, /No pool has the prefix 10\.1\.0\.0\/16/],
     ['10.244.1.0/24', undefined, /--subnet 10\.244\.0\.0\/22 --ip-range 10\.244\.1\.0\/24/],
-    ['10.244.0.0/22', '10.9.0.0/28', /--ip-range 10\.9\.0\.0\/28 lies outside pool default/],
+    ['10.244.0.0/22', '10.9.0.0/28', /--ip-range 10\.9\.0\.0\/28 is outside pool default/],
     ['10.9.0.0/24', undefined, /subnet=pool/],
   ])('of subnet "%s" and range %s is refused in words', async (subnet, range, words) => {
     const answer = await call('RequestPool', bodies.pool(subnet, range));
@@ -118,7 +118,7 @@ describe('a network', () => {
     await driver.close();
     await start();
     const wanted = await call('RequestAddress', bodies.container(id, newMac(), printer));
-    expect(wanted.Error).toMatch(/10\.8\.0\.5 is kept for others/);
+    expect(wanted.Error).toMatch(/10\.8\.0\.5 is reserved by/);
     // 16 addresses without network, broadcast, the pool's own gateway, and these two.
     for (let count = 0; count < 11; count++)
       expect(await call('RequestAddress', bodies.container(id, newMac()))).toHaveProperty(
@@ -129,7 +129,7 @@ describe('a network', () => {
     expect(held()).not.toContain(printer);
     const taken = held()[0] ?? '';
     const late = await call('RequestAddress', bodies.auxiliary(id, taken));
-    expect(late.Error).toContain(`A container has ${taken} already`);
+    expect(late.Error).toContain(`A container already has ${taken}`);
   });
 });
 
@@ -157,7 +157,7 @@ describe('a container', () => {
       Address: `${wanted}/22`,
     });
     const second = await call('RequestAddress', bodies.container(id, newMac(), wanted));
-    expect(second.Error).toContain(`taken by docker/${mac.replaceAll(':', '-')}`);
+    expect(second.Error).toContain(`in use by docker/${mac.replaceAll(':', '-')}`);
   });
 
   it('gets one of the range of its network only', async () => {
@@ -231,7 +231,7 @@ describe('beside a Docker that answers, and no agent', () => {
     await call('RequestAddress', bodies.auxiliary(id, '10.8.0.7'));
     await twoLooks();
     const kept = await call('RequestAddress', bodies.container(id, newMac(), '10.8.0.7'));
-    expect(kept.Error).toMatch(/is kept for others/);
+    expect(kept.Error).toMatch(/is reserved by/);
     engine.auxiliary = [];
     await twoLooks();
     const given = await call('RequestAddress', bodies.container(id, newMac(), '10.8.0.7'));

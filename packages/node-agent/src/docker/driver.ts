@@ -59,7 +59,7 @@ export async function startDriver(options: DriverOptions): Promise<Result<Driver
   };
   const server = createCallServer(
     (path, said) => answerCall(state, path, said),
-    (error) => log.error({ error: String(error) }, 'a mistake of the driver'),
+    (error) => log.error({ error: String(error) }, 'internal error in the driver'),
   );
   const handed = isHanded(process.env, process.pid);
   const socket = options.socket ?? (handed ? undefined : defaultSocket);

@@ -58,8 +58,9 @@ function readKept(path: string): Result<ReadonlySet<string>> {
   if (wrong === undefined) return ok(new Set(lines));
   return refuse(
     'kept-file',
-    `${path} has a line that is no address: ${JSON.stringify(wrong.slice(0, 60))}. It lists what --gateway and --aux-address of ` +
-      'Docker networks name, an address a line: correct it, or no container may get these.',
+    `${path} has a line that is not an address: ${JSON.stringify(wrong.slice(0, 60))}. The file lists the --gateway and --aux-address ` +
+      'values of Docker networks, one per line. Correct it: until then, the driver cannot tell which ' +
+      'addresses are reserved.',
   );
 }
 

@@ -16,7 +16,7 @@ export function requestPool(
   const pools = allocator.pools();
   if (!pools.ok) return pools;
   const text = textIn(said, 'Pool');
-  if (text === '') return refuse('no-subnet', `Name the pool: ${subnetsOf(pools.value)}`);
+  if (text === '') return refuse('no-subnet', `Specify the pool: ${subnetsOf(pools.value)}`);
   const subnet = parsePrefix(text);
   if (!subnet.ok) return subnet;
   const wanted = formatPrefix(subnet.value);
@@ -42,16 +42,16 @@ function whyNone(pools: readonly OpenPoolInfo[], subnet: Prefix): string {
     return outer.ok && covers(outer.value, subnet);
   });
   if (whole === undefined) {
-    return `No pool of the cluster is ${text}. Name one of them: ${subnetsOf(pools)}`;
+    return `No pool has the prefix ${text}. Specify one of: ${subnetsOf(pools)}`;
   }
   const both = `--subnet ${whole.prefix} --ip-range ${text}`;
-  return `${text} is a part of pool ${whole.name}, and containers see the whole: write ${both}`;
+  return `${text} is only part of pool ${whole.name}, and containers see the whole pool as their subnet: write ${both}`;
 }
 
 function noCommonSubnet({ name }: OpenPoolInfo): string {
   return (
-    `Pool ${name} has a subnet for each block, and a network of Docker has one for all its containers. ` +
-    'Name a pool that was made with subnet=pool'
+    `Pool ${name} has a subnet for each block, but a Docker network has one subnet for all its ` +
+    'containers. Use a pool that was created with subnet=pool'
   );
 }
 
@@ -65,5 +65,5 @@ function rangeIn(
   if (!range.ok) return range;
   if (covers(subnet, range.value)) return ok({ range: range.value });
   const where = `pool ${name}, which is ${formatPrefix(subnet)}`;
-  return refuse('outside', `--ip-range ${text} lies outside ${where}`);
+  return refuse('outside', `--ip-range ${text} is outside ${where}`);
 }

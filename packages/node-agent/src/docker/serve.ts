@@ -16,7 +16,7 @@ export function createCallServer(answer: Answer, onBug: (error: unknown) => void
   const server = createServer(async (request, response) => {
     const { status, body } = await replyTo(request, answer).catch((error: unknown) => {
       onBug(error);
-      return { status: 200, body: { Error: `a mistake of the driver: ${error}` } };
+      return { status: 200, body: { Error: `internal error in the driver: ${error}` } };
     });
     // Docker would keep the connection. When a call meets one that has ended, as with a driver that is started anew, Docker repeats the
     // call without its content.
@@ -32,7 +32,7 @@ async function replyTo(request: IncomingMessage, answer: Answer) {
     ? await answer(request.url ?? '', said.value)
     : { Error: said.error.message };
   if (body !== undefined) return { status: 200, body };
-  return { status: 404, body: { Err: `There is no call ${request.url}.` } };
+  return { status: 404, body: { Err: `Unknown endpoint ${request.url}.` } };
 }
 
 async function read(request: IncomingMessage): Promise<Result<Said>> {
@@ -40,7 +40,8 @@ async function read(request: IncomingMessage): Promise<Result<Said>> {
   request.setEncoding('utf8');
   for await (const chunk of request) {
     text += chunk;
-    if (text.length > maxBytes) return refuse('too-long', `A call has ${maxBytes} bytes at most.`);
+    if (text.length > maxBytes)
+      return refuse('too-long', `The request body must be at most ${maxBytes} bytes.`);
   }
   if (text.trim() === '') return ok({});
   try {
@@ -49,7 +50,7 @@ async function read(request: IncomingMessage): Promise<Result<Said>> {
   } catch {
     // told below
   }
-  return refuse('no-json', 'A call has a JSON object as its body.');
+  return refuse('no-json', 'The request body must be a JSON object.');
 }
 
 /** sd_listen_fds(3): the first socket that systemd hands over. */
@@ -71,7 +72,7 @@ export async function listen(server: Server, path: string | undefined): Promise<
   }
   return new Promise((resolve) => {
     server.once('error', ({ message }) => {
-      resolve(refuse('socket', `The socket that systemd handed over does not work: ${message}`));
+      resolve(refuse('socket', `Cannot use the socket that systemd passed: ${message}`));
     });
     server.listen({ fd: firstHanded }, () => resolve(ok(undefined)));
   });

@@ -23,8 +23,8 @@ const elsewhere: ReadonlySet<string> = new Set([
 export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
   const { status } = agent;
   if (status === undefined) {
-    const why = agent.problem ?? 'No agent answers here.';
-    const still = ' Containers still start while addresses are free in blocks that are open.';
+    const why = agent.problem ?? 'The agent is not responding.';
+    const still = ' Containers can still start while the open blocks have free addresses.';
     return [problem(run.isThere ? why + still : why)];
   }
   const troubles = [
@@ -37,7 +37,7 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     troubles.push(
       warning(
         `the agent has version ${status.version}, and this program is ${version}`,
-        'restart the agent, or use the program of its version',
+        'restart the agent, or use a hedgerow command of the same version',
       ),
     );
   }
@@ -61,12 +61,14 @@ function aboutDirectory(
   maker: string,
 ): readonly Finding[] {
   if (trouble !== undefined) return [problem(trouble)];
-  if (!isThere) return [skipped(`there is no ${what} ${path} yet: ${maker} will make it`)];
+  if (!isThere) return [skipped(`the ${what} ${path} does not exist yet: ${maker} will create it`)];
   const { freeBytes = leastBytes, freeFiles = leastFiles } = disk ?? {};
   if (freeBytes >= leastBytes && freeFiles >= leastFiles) return [fine(`${what} ${path}`)];
   const left = freeFiles < leastFiles ? `${freeFiles} files` : `${freeBytes >> 20} MiB`;
   const finding = freeBytes === 0 || freeFiles === 0 ? problem : warning;
-  return [finding(`the ${what} ${path} has room for ${left} more`, 'make room on its file system')];
+  return [
+    finding(`the ${what} ${path} has room for ${left} more`, 'free space on its file system'),
+  ];
 }
 
 /** Is the agent's port its own? */
@@ -75,11 +77,14 @@ export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
     if (agent.status !== undefined) {
       return answers
         ? fine(`the agent listens on ${address}`)
-        : problem(`nothing answers on ${address}, where the agent should listen`, 'restart it');
+        : problem(
+            `nothing answers on ${address}, where the agent should listen`,
+            'restart the agent',
+          );
     }
     if (!answers) return fine(`${address} is free for the agent`);
     const todo =
-      'stop the program that has it (ss -ltnp shows which), or choose another with --listen';
+      'stop the program that uses it (ss -ltnp shows which), or choose another with --listen';
     return problem(`${address} is in use, and no agent answers in the run directory`, todo);
   });
 }
@@ -88,10 +93,10 @@ export function checkPorts({ ports, agent }: Facts): readonly Finding[] {
 export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
   const others = agent.nodes?.filter(({ state }) => state !== 'here') ?? [];
   if (agent.status === undefined && tries.length === 0) {
-    return [skipped('where other nodes are is known once the agent runs')];
+    return [skipped('skipped: the addresses of other nodes are known only while the agent runs')];
   }
   if (tries.length === 0) {
-    return [fine(others.length === 0 ? 'no other node is known' : 'all others are connected')];
+    return [fine(others.length === 0 ? 'no other node is known' : 'all other nodes are connected')];
   }
   return tries.map(({ name, address, problem: why }) => {
     const who = name === '' ? address : `${name} at ${address}`;
@@ -99,7 +104,7 @@ export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
       const isMeant = agent.status === undefined;
       return isMeant
         ? fine(`${who} answers`)
-        : warning(`${who} answers, and is not connected`, '"hedgerow status" says why');
+        : warning(`${who} answers, but is not connected`, 'run "hedgerow status" for the reason');
     }
     const todo =
       'start the agent there, or open its TCP port in the firewalls between the two hosts';
@@ -110,7 +115,7 @@ export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
 /** Do the clocks agree? Tokens run out by them. */
 export function checkClocks({ agent }: Facts): readonly Finding[] {
   const heard = agent.nodes?.filter(({ state, told }) => state !== 'here' && told) ?? [];
-  if (heard.length === 0) return [skipped('no other node tells its clock')];
+  if (heard.length === 0) return [skipped('no other node has reported its time')];
   const wrong = heard.filter(({ told }) => Math.abs(told?.clockAheadMs ?? 0) > mostSkewMs);
   if (wrong.length === 0)
     return [fine(`the clock agrees with that of ${plural(heard.length, 'other node')}`)];
@@ -119,8 +124,11 @@ export function checkClocks({ agent }: Facts): readonly Finding[] {
     return `${name} is ${timeText(Math.abs(ahead))} ${ahead > 0 ? 'ahead' : 'behind'}`;
   });
   const isOurs = wrong.length > heard.length / 2;
-  const todo = `set the clock ${isOurs ? 'of this host' : 'there'}, and keep it right with chrony or systemd-timesyncd`;
+  const todo = `set the clock ${isOurs ? 'of this host' : 'there'}, and keep it synchronized with chrony or systemd-timesyncd`;
   return [
-    warning(`join tokens may be refused, or taken after they ended: ${names.join(', ')}`, todo),
+    warning(
+      `join tokens may be rejected, or accepted after they expire: ${names.join(', ')}`,
+      todo,
+    ),
   ];
 }

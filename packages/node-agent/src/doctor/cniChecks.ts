@@ -8,18 +8,22 @@ export function checkPlugin({ cni, version }: Facts): readonly Finding[] {
     const where = cni.binDirs.join(', ');
     return [
       problem(
-        `there is no plugin hedgerow-ipam in ${where}`,
-        'put it there with "hedgerow install --bin-dir DIRECTORY", or name its directory with --bin-dir',
+        `the plugin hedgerow-ipam was not found in ${where}`,
+        'install it with "hedgerow install --bin-dir DIRECTORY", or specify its directory with --bin-dir',
       ),
     ];
   }
   return cni.plugins.map((plugin) => {
     const { path, problem: why, version: its = '' } = plugin;
-    if (why !== undefined) return problem(`${path} does not run: ${why}`, 'install it again');
+    if (why !== undefined)
+      return problem(
+        `${path} does not run: ${why}`,
+        'reinstall it with "hedgerow install --bin-dir DIRECTORY"',
+      );
     if (its === version) return fine(`${path}, version ${its}`);
     return warning(
       `${path} has version ${its}, and this program is ${version}`,
-      'install it again',
+      'reinstall it with "hedgerow install --bin-dir DIRECTORY"',
     );
   });
 }
@@ -30,8 +34,8 @@ export function checkNetworks({ cni, config, pools }: Facts): readonly Finding[]
     const where = cni.confDirs.join(', ');
     return [
       warning(
-        `no network in ${where} takes its addresses from hedgerow-ipam`,
-        'write one as docs/how-to/cni-runtimes.md shows, or name its directory with --conf-dir',
+        `no network in ${where} uses hedgerow-ipam`,
+        'write one as docs/how-to/cni-runtimes.md shows, or specify its directory with --conf-dir',
       ),
     ];
   }
@@ -39,18 +43,21 @@ export function checkNetworks({ cni, config, pools }: Facts): readonly Finding[]
     if (why !== undefined) return problem(`${file} cannot be read: ${why}`);
     if (missing.length > 0) {
       const todo = 'install the standard plugins there (Debian: containernetworking-plugins)';
-      return problem(`${file} needs plugins that are not there: ${missing.join(', ')}`, todo);
+      return problem(`${file} needs plugins that are not installed: ${missing.join(', ')}`, todo);
     }
     if (runDir !== undefined && runDir !== config.run) {
       const todo = `write "runDir": "${config.run}" into its "ipam", or start the agent with --run ${runDir}`;
-      return problem(`${file} looks for the agent in ${runDir}, and it is in ${config.run}`, todo);
+      return problem(
+        `${file} uses the run directory ${runDir}, but the agent uses ${config.run}`,
+        todo,
+      );
     }
     const unknown = wanted.filter((name) => !pools.some((pool) => pool.name === name));
     if (pools.length > 0 && unknown.length > 0) {
       const known = pools.map(({ name }) => name).join(', ');
       return problem(
-        `${file} names pools that are not there: ${unknown.join(', ')}`,
-        `there are: ${known}`,
+        `${file} refers to unknown pools: ${unknown.join(', ')}`,
+        `use one of: ${known}`,
       );
     }
     return refusal === undefined ? fine(file) : problem(`${file}: ${refusal}`);

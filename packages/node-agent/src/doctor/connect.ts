@@ -7,7 +7,7 @@ const words: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'nothing listens there',
   EHOSTUNREACH: 'no host answers there',
   ENETUNREACH: 'there is no route to it',
-  ENOTFOUND: 'there is no such name',
+  ENOTFOUND: 'the host name does not resolve',
 };
 
 /** Where a multiaddr of an agent leads; undefined for one without a port. Whoever listens anywhere listens on loopback. */
@@ -29,7 +29,7 @@ export function tryConnect(host: string, port: number): Promise<string | undefin
       resolve(problem);
     };
     socket.once('connect', () => end(undefined));
-    socket.once('timeout', () => end('no answer, as when a firewall drops the port'));
+    socket.once('timeout', () => end('no answer; a firewall may be dropping the port'));
     socket.once('error', ({ code = '', message }: NodeJS.ErrnoException) =>
       end(words[code] ?? message),
     );

@@ -77,7 +77,7 @@ const withNetwork = (change: Partial<NetworkFacts>) =>
 
 /** The check, what is different on the host, and what is said of it. */
 const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
-  ['agent', { agent: down }, /^problem No agent runs here\. Containers still start/],
+  ['agent', { agent: down }, /^problem No agent runs here\. Containers can still start/],
   [
     'agent',
     { agent: { status: { ...status, alarms: [{ code: 'clone', message: 'a copy runs' }] } } },
@@ -89,12 +89,12 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'directories',
     { run: { isThere: false } },
-    /^skipped there is no run directory \/run\/hedgerow/,
+    /^skipped the run directory \/run\/hedgerow does not exist/,
   ],
   [
     'directories',
     { state: { isThere: true, disk: { freeBytes: 1 << 20, freeFiles: 10 ** 6 } } },
-    /^warning .* has room for 1 MiB more .*do: make room/,
+    /^warning .* has room for 1 MiB more .*do: free space/,
   ],
   [
     'directories',
@@ -111,7 +111,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'nodes',
     { tries: [{ name: 'cedar', address: 'x' }] },
-    /^warning .*answers, and is not connected/,
+    /^warning .*answers, but is not connected/,
   ],
   ['nodes', { agent: down }, /^skipped/],
   [
@@ -147,7 +147,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'routes',
     { agent: { status: { ...status, routes: 'none' }, nodes }, routes: { count: 0 } },
-    /^warning nothing here leads .*--routes host-gw/,
+    /^warning this host has no routes .*--routes host-gw/,
   ],
   [
     'bridges',
@@ -163,9 +163,9 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'bridges',
     { ...withCni({ networks: [{ ...bridged, pools: ['six'] }] }), pools: [pool, six] },
-    /^warning .*IPv6 has no proxy_arp .*do: use the plugin ptp/,
+    /^warning .*IPv6 has no proxy_arp .*do: use the ptp plugin/,
   ],
-  ['plugin', withCni({ plugins: [] }), /^problem there is no plugin .*\/opt\/cni\/bin/],
+  ['plugin', withCni({ plugins: [] }), /^problem the plugin .* not found in .*\/opt\/cni\/bin/],
   [
     'plugin',
     withCni({ plugins: [{ path: '/p', problem: 'EACCES' }] }),
@@ -185,13 +185,13 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
   [
     'networks',
     withNetwork({ missing: ['ptp'] }),
-    /^problem .*not there: ptp .*containernetworking/,
+    /^problem .*not installed: ptp .*containernetworking/,
   ],
-  ['networks', withNetwork({ runDir: '/run/x' }), /^problem .*looks for the agent in \/run\/x/],
+  ['networks', withNetwork({ runDir: '/run/x' }), /^problem .*uses the run directory \/run\/x/],
   [
     'networks',
     withNetwork({ pools: ['lan'] }),
-    /^problem .*names pools .*: lan .*do: there are: default/,
+    /^problem .*unknown pools: lan .*do: use one of: default/,
   ],
   ['networks', withNetwork({ refusal: 'a key is wrong' }), /^problem .*conflist: a key is wrong/],
 ];
@@ -229,5 +229,5 @@ test('a diagnosis begins with what is wrong', () => {
     /^2 problems, 1 warning\n {2}PROBLEM {2}agent .*\n.*PROBLEM {2}port .*\n +do: /,
   );
   expect(text).toMatch(/\n {2}ok +networks {5}\/etc\/cni\/net\.d\/10-pods\.conflist$/);
-  expect(doctorText(diagnose(well), { colour: false })).toMatch(/^nothing is wrong here\n/);
+  expect(doctorText(diagnose(well), { colour: false })).toMatch(/^no problems found\n/);
 });

@@ -25,5 +25,5 @@ export function doctorText(
     ...(problems > 0 ? [plural(problems, 'problem')] : []),
     ...(warnings > 0 ? [plural(warnings, 'warning')] : []),
   ];
-  return [found.length === 0 ? 'nothing is wrong here' : found.join(', '), ...lines].join('\n');
+  return [found.length === 0 ? 'no problems found' : found.join(', '), ...lines].join('\n');
 }

@@ -48,7 +48,12 @@ test('networks of ours are found among those of others, and asked by the plugin 
   expect(networks).toEqual([
     { file: file('10-a.conflist'), pools: ['lan'], missing: ['portmap'], bridge: 'cni0', refusal },
     { file: file('30-c.conf'), pools: ['default'], missing: [], bridge: 'br1', refusal },
-    { file: file('40-d.conf'), pools: [], missing: [], problem: 'it is no network configuration' },
+    {
+      file: file('40-d.conf'),
+      pools: [],
+      missing: [],
+      problem: 'it is not a network configuration',
+    },
   ]);
 });
 

@@ -51,7 +51,7 @@ async function aboutPlugin(path: string): Promise<PluginFacts> {
   const version = / v(\S+)/.exec(stderr)?.[1];
   if (problem !== undefined) return { path, problem };
   return version === undefined
-    ? { path, problem: 'it does not say what it is' }
+    ? { path, problem: 'it does not report its version' }
     : { path, version };
 }
 
@@ -93,7 +93,7 @@ async function aboutNetwork(
     };
   } catch (error) {
     const isShape = error instanceof z.ZodError;
-    const problem = isShape ? 'it is no network configuration' : (error as Error).message;
+    const problem = isShape ? 'it is not a network configuration' : (error as Error).message;
     return { ...nothing, problem };
   }
 }

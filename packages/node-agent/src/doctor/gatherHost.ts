@@ -10,6 +10,7 @@ import {
   tryWriting,
   unwritableText,
 } from '@hedgerow/core/claims';
+import type { FencedPool } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
 import {
   hostRoutes,
@@ -53,23 +54,24 @@ export function runProblem(run: string): string | undefined {
 }
 
 /** The pools that the agent wrote down on this boot; they stay while it is down. */
-export function poolsIn(run: string): readonly Pool[] {
+export function poolsIn(run: string): readonly FencedPool[] {
   const place = runPlace(run, readBootId());
   const names = place === undefined ? 'ENOENT' : listPools(nodeFiles, place);
   if (place === undefined || typeof names === 'string') return [];
   return names.flatMap((name) => {
     const read = nodeFiles.readText(poolFilePath(place, name), maxPoolFileBytes);
     if (typeof read === 'string' || !parsePoolFile(read.text).ok) return [];
-    return [JSON.parse(read.text) as Pool];
+    return [JSON.parse(read.text) as FencedPool];
   });
 }
 
 /** Where pools meet networks of this host; nothing where nobody can tell. */
-export async function overlapsOf(pools: readonly Pool[]): Promise<readonly string[]> {
+export async function overlapsOf(pools: readonly FencedPool[]): Promise<readonly string[]> {
   try {
     const near = await neighbourhood();
     const networks = near.networks.filter((one) => !pools.some((pool) => isPodBridge(one, pool)));
-    const overlaps = overlapWarnings(pools, { ...near, networks }, await hostRoutes());
+    const migrating = pools.flatMap(({ name, fenced }) => (fenced === undefined ? [] : [name]));
+    const overlaps = overlapWarnings(pools, { ...near, networks }, await hostRoutes(), migrating);
     // Which routes are of others is known with the pools.
     return pools.length === 0 ? overlaps : [...overlaps, ...(await strayWarnings(pools))];
   } catch {

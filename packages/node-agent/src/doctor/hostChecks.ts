@@ -24,8 +24,9 @@ function familyOf({ prefix }: { readonly prefix: string }): 4 | 6 {
 /** Are the addresses of a pool somebody else's here? */
 export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
   if (overlaps.length > 0) return overlaps.map((text) => warning(text));
-  if (pools.length === 0) return [skipped('pools are known once the agent has run on this boot')];
-  return [fine('no pool meets another network of this host')];
+  if (pools.length === 0)
+    return [skipped('skipped: the agent has not run since boot, so the pools are unknown')];
+  return [fine('no pool overlaps another network of this host')];
 }
 
 /** Does this host forward packets of the pools' families? */
@@ -36,9 +37,9 @@ export function checkForwarding({ pools, switches }: Facts): readonly Finding[] 
   return [...families].sort().map((family) => {
     const name = forwardingSwitches[family];
     if (switches[name] !== '0') return fine(`${name} is on`);
-    const todo = `sysctl -w ${name}=1, and for good: echo ${name}=1 >>/etc/sysctl.d/90-hedgerow.conf`;
+    const todo = `sysctl -w ${name}=1, and to make it permanent: echo ${name}=1 >>/etc/sysctl.d/90-hedgerow.conf`;
     return problem(
-      `this host does not forward IPv${family}: its containers reach nobody outside`,
+      `this host does not forward IPv${family}: its containers cannot reach other hosts`,
       todo,
     );
   });
@@ -54,10 +55,11 @@ export function checkRoutes({ agent, config, routes }: Facts): readonly Finding[
   if (mode === 'host-gw' || routes.count > 0) {
     return [fine(`containers of other nodes are reached by ${plural(routes.count, 'route')}`)];
   }
-  if (others === undefined) return [skipped('what other nodes have is known once the agent runs')];
+  if (others === undefined)
+    return [skipped('skipped: the space of other nodes is known only while the agent runs')];
   if (others.length === 0) return [fine('no other node has containers')];
   const todo = 'start the agents with --routes host-gw, unless your own network routes the pools';
-  return [warning('nothing here leads to the containers of other nodes', todo)];
+  return [warning('this host has no routes to the containers of other nodes', todo)];
 }
 
 /** On a bridge containers take those of other nodes for neighbours: somebody must answer for them. */
@@ -71,23 +73,23 @@ export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[
     const six = shared.filter((pool) => familyOf(pool) === 6);
     const findings = six.map(({ name }) =>
       warning(
-        `containers on ${bridge} cannot reach those of other nodes by pool ${name}: IPv6 has no proxy_arp`,
-        'use the plugin ptp for it',
+        `containers on ${bridge} cannot reach those of other nodes in pool ${name}: IPv6 has no proxy_arp`,
+        'use the ptp plugin for this network',
       ),
     );
     if (six.length === shared.length) return findings;
     const isSlow = !['0', ''].includes(switches[delay] ?? '');
     if (switches[arp] === '') {
-      return [...findings, skipped(`the bridge ${bridge} comes with its first container`)];
+      return [...findings, skipped(`the bridge ${bridge} is created with its first container`)];
     }
     if (switches[arp] === '0') {
-      const message = `containers on ${bridge} do not reach those of other nodes`;
+      const message = `containers on ${bridge} cannot reach those of other nodes`;
       return [...findings, problem(message, `sysctl -w ${arp}=1${isSlow ? ` ${delay}=0` : ''}`)];
     }
     if (isSlow) {
       const message = `the first packet from ${bridge} to each container of another node waits up to 0.8 s`;
       return [...findings, warning(message, `sysctl -w ${delay}=0`)];
     }
-    return [...findings, fine(`${bridge} answers for containers of other nodes`)];
+    return [...findings, fine(`${bridge} answers ARP for containers of other nodes`)];
   });
 }

@@ -64,11 +64,14 @@ function memberNews(before: Status, after: Status): readonly News[] {
   const revoked = after.peers.filter(({ member, revoked }) => revoked && !wasRevoked.has(member));
   return [
     ...revoked.map(({ member, name }) =>
-      memberEntry(member, `${name || shortId(member)} was taken out: power it off, then forget it`),
+      memberEntry(
+        member,
+        `${name || shortId(member)} was revoked: power it off, then run "hedgerow forget"`,
+      ),
     ),
     ...joined.map(([member, name]) => memberEntry(member, `${name || shortId(member)} joined`)),
     ...gone.map(([member, name]) =>
-      memberEntry(member, `${name || shortId(member)} is a member no more`),
+      memberEntry(member, `${name || shortId(member)} is no longer a member`),
     ),
   ];
 }
@@ -91,15 +94,16 @@ function guardianNews(before: Status | undefined, { guardians }: Status): readon
     return [];
   const names = guardians.connections.map(({ member, name }) => name || shortId(member));
   const who = names.length === 0 ? 'this node itself' : names.join(', ');
-  return [{ level: 'info', code: 'guardians', message: `this node's register is kept by ${who}` }];
+  return [{ level: 'info', code: 'guardians', message: `guardians of this node: ${who}` }];
 }
 
 /** News of a record: who has which space now. Undefined where nothing changed hands. */
 export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News | undefined {
   const { pool, prefix, owner, kind } = body;
   if (kind !== 'grant' && kind !== 'reclaim') return undefined;
-  const from = writer === owner ? 'of a member that ended' : `from ${nameOf(writer)}`;
-  const message = `${nameOf(owner)} has ${prefix} of ${pool} now, ${from}`;
+  const from =
+    writer === owner ? 'from a member that left or was forgotten' : `from ${nameOf(writer)}`;
+  const message = `${nameOf(owner)} now owns ${prefix} of ${pool}, ${from}`;
   return { level: 'info', code: 'space', message, member: owner, pool, prefix };
 }
 
@@ -109,6 +113,11 @@ export function poolNews(pool: Pool): News {
   const said = poolProperties.flatMap(({ key, field, format }) =>
     pool[field] === undefined ? [] : format(pool[field]).map((text) => `${key}=${text}`),
   );
-  const now = said.join(' ') || 'all as by default';
-  return { level: 'info', code: 'pool', message: `pool ${name} has now: ${now}`, pool: name };
+  const now = said.join(' ') || 'all defaults';
+  return {
+    level: 'info',
+    code: 'pool',
+    message: `properties of pool ${name} changed: ${now}`,
+    pool: name,
+  };
 }

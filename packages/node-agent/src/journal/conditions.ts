@@ -27,7 +27,7 @@ export function conditionsOf(status: Status): ReadonlyMap<string, Condition> {
     const about = { ...referenceOf(alarm), ...(records === undefined ? {} : { records }) };
     found.set(`alarm ${identityOf(alarm)}`, {
       begins: { level: 'error', code: 'alarm', message: `${code}: ${message}`, ...about },
-      ends: `the alarm is over: ${code}`,
+      ends: `alarm cleared: ${code}`,
       patienceMs: 0,
     });
   }

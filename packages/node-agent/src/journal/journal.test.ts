@@ -123,8 +123,8 @@ describe('changes are told', () => {
       'info block: opened 10.0.0.64/26 of default',
       'info block: closed 10.0.0.0/26 of default',
       'info member: cedar joined',
-      'info member: birch is a member no more',
-      "info guardians: this node's register is kept by birch",
+      'info member: birch is no longer a member',
+      'info guardians: guardians of this node: birch',
     ]);
   });
 
@@ -144,7 +144,7 @@ describe('changes are told', () => {
     }
     expect(lines).toEqual([
       'info member: cedar joined',
-      'info space: cedar has 10.0.1.0/24 of default now, from birch',
+      'info space: cedar now owns 10.0.1.0/24 of default, from birch',
       'info member: 12D3d joined',
     ]);
   });
@@ -158,7 +158,7 @@ describe('changes are told', () => {
     }));
     journal.look({ ...calm, peers: [birch, ...peers] }, 1);
     expect(lines).toHaveLength(30);
-    expect(lines.at(-1)).toMatch(/left out for a minute/);
+    expect(lines.at(-1)).toMatch(/suppressed for a minute/);
     const all = journal.after(0);
     expect(all.map(({ number }) => number)).toEqual(all.map((_, at) => at + 1));
     expect(journal.after(all.length - 2)).toEqual(all.slice(-2));
@@ -171,8 +171,8 @@ test('a pool that an authority changed is told with all that it says now', () =>
   const exclude = ['192.0.2.0/28', '192.0.2.77/32'];
   journal.pools([lan, { ...lan, gateway: 'none', exclude, routes: 'none', restMs: 0, quota: 50 }]);
   expect(lines).toEqual([
-    'info pool: pool lan has now: all as by default',
-    'info pool: pool lan has now: gateway=none exclude=192.0.2.0/28 exclude=192.0.2.77/32 routes=none rest=0s quota=50%',
+    'info pool: properties of pool lan changed: all defaults',
+    'info pool: properties of pool lan changed: gateway=none exclude=192.0.2.0/28 exclude=192.0.2.77/32 routes=none rest=0s quota=50%',
   ]);
 });
 
@@ -184,5 +184,5 @@ test('a look at some peers leaves the others as they were', () => {
   expect(lines).toEqual(['info member: cedar joined']);
   journal.look({ ...calm, peers: [] }, 3000, new Set([cedar.member]));
   journal.look(calm, 4000);
-  expect(lines.slice(1)).toEqual(['info member: cedar is a member no more']);
+  expect(lines.slice(1)).toEqual(['info member: cedar is no longer a member']);
 });

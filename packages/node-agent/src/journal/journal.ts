@@ -110,6 +110,6 @@ export class Journal {
     if (code === 'alarm') return '';
     const { consumedPoints } = this.#pace.penalty(code);
     if (consumedPoints > maxOfCode) return undefined;
-    return consumedPoints < maxOfCode ? '' : '. More of this kind are left out for a minute.';
+    return consumedPoints < maxOfCode ? '' : '. Similar events are suppressed for a minute.';
   }
 }

@@ -37,16 +37,16 @@ interface Use {
 const ofNode: Use = {
   missing: '',
   malformed:
-    'Without its key this node cannot act as the member it was: restore the file, or move the state directory away and join anew.',
-  seen: 'others may have read it, and could act as this node. If nobody did, repair it with:',
+    'Without its key this node cannot act as the same member: restore the file, or move the state directory away and join again.',
+  seen: 'other users may have read it, and could impersonate this node. If none did, repair it with:',
 };
 
 const ofAuthority: Use = {
   missing:
-    ' "hedgerow init" wrote the authority key on the first node, as authority.key in its state directory: name the file ' +
-    'where it is kept with `authorityKey`.',
-  malformed: 'Name the file that "hedgerow init" wrote, or a copy of it, with `authorityKey`.',
-  seen: 'others may have read it, and could say who is a member of this cluster. If nobody did, repair it with:',
+    ' "hedgerow init" wrote the authority key to authority.key in the state directory of the first ' +
+    'node: specify its current path with `authorityKey`.',
+  malformed: 'Specify the file that "hedgerow init" wrote, or a copy of it, with `authorityKey`.',
+  seen: 'other users may have read it, and could admit or revoke members of this cluster. If none did, repair it with:',
 };
 
 /** An Ed25519 key takes 68 bytes; more than this is some other file. */
@@ -91,7 +91,7 @@ function writeNew(path: string, bytes: Uint8Array): Result<void> {
     return ok(undefined);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') {
-      return refuse('key-exists', `There is a key at ${path} already. It is never overwritten.`);
+      return refuse('key-exists', `A key already exists at ${path}. It is never overwritten.`);
     }
     return refuse('key-io', `The key could not be written to ${path}: ${fileErrorText(error)}.`);
   }
@@ -120,7 +120,7 @@ function load(path: string, use: Use, passphrase?: string): Result<AgentKey, Ref
     if (key !== undefined) return ok(key);
     return refuse(
       'key-malformed',
-      `${path} is not an Ed25519 private key as libp2p writes it. ${use.malformed}`,
+      `${path} is not an Ed25519 private key in libp2p format. ${use.malformed}`,
     );
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT')
@@ -137,7 +137,7 @@ function openSealed(
   if (passphrase === undefined) {
     return refuse(
       'key-sealed',
-      `The key ${path} is closed by a passphrase: give it with \`passphrase\`.`,
+      `The key ${path} is encrypted: supply its passphrase with \`passphrase\`.`,
     );
   }
   const bytes = unseal(sealed, passphrase);
@@ -145,7 +145,7 @@ function openSealed(
   if (key !== undefined) return ok(key);
   return refuse(
     'key-passphrase',
-    `This passphrase does not open ${path}, or the file was changed. Nothing was done.`,
+    `The passphrase for ${path} is wrong, or the file is corrupt. Nothing was changed.`,
   );
 }
 
@@ -154,15 +154,15 @@ function checkKeyFile(path: string, use: Use): ReturnType<typeof refuse<KeyFault
   if (!stat.isFile() || stat.size > maxKeyBytes) {
     return refuse(
       'key-malformed',
-      `${path} is not a key file: it is no regular file, or too large.`,
+      `${path} is not a key file: it is not a regular file, or is too large.`,
     );
   }
   const user = geteuid?.();
   if (user !== undefined && stat.uid !== user) {
     return refuse(
       'key-owner',
-      `The key ${path} belongs to user ${stat.uid}, and this process runs as user ${user}. ` +
-        `Run it as the owner, or hand the file over: chown ${user} ${path}`,
+      `The key ${path} belongs to user ${stat.uid}, and this process runs as user ${user}. Run it as the owner, or ` +
+        `change the owner: chown ${user} ${path}`,
     );
   }
   if ((stat.mode & 0o077) !== 0) {

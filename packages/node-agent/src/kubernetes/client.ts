@@ -56,7 +56,7 @@ export function openKubernetes(
   } catch (error) {
     return refuse(
       'no-pod',
-      `This command is for a pod with a service account, as deploy/kubernetes starts it: ${fileErrorText(error)}.`,
+      `This command must run in a pod with a service account, as in deploy/kubernetes: ${fileErrorText(error)}.`,
     );
   }
 }
@@ -77,7 +77,12 @@ function ask<T>(
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   return new Promise((resolve) => {
     const down = (error: Error): void =>
-      resolve(refuse('kubernetes-down', `The API of Kubernetes at ${host}: ${error.message}.`));
+      resolve(
+        refuse(
+          'kubernetes-down',
+          `Request to the Kubernetes API at ${host} failed: ${error.message}.`,
+        ),
+      );
     const options = { host, port, ca, method, path, headers, timeout: timeoutMs, agent: false };
     const call = request(options, (response) => {
       let text = '';
@@ -103,7 +108,12 @@ function watch<T>(
   const headers = { authorization: `Bearer ${token}` };
   return new Promise((resolve) => {
     const down = (error: Error): void =>
-      resolve(refuse('kubernetes-down', `The API of Kubernetes at ${host}: ${error.message}.`));
+      resolve(
+        refuse(
+          'kubernetes-down',
+          `Request to the Kubernetes API at ${host} failed: ${error.message}.`,
+        ),
+      );
     const call = request({ host, port, ca, path, headers, signal, agent: false }, (response) => {
       const status = response.statusCode ?? 0;
       const lines = createInterface(response);
@@ -129,6 +139,6 @@ function readAnswer<T>(status: number, text: string, path: string): Result<T> {
     const code = status === 404 ? 'not-found' : status === 409 ? 'conflict' : 'kubernetes';
     return refuse(code, `Kubernetes refused (${status}): ${answer.message ?? path}.`);
   } catch {
-    return refuse('kubernetes', `Kubernetes answered ${path} with no JSON (HTTP ${status}).`);
+    return refuse('kubernetes', `The Kubernetes response to ${path} is not JSON (HTTP ${status}).`);
   }
 }

@@ -12,7 +12,7 @@ import { machineNamespaces, namespaceOf, namespacesOfProcesses } from './namespa
 /** Canonical texts, and a path of each namespace; '' where only its processes keep it. Code: `blind`. */
 export async function addressesHere(): Promise<Result<ReadonlyMap<string, string>>> {
   const used = await machineNamespaces.inUse();
-  if ('problem' in used) return refuse('blind', `Not all containers can be seen: ${used.problem}.`);
+  if ('problem' in used) return refuse('blind', `Cannot inspect all containers: ${used.problem}.`);
   try {
     const { members, own } = await namespacesOfProcesses();
     const paths = pathsOf(readFileSync('/proc/self/mountinfo', 'utf8'));
@@ -28,7 +28,7 @@ export async function addressesHere(): Promise<Result<ReadonlyMap<string, string
     }
     return ok(found);
   } catch (error) {
-    return refuse('blind', `Not all containers can be seen: ${(error as Error).message}.`);
+    return refuse('blind', `Cannot inspect all containers: ${(error as Error).message}.`);
   }
 }
 

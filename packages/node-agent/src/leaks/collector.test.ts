@@ -30,7 +30,9 @@ describe('an attachment whose namespace is gone', () => {
   test('is freed at the second look, with all that belongs to it', async () => {
     expect(await looks(3)).toEqual([]);
     machine.names.delete(path);
-    expect(await looks(1)).toEqual([expect.stringMatching(/^waiting: .*is gone; it is freed if/)]);
+    expect(await looks(1)).toEqual([
+      expect.stringMatching(/^waiting: .*is gone; it will be released/),
+    ]);
     expect(machine.held()).toHaveLength(1);
     machine.pass(minuteMs);
     expect(await collector.look(false)).toEqual([
@@ -128,7 +130,7 @@ describe('an attachment is kept', () => {
   });
   test('when only a plain file was ever seen', async () => {
     machine.names.set(path, '');
-    await expectKept(/^kept: .*no namespace can be seen behind it/);
+    await expectKept(/^kept: .*no namespace is visible/);
     machine.names.delete(path);
     await expectKept(/^kept: .*never seen here/);
   });
@@ -148,13 +150,13 @@ describe('an attachment is kept', () => {
     await looks(1);
     machine.names.clear();
     machine.directories.set('/run/netns', '7:1');
-    await expectKept(/^kept: .*not the directory any more/);
+    await expectKept(/^kept: .*no longer the directory/);
   });
   test('while a process is in its namespace, also when all names are gone at once', async () => {
     machine.used.add(inode);
     await looks(1);
     machine.names.clear();
-    await expectKept(/^(waiting|kept: .*something still uses)/);
+    await expectKept(/^(waiting|kept: .*still in use)/);
     machine.used.clear();
     expect((await looks(1))[0]).toMatch(/^freed/);
   });
@@ -165,7 +167,7 @@ describe('an attachment is kept', () => {
     machine.directories.set('/run', '0:2');
     for (const container of ['c2', 'c3', 'c4']) {
       machine.add(container, '/run/other');
-      expect((await looks(1)).at(-1)).toMatch(/^(waiting|kept: .*something still uses)/);
+      expect((await looks(1)).at(-1)).toMatch(/^(waiting|kept: .*still in use)/);
       machine.del(container);
     }
     expect(machine.held()).toEqual(['10.1.0.16']);
@@ -181,7 +183,7 @@ describe('an attachment is kept', () => {
     machine.names.clear();
     await looks(1);
     machine.beforeLastLook = () => machine.open(path);
-    expect(await looks(1)).toEqual([`kept: ${path} came back`]);
+    expect(await looks(1)).toEqual([`kept: ${path} exists again`]);
     expect(machine.held()).toEqual(['10.1.0.16']);
     expect(machine.add('c1', path)).toBe('held');
   });
@@ -223,11 +225,11 @@ describe('an attachment is kept', () => {
     expect((await looks(1))[0]).toMatch(/^freed/);
   });
   test.each([
-    ['', /named no namespace/],
-    ['netns/a', /no plain absolute path/],
-    ['/run/netns/../netns/a', /no plain absolute path/],
-    ['/run/netns/', /no plain absolute path/],
-    ['/proc/4711/ns/net', /names a process/],
+    ['', /specified no namespace/],
+    ['netns/a', /not a plain absolute path/],
+    ['/run/netns/../netns/a', /not a plain absolute path/],
+    ['/run/netns/', /not a plain absolute path/],
+    ['/proc/4711/ns/net', /refers to a process/],
   ])('when its namespace is called "%s"', async (netns, reason) => {
     machine = new TestMachine();
     collector = machine.collector();

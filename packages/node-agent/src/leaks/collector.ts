@@ -139,7 +139,7 @@ class Collector {
       await new Promise((turn) => setImmediate(turn));
       const leftMs = this.#absenceOf(named).sinceMs + apartMs - this.#options.nowMs();
       const isReplaced = replaced.has(named);
-      const why = `${named.netns} is ${isReplaced ? 'another namespace now' : 'gone'}`;
+      const why = `${named.netns} is ${isReplaced ? 'now a different namespace' : 'gone'}`;
       if (leftMs > 0) tell(named, 'waiting', `${why}; ${secondLook(leftMs)}`);
       else reports.push(await this.#freeUnused({ named, why, isReplaced }, now));
     }
@@ -204,7 +204,7 @@ class Collector {
     );
     const isEnded = isOver || isSucceeded;
     if (!isEnded && 'problem' in used) return tell('kept', used.problem);
-    if (!isEnded) return tell('kept', `${why}, but something still uses its namespace`);
+    if (!isEnded) return tell('kept', `${why}, but its namespace is still in use`);
     const report = tell(isDry ? 'due' : 'freed', why);
     const isUnseen = isReplaced || this.#sights.get(named.claim)?.isDoubtful === true;
     const problem = isUnseen ? await living(report.address) : undefined;
@@ -221,10 +221,10 @@ class Collector {
     const record = typeof read === 'string' ? undefined : parseRecord(read.target);
     if (record === undefined) return 'it was deleted meanwhile';
     const held = setAside(files, place, claim, record);
-    if (typeof held === 'string') return `the run directory did not work (${held})`;
+    if (typeof held === 'string') return `cannot access the run directory (${held})`;
     if (!isReplaced && !namespaces.isAbsent(netns)) {
       if (held !== undefined) putBack(files, place, held);
-      return `${netns} came back`;
+      return `${netns} exists again`;
     }
     const error =
       held === undefined
@@ -232,10 +232,10 @@ class Collector {
         : freeAside(files, place, attachment, held);
     if (error === undefined) return undefined;
     if (held !== undefined) putBack(files, place, held);
-    return `the run directory did not work (${error}): ${attachmentPath(place, attachment)}`;
+    return `cannot access the run directory (${error}): ${attachmentPath(place, attachment)}`;
   }
 }
 
 function secondLook(leftMs: number): string {
-  return `it is freed if that is still so in ${Math.ceil(leftMs / 1000)} s`;
+  return `it will be released in ${Math.ceil(leftMs / 1000)} s if nothing changes`;
 }

@@ -34,7 +34,10 @@ export function judge(look: Look, netns: string, sight: Sight | undefined): Verd
   if (directory.names.has(posix.basename(netns)))
     return judgePresent(look, netns, directory, sight);
   if (sight === undefined) {
-    return { kind: 'unknown', reason: `${netns} was never seen here; it may be elsewhere` };
+    return {
+      kind: 'unknown',
+      reason: `${netns} was never seen here; it may be in another mount namespace`,
+    };
   }
   return sight.directory === directory.id ? { kind: 'gone' } : otherDirectory(path);
 }
@@ -47,25 +50,28 @@ function judgePresent(
 ): Verdict {
   const inode = namespaces.inodeAt(netns);
   if (inode === undefined)
-    return { kind: 'unknown', reason: `${netns} is there, but no namespace can be seen behind it` };
+    return { kind: 'unknown', reason: `${netns} exists, but no namespace is visible at that path` };
   if (sight === undefined || sight.inode === inode)
     return { kind: 'present', sight: { directory: id, inode, isDoubtful: false } };
   return sight.directory === id ? { kind: 'replaced' } : otherDirectory(posix.dirname(netns));
 }
 
 function otherDirectory(path: string): Verdict {
-  return { kind: 'unknown', reason: `${path} is not the directory any more that it was seen in` };
+  return {
+    kind: 'unknown',
+    reason: `${path} is no longer the directory in which the namespace was seen`,
+  };
 }
 
 /** Why the path of a namespace tells nothing about its end, or undefined. */
 function pathProblem(netns: string): string | undefined {
-  if (netns === '') return 'its caller named no namespace';
+  if (netns === '') return 'the caller specified no namespace';
   if (!netns.startsWith('/') || posix.normalize(netns) !== netns || netns.endsWith('/')) {
-    return `${netns} is no plain absolute path`;
+    return `${netns} is not a plain absolute path`;
   }
   // The process may end while others go on in its namespace, and its number is given again.
   if (netns.startsWith('/proc/'))
-    return `${netns} names a process, which may end before its namespace`;
+    return `${netns} refers to a process, which may exit while its namespace remains`;
   return undefined;
 }
 

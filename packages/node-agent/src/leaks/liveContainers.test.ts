@@ -81,7 +81,7 @@ class World {
     }
     const reports = await this.#look(3);
     for (const { reason } of reports)
-      expect(reason).toMatch(/never seen|still uses|any more|has its address/);
+      expect(reason).toMatch(/never seen|still in use|no longer|has its address/);
   }
 
   #move(which: number, { path, inode }: Container): void {

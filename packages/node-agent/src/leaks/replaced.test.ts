@@ -37,8 +37,8 @@ test('a name that leads to another namespace than it did frees the address of th
   await looks(1);
   const next = replace();
   expect(await looks(2)).toEqual([
-    expect.stringMatching(/^waiting: .*web is another namespace now; it is freed if/),
-    'freed: /run/netns/web is another namespace now',
+    expect.stringMatching(/^waiting: .*web is now a different namespace; it will be released/),
+    'freed: /run/netns/web is now a different namespace',
   ]);
   expect(machine.held()).toEqual([next]);
   expect(await looks(3)).toEqual(['', '', '']);
@@ -64,7 +64,7 @@ test('a container that lives on in its namespace without a name keeps its addres
   machine.used.add(inode);
   await looks(1);
   replace();
-  for (const told of (await looks(4)).slice(1)) expect(told).toMatch(/^kept: .*still uses/);
+  for (const told of (await looks(4)).slice(1)) expect(told).toMatch(/^kept: .*still in use/);
   expect(machine.held()).toContain('10.1.0.16');
 });
 

@@ -36,7 +36,7 @@ type Member = Pick<NodeExport, 'member' | 'name'>;
 export function divide(given: readonly NodeExport[], gone: readonly string[]): Result<Division> {
   const exports = given.toSorted((a, b) => (a.member < b.member ? -1 : 1));
   const [first] = exports;
-  if (first === undefined) return refuse('input', 'Name the export of each node.');
+  if (first === undefined) return refuse('input', 'Specify the export of each node.');
   const refused = checkSet(first, exports) ?? checkComplete(exports, gone) ?? checkBlocks(exports);
   if (refused !== undefined) return refused;
   const founders = exports.map(({ member, name }) => ({ member, name, prefixes: [] as Part[] }));
@@ -92,7 +92,10 @@ function checkSet(first: NodeExport, exports: readonly NodeExport[]): Result<nev
         `The exports of ${called(first)} and ${called(each)} are of two clusters. Import one cluster at a time.`,
       );
     if (each.member === exports[at - 1]?.member)
-      return unchanged('input', `Two exports are of ${called(each)}. Name one file for each node.`);
+      return unchanged(
+        'input',
+        `Two exports are of ${called(each)}. Specify one file for each node.`,
+      );
   }
   return undefined;
 }

@@ -44,7 +44,7 @@ export interface NodeExport {
   }[];
 }
 
-const cidr = z.string().refine((text) => parseCidr(text).ok, 'is no prefix');
+const cidr = z.string().refine((text) => parseCidr(text).ok, 'is not a prefix');
 
 /** The shape of a `Part`. */
 export const partShape: z.ZodType<Part> = z.object({ pool: z.string(), prefix: cidr });

@@ -54,7 +54,7 @@ export function readOldClaims(place: RunPlace, { stored, published }: OldState):
   if (owner !== stored.member) {
     const why =
       owner === undefined ? 'has no readable agent.json' : `belongs to the member ${owner}`;
-    return unusable(place, why, 'An agent of 623671a writes that file anew when it starts.');
+    return unusable(place, why, 'An agent of 623671a rewrites that file when it starts.');
   }
   const entries = [...listEntries(nodeFiles, place)].filter(({ claim }) => claim !== '');
   const blocks = entries.map(({ pool, block }) => ({ pool, prefix: formatPrefix(block) }));
@@ -68,7 +68,7 @@ export function readOldClaims(place: RunPlace, { stored, published }: OldState):
   const foreign = blocks.find(({ pool }) => !stored.pools.some(({ name }) => name === pool));
   if (foreign === undefined) return ok({ blocks, addresses: entries.length });
   const why = `has live addresses in ${foreign.prefix} of the pool ${foreign.pool}, which this cluster does not have`;
-  return unusable(place, why, 'Else stop the containers that have them.');
+  return unusable(place, why, 'Otherwise stop the containers that have them.');
 }
 
 /** From then on today's plugin allocates there, and that of 623671a refuses. Does nothing the second time. Code: `run-directory`. */
@@ -110,7 +110,7 @@ function readJson<T>(path: string, shape: z.ZodType<T>): T | undefined {
 }
 
 function unusable({ root }: RunPlace, why: string, otherwise: string): Result<never> {
-  const advice = `Name the run directory of this node with --run. ${otherwise}`.trim();
+  const advice = `Specify the run directory of this node with --run. ${otherwise}`.trim();
   return refuse(
     'run-directory',
     `The run directory ${root} ${why}. Nothing was changed. ${advice}`,

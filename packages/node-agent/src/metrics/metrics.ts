@@ -30,8 +30,10 @@ export function createMetrics(agent: Measured, version: string): Metrics {
   ofCounts(registry, look);
   ofProcess(registry);
   const { status } = look;
-  const share = gauge(registry, 'pool_owned_ratio', 'Part of a pool that a node owns', ['pool']);
-  const pods = gauge(registry, 'pod_addresses', 'Addresses that a pod holds on this node', [
+  const share = gauge(registry, 'pool_owned_ratio', 'Fraction of a pool that a node owns', [
+    'pool',
+  ]);
+  const pods = gauge(registry, 'pod_addresses', 'Addresses allocated to a pod on this node', [
     'namespace',
     'pod',
     'pool',
@@ -99,10 +101,14 @@ function collecting<T extends string>(
 
 function ofStatus(registry: Registry, look: Look, version: string): void {
   const states = ['joining', 'ready', 'isolated', 'quarantined', 'leaving'] as const;
-  gauge(registry, 'info', 'Always 1: who this is', ['version', 'member', 'name'], (it) =>
-    it.set({ version, member: look.status.member, name: look.status.name }, 1),
+  gauge(
+    registry,
+    'info',
+    'Always 1; the labels identify this agent',
+    ['version', 'member', 'name'],
+    (it) => it.set({ version, member: look.status.member, name: look.status.name }, 1),
   );
-  gauge(registry, 'state', '1 for the state that the node is in', ['state'], (it) => {
+  gauge(registry, 'state', '1 for the current state of the node', ['state'], (it) => {
     for (const state of states) it.set({ state }, look.status.state === state ? 1 : 0);
   });
   gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (it) => {
@@ -113,18 +119,18 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
       it.set({ pool, use: 'reserve' }, free.reserve);
     }
   });
-  gauge(registry, 'pool_blocks', 'Blocks that plugins use on this node', ['pool'], (it) => {
+  gauge(registry, 'pool_blocks', 'Open blocks on this node', ['pool'], (it) => {
     for (const { name: pool, holdings } of look.status.pools) {
       it.set({ pool }, holdings.filter(({ use }) => use === 'committed').length);
     }
   });
-  gauge(registry, 'fenced_addresses', 'Addresses that a migration fences here', ['pool'], (it) => {
+  gauge(registry, 'fenced_addresses', 'Addresses fenced by a migration', ['pool'], (it) => {
     const { pools, migrations = [] } = look.status;
     for (const { name: pool } of pools) {
       it.set({ pool }, migrations.find((each) => each.pool === pool)?.fencedAddresses ?? 0);
     }
   });
-  gauge(registry, 'members', 'Members of the cluster, this node too', ['heard'], (it) => {
+  gauge(registry, 'members', 'Cluster members, including this node', ['heard'], (it) => {
     const members = look.status.peers.filter(({ gone }) => gone !== true);
     const heard = members.filter(({ connected }) => connected).length;
     const apart = members.filter((peer) => peer.apart === true).length;
@@ -132,7 +138,7 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
     it.set({ heard: 'no' }, members.length - heard - apart);
     it.set({ heard: 'apart' }, apart);
   });
-  gauge(registry, 'guardians', 'Who keeps the register of this node', ['reachable'], (it) => {
+  gauge(registry, 'guardians', 'Guardians of this node', ['reachable'], (it) => {
     const { members, reachable } = look.status.guardians;
     it.set({ reachable: 'yes' }, reachable);
     it.set({ reachable: 'no' }, Math.max(0, members.length - reachable));
@@ -140,10 +146,8 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
   const codes = (all: readonly { readonly code: string }[], it: Gauge<'code'>): void => {
     for (const { code } of all) it.inc({ code });
   };
-  gauge(registry, 'alarms', 'What a human should look at', ['code'], (it) =>
-    codes(look.status.alarms, it),
-  );
-  gauge(registry, 'waiting', 'What the node waits for; `route`: failed routes', ['code'], (it) =>
+  gauge(registry, 'alarms', 'Active alarms', ['code'], (it) => codes(look.status.alarms, it));
+  gauge(registry, 'waiting', 'Active waiting codes; `route` counts failed routes', ['code'], (it) =>
     codes(look.status.waiting, it),
   );
 }
@@ -165,8 +169,12 @@ function ofCounts(registry: Registry, look: Look): void {
     });
   };
   total('register_writes_total', 'Writes to the register of this node', (it) => it.registerWrites);
-  total('messages_total', 'Messages between members, gossip too', (it) => it.messages);
-  total('message_bytes_total', 'Their length, without what the transport adds', (it) => it.bytes);
+  total('messages_total', 'Messages between members, including gossip', (it) => it.messages);
+  total(
+    'message_bytes_total',
+    'Bytes of messages between members, without transport overhead',
+    (it) => it.bytes,
+  );
 }
 
 type Total = number | Counts['messages'];
@@ -202,7 +210,7 @@ function ofProcess(registry: Registry): void {
 function countGrants(registry: Registry, agent: Measured, self: string): () => void {
   const grants = new Counter({
     name: `${prefix}grants_total`,
-    help: 'Pieces of address space that this node gave to others, or got',
+    help: 'Prefixes that this node granted to or accepted from other nodes',
     labelNames: ['direction'],
     registers: [registry],
   });
@@ -222,7 +230,7 @@ function countGrants(registry: Registry, agent: Measured, self: string): () => v
 function countAdds(registry: Registry, agent: Measured): () => void {
   const durations = new Histogram({
     name: `${prefix}add_duration_seconds`,
-    help: 'ADDs of the plugin, its start not counted; outcome none: no address was free',
+    help: 'Duration of CNI ADD calls, without process startup; outcome none: no address was free',
     labelNames: ['outcome'],
     buckets: addBuckets,
     registers: [registry],

@@ -45,14 +45,14 @@ test('goes over an address of the same family, or says that there is none', () =
     {
       prefix: 'fd00::8000:0:0:0/65',
       owner: 'b',
-      reason: expect.stringMatching(/^b told no IPv6 address of its host: .*routes=none/),
+      reason: expect.stringMatching(/^b announced no IPv6 host address: .*routes=none/),
     },
   ]);
 });
 
 test('a member that nobody announced is unroutable', () => {
   const { unroutable } = desired([piece('10.0.0.0/24', 'x')]);
-  expect(unroutable).toMatchObject([{ reason: 'x has not said yet where its host is' }]);
+  expect(unroutable).toMatchObject([{ reason: 'x has not announced its host address yet' }]);
 });
 
 test('nothing goes to somebody who was shut out', () => {
@@ -61,7 +61,7 @@ test('nothing goes to somebody who was shut out', () => {
   expect(desiredRoutes(view, members, 'me', undefined, () => false)).toEqual({
     routes: [],
     unroutable: [
-      { prefix: '10.0.0.0/24', owner: 'a', reason: expect.stringContaining('no member any more') },
+      { prefix: '10.0.0.0/24', owner: 'a', reason: expect.stringContaining('no longer a member') },
     ],
   });
 });

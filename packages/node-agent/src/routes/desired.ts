@@ -56,12 +56,12 @@ export function desiredRoutes(
       const via = isMember(owner) ? hopTo(owner, told) : undefined;
       if (via !== undefined) routes.push({ prefix: text, via });
       else if (isMember(owner)) {
-        const unheard = `${owner} has not said yet where its host is`;
+        const unheard = `${owner} has not announced its host address yet`;
         const reason = addresses === undefined ? unheard : noHop(owner, prefix.family, told);
         const unannounced = addresses === undefined ? { isUnannounced: true as const } : {};
         unroutable.push({ prefix: text, owner, reason, ...unannounced });
       } else {
-        const reason = `${owner}, who owns it, is no member any more: forget it to use its addresses`;
+        const reason = `its owner ${owner} is no longer a member: run "hedgerow forget" to reclaim its addresses`;
         unroutable.push({ prefix: text, owner, reason });
       }
     }
@@ -88,12 +88,12 @@ function remotePieces(
 function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string {
   if (told.length === 0) {
     return (
-      `${owner} told no IPv${family} address of its host: start the agent there with \`nodeAddresses\` and one, or ` +
-      'write no routes for this pool ("hedgerow pool set NAME routes=none")'
+      `${owner} announced no IPv${family} host address: start its agent with one in \`nodeAddresses\`, or disable ` +
+      'routes for this pool ("hedgerow pool set NAME routes=none")'
     );
   }
   return (
-    `${owner} told only addresses that this host or another member has (${told.join(', ')}): ` +
-    'start the agent there with `nodeAddresses` and one that only it has'
+    `${owner} announced only addresses that this host or another member also has (${told.join(', ')}): start its agent ` +
+    'with a unique address in `nodeAddresses`'
   );
 }

@@ -134,7 +134,7 @@ export function routerProblem(pool: Pool, router: Address): readonly string[] {
   if (why !== undefined && why !== 'perhaps-router') return [];
   const text = formatAddress(router);
   return [
-    `has ${text}, a router of this host: no container gets that address, but none has it as its gateway either: run hedgerow pool set ${pool.name} gateway=${text}`,
+    `contains ${text}, a router of this host: that address is not allocated, but containers do not use it as their gateway: run hedgerow pool set ${pool.name} gateway=${text}`,
   ];
 }
 

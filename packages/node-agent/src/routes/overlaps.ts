@@ -1,5 +1,14 @@
 /** What an operator must know when the addresses of a pool are somebody else's as well on this host. */
-import { formatAddress, formatPrefix, overlaps, prefixOf } from '@hedgerow/core/address';
+import {
+  type Address,
+  contains,
+  covers,
+  formatAddress,
+  formatPrefix,
+  overlaps,
+  type Prefix,
+  prefixOf,
+} from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { isGiven, type Neighbourhood, routerProblem } from './heldBack.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
@@ -7,15 +16,21 @@ import type { HostNetwork, HostRoute } from './networks.ts';
 /** Of each kind and pool, so many are told one by one. */
 const maxTold = 3;
 
-/** One sentence for each network, route or address of this host that a pool meets; none when all is well. */
+/**
+ * One sentence for each network, route or address of this host that a pool meets; none when all is well.
+ * `migrating` names the pools that are being migrated: the old allocator's bridges and routes are expected inside them.
+ */
 export function overlapWarnings(
   pools: readonly Pool[],
   { networks, routers }: Pick<Neighbourhood, 'networks' | 'routers'>,
   routes: readonly HostRoute[],
+  migrating: readonly string[] = [],
 ): readonly string[] {
   return pools.flatMap((pool) => {
     const prefix = prefixOf(pool.prefix);
     const near = networks.filter((network) => overlaps(prefix, network.prefix));
+    const isOld = (inner: Prefix): boolean =>
+      migrating.includes(pool.name) && covers(prefix, inner);
     const found =
       pool.routes === 'none'
         ? [
@@ -23,9 +38,12 @@ export function overlapWarnings(
             ...routers.flatMap((router) => routerProblem(pool, router)),
           ]
         : [
-            ...near.map((network) => networkText(pool, network)).slice(0, maxTold),
+            ...near
+              .filter((network) => !(isContainerBridge(network, routers) && isOld(network.prefix)))
+              .map((network) => networkText(pool, network, routers))
+              .slice(0, maxTold),
             ...routes
-              .filter((route) => overlaps(prefix, route.prefix))
+              .filter((route) => overlaps(prefix, route.prefix) && !isOld(route.prefix))
               .map(routeText)
               .slice(0, maxTold),
           ];
@@ -33,12 +51,29 @@ export function overlapWarnings(
   });
 }
 
-function networkText({ name }: Pool, { device, prefix }: HostNetwork): string {
+/** False for Docker's default bridge, and for a bridge to the LAN, which has this host's router on it. */
+function isContainerBridge(
+  { device, isBridge, prefix }: HostNetwork,
+  routers: readonly Address[],
+): boolean {
+  return (
+    isBridge && !device.startsWith('docker') && !routers.some((router) => contains(prefix, router))
+  );
+}
+
+function networkText({ name }: Pool, found: HostNetwork, routers: readonly Address[]): string {
+  const { device, prefix } = found;
   const network = `overlaps ${formatPrefix(prefix)}, the network of ${device} on this host`;
   const meaning =
-    'containers would get addresses that others have there, and get no routes between nodes';
+    'containers could get addresses that are in use there, and no routes between nodes are installed for them';
   if (device.startsWith('docker')) {
-    return `${network}: ${meaning}. Give Docker another prefix ("bip" in /etc/docker/daemon.json), or the pool`;
+    return `${network}: ${meaning}. Choose another prefix for Docker ("bip" in /etc/docker/daemon.json) or for the pool`;
+  }
+  if (isContainerBridge(found, routers)) {
+    return (
+      `${network}: ${meaning}. To migrate its containers to Hedgerow, run: hedgerow migration begin ${name}. ` +
+      `If no container uses the bridge, remove it: ip link delete ${device}. Otherwise move that network out of the pool`
+    );
   }
   return (
     `${network}: ${meaning}. Choose another prefix for one of them; or, if containers are meant to be on ` +
@@ -48,8 +83,8 @@ function networkText({ name }: Pool, { device, prefix }: HostNetwork): string {
 
 function routeText({ prefix, way }: HostRoute): string {
   return (
-    `overlaps the route ${formatPrefix(prefix)} ${way} of this host: whoever has such an address behind it cannot be reached ` +
-    'from nodes and containers. Choose another prefix, or remove the route if nobody is there'
+    `overlaps the route ${formatPrefix(prefix)} ${way} of this host: nodes and containers cannot reach hosts behind it that ` +
+    'have addresses in the pool. Choose another prefix, or remove the route if it is unused'
   );
 }
 
@@ -57,7 +92,8 @@ function routeText({ prefix, way }: HostRoute): string {
 function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly string[] {
   if (!isGiven(pool, address)) return [];
   return [
-    `has ${formatAddress(address)}, which ${device} of this host has: no container gets the addresses of members' hosts, but nobody knows those of printers, ` +
-      `of other machines, or of a DHCP server: for each of them run hedgerow pool set ${pool.name} exclude+=CIDR`,
+    `contains ${formatAddress(address)}, the address of ${device} on this host. The host addresses of members are never ` +
+      'allocated, but Hedgerow cannot detect other machines or DHCP ranges: for each of them run ' +
+      `hedgerow pool set ${pool.name} exclude+=CIDR`,
   ];
 }

@@ -73,6 +73,30 @@ test('a pool that meets a network, a route or Docker is told with what to do', (
   expect(overlapWarnings(pools('default=10.244.0.0/16'), near, [])).toEqual([]);
 });
 
+test('the bridge and routes of the old allocator are expected while their pool is migrated', () => {
+  const all = pools('default=10.244.0.0/16');
+  const near = { networks: [eth0, network('cni0', '10.244.1.1/24', true)], routers: [] };
+  const toPeer = { prefix: enclosingPrefix(must(parseAddress('10.244.2.0')), 24), way: 'dev eth0' };
+  expect(overlapWarnings(all, near, [toPeer], ['default'])).toEqual([]);
+  const [before, ...others] = overlapWarnings(all, near, [], ['other']);
+  expect(others).toEqual([]);
+  expect(before).toMatch(/cni0 .*hedgerow migration begin default/);
+  expect(before).not.toMatch(/another prefix/);
+});
+
+test('a migration hides no overlap with the LAN, with docker0 or with a wider route', () => {
+  const networks = [
+    network('br0', '10.244.1.7/24', true),
+    network('eth1', '10.244.2.7/24'),
+    network('docker0', '10.244.3.1/24', true),
+  ];
+  const near = { networks, routers: [must(parseAddress('10.244.1.254'))] };
+  const vpn = { prefix: enclosingPrefix(must(parseAddress('10.0.0.0')), 8), way: 'dev tun0' };
+  expect(overlapWarnings(pools('default=10.244.0.0/16'), near, [vpn], ['default'])).toEqual(
+    ['br0', 'eth1', 'docker0', 'tun0'].map((device) => expect.stringContaining(device)),
+  );
+});
+
 test('a pool that is the LAN is fine once it excludes hosts and names the router', () => {
   const lan = 'lan=192.0.2.0/24,routes=none';
   const near = {
@@ -80,8 +104,8 @@ test('a pool that is the LAN is fine once it excludes hosts and names the router
     routers: [must(parseAddress('192.0.2.254'))],
   };
   expect(overlapWarnings(pools(lan), near, [])).toEqual([
-    expect.stringMatching(/has 192\.0\.2\.7, which eth0 .*exclude\+=CIDR/),
-    expect.stringMatching(/has 192\.0\.2\.254, a router .*gateway=192\.0\.2\.254/),
+    expect.stringMatching(/contains 192\.0\.2\.7, the address of eth0 .*exclude\+=CIDR/),
+    expect.stringMatching(/contains 192\.0\.2\.254, a router .*gateway=192\.0\.2\.254/),
   ]);
   const told = `${lan},exclude=192.0.2.0/28,gateway=192.0.2.254`;
   expect(overlapWarnings(pools(told), near, [])).toEqual([]);

@@ -161,7 +161,7 @@ function explain({ change, reason }: FailedChange): RouteProblem {
     return {
       prefix,
       isRefused: true,
-      reason: `another program has a route to ${prefix}; remove it, or ours stays out`,
+      reason: `another program has a route to ${prefix}; remove it so that the agent can install its own`,
     };
   }
   if (/invalid gateway|unreachable|No route to host/i.test(reason)) {

@@ -43,8 +43,8 @@ function strayText(group: Prefix): string {
   const text = formatPrefix(group);
   const command = `ip ${group.family === 6 ? '-6 ' : ''}route flush root ${text} proto 104`;
   return (
-    `routes into ${text} are of a cluster that this node is not in, and no agent of it runs here now: packets to there go to hosts of ` +
-    `that cluster. If its agent does not come back, run: ${command}`
+    `routes into ${text} belong to another cluster, whose agent is not running here: packets to that ` +
+    `prefix go to hosts of that cluster. If that agent will not return, run: ${command}`
   );
 }
 

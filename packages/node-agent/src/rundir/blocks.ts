@@ -147,8 +147,8 @@ export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutco
   const prefix = prefixOf(block.prefix);
   const drained = drainedState(files, place, block.pool, prefix, restMs, context.wallMs());
   if (drained.kind === 'busy') return waiting(`addresses still in use: ${drained.taken}`);
-  if (drained.kind === 'resting') return waiting('its last address was freed a moment ago');
-  if (drained.kind === 'failed') return failed('look into the block', drained.error);
+  if (drained.kind === 'resting') return waiting('its last address was released a moment ago');
+  if (drained.kind === 'failed') return failed('inspect the block', drained.error);
   return noted(context, block, 'removed') ?? remove(context, block);
 }
 
@@ -229,7 +229,9 @@ export function noted(
   phase: BlockPhase,
 ): BlockOutcome | undefined {
   const written = context.notes.set(block.pool, block.prefix, phase);
-  return written.ok ? undefined : waiting(`the database refused a note: ${written.error.message}`);
+  return written.ok
+    ? undefined
+    : waiting(`cannot write the block journal to the database: ${written.error.message}`);
 }
 
 function makeAll(files: Files, paths: readonly string[]): FileError {

@@ -87,7 +87,7 @@ export function releaseHeld(
   const address = formatAddress(at.address);
   const found = find(files, place, namespaces, at);
   if (found === undefined) {
-    return refuse('free', `Nobody holds ${address} on this node; nothing was changed.`);
+    return refuse('free', `${address} is not allocated on this node; nothing was changed.`);
   }
   const { attachment, holder } = found;
   if (!isForced && holder.netnsState !== 'gone') return inUse(address, attachment, holder);
@@ -95,17 +95,20 @@ export function releaseHeld(
   const error = undoClaim(files, place, attachment, holder.claim, { record });
   removeAttachment(files, place, attachment);
   if (error === undefined) return ok({ address, pool: at.pool, holder });
-  return refuse('io', `The run directory did not work (${error}); ${address} may still be held.`);
+  return refuse(
+    'io',
+    `Cannot access the run directory (${error}); ${address} may still be allocated.`,
+  );
 }
 
 function inUse(address: string, attachment: Attachment, holder: AddressHolder): Result<never> {
-  const by = `${address} is held by ${calledText(attachment, holder.pod)}`;
+  const by = `${address} is allocated to ${calledText(attachment, holder.pod)}`;
   const why =
     holder.netnsState === 'present'
-      ? `its network namespace ${holder.netns} is there, so it may be in use`
-      : `nobody can tell whether it is in use (namespace: ${holder.netns ?? 'not known'})`;
+      ? `its network namespace ${holder.netns} exists, so it may be in use`
+      : `it is unknown whether it is in use (namespace: ${holder.netns ?? 'not known'})`;
   return refuse(
     'in-use',
-    `${by}, and ${why}. Freed now, it could be given to another container while this one uses it. Remove the container, or say \`force\` if you know better.`,
+    `${by}, and ${why}. Releasing it could duplicate a live address. Remove the container, or add \`force\` if you are sure that it is unused.`,
   );
 }

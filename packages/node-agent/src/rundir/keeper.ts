@@ -228,6 +228,9 @@ function allBlocks({ files, place }: BlockContext): Result<readonly Lying[]> {
 
 function unreadable(path: string, error: FileErrorCode): Result<never> {
   const meaning =
-    'so nobody knows which addresses containers of this node use; nothing was changed';
-  return refuse('run-directory', `Cannot read ${path}: ${error}, ${meaning}. Mend that directory.`);
+    'so the addresses that containers of this node use are unknown; nothing was changed';
+  return refuse(
+    'run-directory',
+    `Cannot read ${path}: ${error}, ${meaning}. Repair that directory.`,
+  );
 }

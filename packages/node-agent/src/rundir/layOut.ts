@@ -64,7 +64,7 @@ function otherLayout(files: Files, place: RunPlace): string | undefined {
     const read = files.readText(poolFilePath(place, pool), maxPoolFileBytes);
     const parsed = typeof read === 'string' ? undefined : parsePoolFile(read.text);
     if (parsed?.ok !== false || parsed.error.code !== 'other-layout') continue;
-    const meaning = 'containers of this boot have addresses that this version would not see';
+    const meaning = 'containers started since boot have addresses that this version would not see';
     const advice =
       'Stop all containers of this node and reboot it, or run that version again. For layout 1, `hedgerow import 623671a` on the old state directory keeps the containers.';
     return `In the run directory ${place.boot}, ${parsed.error.message}; ${meaning}. ${advice}`;

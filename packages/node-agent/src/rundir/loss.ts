@@ -78,8 +78,8 @@ function isWhole({ files, place, notes }: BlockContext): boolean {
 
 function inUseText(inUse: string): string {
   return (
-    `A container still has an address of what was lost: ${inUse}. Given out again, that address would be used twice. ` +
-    'Stop all containers of this node first; nothing was changed.'
+    `A container still has an address from the lost run directory: ${inUse}. That address could be ` +
+    'allocated twice. Stop all containers of this node first; nothing was changed.'
   );
 }
 
@@ -132,9 +132,9 @@ export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): R
     const block = prefixOf(prefix);
     drainBlock(files, place, pool, block);
     const isOpen = blockState(files, place, pool, block) === 'open';
-    const error = isOpen ? 'it does not close' : markBlock(files, place, pool, block);
+    const error = isOpen ? 'it cannot be closed' : markBlock(files, place, pool, block);
     if (error === undefined) continue;
-    return refuse('run-directory', `Cannot take block ${prefix} of pool ${pool} back: ${error}.`);
+    return refuse('run-directory', `Cannot reset block ${prefix} of pool ${pool}: ${error}.`);
   }
   const error = giveUpRecords(files, place);
   if (error === undefined) return noted;
@@ -153,7 +153,7 @@ async function liveIn(
     for (const { record } of claims) {
       if (record === undefined || !record.candidates.some(has)) continue;
       if (namespaces.inodeAt(record.netns) === undefined) continue;
-      return `${ownerText(attachment)}, whose network namespace ${record.netns} is there`;
+      return `${ownerText(attachment)}, whose network namespace ${record.netns} exists`;
     }
   }
   const live = (await inUse()).find(({ address }) => has(address));

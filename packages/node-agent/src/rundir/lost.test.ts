@@ -227,7 +227,7 @@ test('a run directory of another version is refused: containers have addresses i
     ok: false,
     error: {
       code: 'run-directory',
-      message: expect.stringMatching(/older version .*containers of this boot.* reboot it/),
+      message: expect.stringMatching(/older version .*containers started since boot.* reboot it/),
     },
   });
 });

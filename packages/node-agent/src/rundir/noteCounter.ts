@@ -40,7 +40,7 @@ export function createNoteCounter(
       if (look()) return number + 1;
       if (shown === number) {
         const error = show(files, place, number + 1);
-        if (error !== undefined) return `cannot number a note: ${error}`;
+        if (error !== undefined) return `cannot number a block journal entry: ${error}`;
         shown = number + 1;
       }
       return number + 1;
@@ -51,7 +51,7 @@ export function createNoteCounter(
     },
     renew() {
       const error = show(files, place, number);
-      if (error !== undefined) return `cannot number the notes anew: ${error}`;
+      if (error !== undefined) return `cannot renumber the block journal: ${error}`;
       shown = number;
       isLost = false;
       return undefined;

@@ -31,7 +31,7 @@ describe('the root', () => {
   test('is refused when others may write', () => {
     mkdirSync(runDir);
     chmodSync(runDir, 0o775);
-    expect(refusal()).toMatch(/can be written by others \(mode 775\).*chmod 0755/);
+    expect(refusal()).toMatch(/is writable by other users \(mode 775\).*chmod 0755/);
   });
   test('is refused as a file', () => {
     writeFileSync(runDir, '');

@@ -40,7 +40,7 @@ export function rootProblem(files: Files, root: string): string | undefined {
   const stat = files.lstat(root);
   if (typeof stat === 'string') return `cannot be read: ${stat}.`;
   if (stat.kind === 'symlink') {
-    return 'is a symbolic link, which others could turn elsewhere. Name the directory itself with `runDir`.';
+    return 'is a symbolic link, which other users could redirect. Specify the directory itself with `runDir`.';
   }
   if (stat.kind !== 'directory')
     return 'is not a directory. Remove it, or choose another with `runDir`.';
@@ -51,10 +51,10 @@ export function rootProblem(files: Files, root: string): string | undefined {
       uid === 0
         ? `Run: chown root ${root}`
         : 'Run this as that user, or choose another with `runDir`.';
-    return `belongs to user ${stat.uid}, and this is user ${uid}: whoever owns it could hand out addresses. ${advice}`;
+    return `belongs to user ${stat.uid}, and this is user ${uid}: its owner could allocate addresses. ${advice}`;
   }
   if ((stat.mode & 0o022) !== 0) {
-    return `can be written by others (mode ${stat.mode.toString(8)}). Run: chmod 0755 ${root}`;
+    return `is writable by other users (mode ${stat.mode.toString(8)}). Run: chmod 0755 ${root}`;
   }
   return undefined;
 }

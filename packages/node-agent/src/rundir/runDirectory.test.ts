@@ -91,7 +91,7 @@ test('pools that change are told to plugins, with their rest; what cannot be wri
   run.withdraw(block);
   run.poll();
   expect(run.problems().map(({ args }) => args['detail'])).toContainEqual(
-    expect.stringContaining('freed a moment ago'),
+    expect.stringContaining('released a moment ago'),
   );
   run.setPools([{ ...pool, restMs: 0 }]);
   run.poll();
@@ -112,7 +112,7 @@ test('a directory that plugins cannot write to is told, by the status and once t
   expect(look('well')).toEqual([]);
   isReadOnly = true;
   const problem = look('remounted')[0]?.message;
-  expect(problem).toMatch(/containers get no addresses here: its file system is read-only/);
+  expect(problem).toMatch(/cannot allocate addresses: its file system is read-only/);
   expect(logged).toEqual([problem]);
   isReadOnly = false;
   expect(look('well again')).toEqual([]);

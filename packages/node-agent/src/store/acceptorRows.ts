@@ -36,7 +36,7 @@ export function acceptorRows(database: DatabaseSync, path: string): Stored<Rows>
         const what = `the register of ${keyOf(record)} has a counter that could not be read back`;
         return refuse(
           'storage-corrupt',
-          `${what}: the change was not stored, nothing else is wrong`,
+          `${what}: the change was not stored, and existing data is intact`,
         );
       }
       const stored = durably(database, path, () => {

@@ -175,7 +175,7 @@ describe('registers kept for others', () => {
     opened().close();
     open.splice(0);
     meddle(`UPDATE acceptors SET value = replace(value, '10.0.0.0/26', '10.0.9.0/26')`);
-    expect(refusal()).toEqual(corrupt(`${owner} in epoch 2: its sum does not match`));
+    expect(refusal()).toEqual(corrupt(`${owner} in epoch 2: its checksum does not match`));
   });
 
   it('are on the disk when the write returns', async () => {

@@ -32,27 +32,26 @@ const faults: Readonly<Record<number, StorageFault>> = {
 
 const explanations: Readonly<Record<StorageFault, string>> = {
   'storage-full':
-    'the disk, or the quota on it, is full. Nothing was changed. Make room; it is tried again',
-  'storage-io': 'the disk failed. Nothing was changed. Look at the kernel log for this disk',
+    'the disk, or the quota on it, is full. Nothing was changed. Free some space; the write is retried',
+  'storage-io': 'the disk failed. Nothing was changed. Check the kernel log for this disk',
   'storage-busy':
-    'another agent is running on this state directory, or the one of this node hangs. Stop that one, or give ' +
-    'this one a directory of its own with `stateDir`',
+    'another agent is running on this state directory, or is hung. Stop it, or give this agent its ' +
+    'own directory with `stateDir`',
   'storage-corrupt':
-    'it is damaged, and what this node owns cannot be known from it. Do not restore an old copy: that ' +
-    'hands out addresses twice. Move the directory away and join anew',
+    'it is damaged, so the space that this node owns is unknown. Do not restore an old copy: ' +
+    'addresses would be allocated twice. Move the directory away and join again',
   'storage-readonly': 'it cannot be written. Mount its file system read-write',
   'storage-newer': 'a newer version of Hedgerow wrote it. Run that version, or a later one',
   'storage-older':
-    'a version of Hedgerow from before members were admitted wrote it, and no cluster of this version knows it. ' +
-    'Move the state directory away, and join anew or run that version',
-  'storage-foreign':
-    'it is some other program’s database. Choose another directory with `stateDir`',
+    'it was written by a version of Hedgerow without member admission, which this version does not ' +
+    'support. Move the state directory away and join again, or run that version',
+  'storage-foreign': 'it belongs to another program. Choose another directory with `stateDir`',
 };
 
 /** A refusal that says which file, what happened to it, and what to do. */
 export function storageRefusal(fault: StorageFault, path: string, detail = ''): Stored<never> {
   const ending = detail === '' ? '' : ` (${detail})`;
-  return refuse(fault, `The database ${path} refused: ${explanations[fault]}${ending}.`);
+  return refuse(fault, `Cannot use the database ${path}: ${explanations[fault]}${ending}.`);
 }
 
 /** Loads `node:sqlite` on first use: a static import would fail on an old Node before the version check could explain why. */

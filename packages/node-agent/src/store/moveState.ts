@@ -33,7 +33,7 @@ export function moveState(from: string, to: string): Result<void> {
   } catch (error) {
     return refuse(
       'state-io',
-      `The state in ${from} could not be moved to ${to}: ${fileErrorText(error)}. It is as it was.`,
+      `The state in ${from} could not be moved to ${to}: ${fileErrorText(error)}. Nothing was changed.`,
     );
   }
   return finishKey(to, member);

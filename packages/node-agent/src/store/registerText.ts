@@ -40,7 +40,7 @@ export function acceptorFromText(summed: Summed): Result<AcceptorRecord<Estate>>
 }
 
 function fromText<T>({ text, sum }: Summed, check: (plain: unknown) => Result<T>): Result<T> {
-  if (sumOf(text) !== sum) return refuse('register-sum', 'its sum does not match');
+  if (sumOf(text) !== sum) return refuse('register-sum', 'its checksum does not match');
   try {
     return check(JSON.parse(text, withBytes));
   } catch (error) {

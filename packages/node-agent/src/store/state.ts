@@ -33,10 +33,10 @@ export function checkUnused(directory: string): Result<void> {
   if (used === undefined) return checkStatePath(directory);
   return refuse(
     'state-used',
-    `The state directory ${directory} is in use: ${used} exists. A member is made once and keeps its ` +
-      'state. Run `hedgerow agent` to go on with it; after the node was forgotten or has left, `hedgerow rejoin TOKEN` makes it a new ' +
-      'member. To give up a cluster that no container uses, and make another one, stop the agent and remove the directory. Another node ' +
-      'on this machine needs another directory, `stateDir`.',
+    `The state directory ${directory} is in use: ${used} exists. Run \`hedgerow agent\` to start this member. If it ` +
+      'was forgotten or has left, run `hedgerow rejoin TOKEN`. To discard a cluster that no container ' +
+      'uses, stop the agent and remove the directory. For a second node on this machine, choose ' +
+      'another directory with `stateDir`.',
   );
 }
 
@@ -80,15 +80,14 @@ function checkWhole(directory: string): Result<void> {
   if (!hasKey) {
     return refuse(
       'state-missing',
-      `There is no member in ${directory} yet. Start a cluster with \`hedgerow init\`, or enter one with ` +
-        '`hedgerow join TOKEN`.',
+      `There is no member in ${directory} yet. Create a cluster with \`hedgerow init\`, or join one with \`hedgerow join TOKEN\`.`,
     );
   }
   return refuse(
     'state-lost',
-    `${directory} has a key but no database: what this member owned and gave away is lost, so it cannot ` +
-      'act any more. Do not restore an old copy of the database: that hands out addresses twice. Move ' +
-      'the directory away and join again: the node becomes a new member.',
+    `${directory} has a key but no database: the record of what this member owns and granted is lost, so it ` +
+      'cannot run. Do not restore an old copy of the database: addresses would be allocated twice. ' +
+      'Move the directory away and join again as a new member.',
   );
 }
 
@@ -109,8 +108,8 @@ function ownKey(directory: string, member: MemberId): Result<AgentKey> {
   if (!key.ok || key.value.member === member) return key;
   return refuse(
     'state-mixed',
-    `The key in ${directory} is that of ${key.value.member}, and the database belongs to ${member}. ` +
-      'Put the files of one member together; nothing was changed.',
+    `The key in ${directory} belongs to ${key.value.member}, but the database belongs to ${member}. Restore the key and database of ` +
+      'the same member; nothing was changed.',
   );
 }
 

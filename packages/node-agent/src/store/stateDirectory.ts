@@ -27,11 +27,12 @@ export type StateDirectoryFault =
 const remedies: Readonly<Record<string, string>> = {
   EROFS:
     'Its file system is read-only: mount it read-write, or choose a directory on another one with `stateDir`',
-  ENOSPC: 'The disk is full, or has no inodes left: make room, or choose another with `stateDir`',
-  EDQUOT: 'The quota on this disk is used up: make room, or choose another with `stateDir`',
+  ENOSPC:
+    'The disk is full, or has no inodes left: free some space, or choose another with `stateDir`',
+  EDQUOT: 'The quota on this disk is used up: free some space, or choose another with `stateDir`',
   ENOTDIR: 'A part of this path is a file: choose another with `stateDir`',
   EEXIST: 'There is a file of that name: choose another with `stateDir`',
-  EACCES: 'This user may not write there: run it as root, or choose another with `stateDir`',
+  EACCES: 'This user has no write permission: run as root, or choose another with `stateDir`',
 };
 
 /**
@@ -81,8 +82,8 @@ export function checkStateDirectory(path: string): Result<void, Refusal<StateDir
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unusable(path, error);
     return refuse(
       'state-missing',
-      `There is no state directory ${path}: this node is in no cluster yet. ` +
-        'Start one with `hedgerow init`, or enter one with `hedgerow join TOKEN`.',
+      `There is no state directory ${path}: this node is not in a cluster yet. Create one with \`hedgerow ` +
+        'init`, or join one with `hedgerow join TOKEN`.',
     );
   }
   if (!stat.isDirectory()) return notADirectory(path);
@@ -102,7 +103,7 @@ export function checkStatePath(path: string): Result<void, Refusal<StateDirector
 function notADirectory(path: string): Result<never, Refusal<StateDirectoryFault>> {
   return refuse(
     'state-io',
-    `The state directory ${path} is a file. Name a directory with \`stateDir\`; nothing was changed.`,
+    `The state directory ${path} is a file. Specify a directory with \`stateDir\`; nothing was changed.`,
   );
 }
 
@@ -121,8 +122,8 @@ function checkOwner(path: string, stat: Stats): Refused {
   if (user === undefined || stat.uid === user) return undefined;
   return refuse(
     'state-owner',
-    `The state directory ${path} belongs to user ${stat.uid}, and this process runs as user ` +
-      `${user}. Run it as the owner, or hand the state over: chown -R ${user} ${path}`,
+    `The state directory ${path} belongs to user ${stat.uid}, and this process runs as user ${user}. Run it as the ` +
+      `owner, or change the owner: chown -R ${user} ${path}`,
   );
 }
 
@@ -131,15 +132,14 @@ function checkMode(path: string, stat: Stats): Refused {
   if ((stat.mode & 0o077) !== 0) {
     return refuse(
       'state-permissions',
-      `The state directory ${path} has mode ${mode}: other users can look into it, and it holds this ` +
-        `node's key. Close it with: chmod 700 ${path}`,
+      `The state directory ${path} has mode ${mode}: other users can access it, and it holds this node's key. ` +
+        `Run: chmod 700 ${path}`,
     );
   }
   if ((stat.mode & 0o700) === 0o700) return undefined;
   return refuse(
     'state-unwritable',
-    `The state directory ${path} has mode ${mode}: its owner cannot write there, so nothing could be ` +
-      `made durable. Open it with: chmod 700 ${path}`,
+    `The state directory ${path} has mode ${mode}: its owner cannot write to it. Run: chmod 700 ${path}`,
   );
 }
 
@@ -150,8 +150,7 @@ function checkWritable(path: string): Refused {
   } catch (error) {
     return refuse(
       'state-unwritable',
-      `The state directory ${path} cannot be written: ${(error as Error).message}. ` +
-        'Nothing could be made durable there. Mount it read-write, or choose another with `stateDir`.',
+      `The state directory ${path} cannot be written: ${(error as Error).message}. Mount it read-write, or choose another with \`stateDir\`.`,
     );
   }
 }

@@ -65,8 +65,8 @@ export function tokenText(contents: Contents): Result<string> {
   if (dial.length === 0) {
     return refuse(
       'no-address',
-      'This host has no address that others could dial, so nobody could join by a token of it. ' +
-        'Start the agent with `advertise`, as in /ip4/ADDRESS/tcp/PORT.',
+      'Cannot create a token: this host has no address that other nodes can connect to. Start the ' +
+        'agent with `advertise`, as in /ip4/ADDRESS/tcp/PORT.',
     );
   }
   return ok(encodeToken({ ...contents, dial: dial.slice(0, maxDialAddresses) }));

@@ -22,7 +22,7 @@ interface Known {
   readonly verify: Verify;
 }
 
-const another = 'Make a new one on a founder or a sponsor with: hedgerow token create';
+const another = 'Create a new one on a founder or a sponsor with: hedgerow token create';
 
 /**
  * The invitation, if this member may come in by it. Codes: `token-malformed`, `token-network`, `token-member`,
@@ -38,15 +38,12 @@ export function judgeInvitation(
   }
   const { invitation, issuer } = read;
   if (invitation.network !== network) {
-    return refuse(
-      'token-network',
-      `The token is of network ${invitation.network}, not of this one.`,
-    );
+    return refuse('token-network', `The token is for another cluster, ${invitation.network}.`);
   }
   if (!admissions.mayAdmit(issuer, invitation.role)) {
     return refuse(
       'token-issuer',
-      `The token was signed by ${issuer}, who may not let in anybody as ${invitation.role}, or may not any more. ${another}`,
+      `The token was signed by ${issuer}, which is not or no longer allowed to admit a node as ${invitation.role}. ${another}`,
     );
   }
   if (admissions.isRevoked(invitation.id)) return revoked(invitation.id);
@@ -66,11 +63,11 @@ export function revoked(token: MemberId): Result<never> {
 /** For whom a token is, to somebody else who uses it. */
 export function foreignText({ member }: Invitation, other: MemberId): string {
   if (member === undefined) {
-    return 'Whoever uses this token does not have all of it. Copy the whole line again.';
+    return 'The token is incomplete. Copy the whole line again.';
   }
   return (
-    `This token is for member ${member}, and this node is ${other}. Use it where "hedgerow key" prints that id, or ` +
-    `make one for this node, with \`member\` ${other}`
+    `This token is for member ${member}, and this node is ${other}. Use it where "hedgerow key" prints that id, ` +
+    `or create one for this node with \`member\` ${other}`
   );
 }
 
@@ -79,15 +76,15 @@ function checkTimes(invitation: Invitation, nowMs: number): Result<Invitation> {
   if (nowMs > expiresAtMs) {
     return refuse(
       'token-expired',
-      `The token expired at ${timeText(expiresAtMs)}, and where it was shown it is ${timeText(nowMs)}: if that is wrong, set ` +
-        `the clock there, or where it was made. ${another}`,
+      `The token expired at ${timeText(expiresAtMs)}; the node that checked it has the time ${timeText(nowMs)}. If that is unexpected, ` +
+        `correct the clock there or on the node that created it. ${another}`,
     );
   }
   if (nowMs < madeAtMs - maxClockSkewMs) {
     return refuse(
       'clock',
-      `The token was made at ${timeText(madeAtMs)}, and where it was shown it is ${timeText(nowMs)} only: one of these two ` +
-        'clocks is wrong. Set it, then make a new token.',
+      `The token was created at ${timeText(madeAtMs)}, but the node that checked it has the time ${timeText(nowMs)}: one of the two ` +
+        'clocks is wrong. Correct it, then create a new token.',
     );
   }
   return ok(invitation);

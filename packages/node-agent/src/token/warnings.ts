@@ -8,7 +8,8 @@ export function tokenWarnings(text: string): readonly string[] {
   const token = decodeToken(text);
   if (!token.ok || !token.value.dial.every((address) => loopback.test(address))) return [];
   return [
-    'the token works on this host only: it names no address that others could dial. ' +
-      'Name one at which this agent listens with `advertise`, as in /ip4/ADDRESS/tcp/PORT; where it listens says `listen`.',
+    'the token works on this host only: it has no address that other hosts can connect to. Set ' +
+      '`advertise` to an address on which this agent listens (see `listen`), as in ' +
+      '/ip4/ADDRESS/tcp/PORT.',
   ];
 }

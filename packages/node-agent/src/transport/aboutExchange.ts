@@ -27,7 +27,7 @@ export async function handleAbout(
     async (stream, { remotePeer }) => {
       try {
         const asker = remotePeer.toString();
-        if (!gate.admits(asker)) throw new Error('the peer is no member');
+        if (!gate.admits(asker)) throw new Error('the peer is not a member');
         answers.consume(asker);
         const told = answer();
         if (told === undefined) throw new Error('nobody is told');

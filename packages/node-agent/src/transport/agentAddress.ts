@@ -30,7 +30,7 @@ export function parseAgentAddress(text: string): Multiaddr {
   if (text.length > maxLength) throw new Error('it is too long');
   const address = multiaddr(text);
   if (shape.exactMatch(address)) return address;
-  throw new Error('it is not TCP, or goes on after the port with something other than a member id');
+  throw new Error('it is not TCP, or the port is followed by something other than a member id');
 }
 
 /** The id at the end of an address of an agent, as it is written there. */

@@ -81,7 +81,7 @@ export async function askToJoin(
 const givenUp: Refusal = {
   code: 'aborted',
   message:
-    'Cannot join: the caller gave up waiting for an answer. The same token can be tried again.',
+    'Cannot join: the caller stopped waiting for an answer. You can retry with the same token.',
 };
 
 function newOf(told: readonly string[], known: readonly string[]): readonly string[] {
@@ -103,14 +103,15 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
   const messages = messagesOf(told);
   if (words.length > 0 || !isSentOn) {
     const code = told.at(-1)?.code ?? 'bad-address';
-    return { code, message: `Cannot join: ${messages || 'there is no address to ask at.'}` };
+    return { code, message: `Cannot join: ${messages || 'there is no address to connect to.'}` };
   }
   return {
     code: 'no-sponsor',
     message:
-      'Cannot join: a member answered that may not let anybody in, and none that may did. Start the agent of a founder ' +
-      'or a sponsor ("hedgerow member ls" shows them). Where none is left make a token for this node, on any member: with ' +
-      `\`authorityKey\`, and \`member\` as "hedgerow key" prints it here. ${messages}`.trimEnd(),
+      'Cannot join: only members that may not admit nodes answered. Start the agent of a founder or a ' +
+      'sponsor ("hedgerow member ls" lists them). If none remains, create a token for this node on ' +
+      'any member, with ' +
+      `\`authorityKey\`, and with \`member\` set to the id that "hedgerow key" prints here. ${messages}`.trimEnd(),
   };
 }
 

@@ -30,7 +30,7 @@ export async function createTransport(options: TransportOptions): Promise<Transp
       onWrongKey: (address) => {
         const host = address.split('/', 3).join('/');
         if (strangers.penalty(host).consumedPoints > 1) return;
-        log('warn', `wrong key: ${host} has another pre-shared key and was turned away`);
+        log('warn', `wrong key: rejected ${host}, which has another pre-shared key`);
       },
     },
     gossipService(gate),

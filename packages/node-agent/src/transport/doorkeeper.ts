@@ -75,7 +75,7 @@ export class Doorkeeper {
     const [slowest] = most;
     if (slowest === undefined) return;
     this.#end(slowest);
-    slowest.abort(new Error('others wait to shake hands'));
+    slowest.abort(new Error('too many pending handshakes'));
   }
 
   /** The handshake is over: is there room for this one? Half of it is for members only, and no host has the rest alone. */

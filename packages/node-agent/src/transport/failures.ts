@@ -16,35 +16,35 @@ const dialFaults: readonly Known<DialFault>[] = [
     fault: 'wrong-key',
     shows: /WrongKeyError/,
     message: (where) =>
-      `wrong key: the agent at ${where} has another pre-shared key. It belongs to another cluster, or the key changed ` +
-      'since the token was made, or while one of the two was off. Get a new token from a member; a node that is one already takes ' +
-      'the key out of it: stop its agent, run "hedgerow key renew TOKEN", and start it again.',
+      `wrong key: the agent at ${where} has another pre-shared key. It belongs to another cluster, or the ` +
+      'key was rotated after the token was created or while one of the two nodes was off. Get a new ' +
+      'token from a member. If this node is already a member, stop its agent, run "hedgerow key renew ' +
+      'TOKEN", and start it again.',
   },
   {
     fault: 'self',
     shows: /dial self/i,
-    message: (where) => `${where} is this node itself. It is left out.`,
+    message: (where) => `${where} is this node itself, and is skipped.`,
   },
   {
     fault: 'same-address',
     shows: /SameAddressError/,
     message: (where) =>
-      `this host itself has the address where the member was last (${where}), and no other is known. It is found ` +
-      'once it dials; if both hosts have that address, start the agent there with `advertise` ' +
-      'and one that only it has.',
+      `the last known address of the member (${where}) belongs to this host, and no other is known. This ` +
+      'node waits for the member to connect. If both hosts have that address, start the agent there ' +
+      'with a unique address in `advertise`.',
   },
   {
     fault: 'wrong-identity',
     shows: /does not match expected|UnexpectedPeerError|expected remote|did not match/i,
     message: (where) =>
-      `the agent at ${where} is not the member expected there: the address was given to another node. ` +
-      'The member will be dialled where it says that it is now.',
+      `the agent at ${where} is not the member expected there: another node now has that address. This node ` +
+      'will connect when the member announces its new address.',
   },
   {
     fault: 'not-admitted',
     shows: /ConnectionInterceptedError|DialDeniedError|blocked by gater/,
-    message: (where) =>
-      `whoever is at ${where} is kept out for a while: it broke the protocol of this cluster.`,
+    message: (where) => `the peer at ${where} is temporarily blocked: it violated the protocol.`,
   },
   {
     fault: 'refused',
@@ -55,14 +55,14 @@ const dialFaults: readonly Known<DialFault>[] = [
     fault: 'unreachable',
     shows: /EHOSTUNREACH|ENETUNREACH|ENOTFOUND|EAI_AGAIN|EADDRNOTAVAIL|NoValidAddressesError/,
     message: (where) =>
-      `${where} cannot be reached: no route, or no such name. Check address and network.`,
+      `${where} cannot be reached: no route, or the name does not resolve. Check the address and the network.`,
   },
   {
     fault: 'not-hedgerow',
     shows: /NoHandshakeError/,
     message: (where) =>
-      `something listens at ${where}, but it does not answer as a Hedgerow agent with a key does. ` +
-      'Check the port; if it is right, the agent there may have reached its limit of connections.',
+      `something listens at ${where}, but it does not answer as a Hedgerow agent. Check the port; if it is ` +
+      'right, the agent there may have reached its limit of connections.',
   },
   {
     fault: 'no-answer',
@@ -90,7 +90,7 @@ const listenFaults: readonly Known<string>[] = [
     fault: 'address-unknown',
     shows: /EADDRNOTAVAIL|EAFNOSUPPORT/,
     message: (where) =>
-      `${where} is no address of this host. Choose one of its own, or /ip4/0.0.0.0/tcp/PORT, with \`listen\`.`,
+      `${where} is not an address of this host. Choose a local address, or /ip4/0.0.0.0/tcp/PORT, with \`listen\`.`,
   },
 ];
 
@@ -172,12 +172,12 @@ export function levelOf(fault: DialFault): 'info' | 'warn' {
 
 /** Why somebody is cut off whose gossip was refused. */
 export const refusedGossip =
-  'it passed on an update that is malformed or not signed, or an authority took it out of the cluster';
+  'it relayed an update that is malformed or not signed, or it was revoked';
 
 /** Why nothing can be said to a member of this network. */
 export function otherVersion(where: string): string {
   return (
-    `other version: the agent at ${where} is in this cluster, and this one and that one have no version of the protocol in ` +
-    'common. Upgrade the older of the two.'
+    `other version: the agent at ${where} has no protocol version in common with this agent. Upgrade the ` +
+    'older of the two.'
   );
 }

@@ -64,7 +64,7 @@ export function forMembers({ registrar, events }: Components, gate: Gate): Regis
           if (await gate.awaits(connection.remotePeer.toString())) {
             return handler(stream, connection);
           }
-          stream.abort(new Error('the peer is no member'));
+          stream.abort(new Error('the peer is not a member'));
         },
         options,
       ),

@@ -13,7 +13,7 @@ import type { Squeezer } from './squeeze.ts';
 
 const noMessage = refuse(
   'message-malformed',
-  `a frame that has no message of at most ${maxFrameBytes} bytes in it`,
+  `a frame without a valid message of at most ${maxFrameBytes} bytes`,
 );
 
 /** How long last words to somebody who is turned away may take. */
@@ -36,7 +36,7 @@ export async function readMessages(
     maxBufferSize: 2 * maxFrameBytes,
   });
   try {
-    if (!(await ready)) throw new Error('no stream of our own to this peer');
+    if (!(await ready)) throw new Error('no outgoing stream to this peer');
     for (;;) {
       const frame = (await frames.read()).subarray();
       let told: ReturnType<typeof deliver>;

@@ -72,12 +72,12 @@ export async function askJoin(
     const answer = answerShape.parse(answered);
     if (answer.kind === 'other-network') return otherNetwork(answer.network, network);
     if (answer.kind !== 'welcome' || networkOf(answer.genesis) === network) return ok(answer);
-    return refuse('not-hedgerow', 'the member sent a genesis that is not the one of this network');
+    return refuse('not-hedgerow', 'the member sent the genesis of another cluster');
   } catch (error) {
     stream.abort(error as Error);
     const isLate = (error as Error).name === 'TimeoutError';
     const why = isLate
-      ? `${exchangeTimeoutMs / 1000} seconds were not enough. ${largePackets}`
+      ? `timed out after ${exchangeTimeoutMs / 1000} seconds. ${largePackets}`
       : reasonOf(error);
     return refuse('not-hedgerow', `the member did not answer: ${why}`);
   }
@@ -90,8 +90,8 @@ const largePackets =
 function otherNetwork(theirs: string, ours: NetworkId): Result<never, Refusal<DialFault>> {
   return refuse(
     'other-network',
-    `other network: the agent there is in ${theirs.slice(0, 23)}..., and this node's is ` +
-      `${ours.slice(0, 23)}... Clusters born separately never mix; use a token of the right one.`,
+    `other cluster: the agent there belongs to ${theirs.slice(0, 23)}..., and this node to ${ours.slice(0, 23)}... Separately created ` +
+      'clusters cannot merge; use a token from the right one.',
   );
 }
 

@@ -229,7 +229,7 @@ export class Libp2pTransport implements Transport {
 
   #cutOff(peer: MemberId, fault: string): void {
     const seconds = this.#doorkeeper.keepOut(peer) / 1000;
-    this.#log('warn', `${peer} broke the protocol and is kept out for ${seconds} s: ${fault}`);
+    this.#log('warn', `${peer} violated the protocol and is blocked for ${seconds} s: ${fault}`);
     void this.disconnect(peer);
   }
 

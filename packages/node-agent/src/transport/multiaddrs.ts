@@ -29,8 +29,7 @@ export function parseDialAddress(text: string): Result<DialAddress, Refusal<Dial
   } catch (error) {
     return refuse(
       'bad-address',
-      `${JSON.stringify(text.slice(0, maxShown))} is no address of an agent: ` +
-        `${(error as Error).message}. Write it like /ip4/192.0.2.1/tcp/4710 or /dns4/HOST/tcp/4710.`,
+      `${JSON.stringify(text.slice(0, maxShown))} is not a valid agent address: ${(error as Error).message}. Write it like /ip4/192.0.2.1/tcp/4710 or /dns4/HOST/tcp/4710.`,
     );
   }
 }

@@ -19,7 +19,7 @@ export async function takeNotices(
   await node.handle(protocol, async (stream, { remotePeer }) => {
     const from = remotePeer.toString();
     try {
-      if (!(await gate.awaits(from))) throw new Error('the peer is no member');
+      if (!(await gate.awaits(from))) throw new Error('the peer is not a member');
       const signal = AbortSignal.timeout(timeoutMs);
       const told = (
         await lpStream(stream, { maxDataLength: maxBytes }).read({ signal })

@@ -91,7 +91,7 @@ async function recognise(
 ): Promise<Agreed> {
   const bytes = byteStream(connection);
   const name = await bytes.read({ bytes: nameLength, signal }).catch((error: Error) => {
-    throw new NoHandshakeError(`no name of a key: ${error.message}`);
+    throw new NoHandshakeError(`invalid key name: ${error.message}`);
   });
   const told = name.subarray();
   const named = keys.find((psk) => nameOf(psk, told.subarray(0, saltLength)).equals(told));

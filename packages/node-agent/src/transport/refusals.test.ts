@@ -43,7 +43,9 @@ describe('what cannot be', () => {
       expect(refusal.message).toMatch(/^wrong key/);
       await b.transport.stop();
     }
-    expect(a.log.some((line) => line.startsWith('warn wrong key: /ip4/127.0.0.1'))).toBe(true);
+    expect(a.log.some((line) => line.startsWith('warn wrong key: rejected /ip4/127.0.0.1'))).toBe(
+      true,
+    );
     expect(a.events).toEqual([]);
   });
 
@@ -126,7 +128,7 @@ describe('what cannot be', () => {
       await until(() => again === undefined || again.status !== 'open');
     }
     expect(a.messages).toEqual([]);
-    expect(a.log.filter((line) => line.includes('broke the protocol')).length).toBe(4);
+    expect(a.log.filter((line) => line.includes('violated the protocol')).length).toBe(4);
     const b = await started(2);
     await connect(a, b);
     b.transport.send(a.member, resend(2));
@@ -142,7 +144,7 @@ it('who gossips what is no update is kept out as well', async () => {
   await node.dial(a.transport.addresses().map((each) => multiaddr(each)));
   await until(() => {
     void node.services.gossip.publish(topic, Uint8Array.of(2, ...randomBytes(9))).catch(() => {});
-    return a.log.some((line) => line.includes('broke the protocol'));
+    return a.log.some((line) => line.includes('violated the protocol'));
   });
   expect(a.gossip).toEqual([]);
   expect(a.transport.stats().rejected).toBeGreaterThan(0);

@@ -58,7 +58,7 @@ export const whyDropped = {
   absent: 'it is not connected',
   slow: 'it reads too slowly',
   // What others put into registers and the set can make one so long: to stop for it would be to stop at their word.
-  long: 'nobody takes one so long',
+  long: 'the message is too large',
   unspoken: 'its version of the protocol has no such message',
 } as const;
 
@@ -225,9 +225,12 @@ export class Sessions {
       }
       if (asked.ok) return refuse('other-version', otherVersion(where));
     } catch (error) {
-      this.#options.log('debug', `${where} is no peer: ${(error as Error).message}`);
+      this.#options.log('debug', `${where} is not a peer: ${(error as Error).message}`);
     }
-    return refuse('not-hedgerow', `${where} has the key, but does not speak as a member does.`);
+    return refuse(
+      'not-hedgerow',
+      `${where} has the pre-shared key, but does not follow the member protocol.`,
+    );
   }
 
   #accept(stream: Stream, connection: Connection): void {
@@ -253,7 +256,7 @@ export class Sessions {
   #turnAway(connection: Connection): string {
     const { remotePeer, remoteAddr } = connection;
     const why = this.#handlers.whyNot(remotePeer.toString());
-    this.#options.log('info', `turned away ${remotePeer} at ${remoteAddr}, which was told: ${why}`);
+    this.#options.log('info', `rejected ${remotePeer} at ${remoteAddr}: ${why}`);
     this.#part(connection, partingMs);
     return why;
   }

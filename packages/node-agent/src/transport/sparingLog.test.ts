@@ -7,7 +7,7 @@ it('has ten lines of one kind, says that more are left out, and goes on with oth
   for (let n = 0; n < 100; n += 1) log('warn', `wrong key: /ip4/192.0.2.${n}/tcp/1 has another`);
   log('warn', 'gossip failed: no idea');
   expect(lines.length).toBe(12);
-  expect(lines[10]).toContain('left out for a minute');
+  expect(lines[10]).toContain('suppressed for a minute');
   expect(lines[11]).toBe('gossip failed: no idea');
 });
 

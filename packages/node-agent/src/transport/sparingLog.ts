@@ -16,7 +16,7 @@ export function sparingLog(log: Log): Log {
     const { consumedPoints } = lines.penalty(kindOf(text));
     if (consumedPoints > maxLines + 1) return;
     const isLast = consumedPoints > maxLines;
-    const more = isLast ? ' More lines like this one are left out for a minute.' : '';
+    const more = isLast ? ' Similar lines are suppressed for a minute.' : '';
     log(level, short(text) + more, data && shortened(data));
   };
 }

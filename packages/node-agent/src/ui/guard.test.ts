@@ -28,7 +28,7 @@ test.each([
   '//v1/status',
   `/x/${token}/`,
 ])('without the token there is nothing at %j', (url) => {
-  expect(ask(url)).toMatchObject({ status: 403, message: expect.stringMatching(/its log/) });
+  expect(ask(url)).toMatchObject({ status: 403, message: expect.stringMatching(/logs it/) });
 });
 
 test.each(['POST', 'PUT', 'DELETE', 'OPTIONS', 'HEAD'])('%s changes nothing', (method) => {

@@ -36,18 +36,18 @@ export const headers: Readonly<Record<string, string>> = {
 export function admit(asked: Asked, token: string, names: readonly string[]): Admitted {
   const host = hostOf(asked.host ?? '');
   if (isIP(host) === 0 && host !== 'localhost' && !names.includes(host)) {
-    const message = `This agent does not answer to the name "${host}". Use its address or localhost, also through a tunnel or a proxy.`;
+    const message = `This agent does not accept the host name "${host}". Use its IP address or localhost, also through a tunnel or a proxy.`;
     return { status: 421, message };
   }
   const [, given = '', inside] = /^\/([^/?]*)(\/.*)?/.exec(asked.url ?? '') ?? [];
   if (!isEqual(given, token)) {
     const message =
-      'The live map is at the whole address that the agent printed when it started, token and all. Look for it in its log.';
+      'Open the full URL of the live map, including its token. The agent logs it at startup.';
     return { status: 403, message };
   }
-  if (asked.method !== 'GET') return { status: 405, message: 'Here one can only look.' };
+  if (asked.method !== 'GET') return { status: 405, message: 'The live map is read-only.' };
   if (inside !== undefined) return { url: inside };
-  return { status: 308, message: 'The address ends in a slash.', to: `/${token}/` };
+  return { status: 308, message: 'The URL must end in a slash.', to: `/${token}/` };
 }
 
 /** In a time that says nothing of the token, not even its length. */

@@ -18,7 +18,7 @@ export function readPage(): Result<readonly PageFile[]> {
   if (typeof HEDGEROW_PAGE === 'undefined') {
     return refuse(
       'ui',
-      'The live map is only in the agent that "npm run build" makes. Start dist/bin/hedgerow.',
+      'This build does not include the live map. Run "npm run build", then start dist/bin/hedgerow.',
     );
   }
   const files: readonly (Omit<PageFile, 'body'> & { readonly body: string })[] =

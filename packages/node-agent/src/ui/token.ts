@@ -16,7 +16,7 @@ export function readToken(stateDir: string): Result<string> {
     if (shape.test(token)) return ok(token);
     return refuse(
       'ui',
-      `${path} holds no token of the live map. Delete it, and the agent makes a new one.`,
+      `${path} does not contain a valid live map token. Delete it, and the agent creates a new one.`,
     );
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') return unusable(path, error);
@@ -31,8 +31,5 @@ export function readToken(stateDir: string): Result<string> {
 }
 
 function unusable(path: string, error: unknown): Result<never> {
-  return refuse(
-    'ui',
-    `The token of the live map cannot be kept in ${path}: ${(error as Error).message}`,
-  );
+  return refuse('ui', `Cannot store the live map token in ${path}: ${(error as Error).message}`);
 }

@@ -14,7 +14,7 @@ import { publishAdditions } from './additions.ts';
 const silence = {
   ...{ owners: [founder], stuck: [], isShut: true, held: [], leaving: [], dealings: [], owned: '' },
 };
-const done = 'done: this node has its addresses now';
+const done = 'done: this node now owns its addresses';
 
 test('a census takes over a pool that only guardians of the lost knew to be added', () => {
   const spare = {

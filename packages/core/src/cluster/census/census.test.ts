@@ -7,7 +7,7 @@ import { giveUp, grown, lose, problemsOf } from '../../testing/run/lossFixtures.
 import { estateOf } from '../state/index.ts';
 
 const minute = 60_000;
-const done = 'done: this node has its addresses now';
+const done = 'done: this node now owns its addresses';
 
 function usesOf(node: SimNode): readonly string[] {
   return node.disk.register.estate.holdings.map(({ use }) => use);
@@ -187,7 +187,7 @@ describe('a census', () => {
     lose(cluster, [third, fourth]);
     second.pausedUntilMs = cluster.nowMs + 10 * minute;
     expect(giveUp(first, [third, fourth])[0]).toMatch(
-      /^refused: no complete answer came from node-1; nobody has its addresses yet/,
+      /^refused: no complete answer from node-1; its addresses have not been reclaimed/,
     );
     second.pausedUntilMs = cluster.nowMs;
     expect(giveUp(first, [third, fourth])).toEqual([done, done]);

@@ -34,14 +34,14 @@ function between(
   const ours = own.dealings.find((each) => each.member === other);
   const isAhead =
     (theirs?.taken ?? 0) > (ours?.out ?? 0) || (theirs?.given ?? 0) > (ours?.taken ?? 0);
-  const advice = `its register has no quorum left and cannot be gone on with: stop ${member} and forget it with \`unsafe\` as well`;
+  const advice = `its register has lost its quorum and cannot be recovered: stop ${member} and forget it with \`unsafe\` as well`;
   if (isAhead)
-    return `${other} knows of grants from or to ${member} that it does not know itself; ${advice}`;
+    return `${other} has recorded grants from or to ${member} that are missing from that member's own state; ${advice}`;
   const leaving = answer.leaving.filter(({ to }) => to !== member);
   const both = own.held.find((each) =>
     [...answer.held, ...leaving].some((piece) => meet(each, piece)),
   );
-  return both && `both ${member} and ${other} have ${both.prefix} of pool ${both.pool}; ${advice}`;
+  return both && `both ${member} and ${other} own ${both.prefix} of pool ${both.pool}; ${advice}`;
 }
 
 function meet(one: Piece, other: Piece): boolean {

@@ -113,7 +113,7 @@ export function censusDue(turn: Turn): void {
   if (env.nowMs >= census.deadlineMs) {
     const silent = counted.filter((member) => !census.answers.has(member));
     const who = silent.length > 0 ? silent.join(', ') : 'some members';
-    return fail(turn, census, `no complete answer came from ${who}`);
+    return fail(turn, census, `no complete answer from ${who}`);
   }
   if (env.nowMs >= census.nextAtMs) {
     census.nextAtMs = env.nowMs + 2 * state.tuning.registerMs * (0.75 + env.random() / 2);
@@ -212,17 +212,23 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
   for (const member of census.named) {
     const count = inherits.get(member);
     if (count === undefined) {
-      reportEnd(turn, member, 'done', 'it was forgotten before; no register waits for it any more');
+      reportEnd(turn, member, 'done', 'it was already forgotten; no register depends on it now');
     } else if (registers.isOverridden(member) && (estate.in[member] ?? 0) >= count) {
-      reportEnd(turn, member, 'done', 'this node has its addresses now', state.member);
-    } else reportEnd(turn, member, 'refused', 'this node could not take all of it: do it again');
+      reportEnd(turn, member, 'done', 'this node now owns its addresses', state.member);
+    } else
+      reportEnd(
+        turn,
+        member,
+        'refused',
+        'this node could not take over all of its space: repeat the command',
+      );
   }
 }
 
 function fail(turn: Turn, census: Census, problem: string): void {
   writable(turn.state).censuses.taken = undefined;
   for (const owner of census.named) {
-    const message = `${problem}; nobody has its addresses yet. Members that answered refuse it from now on, so it cannot come back: do it again when the cause is gone`;
+    const message = `${problem}; its addresses have not been reclaimed yet. Members that answered now reject it, so it cannot return: fix the cause and repeat the command`;
     reportEnd(turn, owner, 'refused', message);
   }
 }

@@ -23,6 +23,6 @@ export function areOrdered(
 /** The order to give this member up. Throws where there is none: our own bug, since a census begins with all of them. */
 export function orderFor(orders: readonly GiveUpOrder[], owner: MemberId): GiveUpOrder {
   const order = orders.find(({ member }) => member === owner);
-  if (order === undefined) throw new Error(`nobody ordered that ${owner} is given up`);
+  if (order === undefined) throw new Error(`there is no order to force-forget ${owner}`);
   return order;
 }

@@ -18,7 +18,7 @@ test('what a member asked for that never said a word of itself comes back when i
   cluster.runUntil(cluster.nowMs + 10_000);
   expect(first.disk.register.estate.outbox).toMatchObject([{ to: silent.member }]);
   silent.isGone = true;
-  expect(giveUp(first, [silent])).toEqual(['done: this node has its addresses now']);
+  expect(giveUp(first, [silent])).toEqual(['done: this node now owns its addresses']);
   cluster.runUntil(cluster.nowMs + 60_000);
   expect(first.disk.register.estate.outbox).toEqual([]);
   expect(problemsOf(cluster, [first, second])).toEqual([]);

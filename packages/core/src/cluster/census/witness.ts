@@ -62,7 +62,7 @@ export function onCensus(
   if (isOther && env.nowMs - counting.sinceMs < apartMs(turn)) {
     return answer(turn, from, {
       ...refusal(of),
-      problem: `${counting.from} is at a census as well`,
+      problem: `${counting.from} is also running a census`,
     });
   }
   writable(state).censuses.answered = {
@@ -160,7 +160,7 @@ function count(turn: Turn, of: CensusOf, isDone: boolean): CensusAnswer {
   if (most > maxCounted) {
     return {
       ...refusal(of),
-      problem: `${state.member} has ${most} pieces to tell, more than the ${maxCounted} that an answer can hold`,
+      problem: `${state.member} has ${most} prefixes to report, and the limit of a census reply is ${maxCounted}`,
     };
   }
   const owned = ownedHash(turn, of);

@@ -26,7 +26,8 @@ export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): Nex
   const entry = estate.outbox.find((each) => canEndGrant(turn, estate, each));
   if (entry === undefined) return undefined;
   const change = endGrantToGone(turn, estate, entry, withVotes);
-  if (change === undefined) return { kind: 'wait', reason: `how far ${entry.to} had accepted` };
+  if (change === undefined)
+    return { kind: 'wait', reason: `the last grant that ${entry.to} accepted` };
   return { kind: 'write', changes: [change] };
 }
 

@@ -65,7 +65,7 @@ describe('a node that does not keep a register', () => {
       cluster.does(founder, { type: 'forget', member: dead, now: true });
       cluster.pass(minute);
     });
-    const message = expect.stringMatching(/^[a-t] has its addresses now/);
+    const message = expect.stringMatching(/^[a-t] now owns its addresses/);
     const event = { type: 'forgotten', member: dead, outcome: 'done', message };
     expect(told).toContainEqual(expect.objectContaining(event));
     const { replica } = cluster.of(founder);

@@ -92,7 +92,7 @@ function guardianFor(turn: Turn, errand: ErrandCase): MemberId | undefined {
 function nobody(turn: Turn, owner: MemberId): string {
   const { members = [] } = guardiansKnown(turn, owner) ?? {};
   const names = members.map(({ member }) => member).join(', ');
-  return `no guardian of its register answers this node: it needs a connection to one of ${names}`;
+  return `no guardian of its register answers this node: a connection to one of ${names} is required`;
 }
 
 /** A guardian answers. */

@@ -85,7 +85,7 @@ describe('an operator gave the owner up:', () => {
     node.clock.nowMs += 2_999;
     expect(next()).toMatchObject({
       kind: 'wait',
-      reason: expect.stringMatching(/^h, i must say first/),
+      reason: expect.stringMatching(/^h, i must first report/),
     });
     node.clock.nowMs += 1;
     expect(next().kind).toBe('write');
@@ -122,7 +122,7 @@ describe('records that the owner put in force and did not get to publish', () =>
   it('are published first, and waited for', () => {
     const node = heir();
     const next = nextFor(node.turn(), 'settle', told({ unpublished: [record] }));
-    expect(next).toBe('wait: what its owner had not published is stored');
+    expect(next).toBe('wait: the records that its owner had not published must be stored first');
     expect(node.queue).toEqual([{ kind: 'publish', entries: [record] }]);
   });
 
@@ -138,7 +138,9 @@ describe('something for this node waits in the register:', () => {
 
   it('it is accepted here first', () => {
     const node = heir();
-    expect(nextFor(node.turn(), 'collect', held)).toBe('wait: what is accepted here is written');
+    expect(nextFor(node.turn(), 'collect', held)).toBe(
+      'wait: accepted grants must be written first',
+    );
     expect(node.queue).toMatchObject([{ change: { kind: 'accept', from: owner, counter: 1 } }]);
   });
 
@@ -162,7 +164,7 @@ describe('something was on its way to a member that is gone:', () => {
     const node = heir();
     node.learns(ended('z'));
     const next = nextFor(node.turn(), 'settle', told({ outbox: [onItsWay('z')], out: { z: 1 } }));
-    expect(next).toBe('wait: how far z had accepted');
+    expect(next).toBe('wait: the last grant that z accepted');
   });
 
   it('what is on its way to one that lives is left alone', () => {

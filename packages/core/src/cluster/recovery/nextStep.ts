@@ -59,7 +59,7 @@ function untilTaken(turn: Turn, { kind }: RecoveryCase, { outbox }: Estate): Nex
   const { registers } = turn.env.replica;
   const heir = outbox.find(({ to }) => to !== turn.state.member && !registers.isGone(to))?.to;
   if (kind !== 'forget' || heir === undefined) return undefined;
-  return { kind: 'wait', reason: `${heir} has yet to take what it owned` };
+  return { kind: 'wait', reason: `${heir} has not yet taken over its space` };
 }
 
 /** Case 2. Seals the register of an owner that an operator gave up; takes the reserve of a silent one. */
@@ -100,7 +100,7 @@ function askAllFirst(turn: Turn, recovery: RecoveryCase): NextStep | undefined {
   if (env.nowMs - waitsSinceMs >= silentHeartbeats * state.tuning.heartbeatMs) return undefined;
   // An operator waits for this.
   recovery.pauseMs = Math.min(recovery.pauseMs, state.tuning.registerMaxMs / 2);
-  const reason = `${missing.join(', ')} must say first whether ${owner} is heard there`;
+  const reason = `${missing.join(', ')} must first report whether ${owner} is reachable`;
   return { kind: 'wait', reason };
 }
 
@@ -109,7 +109,10 @@ function publishFirst(turn: Turn, estate: Estate): NextStep | undefined {
   if (estate.unpublished === undefined) return undefined;
   const change = publishUnpublished(turn, estate);
   if (change !== undefined) return { kind: 'write', changes: [change] };
-  return { kind: 'wait', reason: 'what its owner had not published is stored' };
+  return {
+    kind: 'wait',
+    reason: 'the records that its owner had not published must be stored first',
+  };
 }
 
 /** Case 6. Possible while a quorum of the present guardians is left to decide it. */

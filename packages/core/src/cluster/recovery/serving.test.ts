@@ -45,7 +45,7 @@ function guardian(): TestNode {
 
 describe('a member that wants something of a register is told at once', () => {
   it('by a node that does not keep it, is in quarantine or has not booted, to ask another one', () => {
-    const expected = ['d: failed: a does not keep its register'];
+    const expected = ['d: failed: a is not a guardian of its register'];
     expect(asked(running().turn(), 'b', read)).toEqual(expected);
     const node = guardian();
     node.take({ type: 'wiped', pool: pool.name, prefix: '10.0.0.0/26', lost: 'notes' });
@@ -55,14 +55,16 @@ describe('a member that wants something of a register is told at once', () => {
   });
 
   it('by its owner, how it ended, if it has', () => {
-    expect(asked(running().turn(), founder, read)).toEqual(['d: failed: a has not ended']);
+    expect(asked(running().turn(), founder, read)).toEqual([
+      'd: failed: a has not left or been forgotten',
+    ]);
     const answered = (estate: Partial<Estate>): readonly string[] => {
       const turn = running().turn();
       const proven = { epoch: 1, decided: told(estate) };
       const register = { ...turn.state.register, proven };
       return asked({ ...turn, state: { ...turn.state, register } }, founder, read);
     };
-    expect(answered({})).toEqual(['d: failed: a has not ended']);
+    expect(answered({})).toEqual(['d: failed: a has not left or been forgotten']);
     expect(answered({ sealed: true })).toEqual(['d: read']);
   });
 
@@ -174,9 +176,9 @@ describe('when the work has ended', () => {
   });
 
   it.each([
-    [founder, 'this node has its addresses now'],
-    ['c', 'c has its addresses now'],
-    [undefined, 'it was forgotten before'],
+    [founder, 'this node now owns its addresses'],
+    ['c', 'c now owns its addresses'],
+    [undefined, 'it was already forgotten'],
   ])('the operator of this node is told who is the heir: %s', (heir, message) => {
     const turn = running().turn();
     tellOperators(turn, caseOf(founder), undefined, heir);

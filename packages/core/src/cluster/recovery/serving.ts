@@ -28,7 +28,10 @@ export function onErrand(
   const kept = keptNow(turn, owner)?.record;
   const isKept = kept !== undefined && isKeptHere(state, kept.set) && !isGivenUp(state, owner);
   if (!state.booted || state.quarantined || !isKept) {
-    return answer({ outcome: 'failed', message: `${state.member} does not keep its register` });
+    return answer({
+      outcome: 'failed',
+      message: `${state.member} is not a guardian of its register`,
+    });
   }
   if (errand.want === 'read') return readFor(turn, from, owner, errand.accepted);
   const isEnded = env.replica.registers.isGone(owner);
@@ -64,7 +67,7 @@ function readFor(turn: Turn, from: MemberId, owner: MemberId, accepted: number):
 function ownEnd({ state }: Turn): ErrandResult {
   const { proven } = state.register;
   if (proven?.decided.cell.value.sealed !== true) {
-    return { outcome: 'failed', message: `${state.member} has not ended` };
+    return { outcome: 'failed', message: `${state.member} has not left or been forgotten` };
   }
   const { epoch, decided } = proven;
   const { ballot, cell, votes = [] } = decided;
@@ -127,7 +130,7 @@ export function tellForgotten(
 ): void {
   const outcome = problem === undefined ? 'done' : 'refused';
   const who = heir === turn.state.member ? 'this node' : heir;
-  const done = who === undefined ? 'it was forgotten before' : `${who} has its addresses now`;
+  const done = who === undefined ? 'it was already forgotten' : `${who} now owns its addresses`;
   reportEnd(turn, member, outcome, problem ?? done, heir);
 }
 

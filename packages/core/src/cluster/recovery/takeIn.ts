@@ -50,20 +50,20 @@ export function collect(
     const record = withVotes(bare);
     if (counter <= accepted) {
       // It may be dropped there only once it is in the set: until then it would be lost with this node's disk.
-      if (!ensureInSet(turn, record)) waiting = 'what was accepted here is published';
+      if (!ensureInSet(turn, record)) waiting = 'accepted grants must be published first';
       continue;
     }
-    waiting = 'what is accepted here is written';
+    waiting = 'accepted grants must be written first';
     if (counter !== next) return `grant ${next} of ${owner} is missing`;
     next += 1;
     if (record.certificate !== undefined) room -= 1;
     if (isAccepting(state, record, owner)) continue;
-    if (room < 0) return 'what was taken before is published';
-    if (!mayAccept(turn)) return 'this register must be kept by guardians first';
+    if (room < 0) return 'earlier transfers must be published first';
+    if (!mayAccept(turn)) return "this node's register needs guardians first";
     const isPoolUnknown = !state.pools.has(record.body.pool);
     const status = isTakeable(turn, record) ? env.replica.view.assess(record) : 'void';
     if (isPoolUnknown || status === 'pending')
-      return `what ${record.body.prefix} follows from has not arrived`;
+      return `the predecessor record of ${record.body.prefix} has not arrived`;
     if (status !== 'active' && !(status === 'disputed' && isRuledLater(turn, owner, record))) {
       const args = { member: owner, pool: record.body.pool, prefix: record.body.prefix };
       raise(turn, `${owner} ${counter}`, alarm('dispute', 'invalid-recovered-grant', args));

@@ -92,7 +92,7 @@ function isInVain({ proposing: { proposer } }: RecoveryCase): boolean {
 function handOn(turn: Turn, recovery: RecoveryCase): void {
   const { owner, kind, now, order, operators } = recovery;
   const { member } = turn.state;
-  const message = `${member} does not keep its register any more`;
+  const message = `${member} is no longer a guardian of its register`;
   writable(turn.state).recoveries.delete(owner);
   tellAskers(turn, recovery, message);
   for (const to of operators) {
@@ -132,18 +132,14 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
     case 'decided':
       if (wereReplaced(turn, recovery.proposing)) {
         goToLatest(turn, recovery.proposing);
-        return tryLater(
-          turn,
-          recovery,
-          'its guardians have forgotten that others took their place',
-        );
+        return tryLater(turn, recovery, 'its guardians have no record of being replaced');
       }
       recovery.failures = 0;
       writable(turn.state).failedForgets.delete(recovery.owner);
       return goOn(turn, recovery, outcome.value);
     case 'conflict':
     case 'uncertain':
-      return tryLater(turn, recovery, 'others keep writing to its register');
+      return tryLater(turn, recovery, 'other members keep writing to its register');
     case 'unreachable': {
       const isHeard =
         recovery.kind === 'forget' && hearers(recovery).length > 0 && !isEndRead(recovery);
@@ -165,7 +161,8 @@ function isEndRead({ lastRead }: Pick<RecoveryCase, 'lastRead'>): boolean {
 /** The register was read: take the next step, or close the case. */
 function goOn(turn: Turn, recovery: RecoveryCase, decided: DecidedCell<Estate>): void {
   const { state } = turn;
-  if (decided.votes === undefined) return tryLater(turn, recovery, 'no proof of what was read', 0);
+  if (decided.votes === undefined)
+    return tryLater(turn, recovery, 'the read of its register has no proof', 0);
   recovery.lastRead = decided;
   const { owner, proposing } = recovery;
   const read = { owner, epoch: proposing.proposer.set.epoch, decided };
@@ -215,6 +212,6 @@ function closeCase(
 ): void {
   const { owner, kind } = recovery;
   writable(turn.state).recoveries.delete(owner);
-  tellAskers(turn, recovery, problem ?? 'it was not read');
+  tellAskers(turn, recovery, problem ?? 'its register was not read');
   if (kind === 'forget') tellOperators(turn, recovery, problem, heir);
 }

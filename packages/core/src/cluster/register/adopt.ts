@@ -61,7 +61,7 @@ function watchForClone(turn: Turn, { bootNonce }: Estate): void {
 function checkNonce(turn: Turn, { bootNonce }: Estate): void {
   const { nonces } = turn.state;
   if (bootNonce === '' || nonces.length === 0 || nonces.includes(bootNonce)) return;
-  const reason = `the register was written by a start (${bootNonce}) that this store knows nothing of`;
+  const reason = `the register was written by an agent start (${bootNonce}) that this state directory has no record of`;
   feedAll(turn, { type: 'suspect', reason });
   raise(turn, '', alarm('abstains', 'unknown-start', { start: bootNonce }));
 }

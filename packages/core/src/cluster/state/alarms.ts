@@ -27,6 +27,7 @@ export function stillUsed(blocks: Iterable<Pick<BlockUsage, 'used'>>, areLost: b
   if (live === 0) return '';
   const what =
     live === 1 ? '1 address is still in use here' : `${live} addresses are still in use here`;
-  const stop = live === 1 ? ': stop its container at once' : ': stop those containers at once';
+  const stop =
+    live === 1 ? ': stop its container immediately' : ': stop those containers immediately';
   return `${what}${areLost ? stop : ''} ${where}`;
 }

@@ -22,7 +22,7 @@ describe('faults', () => {
 
   it('are refused out of bounds', () => {
     expect(() => checkFaults({ lose: 0.9 })).toThrow(
-      'the rate of lose is 0.9, not between 0 and 0.5',
+      'the rate of lose is 0.9, but must be between 0 and 0.5',
     );
     expect(() => checkFaults({ loose: 0.1 } as object)).toThrow('no fault is named loose');
   });

@@ -181,7 +181,9 @@ export function checkFaults(
     if (shape === undefined) throw new Error(`no fault is named ${name}: ${faultNames.join(', ')}`);
     const most = highest(shape);
     if (!(rate >= 0 && rate <= most)) {
-      throw new Error(`the rate of ${name} is ${rate}, not between 0 and ${most} (${shape.unit})`);
+      throw new Error(
+        `the rate of ${name} is ${rate}, but must be between 0 and ${most} (${shape.unit})`,
+      );
     }
   }
   return faults;

@@ -54,7 +54,7 @@ describe('a member that was given up while it lived', () => {
     cluster.claimed(victim, freeAddress(cluster));
     expect(cluster.violation).toMatchObject({
       invariant: 'S1',
-      message: expect.stringContaining('n2 gives out'),
+      message: expect.stringContaining('n2 allocates'),
     });
   });
 

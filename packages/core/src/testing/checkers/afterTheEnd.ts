@@ -20,7 +20,7 @@ export function afterTheEnd(): Checker {
     claimed(node, address) {
       const why = ended.get(node);
       if (why === undefined) return undefined;
-      return `${node.name} gives out ${node.cluster.space.textOf(address)} though ${why}`;
+      return `${node.name} allocates ${node.cluster.space.textOf(address)} although ${why}`;
     },
     stepped(node) {
       const { state, cluster } = node;
@@ -36,7 +36,7 @@ export function afterTheEnd(): Checker {
       inReachSince.set(node, sinceMs);
       const { syncMs, heartbeatMs } = state.tuning;
       if (cluster.nowMs - sinceMs > patience * (syncMs + heartbeatMs)) {
-        ended.set(node, 'it has long been in reach of members that know of its end');
+        ended.set(node, 'members that know of its removal have long been reachable');
       }
       return undefined;
     },
@@ -45,7 +45,7 @@ export function afterTheEnd(): Checker {
 
 /** Why this agent knows that nothing is to be given out here any more. */
 function reasonOf({ member, replica }: Machine, state: NodeState): string | undefined {
-  if (replica?.registers.isGone(member)) return 'its set says that it is gone';
+  if (replica?.registers.isGone(member)) return 'its replicated set records its removal';
   if (estateOf(state).sealed) return 'its register is sealed';
   if (!state.quarantined) return undefined;
   // One whose run directory was wiped goes on with the blocks that are still there.

@@ -42,7 +42,7 @@ export function givenByOwner(): Checker {
       const owner = owners.get(block);
       if (cluster.tainted.has(block)) continue;
       if (cluster.liars.has(from) && owner !== from) continue;
-      if (owner !== from) return `${prefix}, which ${from} gave and ${owner ?? 'nobody'} owned`;
+      if (owner !== from) return `${prefix}, which ${from} granted and ${owner ?? 'nobody'} owned`;
       // What guardians decided stands in the outbox of the owner, signed by the heir.
       const isTheirs = record.body.kind === 'reclaim' || record.writer === from;
       if (!isTheirs || !verifyRecord(record, cluster.verify)) {
@@ -63,7 +63,7 @@ export function givenByOwner(): Checker {
       for (let counter = (before.in[from] ?? 0) + 1; counter <= last; counter += 1) {
         const record = given.get(`${from} ${node.member} ${counter}`);
         const problem = record && take(node, from, record);
-        if (problem !== undefined) return `${node.name} takes ${problem}`;
+        if (problem !== undefined) return `${node.name} accepts ${problem}`;
       }
     }
     return held(node, changedHoldings(before, after).come);
@@ -75,7 +75,7 @@ export function givenByOwner(): Checker {
         const owner = owners.get(block);
         if (owner === member || cluster.tainted.has(block)) continue;
         if (cluster.liars.has(member) || cluster.liars.has(owner ?? '')) continue;
-        return `${name} takes ${prefix}, which ${owner ?? 'nobody'} owns and did not give to it`;
+        return `${name} accepts ${prefix}, which ${owner ?? 'nobody'} owns and did not grant to it`;
       }
     }
     return undefined;

@@ -13,7 +13,7 @@ export function keptAnswers(): Checker {
       if (equalNumbers(running.addresses, addresses)) return undefined;
       const text = (list: readonly number[]): string =>
         list.map((address) => node.cluster.space.textOf(address)).join(' ') || 'nothing';
-      return `${container} was answered ${text(running.addresses)} and now holds ${text(addresses)}`;
+      return `${container} was allocated ${text(running.addresses)} and now holds ${text(addresses)}`;
     },
   };
 }

@@ -54,7 +54,7 @@ export function liveCommitted(): Checker {
       for (const { pool, prefix, use } of gone) {
         const block = space.range(pool, prefix).from;
         if (use !== 'committed' || committed.get(block) || !live.get(block)) continue;
-        const what = `${node.name} gave up ${prefix} with ${live.get(block)} live addresses in it`;
+        const what = `${node.name} closed ${prefix} with ${live.get(block)} live addresses in it`;
         const problem = judged(node, what);
         if (problem !== undefined) return problem;
       }

@@ -48,7 +48,7 @@ function isExcused(node: Machine, address: number): boolean {
 function judged(node: Machine, other: Machine, address: number): string | undefined {
   const { cluster, member, name } = node;
   const text = cluster.space.textOf(address);
-  if (other === node) return `${name} gives ${text} to two containers`;
+  if (other === node) return `${name} allocates ${text} to two containers`;
   const what = `${text} is live on ${other.name} and on ${name}`;
   const isLimit =
     other.member === member ||

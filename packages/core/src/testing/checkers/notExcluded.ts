@@ -14,7 +14,7 @@ export function notExcluded(): Checker {
         return address >= from && address < to;
       });
       if (prefix === undefined) return undefined;
-      return `${name} gives ${space.textOf(address)}, and knows that ${pool?.name} excludes ${prefix}`;
+      return `${name} allocates ${space.textOf(address)}, although it knows that ${pool?.name} excludes ${prefix}`;
     },
   };
 }

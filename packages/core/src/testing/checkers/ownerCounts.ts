@@ -156,7 +156,7 @@ function holdersOf(cluster: World, block: number): string {
     for (const { to, counter, record } of outbox) {
       const range = cluster.space.range(record.body.pool, record.body.prefix);
       if (block < range.from || block >= range.to) continue;
-      holders.push(`${member} gives ${record.body.prefix} to ${to} (#${counter})`);
+      holders.push(`${member} grants ${record.body.prefix} to ${to} (#${counter})`);
     }
   }
   return holders.join(', ') || 'nobody';

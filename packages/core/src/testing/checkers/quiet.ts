@@ -20,7 +20,7 @@ export function quiet(): Checker {
       writes += 1;
       const mostWritten = mostQuietWrites * cluster.nodes.length;
       if (writes <= mostWritten) return undefined;
-      return `${writes} writes in a quiet cluster: something goes round without end`;
+      return `${writes} writes in an idle cluster: a loop does not terminate`;
     },
     settled(cluster) {
       const { quiet: since, links, nodes, steps, nowMs } = cluster;
@@ -32,12 +32,12 @@ export function quiet(): Checker {
       }
       const sent = links.sent - since.sent;
       if (sent > most) {
-        return `${sent} messages in ${lastedMs / 1000} quiet seconds, ${Math.ceil(most)} are idle`;
+        return `${sent} messages in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(most)}`;
       }
       const stepped = steps - since.steps;
       const mostSteps = 3 * most + nodes.length * (lastedMs / 1_000);
       if (stepped <= mostSteps) return undefined;
-      return `${stepped} steps in ${lastedMs / 1000} quiet seconds, ${Math.ceil(mostSteps)} are idle`;
+      return `${stepped} steps in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(mostSteps)}`;
     },
   };
 }

@@ -55,13 +55,13 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
     const onItsWay = outbox.filter((each) => !isStuck(cluster, outbox, each));
     const entry = onItsWay.find(({ to }) => living.some((node) => node.member === to));
     if (entry !== undefined && isDue && !takesNothing(cluster, entry.to)) {
-      return `${name} is gone, and ${entry.record.body.prefix} is still on its way from it to ${entry.to}`;
+      return `${name} is gone, and its grant of ${entry.record.body.prefix} to ${entry.to} is still pending`;
     }
     // While nobody forgot the receiver, it may come back and take the grant. Once it is forgotten, the grant must end.
     const lost = onItsWay.find(({ to }) => living.some((node) => isForgottenBy(node, to)));
     // Only the receiver's guardians know whether it had taken the grant: without a quorum of them nobody can say.
     if (isEnded && isDue && lost !== undefined && !hasNoQuorum(cluster, lost.to)) {
-      return `${name} is forgotten, and ${lost.record.body.prefix} is still on its way from it to ${lost.to}`;
+      return `${name} is forgotten, and its grant of ${lost.record.body.prefix} to ${lost.to} is still pending`;
     }
   }
   return undefined;

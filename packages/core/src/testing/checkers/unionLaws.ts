@@ -45,7 +45,7 @@ function brokenLaw(node: Machine, other: Machine): string | undefined {
   if (holes !== undefined) return `${node.name} ${holes}`;
   if (!one.isWhole || !two.isWhole) return undefined;
   if (differs(one.copy, node.replica)) {
-    return `the entries of ${node.name} make another set when they come together`;
+    return `the entries of ${node.name} form a different set when they are merged`;
   }
   return unlikeUnion(one, two, `${node.name} and ${other.name}`);
 }

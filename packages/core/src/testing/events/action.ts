@@ -38,7 +38,7 @@ function numberOf(
   if (value === undefined) return least;
   const number = typeof value === 'object' ? listNodes(value) : Number(value);
   if (Number.isSafeInteger(number) && number >= 0) return number;
-  throw new Error(`${name} of ${event} is ${number}, not a whole number from 0 on`);
+  throw new Error(`${name} of ${event} is ${number}, not a whole number of at least 0`);
 }
 
 /** An action in one line: `12.000s crash node=1 downMs=10`. `events`: where its event is found. */

@@ -42,15 +42,18 @@ export function attack(target: Machine, input: Input, mayEnter: boolean = false)
       ([key, each]) => each !== votes.get(key) && !isNewOwn(state, votes, key),
     )
   ) {
-    cluster.violated('S8', `${target.name} votes for a lie in the register of somebody`);
+    cluster.violated('S8', `${target.name} votes for a forged write to another member's register`);
   } else if (!isSame) {
-    cluster.violated('S8', `${target.name} is about to write something because of a lie`);
+    cluster.violated('S8', `${target.name} is about to write because of a forged message`);
   } else if (viewOf(target, isWhole) !== view) {
-    cluster.violated('S8', `${target.name} believes a lie about who owns what`);
+    cluster.violated('S8', `${target.name} accepts a forged statement of ownership`);
   } else if (isNew && knows(target, input)) {
     cluster.violated('S8', `${target.name} keeps an entry with a false signature or name`);
   } else if (!mayEnter && replica.hash() !== hash) {
-    cluster.violated('S8', `the set of ${target.name} grows because of a lie`);
+    cluster.violated(
+      'S8',
+      `the replicated set of ${target.name} grows because of a forged message`,
+    );
   }
 }
 

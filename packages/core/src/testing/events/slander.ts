@@ -188,7 +188,10 @@ export const slander: FaultEvent = {
     else attack(target, input, message.type === 'syncUpdate');
     const isLost = target.replica?.registers.isOverridden(about.member) === true;
     if (isLost && !cluster.givenUp.members.has(about.member)) {
-      cluster.violated('S8', `${target.name} takes ${about.name} for given up because of a lie`);
+      cluster.violated(
+        'S8',
+        `${target.name} treats ${about.name} as force-forgotten because of a forged message`,
+      );
     }
     return `${liar.name} slanders ${about.name} to ${target.name}: ${message.type}`;
   },

@@ -105,7 +105,7 @@ export const stranger: FaultEvent = {
       target.take(input);
       if (traceOf(target) === before) continue;
       const what = input.type === 'message' ? input.message.type : input.type;
-      cluster.violated('S8', `a ${what} of a stranger changes ${target.name}`);
+      cluster.violated('S8', `a ${what} from a non-member changes ${target.name}`);
       break;
     }
     return `a stranger says everything to ${target.name}`;

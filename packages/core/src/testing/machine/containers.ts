@@ -129,7 +129,7 @@ export class SimContainers implements Containers {
     this.stop(id);
     const freed = node.run.del(id, node.cluster.nowMs);
     if (!this.isWiped && !equalNumbers(freed, addresses)) {
-      node.cluster.violated('S5', `DEL of ${id} freed ${freed.length} addresses, not its own`);
+      node.cluster.violated('S5', `DEL of ${id} released ${freed.length} addresses, not its own`);
     }
     for (const address of addresses) node.cluster.freed(node, address);
     node.pollSoon(1_000);

@@ -64,9 +64,9 @@ describe('check', () => {
   });
 
   it.each<[string, object]>([
-    ['seeds is 0, not a whole number from 1 on', { seeds: 0 }],
+    ['seeds is 0, not a whole number of at least 1', { seeds: 0 }],
     ['seeds is an empty list, so nothing would run', { seeds: [] }],
-    ['seed is "2", not a whole number from 0 on', { seeds: [1, '2'] }],
+    ['seed is "2", not a whole number of at least 0', { seeds: [1, '2'] }],
     ['no option is named fautls: seeds, ', { fautls: {} }],
     ['no event is named crush: ', { actions: [{ atMs: 0, name: 'crush', args: [] }] }],
   ])('refuses what would seem to be survived: %s', (message, options) => {

@@ -89,5 +89,5 @@ function seedsOf(seeds: number | readonly number[]): readonly number[] {
   const list = typeof seeds === 'number' ? Array.from({ length: seeds }, (_, at) => at + 1) : seeds;
   for (const seed of list) mustBe('whole number', 'seed', seed);
   if (list.length > 0) return list;
-  throw new Error('seeds is an empty list, so nothing would run: name a seed, or say how many');
+  throw new Error('seeds is an empty list, so nothing would run: pass a list of seeds, or a count');
 }

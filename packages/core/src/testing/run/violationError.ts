@@ -43,8 +43,8 @@ export function violationError(
     `${invariant} is broken${says === undefined ? '' : `: ${says.says}`}`,
     `${message}\n(after ${(atMs / 1_000).toFixed(1)} s of virtual time; seed ${found.seed}, run ${runs})`,
     ...eventsText(script, short, options),
-    `The end of its history:\n${cluster.history.lines.slice(-mostShown).join('\n')}`,
-    `Again, with the same options otherwise: check({ script: ${JSON.stringify(script)} })`,
+    `The end of the history:\n${cluster.history.lines.slice(-mostShown).join('\n')}`,
+    `To reproduce, with the same other options: check({ script: ${JSON.stringify(script)} })`,
   ];
   return new ViolationError(parts.join('\n\n'), violation, script);
 }
@@ -53,7 +53,7 @@ export function violationError(
 const unseen: Violation = {
   invariant: 'replay',
   message:
-    'the run broke a promise once, and not when it was repeated: something in it depends on more than its script',
+    'the run violated an invariant once, but not when it was repeated: it depends on something other than its script',
   atMs: 0,
 };
 
@@ -74,6 +74,6 @@ function eventsText(
   const more = lines.length > mostShown ? [`and ${lines.length - mostShown} more`] : [];
   const head = short === undefined ? 'What happens' : `Shortened in ${short.runs} runs to`;
   const shown = [...lines.slice(0, mostShown), ...more].map((line) => `  ${line}`);
-  const what = lines.length === 0 ? ' nothing but the start of its nodes' : `\n${shown.join('\n')}`;
+  const what = lines.length === 0 ? ' no events after the nodes start' : `\n${shown.join('\n')}`;
   return [`${head}, on ${script.nodes} nodes:${what}`];
 }

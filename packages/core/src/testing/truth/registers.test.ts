@@ -44,5 +44,5 @@ it('two values of one version are a broken promise, and so is one that was forgo
   for (const member of ['c', 'd']) vote(member, 2, 3, 'y');
   expect(wrong).toEqual([expect.stringMatching(/^two values of version 2 /)]);
   for (const member of ['b', 'd']) vote(member, 1, 4, 'z');
-  expect(wrong[1]).toMatch(/one of the two was forgotten/);
+  expect(wrong[1]).toMatch(/one of the two decisions was lost/);
 });

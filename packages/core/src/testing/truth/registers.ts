@@ -119,7 +119,7 @@ export class SimRegisters implements Registers<Machine> {
     if (other !== undefined && other !== digest) {
       return this.cluster.violated(
         'linearizable',
-        `two values of version ${version} of the register of ${owner} are decided: S2 and S3 hang on there being one`,
+        `two values of version ${version} of the register of ${owner} are decided: S2 and S3 require exactly one`,
       );
     }
     const order = latest && (set.epoch - latest.epoch || compareBallots(ballot, latest.ballot));
@@ -128,7 +128,7 @@ export class SimRegisters implements Registers<Machine> {
       if (order > 0 ? isOlder : version > latest.version) {
         return this.cluster.violated(
           'linearizable',
-          `the register of ${owner} decided version ${version} in ${textOf(set.epoch, ballot)} and ${latest.version} in ${textOf(latest.epoch, latest.ballot)}: one of the two was forgotten`,
+          `the register of ${owner} decided version ${version} in ${textOf(set.epoch, ballot)} and ${latest.version} in ${textOf(latest.epoch, latest.ballot)}: one of the two decisions was lost`,
         );
       }
       if (order <= 0) return;

@@ -15,9 +15,9 @@ const watchedBy = (checker: object) => ({ checkers: () => [{ ...one, ...checker 
 describe('a cluster', () => {
   it.each<[string, object]>([
     ['no hook of checker P1 is named steped: claimed, freed, ', watchedBy({ steped: looks })],
-    ['checker P1 never looks: give it a hook, of claimed, freed, ', watchedBy({ seen: 0 })],
+    ['checker P1 has no hook: give it one of claimed, freed, ', watchedBy({ seen: 0 })],
     [
-      'no promise of this run is named S99: P1, ',
+      'no invariant of this run is named S99: P1, ',
       {
         ...watchedBy({ stepped: looks }),
         tolerated: ['S99'],
@@ -30,8 +30,8 @@ describe('a cluster', () => {
     ],
     ['no option is named tolerate: pools, ', { tolerate: [] }],
     ['no tuning is named reclaimMS: ', { tuning: { reclaimMS: 1 } }],
-    ['reclaimMs is "10m", not a number from 0 on', { tuning: { reclaimMs: '10m' } }],
-    ['founders is 0, not a whole number from 1 on', { founders: 0 }],
+    ['reclaimMs is "10m", not a number of at least 0', { tuning: { reclaimMs: '10m' } }],
+    ['founders is 0, not a whole number of at least 1', { founders: 0 }],
     ['maxSteps is NaN, not a whole number', { maxSteps: Number.NaN }],
   ])('is refused: %s', (message, options) => {
     expect(() => new Cluster(1, 1, options as ClusterOptions)).toThrow(message);
@@ -51,10 +51,13 @@ describe('a script', () => {
   it.each<[string, object]>([
     ['lastsMs is "10m", not a number of milliseconds', { lastsMs: '10m' }],
     ['no fault is named crush: ', { events: { faults: { crush: 1 } } }],
-    ['the rate of lose is 2, not between 0 and 1 (share)', { events: { faults: { lose: 2 } } }],
-    ['no event of a normal day is named ad (', { events: { faults: {}, workload: { ad: 60 } } }],
     [
-      'no event of a normal day is named crash (rates of faults stand in `faults`): add, ',
+      'the rate of lose is 2, but must be between 0 and 1 (share)',
+      { events: { faults: { lose: 2 } } },
+    ],
+    ['no workload event is named ad (', { events: { faults: {}, workload: { ad: 60 } } }],
+    [
+      'no workload event is named crash (fault rates belong in `faults`): add, ',
       {
         events: { faults: {}, workload: { crash: 60 } },
       },
@@ -66,7 +69,7 @@ describe('a script', () => {
       },
     ],
     [
-      'crash is to happen after 700000 ms, and the run ends after 600000',
+      'crash is scheduled after 700000 ms, but the run ends after 600000',
       {
         events: { faults: {}, actions: [action(700_000, 'crash')] },
       },
@@ -78,7 +81,7 @@ describe('a script', () => {
       },
     ],
     [
-      'no fault of a message is named loose: lose, ',
+      'no message fault is named loose: lose, ',
       {
         events: { actions: [], net: [net], writeErrors: 0 },
       },

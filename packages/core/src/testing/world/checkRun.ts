@@ -76,7 +76,7 @@ export function checkClusterOptions(
   for (const [name, value] of Object.entries(tuning)) mustBe('number', name, value);
   for (const checker of checkers) checkHooks(checker);
   const watched = new Set([...checkers.map(({ invariant }) => invariant), ...alwaysWatched]);
-  mustKnow('promise of this run', tolerated, [...watched]);
+  mustKnow('invariant of this run', tolerated, [...watched]);
 }
 
 /** A checker may keep in itself what it has seen, but each function of it is there to be called. */
@@ -86,7 +86,7 @@ function checkHooks(checker: Checker): void {
   const { invariant } = checker;
   mustKnow(`hook of checker ${invariant}`, Object.keys(checker).filter(isFunction), hooks);
   if (hooks.some(isFunction)) return;
-  throw new Error(`checker ${invariant} never looks: give it a hook, of ${hooks.join(', ')}`);
+  throw new Error(`checker ${invariant} has no hook: give it one of ${hooks.join(', ')}`);
 }
 
 /** Throws unless all that a script says can happen, by these events and before its end. */
@@ -96,15 +96,15 @@ export function checkScript({ lastsMs, events }: Script, faultEvents: readonly F
   checkActions(events.actions ?? [], new Set(names), lastsMs);
   if (!('faults' in events)) {
     const kinds = events.net.map(({ kind }) => kind);
-    mustKnow('fault of a message', kinds, messageFaults);
+    mustKnow('message fault', kinds, messageFaults);
     checkFaults({ writeError: events.writeErrors }, possible);
     return;
   }
   const { faults, workload = {} } = events;
   checkFaults(faults, possible);
   const daily = names.filter((name) => !isFault(name));
-  const hint = ' (rates of faults stand in `faults`)';
-  mustKnow('event of a normal day', Object.keys(workload), daily, hint);
+  const hint = ' (fault rates belong in `faults`)';
+  mustKnow('workload event', Object.keys(workload), daily, hint);
   for (const [name, rate] of Object.entries(workload)) {
     mustBe('number of times an hour', `the rate of ${name}`, rate);
   }
@@ -119,8 +119,8 @@ function checkActions(
     if (!known.has(name)) mustKnow('event', [name], [...known]);
     mustBe('number of milliseconds', `the time of ${name}`, atMs);
     if (atMs <= lastsMs) continue;
-    const when = `${name} is to happen after ${atMs} ms, and the run ends after ${lastsMs}`;
-    throw new Error(`${when}: it never would; let it happen sooner, or make lastsMs longer`);
+    const when = `${name} is scheduled after ${atMs} ms, but the run ends after ${lastsMs}`;
+    throw new Error(`${when}: schedule it earlier, or increase lastsMs`);
   }
 }
 
@@ -141,5 +141,5 @@ export function mustBe(kind: Kind, name: string, value: unknown, least: number =
   const isKind = kind === 'whole number' ? Number.isSafeInteger(value) : Number.isFinite(value);
   if (isKind && (value as number) >= least) return;
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
-  throw new Error(`${name} is ${text}, not a ${kind} from ${least} on`);
+  throw new Error(`${name} is ${text}, not a ${kind} of at least ${least}`);
 }

@@ -16,7 +16,10 @@ export function planAddition(parts: Parts, text: string, writer: MemberId): Resu
   const allowed = checkAuthority(admissions.authorities.current, writer);
   if (!allowed.ok) return allowed;
   if (parts.pools.some((each) => isSame(each, pool))) {
-    return refuse('same', `Pool ${pool.name} (${pool.prefix}) is there. Nothing was changed.`);
+    return refuse(
+      'same',
+      `Pool ${pool.name} (${pool.prefix}) already exists. Nothing was changed.`,
+    );
   }
   const sound = checkPools([...parts.pools, pool]);
   if (!sound.ok) return unchanged(sound.error);
@@ -45,11 +48,11 @@ function waitsFor({ genesis, env, shell, state }: Parts): string {
   if (piece === undefined) return 'for an owner of the first pool';
   const { owner, prefix, disputed } = piece;
   if (disputed) {
-    return `until nobody disputes who owns ${prefix} of pool ${piece.pool}, where pools are added: see "hedgerow status"`;
+    return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see "hedgerow status"`;
   }
   const name = members.get(owner)?.name || shortId(owner);
-  if (owner === state.key.member) return 'for this node, which "hedgerow status" tells more of';
-  const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and so adds pools`;
+  if (owner === state.key.member) return 'for this node: see "hedgerow status"';
+  const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
   if (shell.state.peers.get(owner)?.connected === true) return whose;
-  return `${whose}, and is not connected: it does so once it is back, or, if it is off for good, another node after "hedgerow forget ${name}"`;
+  return `${whose}, but is not connected: start it, or run "hedgerow forget ${name}" if it is permanently off`;
 }

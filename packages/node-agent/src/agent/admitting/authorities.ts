@@ -11,8 +11,8 @@ export function checkAuthority(current: readonly MemberId[], writer: MemberId): 
   if (current.includes(writer)) return ok(undefined);
   return refuse(
     'not-authority',
-    `The key ${writer} is not that of an authority of this cluster, which is ${current.join(' or ')}. Name the ` +
-      'right file with `authorityKey`. Nothing was changed.',
+    `The key ${writer} is not an authority of this cluster (expected ${current.join(' or ')}). Specify the correct file with ` +
+      '`authorityKey`. Nothing was changed.',
   );
 }
 
@@ -42,14 +42,13 @@ export function planAuthorities(
   if (foreign !== undefined || authorities.length === 0 || authorities.length > maxAuthorities) {
     return refuse(
       'authorities',
-      `Name 1 to ${maxAuthorities} keys as "hedgerow authority create" prints them${foreign === undefined ? '' : `, not "${foreign}"`}. ` +
-        'Nothing was changed.',
+      `Specify 1 to ${maxAuthorities} keys as printed by "hedgerow authority create"${foreign === undefined ? '' : `, not "${foreign}"`}. Nothing was changed.`,
     );
   }
   const allowed = checkAuthority(current, voter);
   if (!allowed.ok) return allowed;
   if (authorities.join() === [...current].sort().join()) {
-    return refuse('same', 'These are the authorities already. Nothing was changed.');
+    return refuse('same', 'These are already the authorities. Nothing was changed.');
   }
   // What an authority said ends with it, so one that stays says it too, in a word that comes later.
   const ending = current.filter((key) => !authorities.includes(key));
@@ -60,10 +59,10 @@ export function planAuthorities(
   if (said.length + ofPools.length + ruled.length > 0 && !authorities.includes(voter)) {
     return refuse(
       'last-word',
-      `Members are here, pools are as they are, or disputes have ended, by the word of ${ending.join(' and ')} alone, and would not stay so without it. ` +
+      `Some admissions, pool changes or dispute resolutions are signed only by ${ending.join(' and ')}, and would become invalid without it. ` +
         (staying.length > 0
-          ? `Let ${staying.join(' or ')} vote first: its vote keeps all that. `
-          : 'Add the new authorities beside the old ones first; then let a new one vote for the rest. ') +
+          ? `Let ${staying.join(' or ')} vote first: its vote keeps them valid. `
+          : 'First add the new authorities beside the old ones, then let a new one vote for the final list. ') +
         'Nothing was changed.',
     );
   }

@@ -78,10 +78,7 @@ export function planRuling(
   }
   const disputes = env.replica.view.disputes().length;
   if (disputes === 0) {
-    return refuse(
-      'no-dispute',
-      'No addresses are disputed, as far as this node knows. Nothing was changed.',
-    );
+    return refuse('no-dispute', 'This node knows of no disputed addresses. Nothing was changed.');
   }
   const { network } = state.store.identity;
   const { rulings, undecided } = settlementOf(env.replica, {
@@ -95,7 +92,7 @@ export function planRuling(
   if (rulings.length === 0) {
     return refuse(
       'nobody-has',
-      'Nobody has any of the disputed addresses but whoever signed them away. Forget that member first, then another one has them. Nothing was changed.',
+      'Only the member that granted the disputed addresses still holds them. Forget that member first, so that another member owns them. Nothing was changed.',
     );
   }
   const waitsFor = namesOf(
@@ -114,7 +111,8 @@ function refuseUndecided(
   });
   return refuse(
     'undecided',
-    `Both ${one} and ${other} have ${loser.prefix} of pool ${loser.pool}. Revoke the one that lies, if one does; else name the one that ` +
-      'gives way with `against`: its containers keep their addresses until they end, and nobody else gets them before. Nothing was changed.',
+    `Both ${one} and ${other} own ${loser.prefix} of pool ${loser.pool}. If one is compromised, revoke it. Otherwise specify the one ` +
+      'that must yield with `against`: its containers keep their addresses, which are not allocated ' +
+      'again until they stop. Nothing was changed.',
   );
 }

@@ -17,8 +17,8 @@ export function changeKey(
   if (isEnd && lacking.length > 0 && !isForced && canEnd) {
     return refuse(
       'lacking',
-      `${lackingText(lacking)}${callLacking(parts, lacking)} With \`force\` it ends all the same; then they need a new token, by "hedgerow key renew". ` +
-        'Nothing was changed.',
+      `${lackingText(lacking)}${callLacking(parts, lacking)} With \`force\` the old key is retired anyway; those nodes then need a new token and ` +
+        '"hedgerow key renew". Nothing was changed.',
     );
   }
   const changed = preSharedKeys.change(isEnd);
@@ -34,7 +34,7 @@ function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacki
   if (!isLargeCluster(shell.state)) return '';
   void rollCall(lacking.map(({ member }) => member));
   const seconds = Math.ceil(lacking.length / calledEachSecond) + 5;
-  return ` This node is asking them one after the other, so first try again in ${seconds} s.`;
+  return ` This node is contacting them in turn, so first try again in ${seconds} s.`;
 }
 
 /** Who would be shut out, and what to do about it. */
@@ -46,12 +46,12 @@ function lackingText(lacking: KeyChangeReport['lacking']): string {
     ...(started.length === 0
       ? []
       : [
-          `${started.join(', ')} did not say yet that the new key arrived, and would be shut out: start those that are off, or forget them.`,
+          `No confirmation of the new key from ${started.join(', ')}, which would be locked out: start the nodes that are off, or forget them.`,
         ]),
     ...(never.length === 0
       ? []
       : [
-          `${never.join(', ')} was let in and has never started: start it, or take it out with "hedgerow member revoke".`,
+          `${never.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
         ]),
   ];
   return told.join(' ');

@@ -46,7 +46,7 @@ export function planRevocation(parts: Parts, text: string): Result<RevocationPla
   const member = found.value;
   const { admissions, members } = parts.env.replica;
   if (admissions.isRevoked(member)) {
-    return refuse('revoked', `${member} was revoked before; nothing was changed.`);
+    return refuse('revoked', `${member} was already revoked; nothing was changed.`);
   }
   const { network } = parts.state.store.identity;
   const nameOf = (each: MemberId): string => members.get(each)?.name ?? '';
@@ -74,14 +74,14 @@ export function hearRevocation(parts: Parts, told: Uint8Array): boolean {
   const heard = publish(parts, [told]);
   // A vote of somebody who may not vote any more is known here already.
   if (!heard.ok && isAboutUs)
-    parts.log.warn({ by: entry.writer }, `this node stays: ${heard.error.message}`);
+    parts.log.warn({ by: entry.writer }, `this node keeps running: ${heard.error.message}`);
   return true;
 }
 
 /** Why nothing that is said on this node reaches the others: it was taken out. */
 export function whyUnheard({ env, state }: Parts): string | undefined {
   if (!env.replica.admissions.isRevoked(state.key.member)) return undefined;
-  return 'An authority took this node out of the cluster, and nobody hears it any more: say this on a member. Nothing was changed.';
+  return 'This node was revoked, and members ignore it: run this command on a member. Nothing was changed.';
 }
 
 /** See `Agent.publishMembership`. */
@@ -93,7 +93,7 @@ export function publishMembership(parts: Parts, encoded: readonly Uint8Array[]):
   if (!published.ok || full === undefined) return published;
   return refuse(
     'storage',
-    `Not stored, and nobody else has heard of it: ${full.message}. Then it follows by itself, unless the agent stops before: say it again in that case.`,
+    `The change was neither stored nor sent to other members: ${full.message}. The agent retries automatically; if it stops first, repeat the command.`,
   );
 }
 
@@ -106,7 +106,7 @@ function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
     if (entry === undefined || entry.body.network !== network) {
       return refuse(
         'entry',
-        'This is no word about members, pools or disputes of this cluster. Nothing was changed.',
+        'This is not a valid signed entry about members, pools or disputes of this cluster. Nothing was changed.',
       );
     }
     const allowed = checkAuthority(admissions.authorities.current, entry.writer);

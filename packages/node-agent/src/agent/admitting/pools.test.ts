@@ -121,7 +121,7 @@ it('an authority does not vote itself out while pools are as they are by its wor
   const { properties } = must(agent.planAuthorities([authority.member, next], authority.member));
   expect(properties).toEqual([]);
   expect(agent.planAuthorities([next], authority.member)).toMatchObject({
-    error: { code: 'last-word', message: expect.stringContaining('pools are as they are') },
+    error: { code: 'last-word', message: expect.stringContaining('pool changes') },
   });
 });
 

@@ -15,7 +15,7 @@ export function renewMember(stateDir: string, token: string): Result<boolean> {
   if (!state.ok && state.error.code === 'storage-busy') {
     return refuse(
       'storage-busy',
-      'The agent of this node runs. Stop it, then type this again. Nothing was changed.',
+      'The agent of this node is running. Stop it, then repeat this command. Nothing was changed.',
     );
   }
   if (!state.ok) return state;
@@ -26,8 +26,8 @@ export function renewMember(stateDir: string, token: string): Result<boolean> {
     if (invitation.network === network) return renewKey(state.value, psk);
     return refuse(
       'token-network',
-      `This token is of network ${invitation.network}, and this node belongs to ${network}. Nothing was changed; use a ` +
-        'token of its own cluster.',
+      `This token is for cluster ${invitation.network}, but this node belongs to ${network}. Nothing was changed; use a token ` +
+        "from this node's cluster.",
     );
   } finally {
     store.close();

@@ -36,24 +36,28 @@ function refusal(
 }
 
 it('names who may make a token, and nobody who is gone', () => {
-  expect(refusal({}, false)).toMatch(/Make the token on alder, or name the key of an authority/);
-  expect(refusal({}, false, [founder.member])).toMatch(/No member is left that may: .* `member`/);
+  expect(refusal({}, false)).toMatch(/Create the token on alder, or specify an authority key/);
+  expect(refusal({}, false, [founder.member])).toMatch(
+    /No remaining member may do so: .* `member`/,
+  );
 });
 
 it('refuses to make what nobody takes, though an authority signed it', () => {
-  expect(refusal({ uses: 1 }, true)).toMatch(/would count who joined, .* without a number of uses/);
-  expect(refusal({}, true, [founder.member])).toMatch(/no member is left .* with `member`/);
+  expect(refusal({ uses: 1 }, true)).toMatch(/count its uses, .* without a limit on uses/);
+  expect(refusal({}, true, [founder.member])).toMatch(/no remaining member .* with `member`/);
 });
 
 it('refuses to make what nobody takes, whoever signed it', () => {
-  expect(refusal({}, true, [], createKey())).toMatch(/signed by .* which is no authority/);
+  expect(refusal({}, true, [], createKey())).toMatch(
+    /signed by .* which is not a current authority/,
+  );
   for (const isSigned of [true, false]) {
-    expect(refusal({ member: revoked.member }, isSigned)).toMatch(/was taken out of this cluster/);
+    expect(refusal({ member: revoked.member }, isSigned)).toMatch(/was revoked/);
   }
 });
 
 it('does not take the role of a member, and with it all whom that one let in', () => {
   const { member } = founder;
   for (const isSigned of [true, false])
-    expect(refusal({ member }, isSigned)).toMatch(/alder is a member already, as operator/);
+    expect(refusal({ member }, isSigned)).toMatch(/alder is already a member, as operator/);
 });

@@ -67,8 +67,8 @@ function sponsorsOf({ env }: Parts, role: Role = 'member'): readonly MemberId[] 
 function takenOut({ env }: Parts, member: MemberId | undefined): string | undefined {
   if (member === undefined || !env.replica.admissions.isRevoked(member)) return undefined;
   return (
-    `${member} was taken out of this cluster, and never comes back under that key. On that machine move the state directory away, and name the id ` +
-    'that "hedgerow key" prints then. Nothing was changed.'
+    `${member} was revoked, and its key can never join again. On that machine, move the state directory ` +
+    'away and use the new id that "hedgerow key" prints. Nothing was changed.'
   );
 }
 
@@ -84,8 +84,9 @@ function demoted(
   if (member === undefined || has === undefined || ranks.indexOf(role) >= ranks.indexOf(has))
     return undefined;
   return (
-    `${members.get(member)?.name || member} is a member already, as ${has}. As ${role} it could let in nobody, and whom it let in would be shut out. ` +
-    `Name its role, or take it out with "hedgerow member revoke". Nothing was changed.`
+    `${members.get(member)?.name || member} is already a member, as ${has}. As ${role} it could not admit nodes, and those that it admitted ` +
+    'would be locked out. Specify its current role, or remove it with "hedgerow member revoke". ' +
+    'Nothing was changed.'
   );
 }
 
@@ -97,9 +98,9 @@ function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
   const names = able.map((member) => members.get(member)?.name || member).join(' or ');
   const advice =
     names === ''
-      ? `No member is left that may: name the key of an authority with \`authorityKey\`, and ${newcomer}`
-      : `Make the token on ${names}, or name the key of an authority with \`authorityKey\``;
-  return `This node may not let in anybody as ${role}. ${advice}.`;
+      ? `No remaining member may do so: specify an authority key with \`authorityKey\`, and ${newcomer}`
+      : `Create the token on ${names}, or specify an authority key with \`authorityKey\``;
+  return `This node may not admit a node as ${role}. ${advice}.`;
 }
 
 const newcomer = 'the new node with `member` and the id that "hedgerow key" prints there';
@@ -110,17 +111,17 @@ function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
   const { member, role, uses } = read?.invitation ?? {};
   if (read === undefined || role === undefined) return undefined;
   if (!parts.env.replica.admissions.mayAdmit(read.issuer, role)) {
-    return `Nobody could join by this token: it is signed by ${read.issuer}, which is no authority of this cluster, or none any more. Nothing was changed.`;
+    return `This token would not work: it is signed by ${read.issuer}, which is not a current authority of this cluster. Nothing was changed.`;
   }
   if (member !== undefined) return undefined;
   const able = sponsorsOf(parts, role);
   if (uses === undefined ? able.length > 0 : able.includes(uses.counter)) return undefined;
   const why =
     able.length === 0
-      ? `no member is left that may let in anybody as ${role}`
-      : `this node would count who joined, and may not let in anybody as ${role}. Make it without a number of uses`;
-  const or = able.length === 0 ? '. Name' : ', or name';
-  return `Nobody could join by this token: ${why}${or} ${newcomer}. Nothing was changed.`;
+      ? `no remaining member may admit a node as ${role}`
+      : `this node would have to count its uses, but may not admit a node as ${role}. Create it without a limit on uses`;
+  const or = able.length === 0 ? '. Name' : ', or specify';
+  return `This token would not work: ${why}${or} ${newcomer}. Nothing was changed.`;
 }
 
 /** An invitation that the member of this state signs, for a bearer that is new. */
@@ -140,7 +141,8 @@ export function makeToken(
   psk: Uint8Array = store.identity.psk,
 ): Result<string> {
   const read = decodeInvitation(prepared.signed);
-  if (read === undefined) return refuse('entry', 'This is no invitation. Nothing was changed.');
+  if (read === undefined)
+    return refuse('entry', 'This is not a valid invitation. Nothing was changed.');
   const text = tokenText({ psk, dial, ...prepared });
   if (!text.ok) return text;
   const noted = store.noteToken({ id: read.invitation.id, invitation: prepared.signed });

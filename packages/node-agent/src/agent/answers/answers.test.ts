@@ -35,16 +35,20 @@ const take = (attachment: string) => agent.allocate({ pool: 'default', attachmen
 
 describe('options of the wrong kind', () => {
   it.each([
-    ['allocate', [{ pool: 'default' }], '`attachment` must be a text or an object, not undefined'],
+    [
+      'allocate',
+      [{ pool: 'default' }],
+      '`attachment` must be a string or an object, not undefined',
+    ],
     [
       'allocate',
       [{ pool: 'default', attachment: 'a', requested: '10.244.0.7' }],
-      '`requested` must be a list of texts, not "10.244.0.7"',
+      '`requested` must be a list of strings, not "10.244.0.7"',
     ],
     ['release', ['a'], '`options` must be an object, not "a"'],
     ['untilReady', [5000], '`options` must be an object, not 5000'],
-    ['planPool', ['default', 'rest=1m'], '`changes` must be a list of texts, not "rest=1m"'],
-    ['showAddress', [], '`address` must be a text, not undefined'],
+    ['planPool', ['default', 'rest=1m'], '`changes` must be a list of strings, not "rest=1m"'],
+    ['showAddress', [], '`address` must be a string, not undefined'],
   ] as const)('%s%j is refused in words', async (verb, args, message) => {
     const call = agent[verb] as (...args: readonly unknown[]) => unknown;
     const refused = { ok: false, error: { code: 'bad-option', message } };

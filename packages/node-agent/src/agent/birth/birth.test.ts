@@ -97,13 +97,13 @@ describe('init', () => {
   });
 
   it.each([
-    [{}, 'bad-option', '`cluster` must be a text, not undefined'],
+    [{}, 'bad-option', '`cluster` must be a string, not undefined'],
     [
       { cluster: 'demo', pools: 'a=10.0.0.0/8' },
       'bad-option',
       '`pools` must be a list, not "a=10.0.0.0/8"',
     ],
-    [{ cluster: 'demo', pools: [{}] }, 'bad-pool', '`pool.name` must be a text, not undefined'],
+    [{ cluster: 'demo', pools: [{}] }, 'bad-pool', '`pool.name` must be a string, not undefined'],
     [{ cluster: 'A b', pools }, 'genesis', '`cluster` must be 1 to 63 of a-z, 0-9 and "-"'],
   ])('says which option of %j is wrong, and changes nothing', (options, code, message) => {
     const stateDir = join(home, 'a');

@@ -94,12 +94,13 @@ function firstWords(
   const replica = createYjsReplica({ network, signer: signerOf(key), storeId, verify, ledger });
   const update = replica.prepare(proof);
   if (update instanceof Uint8Array) return update;
-  throw new Error('the proof of a membership is no update');
+  throw new Error('the proof of membership is not a valid update');
 }
 
 /** The genesis that a store was made with. Throws when the database holds another: it was tampered with. */
 export function storedGenesis(bytes: Uint8Array, network: NetworkId): Genesis {
   const genesis = must(decodeGenesis(bytes));
-  if (networkIdOf(genesis) !== network) throw new Error('the stored genesis is of another network');
+  if (networkIdOf(genesis) !== network)
+    throw new Error('the stored genesis belongs to another cluster');
   return genesis;
 }

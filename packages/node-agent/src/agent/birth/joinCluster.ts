@@ -97,8 +97,8 @@ export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
   if (!provesAdmission(genesis.value, member, proof)) {
     return refuse(
       'not-admitted',
-      'The member that answered may not let anybody in: others would not know this node. Nothing was changed; make a ' +
-        'new token on a founder or a sponsor.',
+      'The member that answered may not admit nodes, so other members would reject this node. Nothing ' +
+        'was changed; create a new token on a founder or a sponsor.',
     );
   }
   return beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });
@@ -128,6 +128,6 @@ function withClock(
   nowMs: number,
 ): Refusal {
   if (!isUnheard || nowMs <= expiresAtMs) return { code, message };
-  const hint = `By the clock of this host the token expired at ${timeText(expiresAtMs)}: its addresses may be old too.`;
+  const hint = `By the clock of this host the token expired at ${timeText(expiresAtMs)}: its addresses may be outdated too.`;
   return { code, message: `${message} ${hint}` };
 }

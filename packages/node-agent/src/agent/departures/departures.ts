@@ -54,7 +54,8 @@ export type MemberEnd = 'left' | 'forgotten' | 'revoked';
 export function noteEnd({ state, log }: Parts, { code }: Alarm): void {
   if (code !== 'forgotten' && code !== 'revoked') return;
   const noted = state.store.putNotes({ [endNote]: code });
-  if (!noted.ok) log.warn({ problem: noted.error.message }, `could not note that it is ${code}`);
+  if (!noted.ok)
+    log.warn({ problem: noted.error.message }, `cannot record that this node is ${code}`);
 }
 
 /** How the member of this state ended, as far as its agent knew; undefined for one that lives. */
@@ -75,7 +76,7 @@ export function onForgotten({ departures, events }: Parts, event: Forgotten): vo
 /** This node has left. */
 export function onLeft({ departures, events, state, log, routes }: Parts): void {
   const noted = state.store.putNotes({ [leftNote]: 'yes' });
-  if (!noted.ok) log.warn({ problem: noted.error.message }, 'could not note that this node left');
+  if (!noted.ok) log.warn({ problem: noted.error.message }, 'cannot record that this node left');
   departures.own = 'left';
   void routes?.remove();
   events.emit('left');
@@ -198,7 +199,7 @@ function whyNotLeaving(parts: Parts): string {
 export function resumeLeave({ state, log, departures }: Parts): boolean {
   const noted = state.store.note(leavingNote);
   if (!noted.ok || noted.value === undefined) return false;
-  log.info({}, 'this node was told to leave before this start: it goes on leaving');
+  log.info({}, 'resuming the leave that was ordered before this start');
   departures.own = 'leaving';
   return true;
 }

@@ -50,18 +50,18 @@ export function findMember({ env, state }: Known, text: string): Result<MemberId
     const others = ids.filter((member) => member !== state.key.member);
     return refuse(
       'unknown-member',
-      `No member is called "${text}", and no id starts so. Known are: ${described(others) || 'none'}.`,
+      `No member has the name or id prefix "${text}". Known members: ${described(others) || 'none'}.`,
     );
   }
   if (more.length > 0) {
     return refuse(
       'ambiguous',
-      `"${text}" may be any of ${described(found ?? [])}. Give more of the id; nothing was changed.`,
+      `"${text}" is ambiguous: it matches ${described(found ?? [])}. Specify more of the id; nothing was changed.`,
     );
   }
   if (first !== state.key.member) return ok(first);
   return refuse(
     'self',
-    'That is this node itself. To take it out of the cluster, run "hedgerow leave" here; nothing was changed.',
+    'That is this node itself. To remove it from the cluster, run "hedgerow leave" here; nothing was changed.',
   );
 }

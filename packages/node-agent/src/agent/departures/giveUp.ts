@@ -41,7 +41,7 @@ function isForUs({ env, state }: Parts, order: GiveUpOrder): boolean {
 export function notOrdered(by: string = 'that signed'): ReturnType<typeof refuse<'not-authority'>> {
   return refuse(
     'not-authority',
-    `The key ${by} is not that of an authority of this cluster, or signed something else. Name the right file with ` +
-      '`authorityKey`. Nothing was changed.',
+    `The key ${by} is not an authority of this cluster, or signed a different order. Specify the ` +
+      'correct file with `authorityKey`. Nothing was changed.',
   );
 }

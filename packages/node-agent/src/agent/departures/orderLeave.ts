@@ -25,7 +25,7 @@ export async function orderLeave(
     if (said !== undefined) return notOrdered(said.by);
     return refuse(
       'not-authority',
-      "Only an operator or an authority may have another node leave: run this on an operator's node, or name the key of an authority with `authorityKey`. Nothing was changed.",
+      'Only an operator or an authority may order another node to leave: run this on an operator node, or specify an authority key with `authorityKey`. Nothing was changed.',
     );
   }
   const name = env.replica.members.get(member)?.name ?? '';
@@ -33,7 +33,7 @@ export async function orderLeave(
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });
   return refuse(
     'not-connected',
-    `${name || member} is not connected to this node, or of a version that leaves only when it is told there. Nothing was changed. In a large cluster it is being connected now: say it again in a moment. One that is off for good is forgotten: "hedgerow forget".`,
+    `Cannot send the leave order: ${name || member} is not connected to this node, or its version does not support remote leave. Nothing was changed. Retry in a few seconds, or run "hedgerow leave" on that node. If it is permanently off, use "hedgerow forget".`,
   );
 }
 
@@ -44,10 +44,13 @@ export function obeyLeave(parts: Parts, bytes: Uint8Array): void {
   const order = { by: Buffer.from(bytes.subarray(signatureBytes)).toString(), signature };
   const { network } = state.store.identity;
   if (!isLeaveOrdered(network, trustOf(parts), state.key.member, order)) {
-    return log.warn({ by: order.by }, 'somebody who may not order it wants this node to leave');
+    return log.warn({ by: order.by }, 'ignored a leave order from an unauthorized sender');
   }
   const begun = leave(parts);
-  if (begun.ok) log.info({ by: order.by }, 'this node was told to leave');
+  if (begun.ok) log.info({ by: order.by }, 'this node was ordered to leave');
   else
-    log.warn({ by: order.by }, `this node was told to leave, and cannot: ${begun.error.message}`);
+    log.warn(
+      { by: order.by },
+      `this node was ordered to leave, but cannot: ${begun.error.message}`,
+    );
 }

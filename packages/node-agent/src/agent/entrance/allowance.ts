@@ -17,8 +17,8 @@ export function createAllowance(
       told.add(member);
       log.warn(
         { member, ...published },
-        'a member has published more than any honest one does, and nothing more is taken from it: it is broken or ' +
-          'hostile. To shut it out: hedgerow member revoke',
+        'a member exceeded its publishing limit, and its further entries are rejected: it is faulty or ' +
+          'compromised. To remove it, run: hedgerow member revoke',
       );
     }
     return false;

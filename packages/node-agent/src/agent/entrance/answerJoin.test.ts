@@ -36,6 +36,6 @@ function afterJoins(count: number): string {
 it('a token that names no number lets in many, and not as many as a thief likes', () => {
   expect(afterJoins(1023)).toBe('welcome');
   expect(afterJoins(1024)).toMatch(
-    /^The token was good for 1024 members, and as many joined by it/,
+    /^The token was valid for 1024 members, and as many joined with it/,
   );
 });

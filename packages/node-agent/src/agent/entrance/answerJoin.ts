@@ -86,7 +86,7 @@ function use(
   const who = members.length > maxNamed ? 'as many' : members.join(', ');
   return refuse(
     'token-used',
-    `The token was good for ${most} ${most === 1 ? 'member' : 'members'}, and ${who} joined by it. Make a new one on a founder or a ` +
+    `The token was valid for ${most} ${most === 1 ? 'member' : 'members'}, and ${who} joined with it. Create a new one on a founder or a ` +
       'sponsor with: hedgerow token create',
   );
 }
@@ -108,7 +108,7 @@ function admit(
     ...(isIP(seenAt) === 0 ? {} : { nodeAddresses: [seenAt] }),
   });
   shell.dispatch({ type: 'membership', entries: [admission] });
-  log.info({ member, role, token: id }, 'let a new member in');
+  log.info({ member, role, token: id }, 'admitted a new member');
   return [...(env.replica.admissions.proofOf(signer.member) ?? []), admission];
 }
 
@@ -140,10 +140,10 @@ function refused({ code, message }: Refusal): JoinAnswer {
 export function whyNot({ env }: Pick<Entrance, 'env'>, peer: MemberId): string {
   const isRevoked = env.replica.admissions.isRevoked(peer);
   const why = isRevoked
-    ? 'an authority took it out for good'
-    : 'nobody admitted it, or whoever did may not any more';
+    ? 'an authority revoked it'
+    : 'it was never admitted, or its sponsor may no longer admit nodes';
   return (
-    `${peer} is no member of this cluster: ${why}. To bring this machine in, move its state directory away and join with ` +
-    'a new token.'
+    `${peer} is not a member of this cluster: ${why}. To add this machine, move its state directory away and ` +
+    'join with a new token.'
   );
 }

@@ -88,7 +88,7 @@ export class PreSharedKeys {
     }
     if (!env.replica.admissions.mayOrder(by) || !this.#isLater(ring, told)) return false;
     const kept = this.#keep({ ring, by, told });
-    if (!kept.ok) log.warn({ problem: kept.error.message }, 'a new pre-shared key was not stored');
+    if (!kept.ok) log.warn({ problem: kept.error.message }, 'cannot store a new pre-shared key');
     else this.#having.add(from);
     return kept.ok;
   }
@@ -120,23 +120,23 @@ export class PreSharedKeys {
         .members()
         .some((member) => admissions.mayOrder(member) && !registers.isGone(member));
       const who = isOneLeft
-        ? '"hedgerow member ls" shows who is one.'
-        : 'None is left. The key of an authority makes one, out of a member or a new node: a token with `authorityKey`, `member`, and the role of an operator.';
-      return refuse('not-allowed', `Only an operator changes the key. ${who}`);
+        ? '"hedgerow member ls" lists the operators.'
+        : 'No operator remains. To make a member or a new node an operator, create a token with `authorityKey`, `member` and the operator role.';
+      return refuse('not-allowed', `Only an operator may rotate the key. ${who}`);
     }
     if (this.isOrphaned) {
       if (!isEnd) return undefined;
       return refuse(
         'key-change',
-        'Whoever began this change of the key was taken out since, and knows the new one. Begin anew with: hedgerow key rotate',
+        'The member that began this key rotation has since been revoked, and knows the new key. Start again with: hedgerow key rotate',
       );
     }
     if (isEnd !== (count === 1)) return undefined;
     return refuse(
       'key-change',
       isEnd
-        ? 'One pre-shared key is in use, so none can end. Begin with: hedgerow key rotate'
-        : 'The key is changing already. Once all members have the new one, end the one before with `isEnd`.',
+        ? 'No key rotation is in progress. Start one with: hedgerow key rotate'
+        : 'A key rotation is already in progress. Once all members have the new key, retire the old one with `isEnd`.',
     );
   }
 
@@ -153,7 +153,7 @@ export class PreSharedKeys {
     const { state, log } = this.#parts;
     const noted = state.store.putNotes({ [renewedNote]: undefined });
     if (noted.ok) this.#renewed = undefined;
-    else log.warn({ problem: noted.error.message }, 'the key of a token was not dropped');
+    else log.warn({ problem: noted.error.message }, 'cannot delete the pre-shared key of a token');
   }
 
   #keep(signed: Signed): Result<void> {

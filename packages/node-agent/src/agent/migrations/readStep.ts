@@ -100,5 +100,5 @@ function readAddresses(
 }
 
 function outside(text: string, pool: Prefix): Result<never> {
-  return refuse('bad-option', `${text} lies outside the pool, which is ${formatPrefix(pool)}.`);
+  return refuse('bad-option', `${text} is outside the pool, which is ${formatPrefix(pool)}.`);
 }

@@ -151,7 +151,7 @@ function openRunDirectory({
     onStoodStill: () => {
       log.warn(
         {},
-        'this agent stood still for long: containers get no new addresses until others say that its blocks are still its own',
+        'this agent was suspended for a long time: allocation is paused until its guardians confirm that it still owns its blocks',
       );
       shell.dispatch({ type: 'stoodStill' });
     },
@@ -161,7 +161,7 @@ function openRunDirectory({
 
 /** Whoever starts containers sees it as an error of the plugin; this says since when. */
 function logTrouble(log: Log, problem: string): void {
-  if (problem === '') log.info({}, 'the run directory can be written again');
+  if (problem === '') log.info({}, 'the run directory is writable again');
   else log.error({}, problem);
 }
 

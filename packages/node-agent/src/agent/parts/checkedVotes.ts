@@ -62,7 +62,8 @@ export class CheckedVotes {
     const name = `${noteName}${String(this.#notes).padStart(8, '0')}`;
     const noted = this.#store.putNotes({ [name]: this.#fresh.join('') });
     this.#fresh = [];
-    if (!noted.ok) this.#log.debug({ problem: noted.error.message }, 'checked votes not noted');
+    if (!noted.ok)
+      this.#log.debug({ problem: noted.error.message }, 'cannot store the list of verified votes');
   }
 }
 

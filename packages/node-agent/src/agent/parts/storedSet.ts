@@ -33,9 +33,10 @@ export function openSet(
   const readAgain = (number: number): Uint8Array => {
     const update = store.readUpdate(number);
     if (update.ok && update.value !== undefined) return update.value;
-    const problem = update.ok ? `update ${number} is not there` : update.error.message;
+    const problem = update.ok ? `update ${number} is missing` : update.error.message;
     // Once: it is read again and again.
-    if (!hasFailed) log.warn({ problem }, 'entries of the set cannot be read from the database');
+    if (!hasFailed)
+      log.warn({ problem }, 'cannot read entries of the replicated set from the database');
     hasFailed = true;
     throw new Error(problem);
   };
@@ -68,7 +69,7 @@ function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
     release: ({ buffer }) => void (buffer as ArrayBuffer).transfer(0),
   });
   for (const problem of problems) {
-    log.warn({ problem }, 'a stored update could not be used; the others will send it again');
+    log.warn({ problem }, 'a stored update is unusable; other members will send it again');
   }
   return read;
 }
@@ -80,7 +81,7 @@ function compact(store: Store, replica: YjsReplica, log: Log): void {
     whole = [...replica.snapshot(storedBytes)];
     must(store.compact(whole));
   } catch (error) {
-    return log.warn({ problem: (error as Error).message }, 'could not compact');
+    return log.warn({ problem: (error as Error).message }, 'cannot compact the stored updates');
   }
   for (const update of whole) replica.shelve(update, store.numberOf(update) as number, true);
 }

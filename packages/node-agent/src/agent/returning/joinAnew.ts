@@ -91,7 +91,7 @@ function inUseText(end: MemberEnd, living: readonly string[]): string {
   const more = living.length > mostNamed ? ` and ${living.length - mostNamed} more` : '';
   const what = end === 'left' ? 'has left its cluster' : 'was forgotten by its cluster';
   return (
-    `This node ${what}, and containers here still use addresses that others own by now: ${named}${more}. Stop them, then ` +
-    'say this again. Nothing was changed.'
+    `This node ${what}, and its containers still use addresses that other nodes now own: ${named}${more}. Stop ` +
+    'them, then repeat this command. Nothing was changed.'
   );
 }

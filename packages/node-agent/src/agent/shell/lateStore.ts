@@ -33,7 +33,8 @@ export function createLateStore(
     if (waiting.length === 0) return isWhole;
     const stored = store.appendUpdates(waiting);
     // Kept in memory they would only grow: anti-entropy brings them again after a restart.
-    if (!stored.ok) log.warn({ problem: stored.error.message }, 'updates of others not stored');
+    if (!stored.ok)
+      log.warn({ problem: stored.error.message }, 'cannot store updates from other members');
     isWhole &&= stored.ok;
     if (stored.ok) waiting.forEach(onStored);
     waiting = [];

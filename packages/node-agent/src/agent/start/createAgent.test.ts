@@ -152,7 +152,7 @@ describe('an agent', () => {
   it('refuses options of the wrong kind, and leaves nothing running', async () => {
     const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
     const refused = await createAgent({ ...places, listen: [4710 as unknown as string] });
-    const message = '`listen[0]` must be a text, not 4710';
+    const message = '`listen[0]` must be a string, not 4710';
     expect(refused).toEqual({ ok: false, error: { code: 'bad-option', message } });
     must(openState(places.stateDir)).store.close();
   });

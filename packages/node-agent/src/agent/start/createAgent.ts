@@ -115,7 +115,7 @@ function checkPlaces(options: AgentOptions): Result<unknown> {
 }
 
 const unpublishedFence =
-  'the fence of a migration must be in the run directory first, which cannot be written';
+  'the migration fence must first be written to the run directory, which is not writable';
 
 /** True once plugins have the fence. Until then this node stores nothing, and so does not confirm the fence to others. */
 function publishFence(parts: Parts): boolean {
@@ -168,7 +168,10 @@ function portsOf(parts: Parts, telling: Telling): ShellPorts {
     },
     idle: telling.soon,
     fail: (error) => {
-      log.error({ error: error.stack }, 'the agent found its own state broken and stopped');
+      log.error(
+        { error: error.stack },
+        'the agent stopped because its internal state is inconsistent; please report it',
+      );
       events.emit('failed', error);
     },
   };
@@ -200,7 +203,9 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
       routes?.update();
       return;
     case 'fences':
-      return tellPools(parts);
+      tellPools(parts);
+      // Which overlaps with host networks are expected depends on the migrations.
+      return parts.lookAtHost();
     case 'alarm':
       noteEnd(parts, event.alarm);
       events.emit('alarm', event.alarm);

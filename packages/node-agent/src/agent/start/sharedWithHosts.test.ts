@@ -32,7 +32,7 @@ it('a host that joined with the address of a container is named, with what to do
   const [text, ...more] = sharedWithHosts(node({ Kb: '192.0.2.3' }).parts);
   expect(more).toEqual([]);
   expect(text).toMatch(
-    /^192\.0\.2\.3 is in use twice: the host of-Kb .* container c3 .*Remove the/,
+    /^192\.0\.2\.3 is in use twice: by the host of-Kb.* container c3 .*Remove and recreate/,
   );
 });
 

@@ -53,7 +53,8 @@ function hostsHere({
 
 function sharedText({ address, pod, container }: AddressReport, { name }: HostHere): string {
   return (
-    `${address} is in use twice: the host ${name} has it, and so has the container ${pod ?? container} of this node, since before that ` +
-    'host was known. Packets reach one or the other. Remove the container and start it anew: it gets another address'
+    `${address} is in use twice: by the host ${name}, and by the container ${pod ?? container} of this node, which got it before ` +
+    'that host was known. Packets may reach either. Remove and recreate the container to give it ' +
+    'another address'
   );
 }

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
+import { isInForce } from '@hedgerow/core/internal/fence';
 import {
   createPresence,
   hostRoutes,
@@ -92,7 +93,7 @@ function lostState({ options: { stateDir } }: Parts): readonly string[] {
   const path = databasePath(stateDir);
   if (existsSync(path)) return [];
   return [
-    `the database ${path} was removed while this agent runs. It goes on until it stops; then this node is a member no more, and what it owns is lost until somebody forgets it. Run "hedgerow leave" before that, and "hedgerow join" after it`,
+    `the database ${path} was removed while this agent was running. When the agent stops, this node loses its membership, and its space is unusable until it is forgotten. Run "hedgerow leave" before stopping it, then "hedgerow join"`,
   ];
 }
 
@@ -101,7 +102,7 @@ async function removeLeft({ pools, log }: Parts): Promise<void> {
     const routes = await removeLeftRoutes(pools);
     if (routes > 0) log.info({ routes }, 'removed the routes that an earlier start had written');
   } catch (error) {
-    log.debug({ problem: String(error) }, 'cannot look for routes of an earlier start');
+    log.debug({ problem: String(error) }, 'cannot list the routes of an earlier start');
   }
 }
 
@@ -115,12 +116,15 @@ async function look(parts: Parts): Promise<readonly string[] | undefined> {
     const networks = near.networks.filter(
       (network) => !pools.some((pool) => isPodBridge(network, pool)),
     );
+    const migrating = [...(parts.shell.state.fences ?? [])].flatMap(([pool, fence]) =>
+      isInForce(fence) ? [pool] : [],
+    );
     return [
-      ...overlapWarnings(pools, { ...near, networks }, routes),
+      ...overlapWarnings(pools, { ...near, networks }, routes, migrating),
       ...(await strayWarnings(pools)),
     ];
   } catch (error) {
-    parts.log.debug({ problem: String(error) }, 'cannot look at the networks of this host');
+    parts.log.debug({ problem: String(error) }, 'cannot list the networks of this host');
     return undefined;
   }
 }

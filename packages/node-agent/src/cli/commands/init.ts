@@ -68,7 +68,7 @@ export const init: CommandSpec = {
     const warnings = [
       ...poolWarnings(pools.value),
       ...crowdWarnings(pools.value, members),
-      ...(await hostWarnings(pools.value)),
+      ...(await hostWarnings(pools.value, migrating)),
       ...(migrating || ignoresLive(command) ? [] : await liveWarnings(pools.value)),
       ...tokenWarnings(token.value),
     ];

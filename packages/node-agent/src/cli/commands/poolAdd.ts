@@ -50,7 +50,7 @@ export const poolAdd: CommandSpec = {
     if (!plan.ok) return orUnchanged(context, plan);
     const { addition, isAsked } = plan.value;
     const { pool } = addition;
-    const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool]))];
+    const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
     const { liveWarnings } = await import('../earlierCluster.ts');
     // These ask for no confirmation, which would stop scripts.
     const live = migrating ? [] : await liveWarnings([pool]);
