@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { uptime } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Cleanup } from '../support/cleanup.ts';
@@ -61,7 +62,10 @@ export function currentBootId(): string {
   return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
 }
 
-/** Puts a node back below `home`. With `bootId` its run directory is one of that boot, and its database is unchanged. */
+/**
+ * Puts a node back below `home`. With `bootId` its run directory is one of that boot, and its database is unchanged.
+ * The agent's last heartbeat is dated a minute ago: the recorded uptime may lie in this machine's future, or days back.
+ */
 export function restoreNode(
   recording: Recording,
   node: RecordedNode,
@@ -70,7 +74,12 @@ export function restoreNode(
 ): { readonly stateDir: string; readonly runDir: string } {
   const [stateDir, runDir] = [join(home, node.name, 'state'), join(home, node.name, 'run')];
   unpackTree(node.state, stateDir);
-  unpackTree(node.run, runDir, (text) => text.replaceAll(recording.bootId, bootId));
+  const stoppedAt = Math.max(0, uptime() - 60);
+  unpackTree(node.run, runDir, (text) =>
+    text
+      .replaceAll(recording.bootId, bootId)
+      .replace(/("(?:uptime|confirmed)Seconds":)[\d.]+/g, (_, key) => `${key}${stoppedAt}`),
+  );
   return { stateDir, runDir };
 }
 
