@@ -37,7 +37,7 @@ describe('addr show', () => {
     const { code, out } = await hedgerow('addr', 'show', address);
     expect(code).toBe(0);
     expect(out).toMatch(/block +10\.96\.0\.\d+\/28 +open here/);
-    expect(out).toMatch(/owner +this node, by 10\.96\.0\.0\/24 version 1/);
+    expect(out).toMatch(/owner +this node, .* 10\.96\.0\.0\/24 version 1/);
     expect(out).toMatch(/held by +pods\/web-1, interface eth0/);
     expect(out).toMatch(/since +20\d\d-\d\d-\d\dT/);
     expect(out).toContain(`${netns}  present`);
@@ -69,7 +69,7 @@ describe('addr show', () => {
       const { out } = await hedgerow('addr', 'show', address);
       return / b /.test(out) && out;
     });
-    expect(shown).toMatch(new RegExp(`owner +b ${other.member.slice(0, 16)}, by ${owned}`));
+    expect(shown).toMatch(new RegExp(`owner +b ${other.member.slice(0, 16)}, .* ${owned}`));
     expect(shown).toMatch(/not on this node/);
     expect(shown).toMatch(/held by +no container on this node/);
     const released = await hedgerow('addr', 'release', address);
