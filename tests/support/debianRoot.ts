@@ -11,12 +11,11 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { openApt } from '../../scripts/setup/apt.mjs';
 import { cache } from '../../scripts/setup/paths.mjs';
+import { takeTurn } from './madeOnce.ts';
 import { mustRun } from './run.ts';
-import { until } from './until.ts';
 
 /** The root with these packages and all that they need. Needs root, `dpkg-deb` and a mirror. */
 export async function debianRoot(suite: string, packages: readonly string[]): Promise<string> {
@@ -38,20 +37,6 @@ export async function debianRoot(suite: string, packages: readonly string[]): Pr
     rmSync(aside, { recursive: true, force: true });
     turn.close();
   }
-}
-
-/**
- * Test files run side by side: one makes the tree, the others wait for it. The turn is a socket without a file, whose name is free
- * again when its owner ends, in whatever way.
- */
-function takeTurn(path: string): Promise<Server> {
-  const listen = (): Promise<Server | false> =>
-    new Promise((resolve) => {
-      const server = createServer();
-      server.once('error', () => resolve(false));
-      server.listen(`\0${path}`, () => resolve(server));
-    });
-  return until(`nobody else makes ${path}`, listen, 600_000);
 }
 
 async function download(

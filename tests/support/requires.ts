@@ -86,6 +86,7 @@ export function missing(needs: Needs, here: Machine): string | undefined {
   if (asked !== undefined && !here.isAsked(asked)) return `${NOT_ASKED} ${asked}=1`;
   if (needs.root && !here.isRoot) return 'needs root';
   const absent = needs.binaries?.find((binary) => !here.has(binary));
+  if (absent === 'micromamba') return 'needs micromamba, to download programs from conda-forge';
   if (absent !== undefined) return `needs ${absent} (Debian: ${packageOf(absent)})`;
   const { release } = needs;
   if (release !== undefined && here.hasCommit?.(release) !== true) return noHistory(release);
