@@ -69,14 +69,14 @@ export const accepting: readonly Mutant[] = [
   ),
   mutant(
     'acceptRelayed',
-    'a grant of one member is accepted under the counter of another',
+    "one member's grant is accepted under another's counter",
     accept,
     ' || record.writer !== from)',
     ' || record.writer === turn.state.member)',
   ),
   {
     name: 'acceptForOthers',
-    says: 'a grant to somebody else is accepted',
+    says: 'a grant to another recipient is accepted',
     patches: [
       { file: accept, search: ' || body.owner !== state.member', replace: '' },
       {
@@ -88,7 +88,7 @@ export const accepting: readonly Mutant[] = [
   },
   mutant(
     'acceptSpent',
-    'a grant that was accepted and given on is accepted again',
+    'a grant that was accepted and granted onward is accepted again',
     accept,
     "isPublished(turn, record) ? 'void' : ",
     '',
@@ -102,7 +102,7 @@ export const accepting: readonly Mutant[] = [
   ),
   mutant(
     'silentAboutRepeats',
-    'a grant that comes again is not acknowledged again',
+    'a repeated grant is not acknowledged',
     accept,
     "  send(turn, from, { type: 'ack', counter: accepted });",
     '  if (accepted < 0) return;',

@@ -11,7 +11,7 @@ export const believing: readonly Mutant[] = [
     'unknownStart',
     mutant(
       'unknownStartGuards',
-      'a store that finds in its register a start that it knows nothing of goes on guarding',
+      'a node that finds an unknown start in its register keeps acting as a guardian',
       adopt,
       "  feedAll(turn, { type: 'suspect', reason });\n  raise",
       '  if (reason === undefined) feedAll(turn, { type: undefined as never, reason });\n  raise',
@@ -19,7 +19,7 @@ export const believing: readonly Mutant[] = [
   ),
   shownIn('forgottenStop', {
     name: 'replacedAreBelieved',
-    says: 'guardians that were replaced, and forgot the Stop, are believed',
+    says: 'replaced guardians that lost the reconfiguration value are trusted',
     patches: [
       {
         file: own,
@@ -43,7 +43,7 @@ export const believing: readonly Mutant[] = [
     'fencedFirst',
     mutant(
       'censusBeforeFence',
-      'a census is answered before the acceptors of the owners abstain, durably',
+      "a census is answered before the owners' acceptors have durably stopped voting",
       witness,
       '  if (!fenceAll(turn, counting)) return undefined;\n',
       '  fenceAll(turn, counting);\n',
@@ -58,13 +58,13 @@ export const believing: readonly Mutant[] = [
       '  return state.register.value !== undefined;',
     ),
     equivalent:
-      'what is decided or proposed after the owners are shut out moves pieces between members that live: they are in an answer as decided or as leaving. What was decided before and is not stored yet is in the answer as decided, and a crash loses no more than one before the answer does',
+      'after the fence, writes only move space between running members, and an answer lists it as decided or leaving. Space that is decided but not yet stored is listed as decided, and a crash loses no more than one before the answer',
   },
   shownIn(
     'givenBackAfterReclaim',
     mutant(
       'givenBackWhole',
-      'a register that is given back keeps what the view gives to others',
+      'a restored register keeps space that the ownership view assigns to others',
       'cluster/register/givenBack.ts',
       "    if (status !== 'active' && status !== 'dominated') return true;\n",
       "    if (status !== 'active' && status !== 'dominated') return true;\n    if (status.length > 0) return true;\n",
@@ -74,7 +74,7 @@ export const believing: readonly Mutant[] = [
     'droppedUntold',
     mutant(
       'dropBeforeInSet',
-      'what was acknowledged leaves the outbox before its record is in the set',
+      'an acknowledged grant leaves the outbox before its record is in the replicated set',
       'cluster/commit/commit.ts',
       "  if (change.kind !== 'acknowledged' && change.kind !== 'takeBack') return true;\n",
       '  if (change.kind.length > 0) return true;\n',
@@ -84,7 +84,7 @@ export const believing: readonly Mutant[] = [
     'selfKeptWentBack',
     mutant(
       'rolledBackGoesOn',
-      'a store that has what its owner signed away goes on, though nobody else keeps its register',
+      'a node without guardians continues although its database holds space that it has granted',
       'cluster/register/doubts.ts',
       '  quarantine(turn, member, evidence);\n',
       "  if (member === '') quarantine(turn, member, evidence);\n",
@@ -94,7 +94,7 @@ export const believing: readonly Mutant[] = [
     'endedStart',
     mutant(
       'openWhenEnded',
-      'a start that finds its member gone leaves open what lies in the run directory',
+      'a start that finds its member gone leaves its blocks open',
       'cluster/blocks/letGo.ts',
       '  if (state.register.isRead || estate.sealed) letGo(turn, estate);\n  else learnSeal(turn);\n',
       '  if (state.register.isRead && !estate.sealed) letGo(turn, estate);\n',
@@ -104,7 +104,7 @@ export const believing: readonly Mutant[] = [
     'wantedApart',
     mutant(
       'addWithoutKeystone',
-      'who does not own the keystone adds pools as well',
+      'a member that does not own the keystone adds pools',
       'cluster/exchange/addPool.ts',
       '  return shown?.record === holding?.record && shown?.disputed === false ? holding : undefined;',
       '  return holding ?? (shown && estateOf(state).holdings[0]);',
@@ -114,7 +114,7 @@ export const believing: readonly Mutant[] = [
     'openedUnnoted',
     mutant(
       'openBeforeNoted',
-      'a block is renamed into place before the note that it is open is durable',
+      'a block is renamed into place before its journal entry is durable',
       'testing/machine/modelBlocks.ts',
       "  if (!notes.set(each.block, 'open')) return 'waiting';\n  each.isAside = false;\n  each.isMarked = true;\n  each.where = 'open';\n",
       "  each.isAside = false;\n  each.isMarked = true;\n  each.where = 'open';\n  if (!notes.set(each.block, 'open')) return 'waiting';\n",

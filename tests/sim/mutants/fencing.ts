@@ -89,7 +89,7 @@ export const fencing: readonly Mutant[] = [
     'undone',
     mutant(
       'undoKeepsOwn',
-      'a node goes on allocating in the range that it gave back',
+      'a node keeps allocating in the range that it returned',
       steps,
       'own: minus(own, range),',
       'own,',

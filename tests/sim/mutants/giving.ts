@@ -9,14 +9,14 @@ const pick = 'estate/pick.ts';
 export const giving: readonly Mutant[] = [
   mutant(
     'keepWhatIsGiven',
-    'what is granted stays in the holdings',
+    "granted space stays in the donor's holdings",
     change,
     '    holdings: left,',
     '    holdings: left.length < 0 ? left : estate.holdings,',
   ),
   mutant(
     'outNotRaised',
-    'the counter of given grants is not written',
+    'the counter of sent grants is not written',
     change,
     '    out: { ...estate.out, [to]: counter },',
     '    out: { ...estate.out, [to]: last },',
@@ -44,14 +44,14 @@ export const giving: readonly Mutant[] = [
   ),
   mutant(
     'ackAnyCounter',
-    'an acknowledgement of what was never given is believed',
+    'an acknowledgement of a grant that was never sent is accepted',
     outbox,
     '  if (message.counter > (estate.out[from] ?? 0)) return;',
     '',
   ),
   mutant(
     'believeCounters',
-    'a counter above what was given counts as an acknowledgement',
+    'a counter above the last sent grant counts as an acknowledgement',
     donor,
     '  if (inCounter > given) {',
     '  if (inCounter > given + 1_000_000) {',
@@ -65,7 +65,7 @@ export const giving: readonly Mutant[] = [
   ),
   {
     name: 'grantCommitted',
-    says: 'committed blocks are given away',
+    says: 'open blocks are granted',
     patches: [
       {
         file: pick,
@@ -98,14 +98,14 @@ export const giving: readonly Mutant[] = [
   },
   mutant(
     'staleProvesRollback',
-    'an old request counts as proof that its sender went back in time',
+    'an old request counts as proof that its sender was rolled back',
     donor,
     'const isProven = denies !== undefined && denies <= acknowledged && inCounter < denies;',
     'const isProven = denies === undefined || inCounter < denies;',
   ),
   {
     name: 'noTrace',
-    says: 'the receiver of a grant does not publish it',
+    says: 'the recipient of a grant does not publish it',
     patches: [
       {
         file: 'cluster/commit/commit.ts',
@@ -121,7 +121,7 @@ export const giving: readonly Mutant[] = [
   },
   mutant(
     'lastBlocksCirculate',
-    'the reserve is given to those who only fill up theirs',
+    'reserve is granted to nodes that only top up their own reserve',
     donor,
     'return needed ? 0 : watermarksOf(state, pool).reserveBlocks;',
     'return needed ? 0 : 0;',

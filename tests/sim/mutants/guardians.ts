@@ -7,7 +7,7 @@ const decideFrom = 'register/decideFrom.ts';
 export const guardians: readonly Mutant[] = [
   {
     name: 'skipStop',
-    says: 'the next guardians start from what one of the old ones has, without a Stop',
+    says: "new guardians start from one old guardian's value, without a reconfiguration value",
     patches: [
       {
         file: decideFrom,
@@ -52,7 +52,7 @@ export const guardians: readonly Mutant[] = [
   },
   {
     name: 'goOnAfterStop',
-    says: 'old guardians go on accepting after a Stop',
+    says: 'old guardians keep accepting after a reconfiguration',
     patches: [
       {
         file: decideFrom,
@@ -75,7 +75,7 @@ export const guardians: readonly Mutant[] = [
   ),
   {
     name: 'seedHigh',
-    says: 'a guardian holds its first value under the ballot of the Stop, not under the lowest',
+    says: 'a guardian stores its first value under the ballot of the reconfiguration, not the lowest',
     patches: [
       {
         file: judge,
@@ -93,7 +93,7 @@ export const guardians: readonly Mutant[] = [
     'oneIsNotReady',
     mutant(
       'moveBeforeReady',
-      'the old guardians are stopped when only a quorum of the next ones knows of the register',
+      'old guardians are stopped when only a quorum of the new ones knows the register',
       'register/proposer.ts',
       'ready.length < next.members.length',
       'ready.length < quorumOf(next)',

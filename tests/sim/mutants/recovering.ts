@@ -9,21 +9,21 @@ const adopt = 'cluster/register/adopt.ts';
 export const recovering: readonly Mutant[] = [
   mutant(
     'reclaimAtOnce',
-    'the reserve of an owner is taken over without waiting for it to be silent',
+    "an owner's reserve is reclaimed before the reclaim delay",
     'cluster/members/heard.ts',
     'return silentMs(turn, member) >= turn.state.tuning.reclaimMs && hearsMost(turn, member);',
     'return hearsMost(turn, member);',
   ),
   mutant(
     'reclaimCommitted',
-    'committed blocks of a silent owner are taken over as if they were reserve',
+    'open blocks of a silent owner are reclaimed like reserve',
     recovery,
     ": estate.holdings.filter((each) => each.use === 'reserve');",
     ': estate.holdings;',
   ),
   mutant(
     'reclaimTwice',
-    'what one heir takes over stays in the estate, for a second heir',
+    'space that one heir took stays in the estate for a second heir',
     recovery,
     '    holdings: estate.holdings.filter((each) => !given.includes(each)),',
     '    holdings: estate.holdings,',
@@ -40,7 +40,7 @@ export const recovering: readonly Mutant[] = [
   ),
   mutant(
     'heirDropsFirst',
-    'an heir drops what is for it from the register of the dead before it has accepted it',
+    "an heir removes space from the dead member's register before accepting it",
     'cluster/recovery/ours.ts',
     "  if (left !== undefined && (accepted.length === 0 || !isDone)) {\n    return { kind: 'wait', reason: left };\n  }\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter }] };",
     "  const last = isDone && left === undefined ? counter : (entries.at(-1)?.counter ?? 0);\n  return { kind: 'write', changes: [{ kind: 'acknowledged', to: member, counter: last }] };",
@@ -49,7 +49,7 @@ export const recovering: readonly Mutant[] = [
     'acceptedThenGone',
     mutant(
       'takeBackAccepted',
-      'what a member had accepted before it was forgotten is taken back by the giver',
+      'a donor takes back a grant that a forgotten member had accepted',
       endGrants,
       '  if (counter <= accepted) return acknowledged(turn, estate, { to, accepted }, withVotes);\n',
       '',
@@ -57,7 +57,7 @@ export const recovering: readonly Mutant[] = [
   ),
   mutant(
     'heirOfAnybody',
-    "the votes of one member's guardians hand on what another member owned",
+    "votes of one member's guardians transfer another member's space",
     'ownership/lineage.ts',
     'return record.writers.includes(giverOf(record).member);',
     'return record.writers.includes(giverOf(record).member) || (needsCertificate(record.kind) && record.writers.length > 0);',
@@ -66,7 +66,7 @@ export const recovering: readonly Mutant[] = [
     'blocksRest',
     mutant(
       'noRest',
-      'committed blocks of a forgotten member do not rest at the heir',
+      'open blocks of a forgotten member skip the hold-down',
       recovery,
       "(use === 'committed' && rests) ? { ...entry, rest: true } : entry;",
       "(use === 'committed' && rests) ? { ...entry } : entry;",
@@ -76,7 +76,7 @@ export const recovering: readonly Mutant[] = [
     'nowAtBoth',
     mutant(
       'nowWaivesAll',
-      'forget --now waives what was resting at the forgotten member as well',
+      'forget --now also lifts hold-downs that the forgotten member had inherited',
       recovery,
       "use === 'resting' || (use === 'committed' && rests)",
       "use !== 'reserve' && rests",
@@ -86,7 +86,7 @@ export const recovering: readonly Mutant[] = [
     'cutFromOperator',
     mutant(
       'heardUnsaid',
-      'a guardian says only when it should vote that it hears the owner: others have voted by then',
+      'a guardian reports contact with the owner only when it should vote, after others have voted',
       heard,
       'if (to === answer.owner) return answer;',
       'if (to !== undefined) return answer;',
@@ -96,7 +96,7 @@ export const recovering: readonly Mutant[] = [
     'cutFromHeir',
     mutant(
       'heardByHeirOnly',
-      'guardians that hear a forgotten member tell nobody',
+      'guardians in contact with a forgotten member do not report it',
       'cluster/guarding/stillHeard.ts',
       "      if (!registers.isGone(to)) send(turn, to, { type: 'stillHeard', owner });",
       '',
@@ -106,7 +106,7 @@ export const recovering: readonly Mutant[] = [
     'blocksRest',
     mutant(
       'restEndsAtOnce',
-      'the rest of a block ends when it begins',
+      'a hold-down ends immediately',
       'cluster/blocks/rests.ts',
       'Math.max(state.tuning.forgetRestMs, leastRestMs(state))',
       '0',
@@ -116,7 +116,7 @@ export const recovering: readonly Mutant[] = [
     'wronglyForgotten',
     mutant(
       'keepWhatWasTaken',
-      'an owner that reads that others have its blocks keeps them open',
+      'an owner keeps blocks open after it reads that others own them',
       'cluster/blocks/letGo.ts',
       'if (turn.state.isLeaving && !hasBlocks(turn.state)) return;',
       'return;',
@@ -144,7 +144,7 @@ export const recovering: readonly Mutant[] = [
     'copyTookOver',
     mutant(
       'foreignStart',
-      'a process goes on when another start of its member has written to the register',
+      'an agent continues after another start of its member has written to the register',
       adopt,
       '  if (bootNonce === state.bootNonce) return;',
       '  if (bootNonce.length > 0) return;',
@@ -154,7 +154,7 @@ export const recovering: readonly Mutant[] = [
     'copyBeside',
     mutant(
       'believeNewStart',
-      'guardians believe a new start of an owner whose old process was heard a moment ago',
+      'guardians accept a new start of an owner whose old process was just in contact',
       'register/acceptor.ts',
       'if (heard === undefined || ballot.proposer !== record.owner) return false;',
       'if (heard === undefined || ballot.proposer !== record.owner || record.ready) return false;',
@@ -164,7 +164,7 @@ export const recovering: readonly Mutant[] = [
     'twoWentBack',
     mutant(
       'neverAbstains',
-      'a guardian that knows that it went back in time goes on voting',
+      'a guardian that knows that it was rolled back keeps voting',
       'register/acceptor.ts',
       '      return work(rules, { ...muted, suspected: input.reason }, []);',
       '      return work(rules, muted, []);',

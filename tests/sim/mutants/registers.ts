@@ -9,7 +9,7 @@ const decideFrom = 'register/decideFrom.ts';
 export const registers: readonly Mutant[] = [
   mutant(
     'forgetPromise',
-    'a guardian does not keep what it promised',
+    'a guardian does not store its promise',
     judge,
     'record: order === 0 ? record : { ...record, promised: ballot },',
     'record,',
@@ -48,7 +48,7 @@ export const registers: readonly Mutant[] = [
   },
   mutant(
     'answerBeforeStored',
-    'a guardian answers before what it answers is stored',
+    'a guardian replies before it has stored its state',
     'register/acceptor.ts',
     '      state = { ...state, flight: { record, answers } };',
     "      state = { ...state, flight: { record, answers: [] } };\n      for (const each of answers) effects.push({ type: 'send', ...each });",
@@ -76,7 +76,7 @@ export const registers: readonly Mutant[] = [
   ),
   {
     name: 'oneReads',
-    says: 'the promise of one guardian is enough to go on from',
+    says: "one guardian's promise counts as a quorum",
     patches: [
       {
         file: promises,
@@ -92,21 +92,21 @@ export const registers: readonly Mutant[] = [
   },
   mutant(
     'oneIsSure',
-    'what one of the guardians that promise has accepted counts as decided',
+    'a value that one promising guardian accepted counts as decided',
     decideFrom,
     'const isSure = same >= quorumOf(state.set);',
     'const isSure = same >= 1;',
   ),
   mutant(
     'lowestAccepted',
-    'of what guardians accepted the lowest is gone on from',
+    'a proposer adopts the accepted value with the lowest ballot',
     'register/choice.ts',
     'compareBallots(b.accepted.ballot, a.accepted.ballot)',
     'compareBallots(a.accepted.ballot, b.accepted.ballot)',
   ),
   {
     name: 'outbidGoesHigher',
-    says: 'a proposer that was outbid accepts under a higher ballot without asking for promises',
+    says: 'an outbid proposer uses a higher ballot without collecting promises',
     patches: [
       {
         file: 'register/refusals.ts',
@@ -126,12 +126,12 @@ export const registers: readonly Mutant[] = [
   {
     ...mutant(
       'ownWriteUnknown',
-      'an owner takes its own write, which others built upon, for a conflict',
+      'an owner mistakes its own write, which others built on, for a conflict',
       decideFrom,
       "if (member === owner && cell.mark === sent.mark) return 'decided';",
       '',
     ),
     equivalent:
-      'it repeats its changes on a value that has them; what a counter or a place names is refused then, one more block may be opened or given at any time, and what is committed is opened from the value',
+      'the owner repeats its changes on a value that has them. Changes with a counter or position are then refused, opening or granting one more block is always allowed, and blocks open from the decided value',
   },
 ];

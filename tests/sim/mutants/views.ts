@@ -6,14 +6,14 @@ const lineage = 'ownership/lineage.ts';
 export const views: readonly Mutant[] = [
   mutant(
     'anyWriter',
-    'a record is in force whoever wrote it',
+    'a record is valid regardless of its signer',
     lineage,
     'return record.writers.includes(giverOf(record).member);',
     'return true;',
   ),
   mutant(
     'anyVersion',
-    'a record is in force whatever its version',
+    'a record is valid regardless of its version',
     lineage,
     '  if (record.version !== highest + 1) return false;',
     '',
@@ -61,21 +61,21 @@ export const views: readonly Mutant[] = [
   ),
   mutant(
     'logWithHoles',
-    'a place is taken though earlier ones of its publisher are missing',
+    "a log position is accepted although the publisher's earlier ones are missing",
     'replica/log.ts',
     "    if (place.clock > run.length) return 'gap';",
     '',
   ),
   mutant(
     'oldAnnouncementWins',
-    'the announcement that came last counts, not the latest one',
+    'the announcement that arrived last wins, not the newest',
     'replica/roster.ts',
     'known.sequence > body.sequence',
     'known.sequence > body.sequence + 1_000_000',
   ),
   mutant(
     'halfSync',
-    'a node that is asked for its vector does not send what the other lacks',
+    'a node that is asked for its vector does not send the missing entries',
     'cluster/replication/sync.ts',
     "    send(turn, from, { type: 'syncUpdate', update, more });",
     '    if (more === undefined) return;',

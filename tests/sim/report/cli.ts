@@ -1,13 +1,14 @@
-// Measures and writes docs/reference/simulation.md: `npm run sim:report --minutes 10`. What became of the mutants is read from
-// docs/simulation/mutants.json, which `npm run sim:mutants --record` writes.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+// Writes docs/reference/simulation.md: `npm run sim:report -- --minutes 10`, in minutes of CPU time. The mutants' results come
+// from docs/simulation/mutants.json, which `npm run sim:mutants -- --record` writes.
+import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import type { CodeScore } from './codeMutants.ts';
 import { type Condition, convergenceOf } from './convergence.ts';
+import { neverHitFile } from './crashes.ts';
 import type { Lies } from './liesSection.ts';
-import { runSwarm } from './measure.ts';
+import { missingFaults, runSwarm } from './measure.ts';
 import { pageOf, withSwarm } from './page.ts';
 import { addUp, type Partial } from './partials.ts';
 import { pictureOf } from './picture.ts';
@@ -17,18 +18,25 @@ import { costWith, speedOf } from './speed.ts';
 const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: '100000' },
-    minutes: { type: 'string', default: '10' },
-    hours: { type: 'string', default: '2' },
+    minutes: { type: 'string' },
     keep: { type: 'boolean', default: false },
     partials: { type: 'string', multiple: true, default: [] },
   },
 });
 const docs = join(dirname(fileURLToPath(import.meta.url)), '../../../docs');
 const partials = values.partials.map((path) => JSON.parse(readFileSync(path, 'utf8')) as Partial);
-const swarm =
-  partials.length > 0
-    ? addUp(partials)
-    : runSwarm(Number(values.seed), Number(values.minutes) * 60_000, Number(values.hours));
+const minutes = Number(values.minutes ?? (partials.length > 0 ? 0 : 10));
+const swarm = runSwarm(Number(values.seed), minutes * 60_000, addUp(partials));
+const problems = [
+  ...missingFaults(swarm.coverage).map((name) => `the fault ${name} never occurred`),
+  ...swarm.violations.map(
+    ({ seed, violation }) =>
+      `${violation.invariant} is violated: npm run sim -- --night --seed ${seed}`,
+  ),
+];
+for (const problem of problems) process.stderr.write(`${problem}\n`);
+if (problems.length > 0) process.exitCode = 1;
+writeFileSync(join(docs, 'simulation/neverHit.csv'), neverHitFile(swarm.coverage));
 const lies = JSON.parse(readFileSync(join(docs, 'simulation/lies.json'), 'utf8')) as Lies;
 // With `--keep` the run alone is written anew: speeds and convergence stay as they were measured.
 if (values.keep) {
@@ -48,7 +56,6 @@ const mutants = JSON.parse(
 const codeMutants = JSON.parse(
   readFileSync(join(docs, 'simulation/mutationScore.json'), 'utf8'),
 ) as CodeScore;
-mkdirSync(join(docs, 'simulation'), { recursive: true });
 const page = pageOf({ swarm, lies, speeds, costs, convergence, mutants, codeMutants });
 writeFileSync(join(docs, 'reference/simulation.md'), page);
 writeFileSync(join(docs, 'simulation/convergence.svg'), pictureOf(convergence));

@@ -17,7 +17,7 @@ interface FolderScore {
 /** By folder, as docs/simulation/mutationScore.json has it. */
 export type CodeScore = Readonly<Record<string, FolderScore>>;
 
-const TITLE = '## Mutants of the code';
+const TITLE = '## Code mutants';
 
 /** The section, title and all, without a line break at its end. */
 export function codeMutantsSection(score: CodeScore): string {
@@ -30,12 +30,11 @@ export function codeMutantsSection(score: CodeScore): string {
   return [
     TITLE,
     '',
-    '`npm run mutants` changes core in small ways, one at a time (Stryker), and runs the tests that lie beside the code:',
-    'found are those that a test fails with or that never end. What the messages of refusals and errors say is',
-    'left alone and counted as ignored, because programs read the code and people the message. Invalid are mutants with which the',
-    'tests cannot be loaded; neither is part of the share.',
+    "`npm run mutants` uses Stryker to make small changes to core, one at a time, and runs core's unit tests on each. A mutant is detected",
+    'if a test fails or times out. The score leaves out changes to the wording of errors (ignored), because programs read their codes, and',
+    'mutants with which the tests do not load (invalid).',
     '',
-    '| folder | failed | never ended | survived | not reached | found | ignored | invalid | measured |',
+    '| folder | killed | timed out | survived | not covered | score | ignored | invalid | measured |',
     '| --- | --- | --- | --- | --- | --- | --- | --- | --- |',
     ...rows,
   ].join('\n');

@@ -1,59 +1,91 @@
-// The swarm of the report, when no longer one was run before.
-import { Coverage, mixFaults, Random, simulate, type Violation } from '@hedgerow/core/testing';
+// The runs behind the report: seeds of all four mixes, until every kind of fault has occurred.
+import {
+  Coverage,
+  type FaultName,
+  faultNames,
+  type Script,
+  simulate,
+  type Violation,
+} from '@hedgerow/core/testing';
+import { meshFrom } from './meshMix.ts';
+import { migrationFrom, nightlyRun } from './nightlyMix.ts';
+import { smallFrom } from './smallMix.ts';
 
-/** A seed that broke a promise. */
+/** A seed that violated an invariant. */
 export interface Broken {
   readonly seed: number;
   readonly violation: Pick<Violation, 'invariant' | 'message'>;
-  /** True when the same seed keeps all promises in the present code: it was looked at and mended since. */
-  readonly isMended?: boolean;
 }
 
-/** A swarm of seeds. */
+/** The totals of many runs. */
 export interface Swarm {
   readonly seeds: number;
-  /** How many of them are of the small mix. */
-  readonly small: number;
   readonly steps: number;
   readonly simulatedHours: number;
   readonly coverage: Coverage;
   readonly violations: readonly Broken[];
-  readonly equivocations: number;
   /** How often documented limits were met, by name. */
   readonly excused: ReadonlyMap<string, number>;
 }
 
-/** Runs seeds from `first` on for so long, sizes from 3 to 8; every eighth seed has a liar. */
-export function runSwarm(first: number, forMs: number, hours: number): Swarm {
-  const untilMs = Date.now() + forMs;
-  const coverage = new Coverage();
-  const violations: { seed: number; violation: Violation }[] = [];
-  let steps = 0;
-  let simulatedMs = 0;
-  let equivocations = 0;
-  const excused = new Map<string, number>();
-  let seed = first;
-  for (; Date.now() < untilMs; seed += 1) {
-    const mixed = mixFaults(new Random(seed, 9));
-    const faults = seed % 8 === 7 ? { ...mixed, equivocate: 1 } : mixed;
-    const nodes = 3 + (seed % 6);
-    const outcome = simulate({ seed, nodes, lastsMs: hours * 3_600_000, events: { faults } });
-    if (outcome.violation !== undefined) violations.push({ seed, violation: outcome.violation });
-    coverage.merge(outcome.cluster.coverage);
-    steps += outcome.steps;
-    simulatedMs += outcome.simulatedMs;
-    equivocations += outcome.cluster.equivocations.length / 2;
-    addTo(excused, outcome.cluster.excused);
+/** The first seed of each mix, in the order of their turns. The general mix has the most kinds of faults. */
+const turns = [0, smallFrom, 0, migrationFrom, 0, smallFrom, 0, migrationFrom, meshFrom];
+
+/** How many seeds are examined for missing faults before the search gives up. */
+const mostSearched = 2_000;
+
+/** The seed at a position in the sequence that starts at offset `first` of every mix. */
+export function seedAt(first: number, position: number): number {
+  const from = turns[position % turns.length] as number;
+  // Consecutive seeds within a mix, because the mixes choose faults by remainders of the seed.
+  const share = (among: readonly number[]): number => among.filter((each) => each === from).length;
+  const rounds = Math.floor(position / turns.length);
+  return from + first + rounds * share(turns) + share(turns.slice(0, position % turns.length));
+}
+
+/** The kinds of faults that never occurred. */
+export function missingFaults({ faults }: Coverage): readonly FaultName[] {
+  return faultNames.filter((name) => !faults.has(name));
+}
+
+/** True when the script enables one of these faults. */
+export function enablesAny({ events }: Script, names: readonly FaultName[]): boolean {
+  return 'faults' in events && names.some((name) => (events.faults[name] ?? 0) > 0);
+}
+
+/**
+ * Adds runs to `before` for `cpuMs` milliseconds of CPU time. After that, it runs only seeds that
+ * enable a fault that has not occurred yet, until none is missing.
+ */
+export function runSwarm(first: number, cpuMs: number, before: Swarm): Swarm {
+  const start = process.cpuUsage();
+  let swarm = before;
+  let position = 0;
+  for (; process.cpuUsage(start).user < cpuMs * 1_000; position += 1) {
+    swarm = withRun(swarm, seedAt(first, position));
   }
-  const simulatedHours = simulatedMs / 3_600_000;
+  for (const end = position + mostSearched; position < end; position += 1) {
+    const missing = missingFaults(swarm.coverage);
+    if (missing.length === 0) break;
+    const seed = seedAt(first, position);
+    if (enablesAny(nightlyRun(seed).script, missing)) swarm = withRun(swarm, seed);
+  }
+  return swarm;
+}
+
+function withRun(swarm: Swarm, seed: number): Swarm {
+  const { script, options } = nightlyRun(seed);
+  const { violation, cluster, steps, simulatedMs } = simulate(script, options);
+  const coverage = new Coverage();
+  for (const each of [swarm.coverage, cluster.coverage]) coverage.merge(each);
+  const excused = new Map(swarm.excused);
+  addTo(excused, cluster.excused);
   return {
-    seeds: seed - first,
-    small: 0,
-    steps,
-    simulatedHours,
+    seeds: swarm.seeds + 1,
+    steps: swarm.steps + steps,
+    simulatedHours: swarm.simulatedHours + simulatedMs / 3_600_000,
     coverage,
-    violations,
-    equivocations,
+    violations: [...swarm.violations, ...(violation === undefined ? [] : [{ seed, violation }])],
     excused,
   };
 }

@@ -5,10 +5,8 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { Coverage, type FaultName, type Script, simulate } from '@hedgerow/core/testing';
 import { addTo } from './measure.ts';
-import { meshFrom } from './meshMix.ts';
 import { nightlyRun } from './nightlyMix.ts';
 import type { Partial } from './partials.ts';
-import { smallFrom } from './smallMix.ts';
 
 const { values } = parseArgs({
   options: {
@@ -28,7 +26,7 @@ const first = Number(values.seed);
 const coverage = new Coverage();
 const violations: Partial['violations'][number][] = [];
 const excused = new Map<string, number>();
-const totals = { seeds: 0, small: 0, steps: 0, simulatedMs: 0, equivocations: 0, processorMs: 0 };
+const totals = { seeds: 0, steps: 0, simulatedMs: 0, processorMs: 0 };
 const start = process.cpuUsage();
 
 function save(path: string): void {
@@ -60,10 +58,8 @@ for (let seed = first; totals.simulatedMs < mostMs && Date.now() < untilMs; seed
   coverage.merge(cluster.coverage);
   addTo(excused, cluster.excused);
   totals.seeds += 1;
-  if (seed >= smallFrom && seed < meshFrom) totals.small += 1;
   totals.steps += outcome.steps;
   totals.simulatedMs += outcome.simulatedMs;
-  totals.equivocations += cluster.equivocations.length / 2;
   if (totals.seeds % 50 === 0) save(out);
 }
 save(out);

@@ -1,6 +1,7 @@
 // What a nightly run does to the cluster of a seed: the mix of any swarm, with two or three kinds of trouble at rates at
 // which each of them strikes tens of thousands of times in a simulated year. What disks and copies do is kept within
 // what the protocol survives.
+import * as testing from '@hedgerow/core/testing';
 import {
   type ClusterOptions,
   type FaultName,
@@ -10,8 +11,12 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 
+import { migrationRun } from '../migrationMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
 import { smallFrom, smallRun } from './smallMix.ts';
+
+/** Seeds from this one on run a migration from another allocator. */
+export const migrationFrom = 4_200_000_000;
 
 /** Two hours of trouble, and what it takes to be quiet again. */
 const lastsMs = 7_200_000;
@@ -97,6 +102,10 @@ export function nightlyRun(seed: number): {
   readonly script: Script;
   readonly options: ClusterOptions;
 } {
+  if (seed >= migrationFrom) {
+    const [script, options] = migrationRun(testing, seed - migrationFrom);
+    return { script: { ...script, seed }, options };
+  }
   if (seed >= meshFrom) return meshRun(seed);
   if (seed >= smallFrom) return smallRun(seed);
   const random = new Random(seed, 9);

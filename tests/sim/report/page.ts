@@ -2,11 +2,15 @@
 import { faultNames, faultTable, isSpecial } from '@hedgerow/core/testing';
 import { type CodeScore, codeMutantsSection } from './codeMutants.ts';
 import type { Convergence } from './convergence.ts';
+import { crashSection } from './crashes.ts';
 import { type Lies, liesSection } from './liesSection.ts';
-import type { Swarm } from './measure.ts';
+import { missingFaults, type Swarm } from './measure.ts';
+import { meshFrom } from './meshMix.ts';
+import { migrationFrom } from './nightlyMix.ts';
 import { conditionNames, timeText } from './picture.ts';
 import { type MutantResult, mutantsSection } from './protocolMutants.ts';
 import { withSection } from './section.ts';
+import { smallFrom } from './smallMix.ts';
 import type { Speed, StepCost } from './speed.ts';
 import { table } from './table.ts';
 
@@ -25,49 +29,89 @@ export interface Measured {
 export function pageOf(measured: Measured): string {
   const { swarm, mutants, codeMutants } = measured;
   return [
-    '# The simulated cluster',
+    '# Simulation results',
     '',
-    'Written by `npm run sim:report`; every number is measured. How to run it: [CONTRIBUTING](../../CONTRIBUTING.md). What the',
-    'numbers S1 to L4 mean: [invariants](../explanation/guarantees.md#invariants).',
+    'The [simulator](../how-to/simulator.md) runs the real protocol code in virtual time and checks the',
+    '[invariants](../explanation/guarantees.md#invariants) S1 to L4. `npm run sim:report` writes this page; see',
+    '[Contributing](../../CONTRIBUTING.md#the-simulator) for its options.',
     '',
     ...runSection(swarm),
-    ...liesSection(measured.lies),
-    ...speedSection(measured),
     ...faultSection(swarm),
+    ...crashSection(swarm.coverage),
+    ...liesSection(measured.lies),
     mutantsSection(mutants),
     '',
     codeMutantsSection(codeMutants),
     '',
-    ...crashSection(swarm),
+    ...speedSection(measured),
     ...convergenceSection(measured),
   ].join('\n');
 }
 
 function runSection(swarm: Swarm): readonly string[] {
-  const faults = [...swarm.coverage.faults.values()].reduce((sum, count) => sum + count, 0);
+  const { seeds, steps, simulatedHours, violations } = swarm;
   return [
-    '## What was run',
+    '## Runs',
     '',
-    `- ${swarm.seeds} seeds, ${swarm.small} of them of the small mix; ${swarm.steps} steps, ${Math.round(swarm.simulatedHours)} simulated cluster hours (${(swarm.simulatedHours / 8_766).toFixed(2)} years).`,
-    `- ${faults} things done to clusters; ${swarm.equivocations} injected equivocations.`,
-    '- The small mix: three to eight machines, in half of the seeds in three zones, and pools of 8 to 32 blocks, of which',
-    '  machines leave with containers on them, are forgotten while they live and restart over what their run directory has,',
-    '  die beyond what guardians survive and are given up by a census, come back, and lie about all of it.',
-    ...brokenLines(swarm),
+    `${seeds} seeds ran ${steps} steps in ${Math.round(simulatedHours)} simulated cluster hours. Invariant violations: ${violations.length}.`,
+    ...violations.map(
+      ({ seed, violation }) => `- seed ${seed}: ${violation.invariant}: ${violation.message}`,
+    ),
+    '',
+    'The seeds come from four mixes in turn. When the time is up, only seeds that enable a missing fault run, until every fault has occurred.',
+    '`npm run sim -- --night --seed N` repeats one.',
+    '',
+    table(
+      ['mix', 'seeds from', 'cluster and faults'],
+      mixes.map((row) => row.map(String)),
+    ),
+    '',
     ...limitLines(swarm),
+  ];
+}
+
+const mixes = [
+  [
+    'general',
+    0,
+    '3 to 8 nodes for 2 h: a random mix of faults, with disk faults and clones limited to what guardians survive',
+  ],
+  [
+    'small',
+    smallFrom,
+    '3 to 8 nodes for 30 min, with pools of 8 to 32 blocks, and three zones in half of the seeds. Nodes leave, die, return, and are forgotten rightly, wrongly or by force',
+  ],
+  ['partial mesh', meshFrom, '14 nodes for 30 min, with refused dials and connection limits'],
+  ['migration', migrationFrom, '2 to 6 nodes for 10 min, beside another allocator'],
+] as const;
+
+function limitLines({ excused }: Swarm): readonly string[] {
+  if (excused.size === 0) return [];
+  return [
+    'Some faults provoke [known limits](../explanation/guarantees.md#known-limits) on purpose. The checkers then exempt only what that limit',
+    'affects. S1 and S4 are exempted for two machines that run with one key, and for a running node that an operator forgot, until it can',
+    'learn of that. S1 is also exempted for a Byzantine member that uses space that it granted.',
+    '',
+    table(
+      ['exemption', 'times'],
+      [...excused].sort().map(([limit, times]) => [limit, `${times}`]),
+    ),
     '',
   ];
 }
 
 function faultSection({ coverage }: Swarm): readonly string[] {
   return [
-    '## Faults by kind',
+    '## Faults',
+    '',
+    `${faultNames.length - missingFaults(coverage).length} of ${faultNames.length} kinds of faults occurred. A \`share\` rate is a fraction of messages or writes, and an \`hourly\` rate counts per node and hour.`,
+    'An opt-in fault occurs only in a mix or script that names it.',
     '',
     table(
-      ['fault', 'struck', 'unit', 'most', 'what it is'],
+      ['fault', 'occurred', 'rate unit', 'highest rate', 'description'],
       faultNames.map((name) => {
         const { unit, most, says } = faultTable[name];
-        const note = isSpecial(name) ? ' (only where asked for)' : '';
+        const note = isSpecial(name) ? ' (opt-in)' : '';
         return [name, `${coverage.faults.get(name) ?? 0}`, unit, `${most}`, says + note];
       }),
     ),
@@ -75,60 +119,36 @@ function faultSection({ coverage }: Swarm): readonly string[] {
   ];
 }
 
-/** The page with another run in place of the one that it has; everything else stays as it was measured. */
+/** The page with the results of other runs. Speed, convergence and mutants stay as they were measured. */
 export function withSwarm(page: string, swarm: Swarm, lies: Lies): string {
-  const sections = [runSection(swarm), liesSection(lies), faultSection(swarm), crashSection(swarm)];
+  const { coverage } = swarm;
+  const sections = [
+    runSection(swarm),
+    faultSection(swarm),
+    crashSection(coverage),
+    liesSection(lies),
+  ];
   return sections.reduce(withSection, page);
-}
-
-/** What broke, and which of it does in the present code. */
-function brokenLines({ violations }: Swarm): readonly string[] {
-  const present = violations.filter(({ isMended }) => isMended !== true);
-  const mended = violations.length - present.length;
-  const before =
-    mended === 0
-      ? ''
-      : mended === 1
-        ? '; one more seed broke one when it ran, was mended, and keeps all now'
-        : `; ${mended} more seeds broke one when they ran, were mended, and keep all now`;
-  return [
-    `- Broken promises: ${present.length}${before}.`,
-    ...violations.map(({ seed, violation: { invariant, message }, isMended }) => {
-      const since = isMended === true ? ' (mended)' : '';
-      return `  - seed ${seed}${since}: ${invariant}: ${message}`;
-    }),
-  ];
-}
-
-/** What of the promises was off, and how often: limits that docs/explanation/guarantees.md names. */
-function limitLines({ excused }: Swarm): readonly string[] {
-  if (excused.size === 0) return [];
-  return [
-    '- Documented limits that were met; each excuses what it concerns and nothing else. S1 and S4 stand for two machines',
-    '  that ran with one key at a time, and for one that an operator gave up while it lived, until it can know of that;',
-    '  S1 also for a liar that uses what it gave away:',
-    ...[...excused].map(([limit, times]) => `  - ${limit}: ${times} times`),
-  ];
 }
 
 function speedSection({ speeds, costs }: Measured): readonly string[] {
   return [
     '## Speed',
     '',
-    'A step is one input to the reducer of one node, all safety checkers looking at what came of it. Seeds as in the',
-    'swarm; processor time of all threads of the process.',
+    "A step is one input to one node's reducer, with all safety checkers on. Each seed draws a random mix of faults. Times are CPU time of",
+    'all threads of the process.',
     '',
     table(
-      ['nodes', 'seeds', 'steps', 'steps a second'],
+      ['nodes', 'seeds', 'steps', 'steps per second'],
       speeds.map(({ nodes, seeds, steps, perSecond }) =>
         [nodes, seeds, steps, perSecond].map((each) => `${each}`),
       ),
     ),
     '',
-    'Ten nodes that begin with so many records, under light faults:',
+    'The cost of a step for ten nodes under light faults, by the number of records that they start with:',
     '',
     table(
-      ['records', 'steps', 'microseconds a step'],
+      ['records', 'steps', 'µs per step'],
       costs.map(({ records, steps, microseconds }) => [
         `${records}`,
         `${steps}`,
@@ -143,10 +163,9 @@ function convergenceSection({ convergence }: Measured): readonly string[] {
   return [
     '## Convergence',
     '',
-    'Virtual time until all nodes that live and are connected have the same set: from the moment when a record enters the set of',
-    'its publisher, or from the end of a partition into halves in which a tenth of the nodes, and two more, asked for a block.',
-    'Everybody is connected to everybody here, and a message travels for 0.5 to 2.5 ms: hops of a real gossip mesh are not in',
-    'these times. What a loss leaves behind is found by comparing hashes with one peer every half minute or so.',
+    "Virtual time until all running, connected nodes have the same replicated set. It counts from a record's publication, or from the end of a",
+    'partition into halves, during which a tenth of the nodes plus two requested a block. The nodes form a full mesh with 0.5 to 2.5 ms',
+    'latency, so the times exclude gossip hops. A node repairs lost messages by comparing hashes with one peer about every 30 s.',
     '',
     '![convergence time against cluster size](../simulation/convergence.svg)',
     '',
@@ -160,72 +179,6 @@ function convergenceSection({ convergence }: Measured): readonly string[] {
         timeText(worstMs),
       ]),
     ),
-    '',
-  ];
-}
-
-const points = [
-  'crash',
-  'crashBeforePersist',
-  'tornWrite',
-  'crashAfterPersist',
-  'crashAfterSend',
-  'reboot',
-  'down',
-];
-const pointNames: Readonly<Record<string, string>> = {
-  crashBeforePersist: 'beforePersist',
-  crashAfterPersist: 'afterPersist',
-  crashAfterSend: 'afterSend',
-};
-
-/** Inputs and messages that can start a write. */
-const causes = [
-  'ack',
-  'announce',
-  'gossip',
-  'grant',
-  'persisted',
-  'published',
-  'request',
-  'start',
-  'syncIds',
-  'syncUpdate',
-  'tick',
-  'usage',
-  'wanted',
-  'withdrawn',
-];
-/** Why the others have no row. */
-const neverWrite = [
-  '- hello, refusal, resend, syncHash, syncVector, syncSlice, connected: answered at once, and nothing is stored.',
-  '- disconnected, wiped: they stop things, and nothing is stored.',
-  '- persistFailed: what was refused is tried again by the next tick, and counts there.',
-];
-
-function crashSection({ coverage }: Swarm): readonly string[] {
-  const near = faultNames.filter((name) => !isSpecial(name) && !points.includes(name));
-  const hit = (cause: string, point: string, fault: string): number =>
-    coverage.crashes.get(`${cause}|${pointNames[point] ?? point}|${fault}`) ?? 0;
-  const rows = causes.map((cause) => [cause, ...points.map((point) => `${hit(cause, point, '')}`)]);
-  const never = causes.flatMap((cause) =>
-    points.flatMap((point) => {
-      const missing = near.filter((fault) => hit(cause, point, fault) === 0);
-      return missing.length === 0 ? [] : [`- ${cause} × ${point}: ${missing.join(', ')}`];
-    }),
-  );
-  return [
-    '## Crashes: what the last write was for × crash point × another fault within a minute',
-    '',
-    table(['write for', ...points], rows),
-    '',
-    `Triples with another fault: ${causes.length * points.length * near.length}. Never hit:`,
-    '',
-    ...(never.length > 0 ? never : ['- none']),
-    '',
-    'Messages and inputs without a row never start a write:',
-    '',
-    ...neverWrite,
     '',
   ];
 }

@@ -6,13 +6,10 @@ import { nightlyRun } from './nightlyMix.ts';
 /** What one process counted, as JSON. */
 export interface Partial {
   readonly seeds: number;
-  /** How many of them are of the small mix. Default: none. */
-  readonly small?: number;
   readonly steps: number;
   readonly simulatedMs: number;
   /** Milliseconds of processor time. */
   readonly processorMs: number;
-  readonly equivocations: number;
   readonly faults: readonly (readonly [string, number])[];
   readonly crashes: readonly (readonly [string, number])[];
   /** What documented limits broke, by invariant. */
@@ -25,10 +22,10 @@ export interface Partial {
   }[];
 }
 
-/** A long run takes longer than it takes to mend what it finds: each seed that broke something runs once more. */
-function again({ seed, violation, script }: Partial['violations'][number]): Broken {
-  const outcome = simulate(script, nightlyRun(seed).options);
-  return { seed, violation, isMended: outcome.violation === undefined };
+/** The code may have been fixed during a long run, so each failed seed runs again and counts only if it still fails. */
+function again({ seed, script }: Partial['violations'][number]): readonly Broken[] {
+  const { violation } = simulate(script, nightlyRun(seed).options);
+  return violation === undefined ? [] : [{ seed, violation }];
 }
 
 /** One swarm out of all. */
@@ -47,11 +44,9 @@ export function addUp(partials: readonly Partial[]): Swarm {
   return {
     excused,
     seeds: sum((each) => each.seeds),
-    small: sum((each) => each.small ?? 0),
     steps: sum((each) => each.steps),
     simulatedHours: sum((each) => each.simulatedMs) / 3_600_000,
-    equivocations: sum((each) => each.equivocations),
     coverage,
-    violations: partials.flatMap(({ violations }) => violations.map(again)),
+    violations: partials.flatMap(({ violations }) => violations.flatMap(again)),
   };
 }

@@ -16,28 +16,28 @@ export interface MutantResult {
   readonly events?: number;
 }
 
-const TITLE = '## Mutants';
+const TITLE = '## Protocol mutants';
 
 /** The section, title and all, without a line break at its end. */
 export function mutantsSection(mutants: readonly MutantResult[]): string {
   const alike = mutants.filter(({ equivalent }) => equivalent !== undefined);
   const killed = mutants.filter(({ message }) => message !== undefined);
   const played = killed.filter(({ situation }) => situation !== undefined);
-  const events = mutants.flatMap((each) => each.events ?? []).sort((a, b) => a - b);
   return [
     TITLE,
     '',
-    `${killed.length} of ${mutants.length} deliberate breakages found, ${played.length} of them in a situation that is played on purpose (\`tests/sim/mutants/situations.ts\`), the others by random runs;`,
-    `${alike.length} cannot be told from the original; median shortened trace: ${events[Math.floor(events.length / 2)] ?? '-'} events. What the original breaks in the same run does not count.`,
+    `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. The checkers detect ${killed.length} of ${mutants.length}:`,
+    `${killed.length - played.length} in random runs, and ${played.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${alike.length} are equivalent to the original code.`,
+    'A violation counts only if the original code passes the same run. "Events" is the length of the shrunk trace.',
     '',
-    table(['mutant', 'what it breaks', 'seeds needed', 'found by', 'events'], mutants.map(rowOf)),
+    table(['mutant', 'bug', 'seeds needed', 'detected by', 'events'], mutants.map(rowOf)),
   ].join('\n');
 }
 
 function rowOf({ name, says, equivalent, ...found }: MutantResult): readonly string[] {
   const { message, seeds, situation, invariant, events } = found;
   const seedsNeeded = message === undefined ? `not in ${seeds}` : `${seeds}`;
-  const missed = equivalent === undefined ? '**survived**' : `the same: ${equivalent}`;
+  const missed = equivalent === undefined ? '**survived**' : `equivalent: ${equivalent}`;
   const by = message === undefined ? missed : (invariant ?? `situation ${situation}`);
   return [name, says, situation === undefined ? seedsNeeded : '-', by, `${events ?? '-'}`];
 }

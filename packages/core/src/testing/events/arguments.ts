@@ -18,25 +18,25 @@ const hour = 60 * minute;
 const unused = (most: number): Argument => arg('', 0, most, '');
 
 const node = arg('node', 0, 1023, 'the node');
-const liar = arg('node', 0, 1023, 'who lies');
-const other = arg('other', 0, 1023, 'the other one');
+const liar = arg('node', 0, 1023, 'the Byzantine member');
+const other = arg('other', 0, 1023, 'the other node');
 const container = arg('container', 0, 1023, 'one of its containers');
-const kind = arg('kind', 0, 1023, 'which of many lies');
-const now = arg('now', 0, 1, '1: its addresses need not rest');
+const kind = arg('kind', 0, 1023, 'which variant');
+const now = arg('now', 0, 1, '1: skip the hold-down');
 const down = (most = 2 * minute): Argument => arg('downMs', 10, most, 'how long it is down');
 const lasts = (least: number, most: number): Argument => arg('lastsMs', least, most, 'how long');
 const writes = (most: number): Argument => arg('writes', 1, most, 'how many are lost');
 
-const loses = arg('losesUnflushed', 0, 1, '1: what was kept and not stored is lost too');
+const loses = arg('losesUnflushed', 0, 1, '1: unflushed entries are lost too');
 const killed = [node, unused(2), down(), loses];
 const killedInWrite = [
   node,
-  arg('write', 0, 15, '0 to 2: so many writes pass before; 12 to 15: waits for a rare write'),
+  arg('write', 0, 15, '0 to 2: writes to let pass; 12 to 15: wait for a rare write'),
   down(),
-  arg('fate', 0, 3, '1: loses what was not stored; 2: is killed again at its next start; 3: both'),
+  arg('fate', 0, 3, '1: loses unflushed entries; 2: is killed again at its next start; 3: both'),
 ];
 const lie = [liar, other, kind];
-const longer = arg('longer', 0, 8, '0: four blocks around them; 8: nothing but the address');
+const longer = arg('longer', 0, 8, '0: four blocks around the address; 8: only the address');
 
 /** By name of the event. */
 export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
@@ -54,24 +54,28 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   down: [node, { ...down(hour), least: minute }],
   diskFull: [node, lasts(1_000, 20 * minute)],
   partition: [
-    arg('groups', 0, 2 ** 32 - 1, 'draws who is on which side, where `apart` does not say it'),
+    arg('groups', 0, 2 ** 32 - 1, 'selects the sides if `apart` is absent'),
     lasts(1_000, hour),
     arg('noticeMs', 0, 29_999, 'when connections between the sides break'),
     arg('apart', 0, 0, 'the nodes on one side, as in `[0, 2]`'),
   ],
-  oneWay: [node, arg('other', 0, 1023, 'who does not hear it'), lasts(1_000, hour)],
+  oneWay: [
+    node,
+    arg('other', 0, 1023, 'the node that stops receiving from it'),
+    lasts(1_000, hour),
+  ],
   disconnect: [node, other, lasts(10, minute)],
   flood: [arg('message', 0, 1023, 'which of the recent messages')],
   join: [
-    arg('node', 0, 1023, 'who is asked first'),
-    arg('lost', 0, 3, 'so many questions are lost'),
+    arg('node', 0, 1023, 'the first node that it contacts'),
+    arg('lost', 0, 3, 'how many join requests are lost'),
     arg('lateMs', 1, minute, 'how late the answer is'),
   ],
   slow: [node, arg('slowMs', 10, 1_000, 'how long each step takes'), lasts(1_000, 5 * minute)],
   pause: [node, lasts(100, 10 * minute)],
   clockSkew: [
     node,
-    arg('permille', 500, 1_999, 'speed of its clock: 1000 is right'),
+    arg('permille', 500, 1_999, 'speed of its clock; 1000 is normal'),
     lasts(0, hour - 1),
   ],
   clockFreeze: [node, lasts(1_000, 10 * minute)],
@@ -79,13 +83,13 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   forge: lie,
   oversize: lie,
   replayRecord: lie,
-  greedy: [arg('node', 0, 1023, 'who asks'), other, unused(1023)],
+  greedy: [arg('node', 0, 1023, 'the requester'), other, unused(1023)],
   lie,
   equivocate: lie,
   slander: lie,
   stranger: [node],
   initTwice: [arg('node', 0, 1023, 'the node; from 32 on with other messages')],
-  announce: [node, arg('host', 0, 249, 'last number of its new address')],
+  announce: [node, arg('host', 0, 249, 'last byte of its new address')],
   wipeRun: [node],
   tidyRun: [node],
   rollback: [node, writes(100)],
@@ -100,12 +104,12 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   leave: [node],
   leaveLive: [node],
   forget: [
-    arg('node', 0, 1023, 'who is told'),
-    arg('other', 0, 1023, 'which of the machines that are gone'),
+    arg('node', 0, 1023, 'the node that receives the command'),
+    arg('other', 0, 1023, 'which dead machine'),
     now,
   ],
-  wrongForget: [arg('node', 0, 1023, 'who is told'), other, now],
-  forgetUnsafe: [arg('which', 0, 1023, 'even: all that are gone; odd: some of them'), now],
+  wrongForget: [arg('node', 0, 1023, 'the node that receives the command'), other, now],
+  forgetUnsafe: [arg('which', 0, 1023, 'even: all dead members; odd: some of them'), now],
   stop: [node, down()],
   alone: [node, down()],
   suspect: [node, down()],
@@ -122,15 +126,15 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     arg('count', 0, 3, 'how many containers are started there'),
   ],
   exclude: [
-    arg('node', 0, 1023, 'who hears it first'),
+    arg('node', 0, 1023, 'the node that receives the command'),
     arg('pool', 0, 1023, 'which pool'),
     arg('near', 0, 1023, 'whose addresses are excluded'),
     longer,
-    arg('alsoNear', 0, 1023, 'and whose else'),
+    arg('alsoNear', 0, 1023, 'a second such node'),
     longer,
   ],
   addPool: [
-    arg('node', 0, 1023, 'who hears it first'),
+    arg('node', 0, 1023, 'the node that receives the command'),
     arg('name', 0, 3, 'which of four names it has'),
     arg('part', 0, 7, 'which part of the spare addresses it is'),
     arg('longer', 0, 3, '0: all of them; 3: an eighth'),
@@ -141,11 +145,7 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     arg('holding', 0, 1023, 'which of them'),
   ],
   refuseDials: [node, lasts(1_000, hour)],
-  connectionLimit: [
-    node,
-    lasts(1_000, hour),
-    arg('most', 0, 15, 'how many connections it has room for'),
-  ],
+  connectionLimit: [node, lasts(1_000, hour), arg('most', 0, 15, 'the connection limit')],
   migrate: [
     node,
     arg(
@@ -162,12 +162,12 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     ),
   ],
   rule: [
-    arg('node', 0, 1023, 'who hears it first'),
-    arg('against', 0, 1, 'which of two that have the same gives way'),
+    arg('node', 0, 1023, 'the node that receives the command'),
+    arg('against', 0, 1, 'which of the two recipients yields'),
   ],
   revoke: [
     node,
-    arg('other', 0, 1023, 'who is told'),
+    arg('other', 0, 1023, 'the node that receives the command'),
     { ...lasts(100, 5 * minute), says: 'when it is switched off' },
   ],
 };

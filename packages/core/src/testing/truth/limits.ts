@@ -29,7 +29,7 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
     });
     return answering.length < quorumOf(set);
   });
-  return isStuck && counted(cluster, 'a register without a quorum that trusts itself');
+  return isStuck && counted(cluster, 'a register without a quorum of voting guardians');
 }
 
 /** True while some machine that is not gone has the last cell of the epoch before: the new guardians can begin with that. */
@@ -48,9 +48,7 @@ export function hearsTooFew(cluster: World): boolean {
   const { unforgotten, living } = known(cluster);
   // Neither the one that listens nor the one in question counts.
   const [heard, others] = [living - 1, unforgotten - 2];
-  return (
-    heard * 2 < others && counted(cluster, 'more dead members that nobody forgot than living ones')
-  );
+  return heard * 2 < others && counted(cluster, 'more dead, unforgotten members than running ones');
 }
 
 /**
@@ -62,7 +60,8 @@ export function hasNoGuardians(cluster: World, member: string): boolean {
   const { unforgotten, living } = known(cluster);
   const isAlone = cluster.registers.setsOf(member).every(({ members }) => members.length === 1);
   if (!isAlone || unforgotten < guardedFrom) return false;
-  if (living < guardedFrom) return counted(cluster, 'a register that too few live to keep');
+  if (living < guardedFrom)
+    return counted(cluster, 'a register with too few running members to guard it');
   const isNamed = cluster.registers.all().some((estate) => isShut(estate, member));
   return isNamed && counted(cluster, shutOut);
 }
@@ -100,7 +99,7 @@ export function followsUntold(cluster: World, { pool, prefix, version }: RecordB
   );
   return (
     isUntold &&
-    counted(cluster, 'a grant that a member in quarantine or without a quorum has not told')
+    counted(cluster, 'a grant left unpublished by a member in quarantine or without a quorum')
   );
 }
 
@@ -121,11 +120,14 @@ export function givesWhatIsThere(cluster: World, giver: string, taker: string): 
           overlapping(held, body.pool, prefixOf(body.prefix)).length > 0,
       ),
     );
-  return isSo && counted(cluster, 'a grant of what its taker has of a liar already');
+  return (
+    isSo &&
+    counted(cluster, 'a grant of space that its recipient already has from a Byzantine member')
+  );
 }
 
 /**
- * True for a register that only leaving members keep, where fewer than three stay. A member that has ended takes nothing back
+ * True for a register that only leaving members store, where fewer than three stay. A member that has ended takes nothing back
  * for itself, and finds nobody who would keep the register in its place. It waits for others to join, or for `forget --unsafe`.
  */
 export function isKeptByLeavers(cluster: World, member: string): boolean {
@@ -148,7 +150,7 @@ export function wasGivenUp(world: World, member: string): boolean {
   return wronglyForgotten.has(member) && registers.of(member).some(({ sealed }) => sealed === true);
 }
 
-const shutOut = 'a member that came back after others had shut it out for a census';
+const shutOut = 'a member that returned after others had fenced it for a census';
 
 /** True when `member` shut `other` out in a census. That is for good, even if the census comes to nothing. */
 export function hasShutOut(cluster: World, member: string, other: string): boolean {

@@ -1,0 +1,67 @@
+// Crash coverage: which writes were interrupted at which point, and with which other fault nearby.
+import { type Coverage, faultNames, isSpecial } from '@hedgerow/core/testing';
+import { table } from './table.ts';
+
+/** The faults that kill an agent, and the name under which `Coverage` counts each. */
+const points: Readonly<Record<string, string>> = {
+  crash: 'crash',
+  crashBeforePersist: 'beforePersist',
+  tornWrite: 'tornWrite',
+  crashAfterPersist: 'afterPersist',
+  crashAfterSend: 'afterSend',
+  reboot: 'reboot',
+  down: 'down',
+};
+const names = Object.keys(points);
+const nearby = faultNames.filter((name) => !isSpecial(name) && !names.includes(name));
+
+/** The inputs and messages that caused the last write before some crash. */
+function causesIn(coverage: Coverage): readonly string[] {
+  const causes = new Set(Array.from(coverage.crashes.keys(), (key) => key.split('|')[0] ?? ''));
+  const isHit = (cause: string): boolean => names.some((point) => hits(coverage, cause, point) > 0);
+  return [...causes].filter((cause) => cause !== '' && isHit(cause)).sort();
+}
+
+function hits({ crashes }: Coverage, cause: string, point: string, fault = ''): number {
+  return crashes.get(`${cause}|${points[point]}|${fault}`) ?? 0;
+}
+
+/** The combinations that never occurred, as rows of cause, crash point and other faults. */
+function neverHit(coverage: Coverage): readonly (readonly [string, string, readonly string[]])[] {
+  return causesIn(coverage).flatMap((cause) =>
+    names.flatMap((point) => {
+      const missing = nearby.filter((fault) => hits(coverage, cause, point, fault) === 0);
+      return missing.length === 0 ? [] : [[cause, point, missing] as const];
+    }),
+  );
+}
+
+/** The contents of docs/simulation/neverHit.csv. */
+export function neverHitFile(coverage: Coverage): string {
+  const rows = neverHit(coverage).map(
+    ([cause, point, faults]) => `${cause},${point},${faults.join(' ')}\n`,
+  );
+  return `cause,crash point,faults never nearby\n${rows.join('')}`;
+}
+
+/** The section of the page. */
+export function crashSection(coverage: Coverage): readonly string[] {
+  const causes = causesIn(coverage);
+  const all = causes.length * names.length * nearby.length;
+  const never = neverHit(coverage).reduce((sum, [, , faults]) => sum + faults.length, 0);
+  return [
+    '## Crash coverage',
+    '',
+    "Crashes in those runs, by the input or message that caused the node's last write, and by crash point. A cause that no crash",
+    'followed has no row.',
+    '',
+    table(
+      ['cause', ...names],
+      causes.map((cause) => [cause, ...names.map((point) => `${hits(coverage, cause, point)}`)]),
+    ),
+    '',
+    `The simulator also records the other faults in the minute before each crash. Of ${all} combinations of cause, crash point and other`,
+    `fault, ${never} never occurred. [neverHit.csv](../simulation/neverHit.csv) lists them.`,
+    '',
+  ];
+}
