@@ -50,16 +50,14 @@ const serving = (): number => {
 };
 
 const section = createSection(`A cluster of ${count} whose nodes are replaced, simulated`);
-section.print(`Of ${count} nodes ${perDay} leave each day, one after the other, and as many join. Of two figures the first is the median of
-all nodes, the second the most. An entry is what all members keep permanently; of a register a node
-keeps its own, and those of others that it is, or was, a guardian of. It counts grants for each member that it gave to or took from: the former until
-that one is gone, the latter for ever. A heartbeat comes every ten minutes, and sets are compared as often; the reclaim delay is three hours.
-All checkers are on.
+section.print(`Each day, ${perDay} of ${count} nodes leave one at a time, and as many join. Every member keeps all entries of the replicated set permanently. A node also stores its own
+register, and those that it guards or has guarded. A register counts grants for each recipient until that member is gone, and for each donor permanently.
+Heartbeats and anti-entropy run every 10 minutes, and the reclaim delay is 3 h. All checkers are on.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| day | replaced | entries in the set | entries for each since the last row | bytes of a node's own register | members given to | members taken from | registers kept for others | peers remembered | connections, most | give addresses |
+| day | replaced | entries in the set | new entries per replacement | own register, bytes | recipients | donors | registers of others | peers remembered | connections, maximum | allocating |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 crowd.serveAll();
 let last = entries();
@@ -89,5 +87,5 @@ for (let day = 0; day <= days; day += 1) {
   section.print(`| ${cells.join(' | ')} |`);
 }
 section.print(`
-It took ${(process.cpuUsage().user / 60e6).toFixed(0)} minutes of CPU here.`);
+The run took ${(process.cpuUsage().user / 60e6).toFixed(0)} CPU minutes.`);
 if (values.write) section.write();

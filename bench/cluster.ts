@@ -39,14 +39,14 @@ async function measure(count: number): Promise<string> {
   }
 }
 
-const section = createSection('An agent in a cluster of so many');
-section.print(`Agents join on loopback, ${atOnce} at a time, until each has a block of its own; two minutes later they are measured with nothing to do. Medians, and
-the most where there are two figures. An agent's first address counts from the start of its process. Bytes are all that a process writes, to its disk too.
+const section = createSection('Agents by cluster size');
+section.print(`Real agents join on loopback, ${atOnce} at a time, until each has a block. The idle figures are taken two minutes later. All figures are medians over the agents.
+The time to the first address counts from the start of the agent's process. Bytes written include the network and the disk.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| agents | its first address after, s | messages that it sent until then | its CPU until then, s | all have blocks after, s | CPU of each until then, s | MB resident | CPU of one core, idle | bytes written a second, idle | connections |
+| agents | first address, s | messages sent until then | CPU until then, s | all have a block, s | CPU per agent until then, s | resident MB | idle CPU, one core | idle bytes written per second | connections |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 const counts = values.quick ? '3,10' : values.nodes;
 for (const count of counts.split(',')) section.print(await measure(Number(count)));

@@ -63,22 +63,24 @@ async function main(): Promise<void> {
   print('| addresses held | call | hedgerow-ipam | host-local | ratio |');
   print('| ---: | --- | ---: | ---: | ---: |');
   for (const line of lines) print(line);
-  print(
-    '\nAbove, each call follows one of host-local, which has just been through all its files. hedgerow-ipam alone, calls on',
-  );
-  print('nodes with so many addresses alternating:\n');
+  print(`
+In that table, each call follows a call of host-local, which has just read all its files. Without host-local in between, the time of
+hedgerow-ipam relative to the first row is:
+`);
   print('| addresses held | ADD | DEL |');
   print('| ---: | ---: | ---: |');
   for (const line of flatness(spawner, sizes)) print(line);
   const kilobytes = Math.round(statSync(ours).size / 1000);
-  print(`\nThe executable has ${kilobytes} kB; an ADD has ${await peakKb()} kB resident at most.`);
+  print(
+    `\nThe size of the executable is ${kilobytes} kB. The peak resident memory of an ADD is ${await peakKb()} kB.`,
+  );
   if (options.write) section.write();
 }
 
 function describeRun(): void {
   print(
-    `Times are milliseconds from \`fork\` to the reaped exit, the same for both, both with their files on the same file system:
-medians of ${runs} calls one after the other, and of ${bursts} bursts of ${burst} calls at once. Calls of the two alternate.
+    `Milliseconds from \`fork\` until the process is reaped: medians of ${runs} sequential calls, and of ${bursts} bursts of ${burst} concurrent calls.
+Calls of the two plugins alternate, and both keep their files on the same file system.
 `,
   );
   print(`Machine: ${machine(base)};`);
@@ -98,7 +100,7 @@ async function startUp(spawner: string): Promise<void> {
     median(results, (index) => index % 3 === at),
   );
   print(
-    `Start-up alone: /bin/true ${nothing}, hedgerow-ipam VERSION ${our}, host-local VERSION ${their}.\n`,
+    `Process start-up alone, in ms: /bin/true ${nothing}, hedgerow-ipam VERSION ${our}, host-local VERSION ${their}.\n`,
   );
 }
 
@@ -156,10 +158,10 @@ function flatness(spawner: string, sizes: readonly number[]): readonly string[] 
     times(runs).flatMap(() => calls),
   );
   for (const run of opened) run.remove();
+  const timeOf = (verb: number, size: number): number =>
+    median(results, (index) => index % calls.length === verb * sizes.length + size);
   return sizes.map((held, size) => {
-    const [add, del] = verbs.map((_, verb) =>
-      median(results, (index) => index % calls.length === verb * sizes.length + size),
-    );
+    const [add, del] = verbs.map((_, verb) => (timeOf(verb, size) / timeOf(verb, 0)).toFixed(2));
     return `| ${held} | ${add} | ${del} |`;
   });
 }

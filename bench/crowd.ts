@@ -106,35 +106,27 @@ function draw(name: string, title: string, unit: string, valueIn: (each: Formed)
   section.print(`![${title}](../images/${name}.svg)\n`);
 }
 
-const section = createSection('A crowd that joins at once, simulated');
-section.print(`Nodes run as they are, in virtual time. One has all addresses; all others start at the same moment, know where up to four members
-are, and want a block. Each message travels 1 ms or 50 ms, and it takes six travels to connect. How somebody is let in by a token is not in
-it. Messages and bytes are counted until all are served, and on until all have the same set: the bytes that agents would send, before encryption. Gossip goes as gossipsub
-carries it, over meshes of three; others are told ids once a second, and such ids count as messages.
+const section = createSection('Simultaneous joins, simulated');
+section.print(`The real protocol code runs in virtual time. One node owns the pool. All others start at the same moment, know the addresses of up to four members,
+and request a block. A connection takes six one-way trips; admission by token is not modelled. Messages and bytes (before encryption) are counted until
+every node is served, and on until all replicated sets have converged. Gossip follows gossipsub with a mesh degree of three. Other peers receive
+message ids once a second, which count as messages.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| nodes | link, ms | served | half served after, ms | all served after, ms | messages of all until then | MB of all until then | all know all after, s | messages a node | KB a node | MB of all | seconds it took here |
+| nodes | latency, ms | served | half served, ms | all served, ms | total messages until then | total MB until then | converged, s | messages per node | KB per node | total MB | run time, s |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const linkMs of lengths) {
   for (const count of counts)
     if (linkMs === lengths[0] || count <= mostByLength) join(count, linkMs);
 }
-section.print(`
-The nearest ancestor, measured elsewhere, with links of 1 ms: 10 nodes 27 messages, 14 KB, 5 ms; 50 nodes 1,100 to 1,600 messages,
-1.7 to 2.9 MB, 64 to 175 ms; 100 nodes 3,100 to 6,300 messages, 8 to 25 MB, 400 to 800 ms. It kept no registers with guardians.
-`);
-draw('crowd-time', 'Until all have an address', 'ms', ({ lastMs }) => lastMs);
-draw(
-  'crowd-bytes',
-  'Sent by each node until all know everything',
-  'KB',
-  ({ kilobytes }) => kilobytes,
-);
-section.print(`What a node sent on average until all knew everything, with links of ${lengths[0]} ms, and entries in the set a node:
+section.print('');
+draw('crowd-time', 'Time until every node has an address', 'ms', ({ lastMs }) => lastMs);
+draw('crowd-bytes', 'Bytes sent per node until convergence', 'KB', ({ kilobytes }) => kilobytes);
+section.print(`Mean messages sent per node until convergence, at a latency of ${lengths[0]} ms, and entries in the replicated set per node:
 
-| nodes | gossip | ids of gossip | greetings | comparing sets | registers and guardians | asking for space | entries |
+| nodes | gossip | gossip ids | hello | anti-entropy | registers | requests and grants | entries |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |
 ${kinds.join('\n')}
 

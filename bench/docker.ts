@@ -58,15 +58,15 @@ try {
     const address = Address.replace(/\/.*/, '');
     freed.push((await timed('ReleaseAddress', bodies.release(PoolID, address))).ms);
   }
-  section.print(`Milliseconds of ${values.runs} calls each, one after the other, as whoever calls waits for them.
+  section.print(`Latency of the driver as its caller sees it, in milliseconds, over ${values.runs} sequential calls of each kind.
 
 Machine: ${machine(home)};
 ${circumstances()}.
 
-| call | median | 9 of 10 within |
+| call | median | p90 |
 | --- | ---: | ---: |
-| an address for a container | ${summary(given)} |
-| it is free again | ${summary(freed)} |`);
+| allocate | ${summary(given)} |
+| release | ${summary(freed)} |`);
 } finally {
   await cleanup.run();
   rmSync(home, { recursive: true, force: true });

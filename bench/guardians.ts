@@ -1,4 +1,4 @@
-// How long it takes to commit a block of one's own reserve: with the own store as the register, and with four
+// How long it takes to commit a block of one's own reserve: with its owner as the register, and with four
 // guardians as processes on loopback. Every write is on the disk of a quorum before the next step. Run with
 //   npm run bench -- --only guardians [--write]
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -104,20 +104,19 @@ function line(what: string, all: readonly Commit[]): string {
 }
 
 const { values: options } = parseArgs({ options: { write: { type: 'boolean', default: false } } });
-const section = createSection('Committing a block through guardians');
+const section = createSection('Opening a block through guardians');
 const cleanup = createCleanup();
 const home = mkdtempSync(join(tmpdir(), 'hedgerow-guardians-'));
 cleanup.add(home, () => rmSync(home, { recursive: true, force: true }));
 try {
-  section.print(`A node that has nothing free opens a block of its own reserve: milliseconds from the wish until the block is committed
-in the node's own database too, of ${samples} commits one after the other; then the medians of the steps on the way, and how
-long it takes after that until the block is open for containers. All five agents run on this machine and share its
-processors and its disk. A round is one message to each guardian and one answer; three of four decide.
+  section.print(`A node without a free address opens a block of its reserve, ${samples} times in sequence. The percentiles are milliseconds from the request until the
+block is committed in the node's own database. The next columns are medians of the three steps, and of the further time until containers can use the block.
+All five agents share one machine and one disk. A round is one message to each guardian and its reply; three of four are a quorum.
 
 Machine: ${machine(home)};
 ${circumstances()}.
 
-| register kept by | fastest tenth | median | 9 of 10 within | to the proposal | to the decision | to the own disk | then open | messages to guardians |
+| register stored by | p10 | median | p90 | propose | decide | store | then open | messages to guardians |
 | --- | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
   watch();
   const quick = quickOptions(home, 'a');

@@ -65,8 +65,8 @@ try {
     open.push(await shareOf(agent, first));
     await page.close();
   }
-  section.print(`One of ${values.nodes} agents serves the page to Chromium on the same machine. Every half a second a container starts on its node and another one
-ends. Share of one processor that the agent uses, in the median of ${rounds} rounds of ${values.seconds} seconds with the page closed and then open.
+  section.print(`One of ${values.nodes} agents serves the live map to Chromium on the same machine. Twice a second, one container starts on its node and another
+stops. The figures are the agent's share of one CPU: medians of ${rounds} rounds of ${values.seconds} s, with the page closed and then open.
 
 Machine: ${machine(home)};
 ${circumstances()}.

@@ -12,8 +12,8 @@ interface Part {
 
 /** What one measures, and how long that takes on two idle processors. */
 const parts: Readonly<Record<string, Part>> = {
-  cni: { file: 'cni.ts', what: 'the plugin beside host-local: some minutes' },
-  guardians: { file: 'guardians.ts', what: 'committing a block through guardians: a minute' },
+  cni: { file: 'cni.ts', what: 'the plugin beside host-local: a few minutes' },
+  guardians: { file: 'guardians.ts', what: 'opening a block through guardians: a minute' },
   cluster: {
     file: 'cluster.ts',
     what: 'agents in clusters of 3, 10, 20 and 50: a quarter of an hour',
@@ -47,8 +47,8 @@ const parts: Readonly<Record<string, Part>> = {
 const names = Object.keys(parts);
 const help = `Usage: npm run bench [-- --write] [--only ${names.join('|')}] [options of that one]
 
-Measures, and prints tables; on the way it says on standard error how far it is.
-  --write   leaves what was measured in docs/reference/benchmarks.md; what was not measured stays as it is there
+Runs benchmarks and prints tables. Progress goes to standard error.
+  --write   rewrites the measured sections of docs/reference/benchmarks.md
   --only    one of:
 ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).join('\n')}
 Options of cni: --runs 200, --held 0,1000,10000

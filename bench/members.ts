@@ -169,14 +169,13 @@ async function measure(count: number): Promise<string> {
 }
 
 const section = createSection('An agent that knows thousands of members');
-section.print(`${running} real agents are started again on databases that have what so many members publish when they join, with real signatures. The others do not
-run: this shows what the set costs, and not what connections do. In the end they hear of ${later} more, one after the other. Medians, and the most where
-there are two figures.
+section.print(`${running} real agents restart on databases that hold the signed entries of a cluster of each size. The other members do not run, so this shows the cost of
+the replicated set, not of connections. The agents then learn of ${later} more members, one at a time. All figures are medians over the agents.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| members | CPU of a start, s | MB resident | CPU of one core, idle | bytes written a second, idle | CPU for one more member, ms |
+| members | CPU to start, s | resident MB | idle CPU, one core | idle bytes written per second | CPU per new member, ms |
 | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const count of values.nodes.split(',')) section.print(await measure(Number(count)));
 if (values.write) section.write();

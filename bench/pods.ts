@@ -145,10 +145,10 @@ try {
     for (const allocator of round % 2 === 0 ? allocators : allocators.toReversed())
       played[allocator].push(await play(hosts, allocator));
   }
-  section.print(`Three hosts start ${podsEach} pods each at once, ${rounds} times with either allocator, in turn; medians. A host is a set of namespaces with a
-containerd and an agent of its own. There is no kubelet: its call that starts a pod (\`RunPodSandbox\`) is made by the benchmark, and
-a pod is its sandbox alone. The network is that of \`deploy/kubernetes\`: \`ptp\` with masquerading, then \`portmap\`. An ADD is timed
-from start to exit, by a script that \`ptp\` calls in place of either allocator.
+  section.print(`Three hosts start ${podsEach} pods each at once, ${rounds} times with each allocator in turn; the figures are medians. A host is a set of namespaces with its own
+containerd and agent. There is no kubelet: the benchmark calls \`RunPodSandbox\`, and a pod is only its sandbox. The network is that of
+\`deploy/kubernetes\`: \`ptp\` with masquerading, then \`portmap\`. A wrapper script times each ADD. That time includes waiting for a CPU behind the other
+pods, so only its ratio says anything about the plugins.
 
 Machine: ${machine(home)};
 ${versions()}; ${when}.
@@ -156,7 +156,7 @@ ${versions()}; ${when}.
 | | hedgerow-ipam | host-local | ratio |
 | --- | ---: | ---: | ---: |
 ${row('seconds until all 60 run', ({ seconds }) => [seconds])}
-${row('milliseconds of one ADD among them', ({ adds }) => adds)}`);
+${row('wrapped ADD under that load, ms', ({ adds }) => adds)}`);
 } finally {
   await cleanup.run();
   rmSync(home, { recursive: true, force: true });

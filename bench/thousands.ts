@@ -18,14 +18,13 @@ const linkMs = 1;
 const afterwards = new Afterwards();
 
 const section = createSection('Thousands of nodes, simulated');
-section.print(`Nodes join one after the other, every 1.7 seconds, and each wants a block at once. Where many join in the same moment each of them has
-another set for a while, and 5,000 sets of 5,000 nodes are more than this machine holds; so here two changes go around at a time, and others wait 15 ms for each.
-All checkers are on; those that compare whole sets take samples.
+section.print(`A node joins every 1.7 s and requests a block at once. Simultaneous joins would give each node a different replicated set for a while, and 5,000 such sets
+do not fit in memory. So at most two changes spread at a time, and others wait 15 ms for each. All checkers are on; those that compare whole sets take samples.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
-| nodes | with a block of their own | first address after, ms, median | most | entries a node | MB of memory | minutes of CPU here |
+| nodes | nodes with a block | first address, median ms | maximum ms | entries per node | simulator memory, MB | simulator CPU, min |
 | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
 for (const count of counts) {
   progress(`${count} nodes join`);
@@ -50,5 +49,5 @@ for (const count of counts) {
 section.print(`
 ${afterwards.tables()}
 
-All of it took ${(process.cpuUsage().user / 60e6).toFixed(0)} minutes of CPU here, and ${(process.resourceUsage().maxRSS / 1e6).toFixed(1)} GB of memory at most.`);
+The run took ${(process.cpuUsage().user / 60e6).toFixed(0)} CPU minutes and at most ${(process.resourceUsage().maxRSS / 1e6).toFixed(1)} GB of memory.`);
 if (values.write) section.write();

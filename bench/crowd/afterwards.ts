@@ -49,21 +49,21 @@ export class Afterwards {
 
   /** Both tables, with what stands in them. */
   tables(): string {
-    return `Half an hour later nothing happens any more. Then one node changes its name:
+    return `After 30 minutes the cluster is idle, and one node announces a new name:
 
-| nodes | connections, median | connections, most | bytes a node | hops until all know |
+| nodes | connections, median | connections, maximum | bytes per node | hops to reach all |
 | ---: | ---: | ---: | ---: | ---: |
 ${this.quiet.join('\n')}
 
-And then, one after the other, with a heartbeat of a minute and a reclaim delay of an hour, as by default:
+Four failures follow in turn, with the default heartbeat (1 min) and reclaim delay (1 h):
 
-- A machine is gone, and \`forget\` is typed on any other node: seconds until it is done.
-- Two halves were apart for five minutes, and connect again: seconds until all sets are equal.
-- Some are lost, five seconds apart, and nobody says so: reclaim delays until others have their reserve.
-- 30 % are gone at once. Are the others still connected, do they give addresses within five seconds, and after how many milliseconds does
-  a change reach all of them?
+- **forget:** a machine fails, and another node forgets it. The figure is the time until that is done.
+- **partition:** two halves reconnect after five minutes. The figure is the time until all sets are equal.
+- **lost, reclaim:** nodes fail five seconds apart and are not forgotten. The figure is the time until their reserve is reclaimed, in reclaim delays.
+- **connected, allocating, change:** 30 % of the nodes fail at once. The columns say whether the rest stay connected, how many allocate within 5 s, and
+  how long a change takes to reach them all.
 
-| nodes | forget, s | halves, s | gone | reserve back, delays | connected | giving | change, ms |
+| nodes | forget, s | partition, s | lost | reclaim, delays | connected | allocating | change, ms |
 | ---: | ---: | ---: | ---: | ---: | --- | ---: | ---: |
 ${this.troubled.join('\n')}`;
   }

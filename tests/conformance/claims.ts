@@ -13,7 +13,7 @@ export type RequestWay = 'runtimeConfig.ips' | 'args.cni.ips' | 'CNI_ARGS';
 export interface Claims {
   /** For each address of an answer the prefixes that it comes from. */
   readonly ranges?: readonly (readonly string[])[];
-  /** Keeps record of who holds what: attachments get different addresses, DEL frees them. */
+  /** Keeps record of who holds what: attachments get different addresses, DEL releases them. */
   readonly reserves?: true;
   /** The gateway of each address of an answer. */
   readonly gateways?: readonly string[];

@@ -8,38 +8,45 @@ const LEVELS: readonly Level[] = ['must', 'should', 'convention', 'claim'];
 
 const HEAD = `# Conformance of CNI IPAM plugins
 
-This page is written by \`npm run conformance\`; a test holds it to what a run yields.
+\`npm run conformance\` writes this page, and a test checks that it is current.
 
-The suite in [tests/conformance](../../tests/conformance) takes any IPAM plugin as a black box: it runs the executable as a container
-runtime would, and checks what the [specification of CNI](https://github.com/containernetworking/cni/blob/spec-v1.1.0/SPEC.md)
-says, rule by rule. A rule is
+The suite in [tests/conformance](../../tests/conformance) treats an IPAM plugin as a black box. It runs the executable as a container
+runtime would, and checks it against the [CNI specification](https://github.com/containernetworking/cni/blob/spec-v1.1.0/SPEC.md).
+Each rule has a level:
 
-- **must** or **should** as the specification has it, with the version and section that say so,
-- **convention** where CNI's CONVENTIONS.md or its reference library has it,
-- **claim** where only the plugin's own documentation promises it.
+- **must** or **should**: from the specification, with version and section.
+- **convention**: from CNI's CONVENTIONS.md or its reference library.
+- **claim**: from the plugin's own documentation.
 
-**Not claimed** marks a rule about something that the plugin does not say it does, or that came with a version of the specification that
-it does not list: that is no fault. Of versions before 0.3.0, whose results have another shape, only version-4 is asked.
+**Not claimed** is not a failure. The rule concerns a feature or a CNI version that the plugin does not claim to support. Versions before
+0.3.0 have another result format, so only the rule version-4 covers them.
 `;
 
-const FOOT = `## Over your own plugin
+const FOOT = `## Test your own plugin
 
-It needs Node 22.18 or later and nothing installed; copy the folder if you like. strace adds the rules of plugins that are killed half-way.
+The suite needs only Node 22.18 or later, and runs from a copy of its folder. With strace, it also checks plugins that are killed part-way.
 
 \`\`\`sh
 node tests/conformance/main.ts --plugin /opt/cni/bin/my-ipam --config my-ipam.json
 \`\`\`
 
-\`my-ipam.json\` may be a network configuration as you give it to a runtime, with its \`ipam\`: then the contract is checked, and
-nothing that must be claimed. To claim more, make it an object with the configuration in \`network\`, and in \`claims\` what
-[claims.ts](../../tests/conformance/claims.ts) names. \`{state}\` stands for a fresh directory, wherever it occurs. \`prepare\` and \`remove\` are
-programs with their arguments that run before and after each rule; \`netns\` is the
-network namespace to name, if it must exist; \`age\` makes what is held look old, for a GC that spares what is new. Addresses that
-are freed must be usable at once: switch a rest time off. Two examples: [hostLocal.json](../../tests/conformance/subjects/hostLocal.json) and
-[static.json](../../tests/conformance/subjects/static.json).
+*Not run by the tests with these paths.*
 
-\`--only del,gc\` chooses groups or single rules, \`--json\` prints the outcomes for a program. The exit status is 1 when a **must** is
-broken.
+\`my-ipam.json\` can be an ordinary network configuration with an \`ipam\` section. The suite then checks only the rules that need no claim.
+To check more, use an object with these keys:
+
+| key | value |
+| --- | --- |
+| \`network\` | the network configuration. Released addresses must be reusable at once, so turn off any cooldown |
+| \`claims\` | the features that the plugin supports; see [claims.ts](../../tests/conformance/claims.ts) |
+| \`prepare\`, \`remove\` | commands with arguments that run before and after each rule |
+| \`netns\` | the network namespace to pass, if the plugin needs one that exists |
+| \`age\` | a command that makes allocations look old, for a GC that spares recent ones |
+
+\`{state}\` anywhere in the file stands for a fresh directory. [hostLocal.json](../../tests/conformance/subjects/hostLocal.json) and
+[static.json](../../tests/conformance/subjects/static.json) are examples.
+
+\`--only del,gc\` selects groups or single rules, and \`--json\` prints the results as JSON. The exit code is 1 if a **must** rule is broken.
 `;
 
 /** The whole page. */

@@ -14,7 +14,7 @@ export const addresses: RuleGroup = {
     {
       id: 'addresses-1',
       level: 'claim',
-      says: 'no address is given twice, one after the other',
+      says: 'sequential ADDs never allocate an address twice',
       source: CLAIM,
       needs: ['reserves'],
       async check(bench) {
@@ -28,7 +28,7 @@ export const addresses: RuleGroup = {
     {
       id: 'addresses-2',
       level: 'claim',
-      says: 'all addresses of a range can be given, and not one more: then ADD fails with code 11 or one of its own',
+      says: 'all addresses of a range can be allocated, and no more: then ADD fails with code 11 or one of its own',
       source: CLAIM,
       needs: ['reserves', 'few'],
       async check(bench) {
@@ -42,7 +42,7 @@ export const addresses: RuleGroup = {
     {
       id: 'addresses-3',
       level: 'claim',
-      says: "the gateway is nobody's address",
+      says: 'the gateway is never allocated',
       source: CLAIM,
       needs: ['reserves', 'few'],
       async check(bench) {
@@ -56,7 +56,7 @@ export const addresses: RuleGroup = {
     {
       id: 'addresses-4',
       level: 'should',
-      says: 'what is freed is given again: a range can be used up three times over',
+      says: 'released addresses are reused: a range can be exhausted three times',
       source: '1.1.0, section 2, DEL',
       needs: ['reserves', 'few'],
       async check(bench) {
@@ -69,7 +69,7 @@ export const addresses: RuleGroup = {
     {
       id: 'addresses-5',
       level: 'should',
-      says: 'ADDs that fail use nothing up',
+      says: 'failed ADDs leak no address',
       source: '1.1.0, section 2, Errors',
       needs: ['reserves', 'few'],
       async check(bench) {

@@ -67,7 +67,7 @@ export const check: RuleGroup = {
     {
       id: 'check-4',
       level: 'must',
-      says: 'CHECK consults `prevResult`: one without the address that was given is an error',
+      says: 'CHECK consults `prevResult`: one without the allocated address is an error',
       source: '1.1.0, section 2, CHECK',
       needs: ['CHECK'],
       async check(bench) {

@@ -27,7 +27,7 @@ export const concurrency: RuleGroup = {
     {
       id: 'concurrency-2',
       level: 'must',
-      says: 'when more ask at once than there are addresses, as many get one as there are, and no two the same',
+      says: 'with more concurrent ADDs than addresses, each address is allocated exactly once',
       source: SOURCE,
       needs: ['reserves', 'few'],
       async check(bench) {

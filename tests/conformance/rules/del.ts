@@ -1,4 +1,4 @@
-// DEL frees what an attachment holds, by the attachment alone, and never stands in a runtime's way.
+// DEL releases what an attachment holds, by the attachment alone, and never stands in a runtime's way.
 
 import { rmSync } from 'node:fs';
 import { said } from '../bench.ts';
@@ -96,7 +96,7 @@ export const del: RuleGroup = {
     {
       id: 'del-7',
       level: 'should',
-      says: 'DEL frees the address',
+      says: 'DEL releases the address',
       source: '1.1.0, section 2, DEL',
       needs: ['reserves', 'few'],
       async check(bench) {
@@ -109,7 +109,7 @@ export const del: RuleGroup = {
     {
       id: 'del-8',
       level: 'should',
-      says: 'DEL frees nothing of another interface, nor of another container',
+      says: 'DEL releases nothing of another interface, nor of another container',
       source: '1.1.0, section 3, Attachment Parameters',
       needs: ['reserves', 'few'],
       async check(bench) {
@@ -124,7 +124,7 @@ export const del: RuleGroup = {
     {
       id: 'del-9',
       level: 'should',
-      says: 'DEL goes by the attachment: a `prevResult` with the address of another frees nothing of it',
+      says: 'DEL follows the attachment: it does not release another address that `prevResult` names',
       source: '1.1.0, section 2, DEL; section 3, Attachment Parameters',
       needs: ['reserves', 'few'],
       async check(bench) {
@@ -152,7 +152,7 @@ export const del: RuleGroup = {
     {
       id: 'del-11',
       level: 'claim',
-      says: 'DEL frees the address also when the configuration has lost all but what says where the state is',
+      says: 'DEL releases the address even if the configuration names only the location of the state',
       source: "the plugin's documentation",
       needs: ['delNeeds', 'few'],
       async check(bench) {

@@ -12,7 +12,7 @@ export const dualStack: RuleGroup = {
     {
       id: 'dual-1',
       level: 'claim',
-      says: 'one ADD gives one address of each range, in their order, each with a gateway of its family',
+      says: 'one ADD allocates one address of each range, in their order, each with a gateway of its family',
       source: "the plugin's documentation; 1.1.0, section 5",
       needs: ['dualStack'],
       async check(bench) {
@@ -30,7 +30,7 @@ export const dualStack: RuleGroup = {
     {
       id: 'dual-2',
       level: 'should',
-      says: 'DEL frees both',
+      says: 'DEL releases both',
       source: '1.1.0, section 2, DEL',
       needs: ['reserves', 'dualFew'],
       async check(bench) {

@@ -95,7 +95,7 @@ export const environment: RuleGroup = {
     {
       id: 'environment-6',
       level: 'must',
-      says: 'container ids of 64 and of 4,000 characters are taken, or refused with an error',
+      says: 'container ids of 64 and of 4,000 characters are accepted, or refused with an error',
       source: '1.1.0, section 2, Parameters, Errors',
       async check(bench) {
         const id = 'a'.repeat(64);
@@ -109,7 +109,7 @@ export const environment: RuleGroup = {
     {
       id: 'environment-7',
       level: 'must',
-      says: 'CNI_ARGS in a strange form is ignored or refused with an error',
+      says: 'malformed CNI_ARGS is ignored or refused with an error',
       source: '1.1.0, section 2, Parameters, Errors',
       check: (bench) =>
         each(
@@ -165,8 +165,8 @@ export const environment: RuleGroup = {
     {
       id: 'environment-11',
       level: 'convention',
-      says: 'without CNI_COMMAND a plugin answers nothing and exits with 0; it tells on standard error what it is',
-      source: 'libcni, pkg/skel; Nomad looks for plugins so',
+      says: 'without CNI_COMMAND a plugin prints no result, identifies itself on standard error and exits with 0',
+      source: 'libcni, pkg/skel; Nomad detects plugins this way',
       check: (bench) =>
         each(
           [undefined, ''],

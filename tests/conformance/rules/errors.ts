@@ -99,7 +99,7 @@ export const errors: RuleGroup = {
     {
       id: 'errors-5',
       level: 'must',
-      says: 'codes below 100 are those of the specification; ADD never says 3, 50 or 51',
+      says: 'codes below 100 are those of the specification; ADD never returns 3, 50 or 51',
       source: '1.1.0, section 5, Error; section 2, STATUS',
       check: (bench) =>
         eachMistake(bench, (answer) => {
@@ -112,7 +112,7 @@ export const errors: RuleGroup = {
     {
       id: 'errors-6',
       level: 'must',
-      says: 'a successful call leaves nothing of its log on standard output',
+      says: 'a successful call writes no log to standard output',
       source: '1.1.0, section 5, Error ("stderr can be used for logs")',
       async check(bench) {
         const { stdout } = await bench.succeed('ADD');

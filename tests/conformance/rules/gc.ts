@@ -1,4 +1,4 @@
-// GC frees what is not in the runtime's list of valid attachments, in this network, and nothing else.
+// GC releases what is not in the runtime's list of valid attachments, in this network, and nothing else.
 
 import type { Bench } from '../bench.ts';
 import { said } from '../bench.ts';
@@ -56,7 +56,7 @@ export const gc: RuleGroup = {
     {
       id: 'gc-1',
       level: 'should',
-      says: 'GC frees attachments that are not in the list, and keeps those that are',
+      says: 'GC releases attachments that are not in the list, and keeps those that are',
       source: SOURCE,
       needs: ['GC', 'reserves', 'few'],
       async check(bench) {
@@ -67,7 +67,7 @@ export const gc: RuleGroup = {
     {
       id: 'gc-2',
       level: 'should',
-      says: 'an empty list says that none is valid',
+      says: 'an empty list means that no attachment is valid',
       source: SOURCE,
       needs: ['GC', 'reserves', 'few'],
       async check(bench) {
@@ -78,7 +78,7 @@ export const gc: RuleGroup = {
     {
       id: 'gc-3',
       level: 'convention',
-      says: 'null is an empty list: so the reference library writes one that was never filled',
+      says: 'null is an empty list, as the reference library writes it',
       source: 'libcni, GCNetworkList: a nil slice in JSON',
       needs: ['GC', 'reserves', 'few'],
       async check(bench) {
@@ -95,7 +95,7 @@ export const gc: RuleGroup = {
     {
       id: 'gc-4',
       level: 'should',
-      says: 'without a list GC frees nothing, and says so with code 7',
+      says: 'without a list GC releases nothing, and fails with code 7',
       source: `${SOURCE}; section 5, Error`,
       needs: ['GC', 'reserves', 'few'],
       async check(bench) {
@@ -108,7 +108,7 @@ export const gc: RuleGroup = {
     {
       id: 'gc-5',
       level: 'should',
-      says: 'with a list that cannot be read GC frees nothing, and says so with code 6 or 7',
+      says: 'with a list that cannot be read GC releases nothing, and fails with code 6 or 7',
       source: SOURCE,
       needs: ['GC', 'reserves', 'few'],
       async check(bench) {
@@ -132,7 +132,7 @@ export const gc: RuleGroup = {
     {
       id: 'gc-6',
       level: 'must',
-      says: 'GC frees nothing of another network',
+      says: 'GC releases nothing of another network',
       source: `${SOURCE} ("attachments to this network")`,
       needs: ['GC', 'reserves', 'few'],
       async check(bench) {
@@ -159,7 +159,7 @@ export const gc: RuleGroup = {
     {
       id: 'gc-8',
       level: 'should',
-      says: 'attachments in the list that the plugin does not know are no error, and unknown keys neither',
+      says: 'attachments in the list that the plugin does not know are ignored, as are unknown keys',
       source: SOURCE,
       needs: ['GC'],
       async check(bench) {
@@ -182,7 +182,7 @@ export const gc: RuleGroup = {
     {
       id: 'gc-10',
       level: 'claim',
-      says: 'the list may stand in `cni.dev/attachments`, as an earlier text of the specification had it',
+      says: 'the list may be in `cni.dev/attachments`, as in an earlier text of the specification',
       source: 'libcni, GCNetworkList, which sends both',
       needs: ['GC', 'gcOldKey', 'few'],
       async check(bench) {

@@ -18,7 +18,7 @@ export const input: RuleGroup = {
     {
       id: 'input-1',
       level: 'should',
-      says: 'nothing at all is code 5 or 6',
+      says: 'empty input is code 5 or 6',
       source: CODES,
       check: (bench) =>
         each(
@@ -30,7 +30,7 @@ export const input: RuleGroup = {
     {
       id: 'input-2',
       level: 'should',
-      says: 'what is not JSON is code 6',
+      says: 'input that is not JSON is code 6',
       source: CODES,
       check: (bench) =>
         each(
@@ -42,7 +42,7 @@ export const input: RuleGroup = {
     {
       id: 'input-3',
       level: 'should',
-      says: 'JSON that is no object is code 6 or 7',
+      says: 'JSON that is not an object is code 6 or 7',
       source: CODES,
       check: (bench) =>
         each(
@@ -103,7 +103,7 @@ export const input: RuleGroup = {
     {
       id: 'input-7',
       level: 'must',
-      says: '10 MB of it and 100,000 nested lists end in an answer, not in a signal',
+      says: '10 MB of input and 100,000 nested lists get a reply, not a crash',
       source: '1.1.0, section 2, Errors',
       check: (bench) =>
         each(

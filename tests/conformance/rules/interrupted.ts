@@ -45,17 +45,17 @@ async function expectWhole(bench: Bench): Promise<void> {
   const ipam = bench.claims.few?.ipam;
   for (let at = 0; at < (bench.claims.few?.addresses ?? 0); at++) {
     const { status } = await bench.call('ADD', { ipam, id: `next-${at}` });
-    expect(status === 0, 'an address is lost for good');
+    expect(status === 0, 'an address is leaked permanently');
   }
 }
 
 export const interrupted: RuleGroup = {
-  title: 'Killed half-way',
+  title: 'Killed part-way',
   rules: [
     {
       id: 'interrupted-1',
       level: 'should',
-      says: 'wherever ADD is killed, DEL frees what it had taken',
+      says: 'wherever ADD is killed, DEL releases what it had allocated',
       source: '1.1.0, section 3, Lifecycle & Ordering; section 2, DEL',
       needs: ['strace', 'reserves', 'few'],
       async check(bench) {
@@ -70,7 +70,7 @@ export const interrupted: RuleGroup = {
     {
       id: 'interrupted-2',
       level: 'should',
-      says: 'wherever DEL is killed, a second DEL frees the address',
+      says: 'wherever DEL is killed, a second DEL releases the address',
       source: '1.1.0, section 2, DEL',
       needs: ['strace', 'reserves', 'few'],
       async check(bench) {

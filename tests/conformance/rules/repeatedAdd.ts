@@ -12,7 +12,7 @@ export const repeatedAdd: RuleGroup = {
     {
       id: 'repeat-1',
       level: 'should',
-      says: 'a repeated ADD answers the same addresses or an error, never further ones',
+      says: 'a repeated ADD returns the same addresses or an error, never further ones',
       source: '1.1.0, section 2, ADD',
       async check(bench) {
         const first = await bench.add();
@@ -25,9 +25,9 @@ export const repeatedAdd: RuleGroup = {
     {
       id: 'repeat-2',
       level: 'claim',
-      says: 'a repeated ADD of a container that has its address is refused, and what it has stays',
+      says: 'a repeated ADD of a container that has its address is refused, and the container keeps it',
       source:
-        "the plugin's documentation; ptp and bridge take back by DEL what a repeated ADD was given",
+        "the plugin's documentation; ptp and bridge release by DEL what a repeated ADD returned",
       needs: ['refusesRepeats', 'reserves', 'few'],
       async check(bench) {
         const ipam = bench.claims.few?.ipam;
@@ -50,7 +50,7 @@ export const repeatedAdd: RuleGroup = {
     {
       id: 'repeat-3',
       level: 'should',
-      says: 'one DEL frees all that repeated ADDs hold',
+      says: 'one DEL releases everything that repeated ADDs allocated',
       source: '1.1.0, section 2, DEL',
       needs: ['reserves', 'few'],
       async check(bench) {
@@ -76,7 +76,7 @@ export const repeatedAdd: RuleGroup = {
     {
       id: 'repeat-5',
       level: 'should',
-      says: 'a repeated ADD that requests another address gives none beside the first',
+      says: 'a repeated ADD that requests another address allocates no second one',
       source:
         '1.1.0, section 2, ADD ("more than once only if ... with a different interface name")',
       needs: ['reserves', 'CNI_ARGS'],
@@ -86,7 +86,10 @@ export const repeatedAdd: RuleGroup = {
         const again = await bench.call('ADD', { env });
         if (again.status !== 0) return;
         const { addresses } = givenBy(again);
-        expect(sameJson(addresses, first.addresses), `it is given, the first is held too`);
+        expect(
+          sameJson(addresses, first.addresses),
+          `it is allocated, and the first is still held`,
+        );
       },
     },
     {

@@ -29,7 +29,7 @@ const byWay = WAYS.map(
   (way, at): Rule => ({
     id: `requests-${at + 1}`,
     level: 'convention',
-    says: `the address in \`${way}${way === 'CNI_ARGS' ? ' IP=' : ''}\` is the one that is given`,
+    says: `the address in \`${way}${way === 'CNI_ARGS' ? ' IP=' : ''}\` is allocated`,
     source: 'CONVENTIONS.md',
     needs: ['requests', way],
     async check(bench) {
@@ -46,7 +46,7 @@ export const requests: RuleGroup = {
     {
       id: 'requests-4',
       level: 'convention',
-      says: 'CNI_ARGS is ignored where `args` asks too',
+      says: 'CNI_ARGS is ignored if `args` also requests an address',
       source: 'CONVENTIONS.md, CNI_ARGS ("the plugin must ignore the CNI_ARGS Field")',
       needs: ['requests', 'args.cni.ips', 'CNI_ARGS'],
       async check(bench) {
@@ -75,7 +75,7 @@ export const requests: RuleGroup = {
     {
       id: 'requests-6',
       level: 'claim',
-      says: 'a requested address outside the range is refused, and no other is given for it',
+      says: 'a requested address outside the range is refused, and no other is allocated instead',
       source: "the plugin's documentation",
       needs: ['requests', 'reserves'],
       async check(bench) {
@@ -102,7 +102,7 @@ export const requests: RuleGroup = {
     {
       id: 'requests-8',
       level: 'should',
-      says: 'a request that is no address is refused with an error',
+      says: 'a request that is not an address is refused with an error',
       source: '1.1.0, section 2, Errors',
       needs: ['requests'],
       async check(bench) {

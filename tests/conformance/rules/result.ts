@@ -54,7 +54,7 @@ export const result: RuleGroup = {
     {
       id: 'result-5',
       level: 'must',
-      says: 'before 1.0.0 each address says its family in `version`',
+      says: 'before 1.0.0 each address has its family in `version`',
       source: '0.3.0 to 0.4.0, IPs',
       needs: ['before 1.0.0'],
       check: (bench) =>
@@ -97,7 +97,7 @@ export const result: RuleGroup = {
     {
       id: 'result-8',
       level: 'must',
-      says: '`routes` and `dns`, where they are there, are a list and an object',
+      says: '`routes` and `dns`, if present, are a list and an object',
       source: '1.1.0, section 5, ADD Success',
       check: (bench) =>
         everyAdd(bench, ({ result: { routes = [], dns = {} } }) => {

@@ -29,9 +29,9 @@ export const hedgerow: Subject = {
   plugin: fileURLToPath(new URL('../../../dist/bin/hedgerow-ipam', import.meta.url)),
   documentation: '[CNI reference](cni.md)',
   notes:
-    'its GC spares what is younger than a minute, so the set-up makes what is held look older; ' +
-    'its STATUS fails on a full node only when `notReadyWhenFull` is set, as it is where that is checked; ' +
-    'libcni leaves the list of GC out when its caller passes no arguments: then GC is code 7 and frees nothing',
+    'its GC spares allocations younger than a minute, so the suite ages them; ' +
+    'its STATUS fails on a full node only when `notReadyWhenFull` is set, which the suite does for that rule; ' +
+    'libcni omits the GC list when its caller passes no arguments, and GC then fails with code 7 and releases nothing',
   network: {
     name: 'conformance',
     type: 'ptp',
