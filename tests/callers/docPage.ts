@@ -9,7 +9,7 @@ export interface Page {
   after(end: string): string;
   /** The file below the line that is nothing but this path in backquotes and a colon. */
   file(path: string): string;
-  /** Scripts that nobody asked for yet. */
+  /** Scripts that no test has asked for yet, except those that the page marks as not run. */
   untyped(): readonly string[];
 }
 
@@ -17,7 +17,7 @@ export interface Page {
 export function openPage(name: string): Page {
   const text = readFileSync(new URL(`../../docs/${name}`, import.meta.url), 'utf8');
   const scripts = Array.from(
-    text.matchAll(/^```sh\n([\s\S]*?)^```$/gm),
+    text.matchAll(/^```sh\n((?:(?!```).*\n)*)```$(?!\s*\*Not run by the tests)/gm),
     ([, script = '']) => script,
   );
   const typed = new Set<string>();
