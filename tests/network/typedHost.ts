@@ -61,7 +61,8 @@ export async function createTypedHost(
 export function pageLine(page: string, start: string): string {
   const text = readFileSync(join(checkout, page), 'utf8');
   const quoted = [...text.matchAll(/`([^`\n]+)`/g)].map(([, words = '']) => words);
-  const found = [...text.split('\n'), ...quoted].find((line) => line.startsWith(start));
+  const lines = text.split('\n').flatMap((line) => [line, line.replace(/^\$ /, '')]);
+  const found = [...lines, ...quoted].find((line) => line.startsWith(start));
   if (found === undefined) throw new Error(`${page} has no line that begins with "${start}"`);
   return found.replace(/\s+#.*$/, '');
 }

@@ -14,25 +14,12 @@ import { mustRun } from '../support/run.ts';
 import { createHome } from '../support/testNode.ts';
 import { unpackImage } from './image.ts';
 import { createMachine } from './machine.ts';
-import { blocksOf, pages } from './page.ts';
 import { layBare, layDebian } from './roots.ts';
-import { install, typed, upgradeAndRemove } from './story.ts';
+import { install, upgradeAndRemove } from './story.ts';
 import { expectMainJob, installInProject, patienceMs } from './user.ts';
 
 const isWhole = process.env['WHOLE_DEBIAN'] === '1';
 const binaries = ['dpkg-deb', 'readelf', 'gcc', 'ip', ...(isWhole ? ['debootstrap'] : [])];
-
-it('the pages have no commands that are neither typed here nor marked', () => {
-  // git.test.ts and the test of the npm tarball below run the last block, with their own paths.
-  const known = [...Object.values(typed), 'Install it from the repository'];
-  const blocks = pages.flatMap(blocksOf);
-  const silent = blocks.filter(
-    ({ before }) =>
-      !known.some((start) => before.startsWith(start)) && !/\*\*not run/i.test(before),
-  );
-  expect(blocks.length).toBeGreaterThan(known.length);
-  expect(silent).toEqual([]);
-});
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () => {
   const cleanup = createCleanup();

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 
 /** A block of commands. */
-export interface Block {
+interface Block {
   readonly page: string;
   /** The paragraph before it. */
   readonly before: string;
@@ -11,10 +11,10 @@ export interface Block {
 }
 
 /** Pages whose commands are run. */
-export const pages = ['how-to/install.md', 'how-to/upgrade.md'] as const;
+type Page = 'how-to/install.md' | 'how-to/upgrade.md';
 
 /** All blocks of a page. */
-export function blocksOf(page: (typeof pages)[number]): readonly Block[] {
+function blocksOf(page: Page): readonly Block[] {
   const text = readFileSync(new URL(`../../docs/${page}`, import.meta.url), 'utf8');
   return [...text.matchAll(/([^\n]+(?:\n[^\n]+)*)\n\n```sh\n([\s\S]*?)^```$/gm)].map(
     ([, before = '', commands = '']) => ({ page, before, commands: commands.trim().split('\n') }),
@@ -22,7 +22,7 @@ export function blocksOf(page: (typeof pages)[number]): readonly Block[] {
 }
 
 /** The commands below the paragraph that begins so. */
-export function commandsAfter(page: (typeof pages)[number], start: string): readonly string[] {
+export function commandsAfter(page: Page, start: string): readonly string[] {
   const found = blocksOf(page).find(({ before }) => before.startsWith(start));
   if (found === undefined) throw new Error(`docs/${page} has no commands after "${start}"`);
   return found.commands;

@@ -8,7 +8,7 @@ import type { Machine } from './machine.ts';
 import { commandsAfter } from './page.ts';
 
 /** The blocks of commands that are typed here, by the beginning of the paragraph before each. */
-export const typed = {
+const typed = {
   first: 'On the first machine:',
   others: 'On every other machine',
   look: 'Then, on any of them:',

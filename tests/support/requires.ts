@@ -48,6 +48,7 @@ const PACKAGES: Readonly<Record<string, string>> = {
   kubectl: 'kubernetes-client',
   portmap: 'containernetworking-plugins',
   ctr: 'containerd',
+  curl: 'curl',
   dockerd: 'docker.io',
   nsenter: 'util-linux',
   setpriv: 'util-linux',

@@ -1,4 +1,4 @@
-// Both demos tell their story to its end: they throw when something is not as they say.
+// The demos that README.md offers run to their end. They throw when something is not as they say.
 
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';

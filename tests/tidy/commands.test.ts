@@ -3,6 +3,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { type Command, commandsFile, commandsPage, program } from '../api/commandsPage.ts';
+import { allBlocks, commandsOf, type FencedBlock } from './fencedBlocks.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
@@ -10,11 +11,11 @@ it('the page of commands is up to date: `npm run api` writes it', () => {
   expect(readFileSync(commandsFile, 'utf8')).toBe(commandsPage());
 });
 
-/** Lines that readers type: those of code blocks that begin with the program. */
-function typedIn(page: string): readonly string[] {
-  const blocks = readFileSync(root + page, 'utf8').matchAll(/^```\w*\n([\s\S]*?)^```$/gm);
-  const lines = [...blocks].flatMap(([, block = '']) => block.split('\n'));
-  return lines.filter((line) => /^(\$ )?hedgerow [a-z]/.test(line));
+/** Each call of the program in a shell block, also inside `$(...)` or behind `kubectl exec ... --`. */
+function typedIn(block: FencedBlock): readonly string[] {
+  return commandsOf(block).flatMap(
+    (line) => line.match(/(?<=^|\$\(|-- |&& |\| |sudo )hedgerow [a-z][^|&;>)]*/g) ?? [],
+  );
 }
 
 /** The first word that the command line would not take. */
@@ -40,11 +41,9 @@ function unknownIn(line: string): string | undefined {
 }
 
 it('pages show no command and no option that is not there', () => {
-  const pages = [
-    'README.md',
-    ...globSync('docs/{,how-to/,reference/,runbooks/,explanation/}*.md', { cwd: root }),
-  ];
-  const typed = pages.flatMap((page) => typedIn(page).map((line) => ({ page, line })));
+  const typed = allBlocks().flatMap((block) =>
+    typedIn(block).map((line) => ({ page: block.page, line })),
+  );
   expect(typed.length).toBeGreaterThan(30);
   expect(typed.filter(({ line }) => unknownIn(line) !== undefined)).toEqual([]);
 });
