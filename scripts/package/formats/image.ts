@@ -56,7 +56,8 @@ function writeLayout(
     architecture: target.debian,
     os: 'linux',
     config: {
-      Env: ['PATH=/usr/bin:/bin'],
+      // `container` tells commands that the files they see are not the host's.
+      Env: ['PATH=/usr/bin:/bin', 'container=oci'],
       Entrypoint: ['/usr/bin/hedgerow'],
       Cmd: ['agent'],
       Labels: {

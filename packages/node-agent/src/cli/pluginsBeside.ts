@@ -1,86 +1,73 @@
-/** CNI plugins where a runtime looks for them: ours, the standard ones that images bring along, and what each of them knows. */
-import { spawnSync } from 'node:child_process';
+/** Installs the standard CNI plugins that the image bundles, if they can run on the host. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { placeFile } from './placeFile.ts';
 
-/** Copies the plugins that lie beside `own` and that the directory lacks; gives their paths. Others stay as they are. */
-export function placeStandard(own: string, binDir: string): Result<readonly string[]> {
-  const beside = dirname(own);
-  const lacking = readdirSync(beside).filter(
-    (name) => !name.startsWith('hedgerow') && !existsSync(join(binDir, name)),
-  );
-  const placed: string[] = [];
-  for (const name of lacking) {
-    const target = join(binDir, name);
-    const done = placeFile(target, readFileSync(join(beside, name)), 0o755);
-    if (!done.ok) return done;
-    placed.push(target);
-  }
-  return ok(placed);
+/** Where the plugins go. */
+interface Host {
+  readonly binDir: string;
+  /** The host's root directory; undefined if this process cannot see it. */
+  readonly root: string | undefined;
+  /** The plugins that the network names. */
+  readonly needed: readonly string[];
 }
 
-/** A network as its file has it. */
-interface Network {
-  readonly cniVersion?: unknown;
-  readonly type?: unknown;
-  readonly plugins?: readonly { readonly type?: unknown }[];
-}
-
-/** The text of a network, and what deserves a warning in it. */
-interface Agreed {
-  readonly contents: Uint8Array;
+/** The paths that were written, and the warnings. */
+interface Placed {
+  readonly files: readonly string[];
   readonly warnings: readonly string[];
 }
 
+const triplet = `${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`;
+const libraryDirs = [`lib/${triplet}`, 'lib64', 'lib'].flatMap((dir) => [`usr/${dir}`, dir]);
+
 /**
- * The same network in a version of CNI that all of its plugins know. Hosts have old ones, and a plugin refuses every container of a
- * network that is newer than it.
+ * Copies the plugins beside `own` that the directory lacks. Leaves out those that need a newer glibc than the host has, and
+ * refuses, before any change, if the network needs one of them. Code: `install`.
  */
-export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
-  const network: Network = JSON.parse(Buffer.from(contents).toString());
-  const { cniVersion, plugins = [network] } = network;
-  const asked = typeof cniVersion === 'string' ? cniVersion : '';
-  const types = plugins.flatMap(({ type }) => (typeof type === 'string' ? [type] : []));
+export function placeStandard(own: string, { binDir, root, needed }: Host): Result<Placed> {
+  const lacking = readdirSync(dirname(own))
+    .filter((name) => !name.startsWith('hedgerow') && !existsSync(join(binDir, name)))
+    .map((name) => {
+      const contents = readFileSync(join(dirname(own), name));
+      return { name, contents, glibc: newestGlibc(contents) };
+    });
+  const most = Math.max(0, ...lacking.map(({ glibc }) => glibc));
+  const has = most === 0 || root === undefined ? undefined : glibcIn(root);
+  const unfit = lacking.filter(({ glibc }) => glibc > (has ?? most)).map(({ name }) => name);
   const warnings: string[] = [];
-  let version = asked;
-  for (const type of new Set(types)) {
-    const path = join(binDir, type);
-    if (!existsSync(path)) {
-      warnings.push(`there is no plugin ${type} in ${binDir}, and the network needs it`);
-      continue;
-    }
-    const known = versionsOf(path);
-    if (known.length === 0 || known.includes(version)) continue;
-    version =
-      known
-        .filter((each) => isNewer(version, each))
-        .sort(byAge)
-        .at(-1) ?? version;
+  if (unfit.length > 0) {
+    const why = `the bundled plugins ${unfit.join(', ')} need glibc 2.${most}, and this host has ${has ? `2.${has}` : 'no glibc'}`;
+    const todo =
+      "Install the standard CNI plugins of your distribution, or the static ones of the containernetworking/plugins project, in the host's plugin directory";
+    if (unfit.some((name) => needed.includes(name)))
+      return refuse('install', `The network cannot work: ${why}. ${todo}. Nothing was changed.`);
+    warnings.push(`${why}, so they were not installed. ${todo} if a runtime or network needs them`);
+  } else if (most > 0 && has === undefined) {
+    warnings.push(
+      `the bundled plugins need glibc 2.${most} on the host, whose files are not visible here. Pass a readable --host-root to check this`,
+    );
   }
-  if (version === asked) return { contents, warnings };
-  const text = `${JSON.stringify({ ...network, cniVersion: version }, undefined, 2)}\n`;
-  const older = `a plugin in ${binDir} does not support CNI ${asked}, so the network was installed with version ${version}, in which runtimes call neither STATUS nor GC`;
-  return { contents: Buffer.from(text), warnings: [...warnings, older] };
-}
-
-/** None where the plugin cannot be asked: it may be for another C library than this process has. */
-function versionsOf(path: string): readonly string[] {
-  const env = { CNI_COMMAND: 'VERSION' };
-  const { stdout } = spawnSync(path, { input: '{"cniVersion":"0.4.0"}', env, timeout: 10_000 });
-  try {
-    const { supportedVersions } = JSON.parse(`${stdout}`);
-    return Array.isArray(supportedVersions) ? supportedVersions.map(String) : [];
-  } catch {
-    return [];
+  const files: string[] = [];
+  for (const { name, contents } of lacking.filter(({ name }) => !unfit.includes(name))) {
+    const target = join(binDir, name);
+    const done = placeFile(target, contents, 0o755);
+    if (!done.ok) return done;
+    files.push(target);
   }
+  return ok({ files, warnings });
 }
 
-function isNewer(one: string, other: string): boolean {
-  return byAge(other, one) < 0;
+/** The minor version of the glibc under `root`: 0 if there is none, undefined if `root` shows no system. */
+function glibcIn(root: string): number | undefined {
+  if (!libraryDirs.some((dir) => existsSync(join(root, dir)))) return undefined;
+  const found = libraryDirs.map((dir) => join(root, dir, 'libc.so.6')).find(existsSync);
+  return found === undefined ? 0 : newestGlibc(readFileSync(found));
 }
 
-function byAge(one: string, other: string): number {
-  return one.localeCompare(other, 'en', { numeric: true });
+/** The highest N among the symbol versions `GLIBC_2.N`, which a program requires and the library defines; 0 for a static program. */
+function newestGlibc(file: Buffer): number {
+  const versions = file.toString('latin1').matchAll(/\0GLIBC_2\.(\d+)(?=[.\0])/g);
+  return Math.max(0, ...Array.from(versions, ([, minor]) => Number(minor)));
 }

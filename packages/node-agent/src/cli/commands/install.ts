@@ -8,8 +8,10 @@ import { readInputText } from '../../input/index.ts';
 import { fileErrorText } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { networksNeeding } from '../networksNeeding.ts';
+import { agreedNetwork, pluginsOf } from '../networkVersions.ts';
 import { checkDirectory, placeFile } from '../placeFile.ts';
-import { agreedNetwork, placeStandard } from '../pluginsBeside.ts';
+import { placeStandard } from '../pluginsBeside.ts';
+import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** Programs by the name that runtimes know them by, and where they lie beside this one: in a checkout, and in packages. */
@@ -24,6 +26,7 @@ interface Flags {
   readonly confDir?: string;
   readonly conf?: string;
   readonly standard?: boolean;
+  readonly hostRoot?: string;
 }
 
 /** A file that goes somewhere. */
@@ -45,11 +48,15 @@ const install: CommandSpec = {
       '--standard',
       'also install the bundled standard CNI plugins that --bin-dir lacks',
     );
+    command.option(
+      '--host-root <dir>',
+      "in a container, the host's root directory, such as /proc/1/root; --standard checks its glibc version",
+    );
   },
   async run(context) {
     const places = placesOf(context, true);
     if (!places.ok) return places;
-    const { binDir = '', standard = false } = context.command.opts<Flags>();
+    const { binDir = '' } = context.command.opts<Flags>();
     const contents = new Map<Place, Uint8Array>();
     for (const place of places.value) {
       const checked = checkDirectory(dirname(place.to));
@@ -58,9 +65,7 @@ const install: CommandSpec = {
       contents.set(place, found.value);
     }
     const files: string[] = [];
-    const others = standard
-      ? placeStandard(builtAt('hedgerow-ipam') ?? '', resolve(binDir))
-      : ok([]);
+    const others = installStandard(context, contents);
     if (!others.ok) return others;
     for (const [{ to, program }, content] of contents) {
       const isNetwork = program === undefined;
@@ -111,6 +116,27 @@ const uninstall: CommandSpec = {
     return sayAll(context, 'removed', removed);
   },
 };
+
+/** Does what `--standard` asks for, and returns the paths that it wrote. */
+function installStandard(
+  { command, io }: CommandContext,
+  contents: ReadonlyMap<Place, Uint8Array>,
+): Result<readonly string[]> {
+  const { binDir = '', standard = false, hostRoot } = command.opts<Flags>();
+  if (!standard) {
+    return hostRoot === undefined
+      ? ok([])
+      : refuse('usage', '--host-root has an effect only with --standard. Pass both or neither.');
+  }
+  const placed = placeStandard(builtAt('hedgerow-ipam') ?? '', {
+    binDir: resolve(binDir),
+    root: hostRoot ?? (isContained(surroundingsOf(io.env)) ? undefined : '/'),
+    needed: [...contents].flatMap(([{ program }, file]) => (program ? [] : pluginsOf(file))),
+  });
+  if (!placed.ok) return placed;
+  for (const warning of placed.value.warnings) io.err(`warning: ${warning}`);
+  return ok(placed.value.files);
+}
 
 /** What a build leaves that found no C compiler: it calls Node and a bundle by their paths. */
 function isScript(content: Uint8Array): boolean {

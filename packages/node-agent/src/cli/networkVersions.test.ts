@@ -1,0 +1,33 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { agreedNetwork } from './networkVersions.ts';
+
+const old = ['0.3.1', '0.4.0'];
+const middle = [...old, '1.0.0'];
+const current = [...middle, '1.1.0'];
+const both = { cniVersion: '1.0.0', cniVersions: ['1.0.0', '1.1.0'] };
+const only = (version: string): object => ({ cniVersion: version, cniVersions: [version] });
+
+it.each([
+  ['current plugins keep the list', both, current, both, 0],
+  ['an older plugin trims the list', both, middle, only('1.0.0'), 1],
+  ['a plugin before 1.0.0 lowers both keys', both, old, only('0.4.0'), 1],
+  ['a plugin that does not answer is offered nothing newer', both, undefined, only('1.0.0'), 1],
+  ['a bare 1.1.0 moves into the list', { cniVersion: '1.1.0' }, current, both, 1],
+  ['a bare 1.1.0 is lowered', { cniVersion: '1.1.0' }, middle, { cniVersion: '1.0.0' }, 1],
+  ['an older network stays', { cniVersion: '0.4.0' }, current, { cniVersion: '0.4.0' }, 0],
+])('%s', (_name, given, portmap, expected, warned) => {
+  const binDir = mkdtempSync(join(tmpdir(), 'hedgerow-versions-'));
+  onTestFinished(() => rmSync(binDir, { recursive: true }));
+  for (const [name, supportedVersions] of Object.entries({ ptp: current, portmap })) {
+    const script = `#!/bin/sh\necho '${JSON.stringify({ supportedVersions })}'\n`;
+    writeFileSync(join(binDir, name), script, { mode: 0o755 });
+  }
+  const rest = { name: 'pods', plugins: [{ type: 'ptp' }, { type: 'portmap' }] };
+  const file = Buffer.from(JSON.stringify({ ...given, ...rest }));
+  const { contents, warnings } = agreedNetwork(file, binDir);
+  expect(JSON.parse(Buffer.from(contents).toString())).toEqual({ ...expected, ...rest });
+  expect(warnings).toHaveLength(warned);
+});

@@ -1,0 +1,49 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { placeStandard } from './pluginsBeside.ts';
+
+/** Installs a `ptp` that needs glibc 2.34 and a static `loopback` on a host with these files. */
+function install(hostFiles: Readonly<Record<string, string>>, needed: readonly string[]) {
+  const home = mkdtempSync(join(tmpdir(), 'hedgerow-standard-'));
+  onTestFinished(() => rmSync(home, { recursive: true }));
+  const bundled = { 'image/ptp': '\0GLIBC_2.34\0GLIBC_2.2.5\0', 'image/loopback': 'static' };
+  for (const [path, text] of Object.entries({ ...bundled, ...hostFiles })) {
+    mkdirSync(dirname(join(home, path)), { recursive: true });
+    writeFileSync(join(home, path), text);
+  }
+  const binDir = join(home, 'bin');
+  mkdirSync(binDir, { recursive: true });
+  const result = placeStandard(join(home, 'image/hedgerow-ipam'), { binDir, root: home, needed });
+  const said = result.ok ? result.value.warnings.join() : result.error.message;
+  return { ok: result.ok, said, files: readdirSync(binDir) };
+}
+
+const glibc = (minor: number) => ({ 'usr/lib64/libc.so.6': `\0GLIBC_2.9\0GLIBC_2.${minor}\0` });
+
+it('installs the plugins on a host whose glibc is new enough', () => {
+  expect(install(glibc(34), ['ptp'])).toEqual({ ok: true, said: '', files: ['loopback', 'ptp'] });
+});
+
+it.each([
+  [glibc(28), 'has 2.28'],
+  [{ 'lib/ld-musl-x86_64.so.1': '' }, 'has no glibc'],
+])('changes nothing if the network needs a plugin that cannot run', (host, has) => {
+  const said = expect.stringContaining(`ptp need glibc 2.34, and this host ${has}`);
+  expect(install(host, ['ptp'])).toEqual({ ok: false, said, files: [] });
+});
+
+it('leaves out a plugin that cannot run if the network does not need it', () => {
+  const said = expect.stringContaining('not installed');
+  expect(install(glibc(28), [])).toEqual({ ok: true, said, files: ['loopback'] });
+});
+
+it("accepts an old host that has the network's plugins", () => {
+  expect(install({ ...glibc(17), 'bin/ptp': '' }, ['ptp'])).toMatchObject({ ok: true, said: '' });
+});
+
+it('warns if it cannot see the host', () => {
+  const said = expect.stringContaining('--host-root');
+  expect(install({}, ['ptp'])).toEqual({ ok: true, said, files: ['loopback', 'ptp'] });
+});
