@@ -3,6 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { waits } from '@hedgerow/core/internal/diagnostics';
 import { type Agent, type JoinOptions, joinCluster } from '@hedgerow/node-agent';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -113,6 +114,14 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       await expect.poll(countMembers).toBe(others.length + 1);
     });
 
+    it('shows how many addresses each member uses, each in a colour of its own', async () => {
+      const counts = () => page.locator('.members .in-use').allTextContents();
+      await expect.poll(counts, { timeout: patienceMs }).toEqual(['24', '12', '9', '6', '3']);
+      const swatches = await page.locator('.members .swatch').all();
+      const colours = await Promise.all(swatches.map((each) => each.getAttribute('style')));
+      expect(new Set(colours).size).toBe(others.length + 1);
+    });
+
     it('finds a container, and walks on from there by keys', async () => {
       await page.keyboard.press('/');
       await page.keyboard.type('web-7');
@@ -121,9 +130,8 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       await page.locator('.details dd', { hasText: 'web-7' }).waitFor();
       const address = await page.locator('.details h2 span').textContent();
       expect(address).toMatch(/^10\.244\.\d+\.\d+$/);
-      await expect.poll(words).toMatch(/^10\.244\.\d+\.\d+ {2}alder {2}open, \d+ of 16 used$/);
+      await expect.poll(words).toMatch(/^10\.244\.\d+\.\d+ {2}alder {2}open, \d+ of 16 in use$/);
       await takePicture('live-map-addresses', 'dark');
-      await page.locator('.canvas').focus();
       for (const key of ['ArrowRight', 'ArrowDown']) await page.keyboard.press(key);
       await expect.poll(words).not.toContain(`${address} `);
       // Out to the whole pool: there one walks from block to block.
@@ -132,24 +140,40 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       await expect.poll(words).toMatch(/^10\.244\.\d+\.\d+\/28 {2}/);
     });
 
+    it('keeps the keys working after a cancelled search, and from a focused control', async () => {
+      const selection = page.locator('.details');
+      for (const key of ['/', 'x', 'Escape']) await page.keyboard.press(key);
+      expect(await selection.count()).toBe(1);
+      await page.keyboard.press('Escape');
+      await selection.waitFor({ state: 'detached' });
+      await page.locator('.members button', { hasText: 'birch' }).press('Enter');
+      await selection.getByText('birch', { exact: true }).waitFor();
+      await page.locator('.hour input').press('Escape');
+      await selection.waitFor({ state: 'detached' });
+    });
+
     it('shows how another node uses a block, as that one tells', async () => {
       const [{ address } = { address: '' }] = last.addresses();
       await page.keyboard.press('/');
       await page.keyboard.type(address);
       await page.locator('#found button', { hasText: address }).waitFor();
       await page.keyboard.press('Enter');
-      const use = /^10\.244\.\d+\.\d+\/28, open, 3 of 16 used, as told \d+ s ago$/;
+      const use = /^10\.244\.\d+\.\d+\/28, open, 3 of 16 in use, reported \d+ s ago$/;
       await page.locator('.details dd', { hasText: use }).waitFor();
       // Who owns it comes with the next look at the agent, which a busy machine puts off. How it is used is asked for at once.
-      await expect.poll(words).toMatch(/ {2}elm {2}open, 3 of 16 used, as told \d+ s ago$/);
-      await page.locator('.canvas').focus();
+      await expect.poll(words).toMatch(/ {2}elm {2}open, 3 of 16 in use, reported \d+ s ago$/);
       await page.keyboard.press('Escape');
     });
 
     it('says who is not heard, and what that means', async () => {
       await last.stop();
       await page.locator('.unheard', { hasText: 'elm' }).waitFor();
-      await page.locator('.members tr', { hasText: 'elm' }).getByText('not heard').waitFor();
+      await page.locator('.members tr', { hasText: 'elm' }).getByText('unreachable').waitFor();
+      const { steps, runbook } = waits.connection;
+      const shown = await page.locator('.unheard li').allTextContents();
+      expect(shown).toEqual(steps.map((step) => step.replaceAll('`', '')));
+      expect(await page.locator('.unheard').textContent()).toContain(runbook);
+      await page.locator('.members tr', { hasText: 'elm' }).getByText('unknown').waitFor();
       await page.keyboard.press('Escape');
       await takePicture('live-map-light', 'light');
       await takePicture('live-map-dark', 'dark');
@@ -158,7 +182,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
     it('says when its agent has ended, which the open page does not keep from it', async () => {
       process.kill(agent.pid, 'SIGTERM');
       expect(await agent.ended).toBe(0);
-      await page.locator('.state', { hasText: 'does not answer' }).waitFor();
+      await page.locator('.state', { hasText: 'agent unreachable' }).waitFor();
       expect(errors).toEqual([]);
     });
   },

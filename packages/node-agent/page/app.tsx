@@ -3,12 +3,14 @@ import type { Prefix } from '@hedgerow/core/address';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { Snapshot } from '../src/history/index.ts';
 import type { Feed } from './feed/feed.ts';
+import { assignColours, type Colours } from './map/colours.ts';
 import { withOthers } from './map/others.ts';
 import { sceneOf } from './map/scene.ts';
 import { Details } from './panels/details.tsx';
 import { Events } from './panels/events.tsx';
 import { Members } from './panels/members.tsx';
 import { Notices } from './panels/notices.tsx';
+import { MemberColours } from './panels/swatch.tsx';
 import { Timeline } from './panels/timeline.tsx';
 import { TopBar } from './panels/topBar.tsx';
 import type { Choice } from './types.ts';
@@ -29,6 +31,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   const own = useMemo(() => sceneOf(snapshot, pool), [pools, pieces, blocks, pool]);
   // How others used theirs is not kept.
   const scene = useMemo(() => own && (isPast ? own : withOthers(own, told)), [own, told, isPast]);
+  const colours = useColours(now, snapshot);
   useTitle(now);
 
   function go({ member, place }: Found): void {
@@ -44,12 +47,13 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
       <TopBar snapshot={snapshot} isHeard={feed.isHeard} pool={pool} onPool={setWish} onGo={go} />
       {scene === undefined ? (
         <main class="map empty">
-          {feed.isHeard ? 'There is no pool.' : 'Waiting for the agent.'}
+          {feed.isHeard ? 'The cluster has no pools.' : 'Waiting for the agent.'}
         </main>
       ) : (
         <MapPanel
           scene={scene}
           snapshot={snapshot}
+          colours={colours}
           fresh={isPast ? [] : feed.fresh}
           choice={choice}
           onChoose={choose}
@@ -60,21 +64,26 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
       <aside>
         <Notices snapshot={snapshot} />
         {scene !== undefined && (
-          <Details
-            scene={scene}
-            snapshot={snapshot}
-            choice={choice}
-            onChoose={choose}
-            isPast={isPast}
-          />
-        )}
-        {scene !== undefined && (
-          <Members scene={scene} snapshot={snapshot} chosen={choice.member} onChoose={choose} />
+          <MemberColours.Provider value={colours}>
+            <Details {...{ scene, snapshot, choice, isPast }} onChoose={choose} />
+            <Members scene={scene} snapshot={snapshot} chosen={choice.member} onChoose={choose} />
+          </MemberColours.Provider>
         )}
         <Events entries={feed.entries} untilMs={atMs} snapshot={snapshot} onGo={go} />
       </aside>
       <Timeline past={feed.past} nowMs={feed.nowMs} atMs={atMs} onAt={setAtMs} />
     </div>
+  );
+}
+
+/** Current members come first, so that their colours stay the same along the timeline. */
+function useColours(now: Snapshot, shown: Snapshot): Colours {
+  const idsIn = ({ members, pieces }: Snapshot): ReadonlySet<string> =>
+    new Set([...Object.keys(members), ...Object.values(pieces).map(({ owner }) => owner)]);
+  const current = useMemo(() => assignColours(idsIn(now)), [now.members, now.pieces]);
+  return useMemo(
+    () => assignColours(idsIn(shown), current),
+    [shown.members, shown.pieces, current],
   );
 }
 

@@ -3,6 +3,7 @@ import type { Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../src/history/index.ts';
 import type { Fresh } from './feed/feed.ts';
+import type { Colours } from './map/colours.ts';
 import type { Scene } from './map/scene.ts';
 
 /** What somebody points at with a click or a key: a place of the map, a member, or nothing. */
@@ -15,6 +16,7 @@ export interface Choice {
 export interface MapProps {
   readonly scene: Scene;
   readonly snapshot: Snapshot;
+  readonly colours: Colours;
   readonly fresh: readonly Fresh[];
   readonly choice: Choice;
   readonly onChoose: (choice: Choice) => void;

@@ -1,39 +1,55 @@
 /**
- * One colour a member, by its id alone: the same on each page, in each pool, for ever. Two of many members may come to look
- * alike, so nothing is told by colour only: areas have names and edges, and whoever is pointed at stands out. Pure.
+ * Assigns colours to members. Up to 24 members all get different colours, and up to 12 get colours that are far apart. The result
+ * depends only on the set of members, so all nodes show the same colours. Pure.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 
-/** Steps around the circle of hues, of lightness, which people tell who see fewer hues, and of strength. */
-const [hues, tones, strengths] = [24, 3, 2];
+/** The palette has two rounds of this many hues. Neighbouring hues differ in lightness, which helps with colour blindness. */
+const hues = 12;
 
-/** Lightness of the first tone and of each next. Dark text stands on all of them. */
-const lightness = { light: [0.68, 0.1], dark: [0.6, 0.095] } as const;
-/** Chroma of the weak and of the strong. */
-const chroma = [0.05, 0.105] as const;
+/** Palette positions, most distinct first. A tier is used only when those before it are taken. */
+const tiers: readonly (readonly number[])[] = [
+  [0, 3, 6, 9],
+  [1, 2, 4, 5, 7, 8, 10, 11],
+  Array.from({ length: hues }, (_, at) => hues + at),
+];
 
-/** Which of the two looks the page has. */
+/** The two levels of lightness in each theme. Dark text is readable on all of them. */
+const lightness = { light: [0.7, 0.85], dark: [0.63, 0.78] } as const;
+
+/** The page's colour scheme. */
 export type Theme = keyof typeof lightness;
 
-/** A colour of CSS. */
-export function colourOf(member: MemberId, theme: Theme): string {
-  const { hue, tone, strength } = placeOf(member);
-  const [first, step] = lightness[theme];
-  return `oklch(${(first + tone * step).toFixed(2)} ${chroma[strength]} ${(hue * 360) / hues})`;
+/** Each member's position in the palette. */
+export type Colours = ReadonlyMap<MemberId, number>;
+
+/**
+ * Each member gets the colour that its id hashes to, or the next unused one. The members in `assigned` keep their colours.
+ */
+export function assignColours(members: Iterable<MemberId>, assigned: Colours = new Map()): Colours {
+  const colours = new Map(assigned);
+  const used = new Set(colours.values());
+  for (const member of [...members].sort()) {
+    if (colours.has(member)) continue;
+    const hash = hashOf(member);
+    const candidates = tiers.flatMap((tier) => {
+      const first = hash % tier.length;
+      return [...tier.slice(first), ...tier.slice(0, first)];
+    });
+    const colour = candidates.find((each) => !used.has(each)) ?? hash % (2 * hues);
+    colours.set(member, colour);
+    used.add(colour);
+  }
+  return colours;
 }
 
-/** Where a member stands among all colours that there are. */
-export function placeOf(member: MemberId): {
-  readonly hue: number;
-  readonly tone: number;
-  readonly strength: 0 | 1;
-} {
-  const hash = hashOf(member);
-  const [tone, strength] = [
-    Math.floor(hash / hues) % tones,
-    Math.floor(hash / hues / tones) % strengths,
-  ];
-  return { hue: hash % hues, tone, strength: strength === 0 ? 0 : 1 };
+/** The member's colour in CSS; grey if it has none. */
+export function colourOf(colours: Colours, member: MemberId, theme: Theme): string {
+  const colour = colours.get(member);
+  const [darker, lighter] = lightness[theme];
+  if (colour === undefined) return `oklch(${darker} 0 0)`;
+  const isLighter = (colour + Math.floor(colour / hues)) % 2 === 1;
+  return `oklch(${isLighter ? lighter : darker} 0.11 ${25 + ((colour % hues) * 360) / hues})`;
 }
 
 /** FNV-1a with the last step of MurmurHash3: ids differ in few places, colours should differ in all. */

@@ -2,7 +2,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
 import { blockAt, describe, useText } from '../words/place.ts';
 import { withOthers } from './others.ts';
-import { type Scene, sceneOf } from './scene.ts';
+import { type Scene, sceneOf, usedBy } from './scene.ts';
 
 const piece = (owner: string) => ({ owner, version: 1, disputed: false });
 const snapshot = {
@@ -32,10 +32,17 @@ test('blocks of others stand beside those of this node, with who told of them an
   expect(blockAt(scene, prefixOf('10.0.0.9/32'))?.told).toBeUndefined();
 });
 
+test('a member uses what it reported: without a report its use is unknown, not zero', () => {
+  expect(['a', 'b'].map((member) => usedBy(scene, snapshot, member))).toEqual([3, 17]);
+  expect(['a', 'b'].map((member) => usedBy(own, snapshot, member))).toEqual([3, undefined]);
+  const idle = { atMs: 7, pools: [{ pool: 'default', used: 0, free: 0, blocks: [] }] };
+  expect(usedBy(withOthers(own, new Map([['b', idle]])), snapshot, 'b')).toBe(0);
+});
+
 test.each([
-  ['10.0.128.0/26', 'open, 12 of 64 used'],
-  ['10.0.128.64/26', 'closed, 5 of 64 used'],
-  ['10.0.129.0/26', 'open, 64 of 64 used'],
+  ['10.0.128.0/26', 'open, 12 of 64 in use'],
+  ['10.0.128.64/26', 'closed, 5 of 64 in use'],
+  ['10.0.129.0/26', 'open, 64 of 64 in use'],
   ['10.0.200.0/26', 'in reserve'],
 ])('%s is %s', (place, text) => {
   const block = blockAt(scene, prefixOf(place));
@@ -44,7 +51,7 @@ test.each([
 
 test('of a larger place it is known how much is used in all, and of what nobody told nothing', () => {
   expect(describe(scene, snapshot, prefixOf('10.0.128.0/24'))).toBe(
-    '10.0.128.0/24  birch  2 blocks in use, 17 of 128 addresses used',
+    '10.0.128.0/24  birch  17 of 128 addresses in use, in 2 blocks',
   );
   expect(describe(own, snapshot, prefixOf('10.0.128.0/24'))).toBe('10.0.128.0/24  birch');
 });

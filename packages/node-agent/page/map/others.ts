@@ -16,15 +16,17 @@ const known = new WeakMap<PoolUse, readonly Block[]>();
 
 /** The scene with their blocks in it, beside those of the node that answers. */
 export function withOthers(scene: Scene, told: ReadonlyMap<MemberId, Told>): Scene {
+  const reportedUse = new Map<MemberId, number>();
   const others = [...told].flatMap(([member, { atMs, pools }]) =>
     pools.flatMap((use) => {
       if (use.pool !== scene.name) return [];
+      reportedUse.set(member, use.used);
       const laid = known.get(use) ?? blocksOf(scene, use, { member, atMs });
       known.set(use, laid);
       return laid;
     }),
   );
-  return others.length === 0 ? scene : { ...scene, blocks: [...scene.blocks, ...others] };
+  return { ...scene, blocks: [...scene.blocks, ...others], reportedUse };
 }
 
 function blocksOf({ pool }: Scene, { blocks }: PoolUse, told: Block['told']): readonly Block[] {

@@ -37,6 +37,8 @@ export interface Scene {
   /** By owner, so that each colour is set once. */
   readonly areas: readonly Area[];
   readonly blocks: readonly Block[];
+  /** The addresses in use that other members reported. A total also covers blocks that did not fit into the report. */
+  readonly reportedUse?: ReadonlyMap<MemberId, number>;
 }
 
 /** Undefined when there is no such pool. */
@@ -77,6 +79,12 @@ export function sharesOf({ pool, areas }: Scene): ReadonlyMap<MemberId, number> 
     shares.set(owner, (shares.get(owner) ?? 0) + areaOf(rect) / whole);
   }
   return shares;
+}
+
+/** How many addresses of the pool a member has allocated; undefined if it has not reported. */
+export function usedBy(scene: Scene, { members }: Snapshot, member: MemberId): number | undefined {
+  if (members[member]?.health !== 'here') return scene.reportedUse?.get(member);
+  return scene.blocks.reduce((sum, { told, used }) => (told === undefined ? sum + used : sum), 0);
 }
 
 function areaOf({ width, height }: Rect): number {

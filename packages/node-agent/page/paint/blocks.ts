@@ -3,6 +3,7 @@ import { isVisible, onScreen } from '../map/camera.ts';
 import type { Rect } from '../map/hilbert.ts';
 import { type Block, cellsOf } from '../map/scene.ts';
 import { ink } from './look.ts';
+import { belowLabel } from './names.ts';
 import type { Cell, Picture } from './picture.ts';
 
 /** Sides in pixels from which these are drawn. */
@@ -27,7 +28,7 @@ export function paintBlocks(context: CanvasRenderingContext2D, picture: Picture)
     const isNear = Math.sqrt((at.width * at.height) / block.size) >= from.address;
     const cells = isNear ? picture.cellsIn(block) : undefined;
     if (cells !== undefined) paintAddresses(context, picture, block, cells);
-    else if (side >= from.level) paintLevel(context, block, at);
+    else if (side >= from.level) paintLevel(context, block, belowLabel(at, block));
     else paintDot(context, block, at);
   }
   context.globalAlpha = 1;

@@ -2,15 +2,22 @@
 import { formatPrefix } from '@hedgerow/core/address';
 import { onMap, onScreen, type Size, sideOf } from '../map/camera.ts';
 import { prefixAt, type Rect, rectOf } from '../map/hilbert.ts';
-import { areasAt } from '../map/scene.ts';
+import { placeLabel } from '../map/labels.ts';
+import { areasAt, type Block } from '../map/scene.ts';
 import { useText } from '../words/place.ts';
 import { ink } from './look.ts';
 import type { Picture, Seen } from './picture.ts';
 
 /** Pixels: what an area needs for a name, and a block for its prefix. */
 const [room, line, named] = [50, 20, 110];
+/** Pixels for the three lines of a block's label. */
+const labelHeight = 60;
 
-type Place = readonly [x: number, y: number, width: number, height: number];
+/** The part of a block that its own label leaves free. Only other members' blocks have one, and only when zoomed in. */
+export function belowLabel(at: Rect, { told }: Block): Rect {
+  if (told === undefined || Math.min(at.width, at.height) < named) return at;
+  return { ...at, y: at.y + labelHeight, height: at.height - labelHeight };
+}
 
 /** See the head of this file. */
 export function paintNames(
@@ -23,46 +30,45 @@ export function paintNames(
   context.textBaseline = 'top';
   context.fillStyle = ink(0.88);
   if (side >= named) return paintPrefixes(context, picture, side);
-  for (const { area, at } of largestOfRuns(picture, seen)) {
-    if (chosen !== undefined && chosen !== area.owner) continue;
-    paintName(context, picture, area.owner, at);
+  const blocks = scene.blocks
+    .filter(({ use }) => use !== 'reserve')
+    .map(({ rect }) => onScreen(frame, camera, rect));
+  const labelled = new Set<number>();
+  for (const { area, at } of largestFirst(picture, seen)) {
+    if (labelled.has(area.run) || (chosen !== undefined && chosen !== area.owner)) continue;
+    if (paintName(context, picture, area.owner, at, blocks)) labelled.add(area.run);
   }
 }
 
-/** The part on the screen that has most room, for each run of pieces that belong together. */
-function largestOfRuns({ size }: Picture, seen: readonly Seen[]): readonly Seen[] {
-  const best = new Map<number, Seen>();
-  for (const { area, at: whole } of seen) {
-    const at = clip(whole, size);
-    if (at.width < room || at.height < line) continue;
-    const known = best.get(area.run)?.at;
-    if (known !== undefined && known.width * known.height >= at.width * at.height) continue;
-    best.set(area.run, { area, at });
-  }
-  return [...best.values()];
+/** The visible parts of the areas that are large enough for a name. */
+function largestFirst({ size }: Picture, seen: readonly Seen[]): readonly Seen[] {
+  return seen
+    .map(({ area, at }) => ({ area, at: clip(at, size) }))
+    .filter(({ at }) => at.width >= room && at.height >= line)
+    .sort((a, b) => b.at.width * b.at.height - a.at.width * a.at.height);
 }
 
+/** Returns false, and draws nothing, if the name would cover one of `blocks`. */
 function paintName(
   context: CanvasRenderingContext2D,
-  picture: Picture,
+  { look, nameOf }: Picture,
   owner: string,
-  { x, y, width, height }: Rect,
-): void {
-  const { look, nameOf } = picture;
-  const size = Math.min(15, 10 + Math.min(width, height) / 60);
+  area: Rect,
+  blocks: readonly Rect[],
+): boolean {
+  const size = Math.min(15, 10 + Math.min(area.width, area.height) / 60);
   context.font = `600 ${size}px ${look.font}`;
-  const name = fitted(context, nameOf(owner), width - 14);
-  paintPlate(context, x + 4, y + 4, context.measureText(name).width + 8, size + 6);
-  context.fillText(name, x + 8, y + 8);
-}
-
-/** Blocks are drawn below: what is written there stands on a light ground. */
-function paintPlate(context: CanvasRenderingContext2D, ...place: Place): void {
+  const name = fitted(context, nameOf(owner), area.width - 14);
+  const label = { width: context.measureText(name).width + 8, height: size + 5 };
+  const at = placeLabel(area, label, blocks);
+  if (at === undefined) return false;
   context.fillStyle = 'oklch(1 0 0 / 0.75)';
   context.beginPath();
-  context.roundRect(...place, 3);
+  context.roundRect(at.x, at.y, at.width, at.height, 3);
   context.fill();
   context.fillStyle = ink(0.88);
+  context.fillText(name, at.x + 4, at.y + 3);
+  return true;
 }
 
 /** What is on the screen of it. */
@@ -99,7 +105,6 @@ function paintPrefixes(context: CanvasRenderingContext2D, picture: Picture, side
         ...(area === undefined ? [] : [picture.nameOf(area.owner)]),
         ...(use === undefined ? [] : [useText(use)]),
       ];
-      if (use !== undefined) paintPlate(context, at.x + 6, at.y + 6, at.width - 12, 56);
       paintLines(context, picture, at, [text, ...more]);
     }
   }

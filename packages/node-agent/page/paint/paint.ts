@@ -42,7 +42,7 @@ function seenAreas({ scene, frame, camera, size }: Picture): readonly Seen[] {
  */
 function paintAreas(
   context: CanvasRenderingContext2D,
-  { look, chosen, isSilent }: Picture,
+  { look, colours, chosen, isSilent }: Picture,
   seen: readonly Seen[],
 ): void {
   for (let from = 0; from < seen.length; ) {
@@ -54,7 +54,7 @@ function paintAreas(
     context.fillStyle = look.ground;
     for (const { at } of own) fill(context, at, lineOf(at));
     context.globalAlpha = chosen === undefined || chosen === owner ? 1 : 0.2;
-    context.fillStyle = colourOf(owner, look.theme);
+    context.fillStyle = colourOf(colours, owner, look.theme);
     for (const { at } of own) fill(context, at, 0);
     context.fillStyle = look.silent;
     if (isSilent(owner)) for (const { at } of own) fill(context, at, 0);

@@ -2,6 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { BlockAddress } from '../../src/report/index.ts';
 import type { Frame, Size, Transform } from '../map/camera.ts';
+import type { Colours } from '../map/colours.ts';
 import type { Rect } from '../map/hilbert.ts';
 import type { Area, Block, Scene } from '../map/scene.ts';
 import type { Look } from './look.ts';
@@ -10,6 +11,7 @@ import type { Look } from './look.ts';
 export interface Picture {
   readonly scene: Scene;
   readonly look: Look;
+  readonly colours: Colours;
   readonly size: Size;
   readonly frame: Frame;
   readonly camera: Transform;

@@ -10,5 +10,5 @@ export function Age({ told }: Pick<Block, 'told'>) {
     return () => clearInterval(timer);
   }, []);
   if (told === undefined) return null;
-  return <>, as told {Math.max(0, Math.round((nowMs - told.atMs) / 1000))} s ago</>;
+  return <>, reported {Math.max(0, Math.round((nowMs - told.atMs) / 1000))} s ago</>;
 }

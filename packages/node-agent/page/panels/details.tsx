@@ -2,7 +2,7 @@
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/history/index.ts';
-import { areasAt, type Scene } from '../map/scene.ts';
+import { areasAt, type Scene, usedBy } from '../map/scene.ts';
 import type { Choice } from '../types.ts';
 import { nameOf } from '../words/names.ts';
 import { blockAt, blocksIn, ownersAt, placeText, sumText, useText } from '../words/place.ts';
@@ -23,10 +23,11 @@ const most = 8;
 
 /** Why nobody can say how a place is used. */
 function whyNotKnown({ members }: Snapshot, owners: readonly MemberId[], isPast: boolean): string {
-  if (isPast) return 'Not known: how other nodes used theirs is not kept.';
+  if (owners.every((owner) => members[owner]?.health === 'here')) return 'No open blocks.';
+  if (isPast) return 'Unknown: the timeline does not record the usage of other nodes.';
   const isHeard = owners.some((owner) => members[owner]?.health === 'heard');
-  if (!isHeard) return 'Not known: its owner is not heard.';
-  return 'Not known: its owner did not say. A node tells of 1,024 blocks at most.';
+  if (!isHeard) return 'Unknown: the owner is not connected to this node.';
+  return 'No open blocks reported. A node reports at most 1,024 blocks.';
 }
 
 export function Details(props: Props) {
@@ -46,12 +47,12 @@ function PlaceDetails({
   const block = blockAt(scene, place);
   const isDisputed = areasAt(scene, place).some((area) => area.isDisputed);
   return (
-    <section class="details" aria-label="Chosen">
+    <section class="details" aria-label="Selection">
       <Head title={placeText(place)} onClose={() => onChoose({})} />
       <dl>
         <dt>Owner</dt>
         <dd>
-          {owners.length === 0 && 'nobody'}
+          {owners.length === 0 && 'none'}
           {owners.slice(0, most).map((owner) => (
             <button key={owner} type="button" onClick={() => onChoose({ member: owner })}>
               <Swatch member={owner} />
@@ -59,7 +60,7 @@ function PlaceDetails({
             </button>
           ))}
           {owners.length > most && `and ${owners.length - most} more`}
-          {isDisputed && <strong class="disputed">disputed: given away twice</strong>}
+          {isDisputed && <strong class="disputed">disputed: granted twice</strong>}
         </dd>
         {block !== undefined && (
           <>
@@ -73,7 +74,7 @@ function PlaceDetails({
         )}
         {block === undefined && owners.length > 0 && (
           <>
-            <dt>Use</dt>
+            <dt>Usage</dt>
             <dd>{sumText(blocksIn(scene, place)) || whyNotKnown(snapshot, owners, isPast)}</dd>
           </>
         )}
@@ -100,10 +101,10 @@ function MemberDetails({
   const blocks = scene.blocks.filter(({ told }) => (told ? told.member === member : isHere));
   const guardians = row?.guardians;
   return (
-    <section class="details" aria-label="Chosen">
+    <section class="details" aria-label="Selection">
       <Head title={nameOf(snapshot, member)} onClose={() => onChoose({})} />
       <dl>
-        <dt>Id</dt>
+        <dt>ID</dt>
         <dd class="id">{member}</dd>
         {row?.role !== undefined && (
           <>
@@ -113,18 +114,19 @@ function MemberDetails({
         )}
         <dt>Owns</dt>
         <dd>
-          {pieces} {pieces === 1 ? 'piece' : 'pieces'} of {scene.name}
+          {pieces} {pieces === 1 ? 'prefix' : 'prefixes'} of pool {scene.name}
         </dd>
-        <dt>Use</dt>
+        <dt>Usage</dt>
         <dd>
-          {sumText(blocks) || 'not known'}
+          {sumText(blocks) ||
+            (usedBy(scene, snapshot, member) === undefined ? 'unknown' : 'no open blocks')}
           <Age told={blocks[0]?.told} />
         </dd>
-        <dt>Register</dt>
+        <dt>Guardians</dt>
         <dd>
           {guardians === undefined
-            ? 'kept by itself'
-            : `kept by ${guardians.members.map((each) => nameOf(snapshot, each)).join(', ')}; ${guardians.quorum} needed`}
+            ? 'none: the member stores its own register'
+            : `${guardians.members.map((each) => nameOf(snapshot, each)).join(', ')}; quorum ${guardians.quorum}`}
         </dd>
       </dl>
     </section>

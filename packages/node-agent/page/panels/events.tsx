@@ -35,7 +35,7 @@ export function Events({ entries, untilMs = Number.POSITIVE_INFINITY, snapshot, 
           </li>
         ))}
       </ol>
-      {shown.length === 0 && <p>Nothing happened yet.</p>}
+      {shown.length === 0 && <p>No events yet.</p>}
     </section>
   );
 }

@@ -50,7 +50,7 @@ function OneHolder({ block, address }: { readonly block: Block; readonly address
     const rests =
       restLeftMs === undefined
         ? 'free'
-        : `freed a moment ago, rests for ${Math.ceil(restLeftMs / 1000)} s`;
+        : `released, in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
     return <p>{reserved === undefined ? rests : `reserved: ${reserved}`}</p>;
   }
   return (
@@ -67,11 +67,11 @@ function OneHolder({ block, address }: { readonly block: Block; readonly address
       <dd>
         {holder.network}, {holder.interface}
       </dd>
-      <dt>Since</dt>
-      <dd>{holder.since === undefined ? 'not known' : new Date(holder.since).toLocaleString()}</dd>
+      <dt>Allocated</dt>
+      <dd>{holder.since === undefined ? 'unknown' : new Date(holder.since).toLocaleString()}</dd>
       <dt>Namespace</dt>
       <dd class="id">
-        {holder.netns ?? ''} {holder.netnsState}
+        {holder.netns ?? ''} {holder.netnsState !== undefined && `(${holder.netnsState})`}
       </dd>
     </dl>
   );

@@ -1,12 +1,12 @@
 /** What the signs on the map mean. Blocks of a member that does not say how it uses them are plain. */
 
 const signs = [
-  ['used', 'used'],
+  ['used', 'in use'],
   ['free', 'free'],
-  ['plain', 'in reserve, or not known'],
-  ['resting', 'resting'],
+  ['plain', 'reserve or unknown'],
+  ['resting', 'cooldown or hold-down'],
   ['reserved', 'reserved or closed'],
-  ['silent', 'owner not heard'],
+  ['silent', 'owner unreachable'],
   ['disputed', 'disputed'],
 ] as const;
 

@@ -2,7 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { useMemo } from 'preact/hooks';
 import type { MemberRow, Snapshot } from '../../src/history/index.ts';
-import { type Scene, sharesOf } from '../map/scene.ts';
+import { type Scene, sharesOf, usedBy } from '../map/scene.ts';
 import type { Choice } from '../types.ts';
 import { nameOf, percentText } from '../words/names.ts';
 import { Swatch } from './swatch.tsx';
@@ -16,10 +16,10 @@ interface Props {
 
 const healths: Readonly<Record<MemberRow['health'], readonly [string, string]>> = {
   here: ['◆', 'this node'],
-  heard: ['●', 'heard'],
-  silent: ['○', 'not heard'],
-  gone: ['✕', 'gone, still runs'],
-  apart: ['·', 'not connected, need not be'],
+  heard: ['●', 'reachable'],
+  silent: ['○', 'unreachable'],
+  gone: ['✕', 'removed'],
+  apart: ['·', 'not a direct peer'],
 };
 
 export function Members({ scene, snapshot, chosen, onChoose }: Props) {
@@ -34,14 +34,16 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
         <thead>
           <tr>
             <th scope="col">Name</th>
-            <th scope="col">Health</th>
-            <th
-              scope="col"
-              title="Guardians that this node hears, of those that keep the member's register"
-            >
+            <th scope="col">Status</th>
+            <th scope="col" title="How many guardians of the member's register this node can reach">
               Guardians
             </th>
-            <th scope="col">Share</th>
+            <th scope="col" class="number" title="The member's share of the pool">
+              Owns
+            </th>
+            <th scope="col" title="Addresses that the member has allocated in the pool">
+              In use
+            </th>
           </tr>
         </thead>
         <tbody>
@@ -60,10 +62,8 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
               </th>
               <Health member={snapshot.members[member]} />
               <Guardians snapshot={snapshot} member={member} />
-              <td class="share">
-                <meter value={shares.get(member) ?? 0} aria-hidden="true" />
-                {percentText(shares.get(member) ?? 0)}
-              </td>
+              <td class="share">{percentText(shares.get(member) ?? 0)}</td>
+              <InUse count={usedBy(scene, snapshot, member)} />
             </tr>
           ))}
         </tbody>
@@ -72,11 +72,20 @@ export function Members({ scene, snapshot, chosen, onChoose }: Props) {
   );
 }
 
+function InUse({ count }: { readonly count: number | undefined }) {
+  return (
+    <td class="in-use" title={count === undefined ? 'No report from this member' : undefined}>
+      {count?.toLocaleString('en') ?? 'unknown'}
+    </td>
+  );
+}
+
 function Health({ member }: { readonly member: MemberRow | undefined }) {
   const [sign, words] = healths[member?.health ?? 'gone'];
   return (
     <td class={`health ${member?.health ?? 'gone'}`}>
       <span aria-hidden="true">{sign}</span> {words}
+      {member?.health === 'gone' && ', still running'}
     </td>
   );
 }
@@ -90,14 +99,14 @@ function Guardians({
   readonly member: MemberId;
 }) {
   const { guardians } = snapshot.members[member] ?? {};
-  if (guardians === undefined) return <td class="guardians">itself</td>;
+  if (guardians === undefined) return <td class="guardians">self</td>;
   const { members, quorum } = guardians;
   const heard = members.filter((each) => isHeard(snapshot, each)).length;
   const names = members.map((each) => nameOf(snapshot, each)).join(', ');
   return (
-    <td class={heard < quorum ? 'guardians few' : 'guardians'} title={`${names}; ${quorum} needed`}>
+    <td class={heard < quorum ? 'guardians few' : 'guardians'} title={`${names}; quorum ${quorum}`}>
       {heard} of {members.length}
-      {heard < quorum && ', too few'}
+      {heard < quorum && ', no quorum'}
     </td>
   );
 }

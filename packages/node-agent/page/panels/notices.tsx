@@ -35,13 +35,20 @@ function Alarm({ code, message }: NoticeRow) {
         Alarm {code}: {advice?.title}
       </h3>
       <p>{withCommands(message)}</p>
-      <ol>
-        {advice?.steps.map((step) => (
-          <li key={step}>{withCommands(step)}</li>
-        ))}
-      </ol>
+      <p>{advice?.impact}</p>
+      <Steps steps={advice?.steps ?? []} />
       <p class="more">Runbook: {advice?.runbook}</p>
     </article>
+  );
+}
+
+function Steps({ steps }: { readonly steps: readonly string[] }) {
+  return (
+    <ol>
+      {steps.map((step) => (
+        <li key={step}>{withCommands(step)}</li>
+      ))}
+    </ol>
   );
 }
 
@@ -49,7 +56,7 @@ function Note({ kind, code, message }: NoticeRow) {
   const advice = kind === 'waiting' ? adviceFor(kind, code) : undefined;
   return (
     <article class={kind}>
-      <h3>{advice?.title ?? (kind === 'waiting' ? 'Waiting' : 'Note')}</h3>
+      <h3>{advice?.title ?? (kind === 'waiting' ? 'Waiting' : 'Warning')}</h3>
       <p>{withCommands(message)}</p>
       {advice !== undefined && <p class="more">Runbook: {advice.runbook}</p>}
     </article>
@@ -77,23 +84,22 @@ function Unheard({ snapshot, silent, reasons }: UnheardProps) {
   const names = silent.slice(0, mostNames).map((member) => {
     const since = members[member]?.silentSince;
     const name = nameOf(snapshot, member);
-    return since === undefined ? name : `${name} since ${clockText(since)}`;
+    return since === undefined ? name : `${name} (last contact ${clockText(since)})`;
   });
   if (silent.length > mostNames) names.push(`${silent.length - mostNames} more`);
-  const count = `${silent.length} of ${silent.length + heard} others not heard`;
+  const count = `${silent.length} of ${silent.length + heard} peers unreachable`;
   return (
     <article class="unheard">
-      <h3>{heard === 0 ? 'Cut off: nobody is heard' : count}</h3>
+      <h3>{heard === 0 ? 'All peers are unreachable' : count}</h3>
       <p>
-        {names.join(', ')}: off, or cut off from here. {waits.connection.impact}
+        Unreachable: {names.join(', ')}. {waits.connection.impact}
       </p>
       {reasons.slice(0, mostReasons).map((reason) => (
         <p key={reason} class="more">
           {withCommands(reason)}
         </p>
       ))}
-      <p>Only if a machine is permanently off:</p>
-      <code>hedgerow forget {nameOf(snapshot, silent[0] ?? '')}</code>
+      <Steps steps={waits.connection.steps} />
       <p class="more">Runbook: {waits.connection.runbook}</p>
     </article>
   );

@@ -1,8 +1,9 @@
 /** One field that finds everything: `/` goes there from anywhere. A combobox as WAI-ARIA has it. */
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { Snapshot } from '../../src/history/index.ts';
 import type { AddressReport } from '../../src/report/index.ts';
 import { ask } from '../feed/ask.ts';
+import { useKeys } from '../view/useKeys.ts';
 import { type Found, find } from '../words/find.ts';
 
 interface Props {
@@ -15,13 +16,20 @@ export function Search({ snapshot, onGo }: Props) {
   const [at, setAt] = useState(0);
   const [held, setHeld] = useState<readonly AddressReport[]>([]);
   const field = useRef<HTMLInputElement>(null);
-  useSlash(() => field.current?.focus());
+  useKeys((key) => {
+    if (key === '/') field.current?.focus();
+    return key === '/';
+  });
   const found = find(text, snapshot, held);
   const chosen = Math.min(at, found.length - 1);
 
   function go(target: Found | undefined): void {
     if (target === undefined) return;
     onGo(target);
+    close();
+  }
+
+  function close(): void {
     setText('');
     field.current?.blur();
   }
@@ -30,7 +38,7 @@ export function Search({ snapshot, onGo }: Props) {
     const step = { ArrowDown: 1, ArrowUp: -1 }[event.key];
     if (step !== undefined) setAt(Math.max(0, Math.min(chosen + step, found.length - 1)));
     else if (event.key === 'Enter') go(found[chosen]);
-    else if (event.key === 'Escape') setText('');
+    else if (event.key === 'Escape') close();
     else return;
     event.preventDefault();
   }
@@ -45,7 +53,7 @@ export function Search({ snapshot, onGo }: Props) {
         aria-expanded={found.length > 0}
         aria-controls="found"
         aria-activedescendant={found.length > 0 ? `found-${chosen}` : undefined}
-        placeholder="Find an address, a container, a member"
+        placeholder="Search for an address, container or member"
         value={text}
         onFocus={async () => setHeld((await ask('v1/addresses')) ?? [])}
         onInput={({ currentTarget }) => {
@@ -75,7 +83,9 @@ interface HitsProps {
 function Hits({ found, chosen, isEmpty, onGo }: HitsProps) {
   return (
     <div id="found" class="found" role="listbox" hidden={found.length === 0 && !isEmpty}>
-      {isEmpty && <p>Nothing found. Containers of other nodes are found on their own pages.</p>}
+      {isEmpty && (
+        <p>No matches. To find a container of another node, open that node's live map.</p>
+      )}
       {found.map((each, at) => (
         <button
           key={`${each.title} ${each.about}`}
@@ -93,17 +103,4 @@ function Hits({ found, chosen, isEmpty, onGo }: HitsProps) {
       ))}
     </div>
   );
-}
-
-/** `/` as in many programs, unless somebody types it. */
-function useSlash(go: () => void): void {
-  useEffect(() => {
-    const onKey = (event: KeyboardEvent): void => {
-      if (event.key !== '/' || event.target instanceof HTMLInputElement) return;
-      event.preventDefault();
-      go();
-    };
-    document.addEventListener('keydown', onKey);
-    return () => document.removeEventListener('keydown', onKey);
-  });
 }

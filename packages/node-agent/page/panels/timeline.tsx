@@ -36,7 +36,7 @@ export function Timeline({ past, nowMs, atMs, onAt }: Props) {
       <button
         type="button"
         aria-pressed={isPlaying}
-        title="Play the last hour in half a minute"
+        title="Replay the last hour in 30 seconds"
         onClick={() => play(!isPlaying)}
       >
         {isPlaying ? '❚❚' : '▶'}
@@ -45,7 +45,7 @@ export function Timeline({ past, nowMs, atMs, onAt }: Props) {
         <Bars past={past} endMs={nowMs} />
         <input
           type="range"
-          aria-label="Moment that is shown"
+          aria-label="Time shown"
           aria-valuetext={atMs === undefined ? 'now' : clockText(atMs, true)}
           min={0}
           max={1}

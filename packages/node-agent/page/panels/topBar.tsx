@@ -13,7 +13,7 @@ interface Props {
 
 export function TopBar({ snapshot, isHeard, pool, onPool, onGo }: Props) {
   const here = Object.values(snapshot.members).find(({ health }) => health === 'here');
-  const state = isHeard ? (here?.state ?? '') : 'does not answer';
+  const state = isHeard ? (here?.state ?? '') : 'agent unreachable';
   const pools = Object.entries(snapshot.pools);
   return (
     <header>

@@ -1,12 +1,12 @@
 /** The map with its line of words, its legend and its keys. */
 import type { Prefix } from '@hedgerow/core/address';
-import type { TargetedKeyboardEvent } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Age } from '../panels/age.tsx';
 import { Legend } from '../panels/legend.tsx';
 import type { Choice, MapProps } from '../types.ts';
 import { blockAt, describe } from '../words/place.ts';
 import type { MapView } from './mapView.ts';
+import { useKeys } from './useKeys.ts';
 import { useMapView } from './useMapView.ts';
 
 export function MapPanel(props: MapProps) {
@@ -14,8 +14,16 @@ export function MapPanel(props: MapProps) {
   const [pointed, point] = useState<Prefix>();
   const { canvas, view } = useMapView(props, pointed, point);
   useEffect(() => {
-    if (flight !== undefined) view.current?.flyTo(flight);
+    if (flight === undefined) return;
+    view.current?.flyTo(flight);
+    point(undefined);
   }, [flight, view]);
+  useKeys((key) => {
+    const isUsed = view.current !== null && onKey(key, view.current, choice, onChoose);
+    // The status line follows the keys, even if the pointer rests on the map.
+    if (isUsed) point(undefined);
+    return isUsed;
+  });
   const place = pointed ?? choice.place;
   const words = place === undefined ? '' : describe(scene, snapshot, place);
   return (
@@ -25,21 +33,22 @@ export function MapPanel(props: MapProps) {
         role="application"
         // biome-ignore lint/a11y/noNoninteractiveTabindex: an application takes keys
         tabIndex={0}
-        aria-label={`Map of the pool ${scene.name}. Arrow keys walk, Enter goes near, Escape goes back.`}
-        onKeyDown={(event) => {
-          if (view.current !== null) onKey(event, view.current, choice, onChoose);
-        }}
+        aria-label={`Map of the pool ${scene.name}. Arrow keys move the selection, Enter zooms to it, and Escape shows the whole pool.`}
       >
         <canvas ref={canvas} />
       </div>
       <div class="tools">
-        <button type="button" title="Nearer (+)" onClick={() => view.current?.zoomBy(2)}>
+        <button type="button" title="Zoom in (+)" onClick={() => view.current?.zoomBy(2)}>
           +
         </button>
-        <button type="button" title="Further away (-)" onClick={() => view.current?.zoomBy(0.5)}>
+        <button type="button" title="Zoom out (-)" onClick={() => view.current?.zoomBy(0.5)}>
           −
         </button>
-        <button type="button" title="The whole pool (0)" onClick={() => view.current?.flyOut()}>
+        <button
+          type="button"
+          title="Show the whole pool (0)"
+          onClick={() => view.current?.flyOut()}
+        >
           ⤢
         </button>
       </div>
@@ -64,13 +73,13 @@ const arrows: Readonly<Record<string, readonly [number, number]>> = {
   ArrowDown: [0, 1],
 };
 
+/** Returns true if the key is one of the map's shortcuts. */
 function onKey(
-  event: TargetedKeyboardEvent<HTMLDivElement>,
+  key: string,
   view: MapView,
   { place }: Choice,
   onChoose: (choice: Choice) => void,
-): void {
-  const { key } = event;
+): boolean {
   const arrow = arrows[key];
   if (arrow !== undefined) {
     const next = view.beside(place, ...arrow);
@@ -85,6 +94,6 @@ function onKey(
   else if (key === 'Escape') {
     onChoose({});
     view.flyOut();
-  } else return;
-  event.preventDefault();
+  } else return false;
+  return true;
 }

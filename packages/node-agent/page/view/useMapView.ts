@@ -51,10 +51,11 @@ export function useMapView(
 }
 
 function shownOf(props: MapProps, look: Look, cells: Cells, pointed: Prefix | undefined): Shown {
-  const { scene, snapshot, choice, isPast } = props;
+  const { scene, snapshot, colours, choice, isPast } = props;
   return {
     scene,
     look,
+    colours,
     nameOf: (member) => nameOf(snapshot, member),
     isHere: (member) => snapshot.members[member]?.health === 'here',
     isSilent: (member) => snapshot.members[member]?.health === 'silent',

@@ -38,7 +38,7 @@ function findPlace(words: string, { pools }: Pick<Snapshot, 'pools'>): readonly 
   const pool = Object.entries(pools).find(([, { prefix }]) =>
     contains(prefixOf(prefix), { family, value }),
   );
-  if (pool === undefined) return [{ title: words, about: 'in no pool' }];
+  if (pool === undefined) return [{ title: words, about: 'not in any pool' }];
   const [name, { prefix }] = pool;
   const place = {
     pool: name,

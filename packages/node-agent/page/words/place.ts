@@ -31,17 +31,17 @@ export function useText({
   size,
 }: Pick<Block, 'use' | 'isClosed' | 'used' | 'size'>): string {
   if (use === 'reserve') return 'in reserve';
-  if (use === 'resting') return 'rests before it is given out again';
-  return `${isClosed ? 'closed' : 'open'}, ${used} of ${size} used`;
+  if (use === 'resting') return 'in hold-down';
+  return `${isClosed ? 'closed' : 'open'}, ${used} of ${size} in use`;
 }
 
-/** `3 blocks in use, 40 of 192 addresses used`, or '' where it is not known of any. */
+/** `40 of 192 addresses in use, in 3 blocks`, or '' where it is not known of any. */
 export function sumText(blocks: readonly Block[]): string {
   const inUse = blocks.filter(({ use }) => use === 'committed');
   if (inUse.length === 0) return '';
   const used = inUse.reduce((sum, block) => sum + block.used, 0);
   const size = inUse.reduce((sum, block) => sum + block.size, 0);
-  return `${inUse.length} ${inUse.length === 1 ? 'block' : 'blocks'} in use, ${used} of ${size} addresses used`;
+  return `${used} of ${size} addresses in use, in ${inUse.length} ${inUse.length === 1 ? 'block' : 'blocks'}`;
 }
 
 /** The blocks inside a place. */
@@ -49,7 +49,7 @@ export function blocksIn({ blocks }: Scene, place: Prefix): readonly Block[] {
   return blocks.filter(({ prefix }) => covers(place, prefix));
 }
 
-/** `10.244.3.0/26  alder  open, 12 of 64 used` */
+/** `10.244.3.0/26  alder  open, 12 of 64 in use` */
 export function describe(scene: Scene, snapshot: Snapshot, place: Prefix): string {
   const owners = ownersAt(scene, place);
   const names = owners.slice(0, 3).map((owner) => nameOf(snapshot, owner));
@@ -59,7 +59,7 @@ export function describe(scene: Scene, snapshot: Snapshot, place: Prefix): strin
   const isDisputed = areasAt(scene, place).some((area) => area.isDisputed);
   return [
     placeText(place),
-    names.join(', ') || 'nobody',
+    names.join(', ') || 'no owner',
     ...(isDisputed ? ['disputed'] : []),
     ...(use === '' ? [] : [use]),
   ].join('  ');

@@ -23,12 +23,12 @@ const snapshot: Snapshot = {
 const scene = sceneOf(snapshot, 'default') as Scene;
 
 test.each([
-  ['10.0.0.9/32', '10.0.0.9  alder  open, 3 of 64 used'],
+  ['10.0.0.9/32', '10.0.0.9  alder  open, 3 of 64 in use'],
   ['10.0.0.64/26', '10.0.0.64/26  alder'],
   ['10.0.128.0/26', '10.0.128.0/26  12D3KooWBirc  disputed'],
   [
     '10.0.0.0/16',
-    '10.0.0.0/16  alder, 12D3KooWBirc  disputed  1 block in use, 3 of 64 addresses used',
+    '10.0.0.0/16  alder, 12D3KooWBirc  disputed  3 of 64 addresses in use, in 1 block',
   ],
 ])('%s in one line', (place, text) => {
   expect(describePlace(scene, snapshot, prefixOf(place))).toBe(text);
@@ -41,7 +41,7 @@ test('a search finds addresses, prefixes, members and containers', () => {
     find(text, snapshot, held).map(({ title, about }) => `${title}: ${about}`);
   expect(titles('10.0.0.9')).toEqual(['10.0.0.9: pool default', 'web-1: 10.0.0.9, pods']);
   expect(titles('10.0.3.0/24')).toEqual(['10.0.3.0/24: pool default']);
-  expect(titles('10.7.0.1')).toEqual(['10.7.0.1: in no pool']);
+  expect(titles('10.7.0.1')).toEqual(['10.7.0.1: not in any pool']);
   expect(titles('ALD')).toEqual(['alder: member']);
   expect(titles('web')).toEqual(['web-1: 10.0.0.9, pods']);
   expect(titles(' ')).toEqual([]);
