@@ -75,6 +75,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
     const libraries = 'LD_LIBRARY_PATH=/usr/lib/hedgerow/libraries';
     await mustRun('env', [libraries, 'chroot', root, '/usr/lib/hedgerow/node', '-e', '0']);
     const documents = join(root, 'usr/share/doc/hedgerow');
+    expect(readFileSync(join(documents, 'docs/runbooks/clone.md'), 'utf8')).toContain('`clone`');
     const bill = JSON.parse(readFileSync(join(documents, 'sbom.cdx.json'), 'utf8'));
     const names = bill.components.map(({ name }: { name: string }) => name);
     expect(names).toEqual(

@@ -2,6 +2,7 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
+  existsSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
@@ -86,6 +87,16 @@ test.each(packages)('%s names others by version, and has no tests in it', (name)
     files.filter((file) => !file.startsWith('node_modules') && /\.test\.|tsbuildinfo/.test(file)),
   ).toEqual([]);
   expect(files).toContain('dist/index.d.ts');
+});
+
+test.each(packages)('the links in the README of %s work from node_modules', (name) => {
+  const place = join(installed, '@hedgerow', name);
+  const readme = readFileSync(join(place, 'README.md'), 'utf8');
+  const links = [...readme.matchAll(/\]\(([^)#:]+)[)#]/g)].map(([, link = '']) => link);
+  expect(links).toContain('LICENSE');
+  expect(links.filter((link) => !existsSync(join(place, link)))).toEqual([]);
+  const pages = readme.match(/docs\/[\w/-]+\.md/g) ?? [];
+  expect(pages.filter((page) => !existsSync(join(top, page)))).toEqual([]);
 });
 
 /** The programs in the README of a package, in their order. */

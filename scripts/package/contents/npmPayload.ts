@@ -5,6 +5,7 @@ import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path';
 import { FIND_HERE, launcherText } from '../../build/launcher.mjs';
 import { dist } from '../../setup/paths.mjs';
+import { layDocs } from './docs.ts';
 import { licenceTexts, type Part } from './parts.ts';
 
 /** What goes into the package besides the agent's bundles. */
@@ -39,6 +40,7 @@ export function layNpmPayload(top: string, { node, programOf, parts }: NpmConten
     } else copy(programOf(name), `bin/${name}`, 0o755);
   }
   writeFileSync(join(folder, 'third-party-licences'), licenceTexts(parts));
+  layDocs(folder);
 }
 
 /** True for what the build leaves when it cannot make a static executable. */

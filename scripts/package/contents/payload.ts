@@ -14,6 +14,7 @@ import { manualPages } from '../commands/manual.ts';
 import { readCommands } from '../commands/tree.ts';
 import type { Target } from '../targets.ts';
 import { debianFiles, runtimePackages } from './debianFiles.ts';
+import { layDocs } from './docs.ts';
 import { bundledPackages, licenceTexts, nodePart, type Part, pluginParts } from './parts.ts';
 import { billOfMaterials, type Subject } from './sbom.ts';
 
@@ -57,6 +58,7 @@ export async function layPayload(
   // Where Docker looks for drivers.
   copy(fileOf('hedgerow.spec'), 'lib/docker/plugins/hedgerow.spec');
   writeTexts(write, edition);
+  layDocs(join(top, documents));
   write(`${documents}/sbom.cdx.json`, billOfMaterials({ ...edition, arch: target.arch }, parts));
   write(`${documents}/third-party-licences.gz`, packed(licenceTexts(parts)));
   return parts;

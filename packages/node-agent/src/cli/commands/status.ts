@@ -5,6 +5,7 @@ import { callAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
 import { printable, type Status, statusText } from '../../report/index.ts';
 import { say } from '../answer.ts';
+import { withRunbookPaths } from '../runbookPaths.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import { askWithNodes } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -42,7 +43,9 @@ export const status: CommandSpec = {
     if (!waited.ok) return waited;
     if (watch) return watchStatus(context);
     const look = await askWithNodes(context.config.run, 'GET /v1/status');
-    return look.ok ? say(context, look.value, (told) => statusText(told, context.io)) : look;
+    return look.ok
+      ? say(context, look.value, (told) => statusText(withRunbookPaths(told), context.io))
+      : look;
   },
 };
 
@@ -83,7 +86,12 @@ async function watchStatus({ config, io }: CommandContext): Promise<Result<unkno
   for (;;) {
     const look = await askWithNodes(config.run, 'GET /v1/status');
     if (config.json) io.out(JSON.stringify(look.ok ? look.value : look.error));
-    else draw(look.ok ? statusText(printable(look.value), io) : `hedgerow: ${look.error.message}`);
+    else
+      draw(
+        look.ok
+          ? statusText(withRunbookPaths(printable(look.value)), io)
+          : `hedgerow: ${look.error.message}`,
+      );
     const ended = await Promise.race([ending, sleep(watchPauseMs)]);
     if (ended !== undefined) return ok(undefined);
   }
