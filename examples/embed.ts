@@ -1,4 +1,4 @@
-// A member of a cluster inside your own program. Run it with `npm run example -- embed`.
+// Runs a cluster member inside your own program. Run it with `npm run example -- embed`.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { createAgent, initCluster, must } from '@hedgerow/node-agent';
@@ -8,7 +8,7 @@ const [stateDir, runDir] = [`${home}/state`, `${home}/run`];
 must(initCluster({ stateDir, cluster: 'demo', pools: ['pods=10.9.0.0/16'] }));
 
 const agent = must(await createAgent({ stateDir, runDir, listen: ['/ip4/127.0.0.1/tcp/0'] }));
-agent.on('full', (pool, why) => console.log(`nothing is free in ${pool}: ${why}`));
+agent.on('full', (pool, why) => console.log(`no free address in ${pool}: ${why}`));
 agent.on('alarm', ({ message }) => console.error(message));
 
 const pod = must(await agent.allocate({ pool: 'pods', attachment: 'pod-1' }));

@@ -1,5 +1,5 @@
-// Hedgerow's simulated cluster from outside: a workload and a promise of one's own, under faults. docs/how-to/simulator.md explains
-// it. Run it with `npm run example -- simulate`.
+// Runs the simulator under faults, with a custom workload and a custom invariant. See docs/how-to/simulator.md.
+// Run it with `npm run example -- simulate`.
 import {
   allCheckers,
   allFaultEvents,
@@ -10,7 +10,7 @@ import {
   nodeAt,
 } from '@hedgerow/core/testing';
 
-/** A deployment that brings ten containers to one node at once, a few times an hour. */
+/** A deployment that starts ten containers on one node at once, a few times an hour. */
 const deploy: FaultEvent = {
   name: 'deploy',
   args: [{ name: 'node', says: 'number of the node', least: 0, most: 1023 }],
@@ -23,19 +23,19 @@ const deploy: FaultEvent = {
   },
 };
 
-/** At most this many containers ever waited in vain on one node. */
+/** Checks that at most this many ADDs fail on any node. */
 function patient(most: number): Checker {
   return {
     invariant: 'P1',
     says: `at most ${most} ADDs of a node fail`,
     settled(cluster) {
       const node = cluster.nodes.find(({ containers }) => containers.failures > most);
-      return node && `${node.name} let ${node.containers.failures} containers down`;
+      return node && `${node.containers.failures} ADDs failed on ${node.name}`;
     },
   };
 }
 
-/** Throws at the first broken promise, with the shortest run that breaks it. */
+/** Throws at the first violation, with the shortest run that reproduces it. */
 export function trial(most: number): Checked {
   return check({
     seeds: 2,
@@ -49,6 +49,6 @@ export function trial(most: number): Checked {
 if (process.argv[1] === import.meta.filename) {
   const { runs, steps, coverage } = trial(100);
   console.log(
-    `${runs} runs, ${steps} steps, ${coverage.faults.get('deploy')} deployments: all promises kept`,
+    `${runs} runs, ${steps} steps, ${coverage.faults.get('deploy')} deployments: all invariants held`,
   );
 }

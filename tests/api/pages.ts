@@ -32,6 +32,17 @@ const entries = [...publicEntries()]
   .filter(([name]) => !/\/testing\/(?!arbitraries$)/.test(name))
   .map(([, file]) => file);
 
+/** The modules that most programs use, in the order of the index. */
+const MAIN = [
+  'node-agent',
+  'node-agent/allocator',
+  'cni',
+  'core',
+  'core/address',
+  'core/testing',
+  'core/testing/arbitraries',
+];
+
 /** Types that a program hands back as it got them: what is inside belongs to core, and changes with it. */
 const OPAQUE = new Set(['core/cluster.NodeState']);
 
@@ -53,6 +64,8 @@ const options: TypeDocOptions & Partial<PluginOptions> = {
   logLevel: 'Warn',
   readme: 'none',
   router: 'module',
+  // Readers start from a function, such as `createAgent`.
+  groupOrder: ['Functions', 'Classes', 'Constructors', 'Properties', 'Accessors', 'Methods', '*'],
   disableSources: true,
   excludeExternals: true,
   excludeInternal: true,
@@ -120,7 +133,28 @@ function validate(app: Application, project: ProjectReflection): void {
 
 function readPages(out: string): ReadonlyMap<string, string> {
   const paths = globSync('**/*.md', { cwd: out }).sort();
-  return new Map(paths.map((path) => [path, `${NOTE}\n${readFileSync(join(out, path), 'utf8')}`]));
+  return new Map(
+    paths.map((path) => {
+      const page = readFileSync(join(out, path), 'utf8');
+      return [path, `${NOTE}\n${path === 'README.md' ? indexPage(page) : page}`];
+    }),
+  );
+}
+
+/** Splits TypeDoc's alphabetical table of modules, so that the main entry points come first. */
+function indexPage(generated: string): string {
+  const rows = generated.split('\n').filter((line) => line.startsWith('| ['));
+  const main = MAIN.flatMap((name) => rows.filter((row) => row.startsWith(`| [${name}](`)));
+  const table = (lines: readonly string[]): string =>
+    ['| module of `@hedgerow/` | contents |', '| --- | --- |', ...lines].join('\n');
+  return `${[
+    '# API',
+    '## Main entry points',
+    table(main),
+    '## Protocol modules',
+    'The agent, the plugin and the simulator are built from these. Most programs do not need them.',
+    table(rows.filter((row) => !main.includes(row))),
+  ].join('\n\n')}\n`;
 }
 
 function listen(app: Application): ReadonlySet<string> {

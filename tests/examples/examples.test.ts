@@ -16,7 +16,7 @@ const scratch = join(tmpdir(), `hedgerow-examples-${process.pid}`);
 /** What an example prints, for those that print. */
 const printed: Readonly<Record<string, RegExp>> = {
   'embed.ts': /^pod-1 has 10\.9\.\d+\.\d+\/16, gateway 10\.9\.0\.1$/m,
-  'simulate.ts': /^2 runs, \d+ steps, \d+ deployments: all promises kept$/m,
+  'simulate.ts': /^2 runs, \d+ steps, \d+ deployments: all invariants held$/m,
 };
 
 beforeAll(() => mkdirSync(scratch));

@@ -1,5 +1,6 @@
 /**
- * The plugin as a function of its port, for embedding and for tests.
+ * The CNI plugin as a function that does all I/O through a `Port`, for embedding and for tests.
+ *
  * @module
  */
 export { type CniError, errorCode } from './contract/errors.ts';

@@ -38,8 +38,8 @@ const verbs: ReadonlyMap<string, KnownVerb> = new Map([
 ]);
 
 /**
- * Runs one request and returns the exit status: 0, or 1 with an error on standard output. Without a verb it says what it
- * is, and reads nothing.
+ * Runs one request and returns the exit status: 0, or 1 with an error on standard output. Without a verb it describes itself and
+ * reads nothing.
  */
 export function main(port: Port): number {
   if ((port.env('CNI_COMMAND') ?? '') === '') {

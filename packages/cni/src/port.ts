@@ -1,18 +1,21 @@
 import type { Host } from '@hedgerow/core/claims';
 
-/** What the plugin needs of the machine it runs on. All calls are synchronous. */
+/** The plugin's interface to the operating system. All calls are synchronous. */
 export interface Port extends Host {
   /** An environment variable, or undefined. */
   env(name: string): string | undefined;
   /** All of standard input as text, or undefined when it has more than `maxBytes`. */
   readInput(maxBytes: number): string | undefined;
-  /** Writes to standard output: nothing but the answer goes there. False where nobody reads it, or not all could be written. */
+  /**
+   * Writes the response to standard output, which carries nothing else. Returns false if there is no reader or the write was
+   * incomplete.
+   */
   answer(text: string): boolean;
   /** Writes a line to standard error. */
   log(line: string): void;
-  /** Adds a line to a file that is there and not too long; else does nothing. */
+  /** Appends a line to a file. Does nothing if the file does not exist or is too large. */
   append(path: string, line: string): void;
-  /** A clock that never goes back, from anywhere. */
+  /** A monotonic clock in milliseconds, with an arbitrary origin. */
   nowMs(): number;
   sleepMs(ms: number): void;
   /** 32 fresh random hex digits. */

@@ -1,6 +1,7 @@
 /**
- * What everybody needs of core: outcomes, and what to say of bad input. The rest is imported by folder (`@hedgerow/core/ownership`),
- * so that a program loads only what it uses.
+ * `Result`, refusals and option checks, which all of core uses. Import the rest by subpath, such as `@hedgerow/core/address`, so
+ * that a program loads only what it needs.
+ *
  * @module
  */
 export { issueText } from './issueText.ts';

@@ -15,7 +15,7 @@ const kinds: Readonly<Record<string, string>> = {
   record: 'an object',
 };
 
-/** Goes on from the name of the value: `must be a whole number`. */
+/** Describes a Zod issue as a phrase that follows the name of the value: `must be a whole number`. */
 export function issueText(issue: z.core.$ZodRawIssue): string {
   switch (issue.code) {
     case 'invalid_type':

@@ -5,7 +5,7 @@
 import { quote } from './address/explain.ts';
 import { ok, type Refusal, type Result, refuse } from './result.ts';
 
-/** What an option may be, in the words in which it is refused. */
+/** The type of an option, worded as it appears in error messages. */
 export type OptionKind =
   | 'a text'
   | 'a number'
@@ -30,14 +30,17 @@ const isOfKind: Readonly<Record<OptionKind, (value: unknown) => boolean>> = {
   'a function': (value) => typeof value === 'function',
 };
 
-/** What each option must be. One with `?` may be left out. */
+/** The required type of each option. A type marked with `?` is optional. */
 export type OptionKinds<T> = {
   readonly [K in keyof T]-?:
     | OptionKind
     | (Record<never, never> extends Pick<T, K> ? `${OptionKind}?` : never);
 };
 
-/** The options, if each is of its kind; what is in an object or in other lists is for their readers to check. Code: `bad-option`. */
+/**
+ * Returns the options if each has its required type. The caller must check the contents of objects and of other lists. Code:
+ * `bad-option`.
+ */
 export function checkOptions<T extends object>(
   options: T,
   expected: OptionKinds<T>,

@@ -1,23 +1,23 @@
-/** Bad data is a returned value; only our own bugs throw. */
+/** A value or a refusal. Invalid input is returned as a refusal; only bugs in Hedgerow throw. */
 export type Result<T, E = Refusal> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly error: E };
 
 /**
- * Why something was refused, as plain data.
- * `code` is stable and for programs; `message` is for people: what is wrong, what it means, what to do.
+ * Why an operation was refused, as plain data. `code` is stable and meant for programs. `message` tells a person what is wrong, what
+ * it means and what to do.
  */
 export interface Refusal<Code extends string = string> {
   readonly code: Code;
   readonly message: string;
 }
 
-/** A success. */
+/** Returns a successful result. */
 export function ok<T>(value: T): { readonly ok: true; readonly value: T } {
   return { ok: true, value };
 }
 
-/** A refusal with a stable code and a sentence for people. */
+/** Returns a refusal with a stable code and a human-readable message. */
 export function refuse<Code extends string>(
   code: Code,
   message: string,
@@ -25,20 +25,20 @@ export function refuse<Code extends string>(
   return { ok: false, error: { code, message } };
 }
 
-/** A refusal that was thrown, for programs that would rather catch. */
+/** A refusal as an exception. `must` throws it. */
 export class RefusalError extends Error {
   override readonly name = 'RefusalError';
-  /** Stable, for programs. */
+  /** The stable code of the refusal. */
   readonly code: string;
 
-  /** Its message begins with the code. */
+  /** The error's message starts with the code. */
   constructor({ code, message }: Refusal) {
     super(`${code}: ${message}`);
     this.code = code;
   }
 }
 
-/** The value; or throws a `RefusalError`. */
+/** Returns the value of a result, or throws a `RefusalError`. */
 export function must<T>(result: Result<T>): T {
   if (result.ok) return result.value;
   throw new RefusalError(result.error);

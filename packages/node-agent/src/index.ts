@@ -1,5 +1,6 @@
 /**
- * A live member of a cluster inside a program: what `hedgerow agent` runs.
+ * Runs a cluster member inside your program. `hedgerow agent` runs the same code.
+ *
  * @module
  */
 import './requireNode.ts';

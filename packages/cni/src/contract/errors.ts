@@ -1,7 +1,7 @@
 /** Errors as the CNI specification writes them, section "Error". */
 import type { Result } from '@hedgerow/core';
 
-/** `1` to `99` are the specification's, from 100 on they are ours. */
+/** CNI error codes. The specification defines 1 to 99; codes from 100 are specific to Hedgerow. */
 export const errorCode = {
   version: 1,
   environment: 4,
@@ -10,31 +10,31 @@ export const errorCode = {
   config: 7,
   tryAgain: 11,
   notAvailable: 50,
-  /** STATUS: not available, and containers that run may have limited connectivity. */
+  /** STATUS: the plugin is not available, and running containers may have limited connectivity. */
   limited: 51,
-  /** A mistake of the plugin itself. */
+  /** A bug in the plugin. */
   internal: 100,
-  /** The run directory could have been written by somebody else. */
+  /** Another user could have written to the run directory. */
   unsafeRunDirectory: 101,
   /** The run directory was written by another version. */
   otherLayout: 102,
   /** @deprecated Use `otherLayout`. */
   newerLayout: 102,
-  /** A requested address cannot be given. */
+  /** A requested address cannot be allocated. */
   requestRefused: 103,
-  /** CHECK: what is held is not what the result says. */
+  /** CHECK: the allocated addresses differ from the previous result. */
   mismatch: 104,
-  /** ADD for an attachment that has its addresses already. */
+  /** ADD for an attachment that already has addresses. */
   held: 105,
 } as const;
 
 // A program that lists the codes sees each once.
 Object.defineProperty(errorCode, 'newerLayout', { enumerable: false });
 
-/** An error as CNI has it: a runtime shows it, and its code is in docs/reference/cni.md. */
+/** A CNI error, which the runtime displays. docs/reference/cni.md lists the codes. */
 export interface CniError {
   readonly code: number;
-  /** What is wrong, short. */
+  /** A short description of the problem. */
   readonly msg: string;
   /** What it means and what to do. */
   readonly details: string;

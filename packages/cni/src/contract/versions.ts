@@ -1,4 +1,4 @@
-/** Which versions of the CNI specification are spoken, and what each of them has. */
+/** The supported versions of the CNI specification. */
 export const supportedVersions = ['0.3.0', '0.3.1', '0.4.0', '1.0.0', '1.1.0'] as const;
 
 export type CniVersion = (typeof supportedVersions)[number];

@@ -2,5 +2,5 @@
 import * as fs from 'node:fs';
 import { type Files, filesOver } from '@hedgerow/core/claims';
 
-/** The files of the run directory on Node. Never throws. */
+/** The file operations of the run directory, implemented on Node. They never throw. */
 export const nodeFiles: Files = filesOver(fs, process.pid, Date.now);

@@ -22,7 +22,7 @@ function readInput(maxBytes: number): string | undefined {
   return total > maxBytes ? undefined : Buffer.concat(chunks).toString('utf8');
 }
 
-/** The world as Node has it: files, environment, standard input and output, clocks. */
+/** The `Port` for Node: files, environment, standard input and output, and clocks. */
 export const nodePort: Port = {
   files: nodeFiles,
   env: (name) => process.env[name],

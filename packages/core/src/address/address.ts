@@ -7,14 +7,14 @@ import { readIpv4, writeIpv4 } from './ipv4.ts';
 import { readIpv6, writeIpv6 } from './ipv6.ts';
 import type { Address, AddressText, Family } from './types.ts';
 
-/** Bits of an address: 32 or 128. */
+/** The number of bits in an address: 32 or 128. */
 export function bitsOf(family: Family): 32 | 128 {
   return family === 4 ? 32 : 128;
 }
 
 /**
- * Reads one address: a strict dotted quad (no leading zeros), or any RFC 4291 form of IPv6 without zone id.
- * Refuses everything else with code `bad-address`.
+ * Parses a strict dotted quad (no leading zeros), or any RFC 4291 form of IPv6 without a zone id. Refuses anything else with code
+ * `bad-address`.
  */
 export function parseAddress(text: string): Result<Address, Refusal<'bad-address'>> {
   if (typeof text !== 'string') return refuse('bad-address', wrongKind('address', 'a text', text));

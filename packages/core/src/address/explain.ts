@@ -4,7 +4,7 @@ import { readIpv4 } from './ipv4.ts';
 
 const SHOWN = 60;
 
-/** The text as it may stand in a message: quoted, control characters escaped, cut when long. Anything else by what it is. */
+/** Quotes a string for an error message, escapes control characters and truncates long input. Other values are described by their type. */
 export function quote(text: unknown): string {
   if (Array.isArray(text)) return 'a list';
   if (typeof text === 'object' && text !== null) return 'an object';

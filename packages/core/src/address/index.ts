@@ -1,5 +1,6 @@
 /**
- * Addresses and prefixes of both families: parse, print, compare, split, merge.
+ * IPv4 and IPv6 addresses and prefixes: parse, format, compare, split and merge.
+ *
  * @module
  */
 export { bitsOf, compareAddress, formatAddress, parseAddress } from './address.ts';

@@ -35,12 +35,12 @@ export function halves(prefix: Prefix): readonly [Prefix, Prefix] | undefined {
   return [lower, { family, value: value + sizeOf(lower), length }];
 }
 
-/** The prefix one bit shorter around this one, or undefined for the whole space. */
+/** The enclosing prefix that is one bit shorter, or undefined for a /0. */
 export function supernet(prefix: Prefix): Prefix | undefined {
   return prefix.length === 0 ? undefined : enclosingPrefix(prefix, prefix.length - 1);
 }
 
-/** The prefix of the same length right after this one, or undefined at the end of the space. */
+/** The next prefix of the same length, or undefined at the end of the address space. */
 export function nextPrefix(prefix: Prefix): Prefix | undefined {
   const { family, length } = prefix;
   const value = prefix.value + sizeOf(prefix);
@@ -48,8 +48,8 @@ export function nextPrefix(prefix: Prefix): Prefix | undefined {
 }
 
 /**
- * All prefixes of that length inside `prefix`, in address order, one at a time: there may be 2^128.
- * None when `length` is shorter than the prefix's own or longer than an address.
+ * Lazily yields all prefixes of this length inside `prefix`, in address order; there may be 2^128. Yields nothing if `length` is
+ * shorter than the prefix's own or longer than an address.
  */
 export function* splitInto(prefix: Prefix, length: number): IterableIterator<Prefix> {
   const { family } = prefix;

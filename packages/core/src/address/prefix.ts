@@ -10,8 +10,8 @@ import type { Address, Cidr, Prefix } from './types.ts';
 export type PrefixRefusal = Refusal<'bad-prefix' | 'host-bits'>;
 
 /**
- * Reads `ADDRESS/LENGTH` with the spellings of `parseAddress`. Host bits must be clear: `10.0.0.5/24` is
- * refused with code `host-bits`, and the message names the prefix that was probably meant.
+ * Parses `ADDRESS/LENGTH`, with the address forms of `parseAddress`. Host bits must be zero: `10.0.0.5/24` is refused with code
+ * `host-bits`, and the message suggests the intended prefix.
  */
 export function parsePrefix(text: string): Result<Prefix, PrefixRefusal> {
   if (typeof text !== 'string') return refuse('bad-prefix', wrongKind('prefix', 'a text', text));
@@ -46,8 +46,8 @@ function readLength(text: string, from: number): number | undefined {
 }
 
 /**
- * Like `parsePrefix`, but only the one canonical text (lower case, RFC 5952) passes: what records and
- * messages must contain, so that equal prefixes are equal bytes.
+ * Like `parsePrefix`, but accepts only the canonical form (lower case, RFC 5952). Records and messages must use that form, so that
+ * equal prefixes have equal bytes.
  */
 export function parseCidr(text: Cidr): Result<Prefix, PrefixRefusal> {
   const parsed = parsePrefix(text);
@@ -62,7 +62,7 @@ const maxRead = 8192;
 /** Estates and records are texts that are read again and again. */
 const read = new Map<Cidr, Prefix>();
 
-/** The prefix of a text that was checked before. Throws on anything that is not canonical. */
+/** Parses a prefix that has already been validated. Throws if it is not in canonical form. */
 export function prefixOf(cidr: Cidr): Prefix {
   const known = read.get(cidr);
   if (known !== undefined) return known;
@@ -105,17 +105,17 @@ export function sizeNumber(prefix: Prefix): number {
   return hostBits < 53 ? 2 ** hostBits : Number.MAX_SAFE_INTEGER;
 }
 
-/** The address with all bits past the length clear: the prefix itself as an address. */
+/** The first address of the prefix: all host bits are zero. */
 export function firstAddress(prefix: Prefix): Address {
   return { family: prefix.family, value: prefix.value };
 }
 
-/** The address with all bits past the length set. */
+/** The last address of the prefix: all host bits are one. */
 export function lastAddress(prefix: Prefix): Address {
   return { family: prefix.family, value: prefix.value + sizeOf(prefix) - 1n };
 }
 
-/** The address `offset` places after the first, or undefined outside the prefix. */
+/** The address at this offset from the start of the prefix, or undefined if that is outside the prefix. */
 export function addressAt(prefix: Prefix, offset: number | bigint): Address | undefined {
   if (typeof offset === 'number' && !Number.isSafeInteger(offset)) return undefined;
   const places = BigInt(offset);
@@ -123,7 +123,7 @@ export function addressAt(prefix: Prefix, offset: number | bigint): Address | un
   return { family: prefix.family, value: prefix.value + places };
 }
 
-/** How many places after the first an address stands, or undefined outside the prefix. */
+/** The offset of an address from the start of the prefix, or undefined if it is outside the prefix. */
 export function offsetOf(prefix: Prefix, address: Address): bigint | undefined {
   if (prefix.family !== address.family) return undefined;
   const places = address.value - prefix.value;

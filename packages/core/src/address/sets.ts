@@ -5,7 +5,7 @@ import { covers, halves, overlaps, supernet } from './nesting.ts';
 import { comparePrefix, sizeNumber } from './prefix.ts';
 import type { Prefix } from './types.ts';
 
-/** The addresses of `prefix` that are in none of `inner`, which may overlap and reach outside. */
+/** The parts of `prefix` that no prefix of `inner` covers. The prefixes of `inner` may overlap and extend beyond `prefix`. */
 export function subtract(prefix: Prefix, inner: readonly Prefix[]): Prefix[] {
   const left: Prefix[] = [];
   collectRest(prefix, inner, left);
@@ -23,7 +23,7 @@ function collectRest(prefix: Prefix, inner: readonly Prefix[], left: Prefix[]): 
   for (const half of halves(prefix) ?? []) collectRest(half, touching, left);
 }
 
-/** The addresses of all of them: those inside others dropped, siblings joined. Both families may be mixed. */
+/** The union of the prefixes: nested prefixes are dropped and siblings are merged. IPv4 and IPv6 may be mixed. */
 export function mergePrefixes(prefixes: readonly Prefix[]): Prefix[] {
   const merged: Prefix[] = [];
   for (const prefix of [...prefixes].sort(comparePrefix)) {
@@ -46,7 +46,7 @@ function pushJoined(merged: Prefix[], prefix: Prefix): void {
   merged.push(joined);
 }
 
-/** The prefixes, from the first on, that have no more addresses than that together. */
+/** Selects prefixes in list order, skipping each that would bring the total above `most` addresses. */
 export function noMoreThan(prefixes: readonly Prefix[], most: number): readonly Prefix[] {
   let left = most;
   return prefixes.filter((prefix) => {

@@ -4,7 +4,7 @@ import { overlaps } from './nesting.ts';
 import { prefixOf } from './prefix.ts';
 import type { Cidr, Prefix } from './types.ts';
 
-/** A range with a meaning of its own. */
+/** A special-purpose address range. */
 export interface SpecialRange {
   readonly range: Cidr;
   readonly meaning:
@@ -30,7 +30,7 @@ const specialRanges: readonly SpecialRange[] = [
   { range: 'ff00::/8', meaning: 'multicast' },
 ];
 
-/** The first special range that shares an address with the prefix, or undefined when all are usable. */
+/** The first special-purpose range that overlaps the prefix, or undefined if all its addresses are usable. */
 export function specialRange(prefix: Prefix): SpecialRange | undefined {
   return specialRanges.find(({ range }) => overlaps(prefixOf(range), prefix));
 }

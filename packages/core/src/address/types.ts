@@ -17,5 +17,5 @@ export interface Prefix {
 /** Canonical text of an address: dotted quad, or RFC 5952. */
 export type AddressText = string;
 
-/** Canonical text of a prefix, `10.0.0.0/24` or `fd00::/64`, as it stands in records and messages. */
+/** A prefix in the canonical form that records and messages use: `10.0.0.0/24` or `fd00::/64`. */
 export type Cidr = string;

@@ -1,5 +1,5 @@
 /**
- * Which address comes next in a block, which are reserved, and how an answer looks.
+ * Address selection: the next address in a block, reserved addresses, and the shape of a result.
  * @module
  */
 export {

@@ -1,5 +1,5 @@
 /**
- * The run directory: how addresses are taken and freed with `rename`, `symlink` and `rmdir`.
+ * The run directory: allocation and release with `rename`, `symlink` and `rmdir`.
  * @module
  */
 export { defaultRestMs } from '../book/index.ts';

@@ -1,5 +1,5 @@
 /**
- * The reducer: `step` takes what happened to a node and returns what it has to do.
+ * The reducer: `step` takes an input of a node and returns its effects.
  * @module
  */
 export type {

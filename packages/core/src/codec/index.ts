@@ -1,5 +1,5 @@
 /**
- * Messages between agents, and what agents store, as bytes: bounded and checked.
+ * The bounded, validated encoding of messages and stored data.
  * @module
  */
 export {

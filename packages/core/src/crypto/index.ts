@@ -1,5 +1,5 @@
 /**
- * Hashes, and what a signer is. Real keys live in the agent.
+ * Hashes and the signer interface. Real keys are in the agent.
  * @module
  */
 export {

@@ -1,5 +1,5 @@
 /**
- * Who belongs, and what counts of what is said of the cluster: its birth, admissions, authorities, pools, rulings.
+ * The genesis, and the current members, authorities, pools and dispute resolutions.
  * @module
  */
 

@@ -1,5 +1,5 @@
 /**
- * Who has which addresses: the view that follows from all records.
+ * The ownership view that follows from all records.
  * @module
  */
 

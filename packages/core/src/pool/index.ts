@@ -1,5 +1,5 @@
 /**
- * What a pool is: its prefix and its properties, what of them fits together, and how people write them.
+ * Pools: their properties, validation and syntax.
  * @module
  */
 export { durationText, parseDuration } from './duration.ts';

@@ -1,5 +1,5 @@
 /**
- * The linearizable register that holds one estate, kept by guardians.
+ * The linearizable register in which guardians store one estate.
  * @module
  */
 

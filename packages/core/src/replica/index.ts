@@ -1,5 +1,5 @@
 /**
- * The set of records that only grows, as a CRDT, and the gate in front of it.
+ * The grow-only replicated set as a CRDT, and update validation.
  * @module
  */
 

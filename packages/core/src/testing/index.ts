@@ -1,5 +1,6 @@
 /**
- * The simulator: many nodes in virtual time, with faults, promises, replay and shrinking.
+ * The simulator: many nodes in virtual time, with faults, invariant checkers, replay and shrinking.
+ *
  * @module
  */
 export {

@@ -9,8 +9,8 @@ import { prepare } from './prepare.ts';
 import type { Allocator, AllocatorOptions } from './types.ts';
 
 /**
- * Opens nothing and holds nothing: each call looks at the run directory anew, so it need not be there yet. Codes: `bad-option`,
- * `bad-name`, `relative-path`.
+ * Creates an allocator. It holds no resources and reads the run directory on each call, so the directory need not exist yet. Codes:
+ * `bad-option`, `bad-name`, `relative-path`.
  */
 export function openAllocator(
   options: AllocatorOptions,

@@ -1,6 +1,7 @@
 /**
- * Addresses without an agent in the process: claims in the run directory of the machine's agent, as the CNI plugin makes them.
- * The agent may be busy, upgrading or down meanwhile. Loads nothing but Node's own modules and the rules of claims.
+ * Allocates addresses without an embedded agent. Like the CNI plugin, it uses the run directory of the machine's agent, so it works
+ * while that agent is busy, upgrading or down. It loads only Node's built-in modules and the run directory code.
+ *
  * @module
  */
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';

@@ -3,88 +3,89 @@ import type { Refusal, Result } from '@hedgerow/core';
 import type { RequestRefusal } from '@hedgerow/core/book';
 import type { AttachRefusal, HostRefusal } from '@hedgerow/core/claims';
 
-/** Who holds an address: any text without `/`, `:` or spaces, or an interface of a container. */
+/** The holder of an address: any string without `/`, `:` or spaces, or an interface of a container. */
 export type AttachmentId =
   | string
   | {
       /** Id of the container. */
       readonly container: string;
-      /** Name of its interface; where only a text is given: `lib0`. */
+      /** The interface name. For an attachment given as a string, it is `lib0`. */
       readonly interface: string;
     };
 
-/** What is wanted of some pools. */
+/** The options of an allocation. */
 export interface AddressWish {
-  /** These addresses and no others, with or without a prefix length: at most one of each pool. */
+  /** Allocate exactly these addresses, at most one per pool. A prefix length is optional. */
   readonly requested?: readonly string[];
-  /** Addresses and prefixes that must not be given. */
+  /** Addresses and prefixes that must not be allocated. */
   readonly exclude?: readonly string[];
-  /** How long to wait for a new block where no address is free. Default 5 s. */
+  /** How long to wait for a new block if no address is free. Default: 5 s. */
   readonly waitMs?: number;
-  /** Ends the waiting: the refusal is `aborted`. */
+  /** Cancels the wait with code `aborted`. */
   readonly signal?: AbortSignal;
 }
 
-/** What `Allocator.allocate` takes. */
+/** The argument of `Allocator.allocate`. */
 export interface Wish extends AddressWish {
-  /** Who gets the addresses. Asked again for the same it answers the same. */
+  /** The holder of the addresses. Repeating the call for an attachment returns the same addresses. */
   readonly attachment: AttachmentId;
-  /** One address of each, all or none. */
+  /** The pools to allocate from: one address from each, all or none. */
   readonly pools: readonly string[];
-  /** Under this name it gets the addresses again that it had last, where pools keep such (`sticky=10m`) and they are free. */
+  /** In pools with a sticky time (`sticky=10m`), allocates the addresses that this name last had, if they are free. */
   readonly stickyName?: string;
   /** The name that `hedgerow addr ls` shows for the holder: `namespace/pod`. */
   readonly pod?: string;
   /**
-   * Path of the network namespace that the addresses are set in. Once it is gone for sure the agent frees them, whether or not
-   * somebody releases them.
+   * The path of the network namespace that will use the addresses. The agent releases them once it has confirmed that the namespace
+   * is gone.
    */
   readonly netns?: string;
 }
 
-/** An address that was given. */
+/** An allocated address. */
 export interface Allocation {
   /** Canonical text. */
   readonly address: string;
   /** With the prefix length that containers see. */
   readonly cidr: string;
-  /** Undefined where the pool has none. */
+  /** Undefined if the pool has no gateway. */
   readonly gateway: string | undefined;
   readonly pool: string;
 }
 
-/** An address with who holds it. */
+/** An allocated address and its holder. */
 export interface Held extends Allocation {
   readonly attachment: Exclude<AttachmentId, string>;
-  /** When its holder got or gave back something last: wall clock, milliseconds since the epoch. */
+  /** When the holder last allocated or released an address, in milliseconds since the epoch. */
   readonly changedMs: number;
 }
 
-/** Who has an address, under whatever name of a network. */
+/** The holder of an address, in any network. */
 export interface Holder {
   readonly network: string;
   readonly attachment: Exclude<AttachmentId, string>;
 }
 
-/** A pool that addresses may be given of. */
+/** A pool that addresses can be allocated from. */
 export interface OpenPoolInfo {
   readonly name: string;
   /** Canonical text. */
   readonly prefix: string;
   /** Whether containers see the whole pool as their subnet, or a block of it. */
   readonly subnet: 'pool' | 'block';
-  /** Where one gateway serves the whole pool. */
+  /** The gateway, if a single one serves the whole pool. */
   readonly gateway: string | undefined;
 }
 
 /**
- * Why nothing was given. After each of them the attachment holds what it held before.
+ * Why an allocation failed. The attachment keeps what it held before.
  *
- * - What is wanted is wrong: `bad-option`, `bad-name`, `bad-request`, `bad-exclude`, `unknown-pool`, `outside` of the pools,
+ * - The request is invalid: `bad-option`, `bad-name`, `bad-request`, `bad-exclude`, `unknown-pool`, `outside` (of the pools),
  *   `reserved`, `excluded`, `two-in-one-pool`.
- * - It cannot be had: `no-space`, `taken` by another, `not-here` on this node, `held`: the attachment has others.
- * - Later, perhaps: `not-started`, `silent`, `cancelled` by a release, `aborted` by the signal, `stopped`.
- * - Somebody must look at the machine: `io`, `tidied`, `unsafe-run-directory`, `other-layout`.
+ * - The address is unavailable: `no-space`, `taken` (by another attachment), `not-here` (not on this node), `held` (the attachment
+ *   has other addresses).
+ * - A retry may succeed: `not-started`, `silent`, `cancelled` (by a release), `aborted` (by the signal), `stopped`.
+ * - An operator must check the machine: `io`, `tidied`, `unsafe-run-directory`, `other-layout`.
  */
 export type AllocationRefusal = Refusal<
   | AttachRefusal['code']
@@ -97,11 +98,11 @@ export type AllocationRefusal = Refusal<
   | 'stopped'
 >;
 
-/** What `openAllocator` takes. */
+/** Options of `openAllocator`. */
 export interface AllocatorOptions {
   /**
-   * Under this name all that is allocated here stands; nothing of another is listed or freed. Take one that no CNI network
-   * of the machine has: a runtime that tidies up after that network would free these addresses too.
+   * The network name for all allocations. The allocator lists and releases only addresses of this network. Do not use the name of a
+   * CNI network on the machine: the runtime's garbage collection would release these addresses.
    */
   readonly network: string;
   /** The run directory of the machine's agent. Default `/run/hedgerow`. */
@@ -113,35 +114,35 @@ export interface AllocatorOptions {
   readonly isAdopting?: boolean;
 }
 
-/** Gives and frees addresses under one name. Several processes may have one each. */
+/** Allocates and releases addresses of one network. Several processes may each have their own. */
 export interface Allocator {
-  /** The run directory that it works on. */
+  /** The run directory that it uses. */
   readonly runDir: string;
-  /** One address of each pool. Waits for a block if none is free. */
+  /** Allocates one address from each pool. Waits for a new block if no address is free. */
   allocate(wish: Wish): Promise<Result<readonly Allocation[], AllocationRefusal>>;
   /**
-   * Frees what an attachment holds, or one address; of both, the address if that attachment holds it. Answers what it freed:
-   * nothing where nothing was held, which is no refusal.
+   * Releases an attachment's addresses, or one address. Given both, releases the address only if that attachment holds it. Returns
+   * the released addresses; an empty list is not an error.
    */
   release(
     held:
       | { readonly attachment: AttachmentId; readonly address?: string }
       | { readonly address: string },
   ): Result<readonly Held[], AllocationRefusal>;
-  /** All that is held under this name, on this machine. */
+  /** All addresses of this network on this machine. */
   list(): Result<readonly Held[], AllocationRefusal>;
-  /** Who has an address on this machine, the CNI plugin's containers included; undefined where nobody has. */
+  /** The holder of an address on this machine, including containers of the CNI plugin. Undefined if there is none. */
   holder(address: string): Result<Holder | undefined, AllocationRefusal>;
   /**
-   * Which pool would give this address if it were requested now. Codes: as `allocate` would refuse it. Claims nothing, so another
-   * may be faster. `from`: the node that has its block, and must give that first.
+   * Reports which pool would supply this address if it were requested now, or refuses with the code that `allocate` would. It claims
+   * nothing, so another caller may get the address first. `from` is the node that must first grant its block.
    */
   probe(
     address: string,
   ): Result<{ readonly pool: string; readonly from?: string }, AllocationRefusal>;
   /**
-   * Has the blocks of these addresses opened on this machine, other nodes' too where these do not use them. Claims nothing. Ends
-   * once all are open, or two seconds after the last one that came; `probe` tells which did.
+   * Asks the agent to open the blocks of these addresses on this machine, including unused blocks of other nodes. Claims nothing.
+   * Resolves when all are open, or 2 s after the last one opened; `probe` reports which did.
    */
   prepare(addresses: readonly string[]): Promise<void>;
   /** All pools of the cluster. */

@@ -2,7 +2,7 @@
 import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 
-/** One address that is held on this node: `hedgerow addr ls --json` prints a list of them. */
+/** An address allocated on this node. `hedgerow addr ls --json` prints a list of these. */
 export interface AddressReport {
   readonly address: string;
   readonly pool: string;
@@ -11,26 +11,27 @@ export interface AddressReport {
   readonly network: string;
   readonly container: string;
   readonly interface: string;
-  /** What people call the container, where its runtime told: `namespace/pod`. */
+  /** The container's `namespace/pod`, if the runtime supplied it. */
   readonly pod?: string;
 }
 
-/** One claim whose network namespace is not there for sure: a line of `hedgerow addr gc`. */
+/** A claim whose network namespace is gone or cannot be confirmed: one line of `hedgerow addr gc`. */
 export interface LeakReport {
-  /** What it holds; missing where an ADD did not get to its end. */
+  /** The claimed address. Absent if the ADD did not complete. */
   readonly address?: string;
   readonly pool?: string;
   readonly network: string;
   readonly container: string;
   readonly interface: string;
-  /** What people call the container, where its runtime told: `namespace/pod`. */
+  /** The container's `namespace/pod`, if the runtime supplied it. */
   readonly pod?: string;
-  /** The namespace for which it was added; '' when the runtime named none. */
+  /** The network namespace of the ADD, or '' if the runtime named none. */
   readonly netns: string;
   /**
-   * - `freed`: its namespace is gone. - `due`: the same, but this was a dry run.
-   * - `waiting`: its namespace is gone, and a second look must confirm it.
-   * - `kept`: nobody can tell, or something still uses it.
+   * - `freed`: the namespace is gone, and the claim was released.
+   * - `due`: the namespace is gone, but this was a dry run.
+   * - `waiting`: the namespace is gone, and a second check must confirm that.
+   * - `kept`: the namespace's state is unknown, or something still uses it.
    */
   readonly state: 'freed' | 'due' | 'waiting' | 'kept';
   readonly reason: string;
@@ -38,17 +39,17 @@ export interface LeakReport {
 
 /** How many addresses of a pool one pod holds on this node. */
 export interface PodUse {
-  /** As its runtime told it: `namespace/pod`. */
+  /** `namespace/pod`, as the runtime supplied it. */
   readonly pod: string;
   readonly pool: string;
   readonly addresses: number;
 }
 
-/** `hedgerow addr gc`. */
+/** The result of `hedgerow addr gc`. */
 export interface GcReport {
   readonly dryRun: boolean;
   readonly leaks: readonly LeakReport[];
-  /** What killed plugins left and was swept: addresses without a record, empty directories. 0 in a dry run. */
+  /** Removed leftovers of killed plugins: addresses without a record, and empty directories. 0 in a dry run. */
   readonly swept: { readonly entries: number; readonly leftovers: number };
 }
 
@@ -58,24 +59,24 @@ export interface AddressDetail {
   /** The pool that contains it; missing when none does. */
   readonly pool?: string;
   readonly block?: Cidr;
-  /** Where its block is on this node: `open`, `draining`, or `absent`. */
+  /** The state of its block on this node. */
   readonly blockState?: 'open' | 'draining' | 'absent';
-  /** Why no container may have it, if so: it is the gateway and the like. */
+  /** Why the address is reserved, if it is: for example, as the gateway. */
   readonly reserved?: string;
-  /** Who holds it here. */
+  /** The attachment that holds it on this node. */
   readonly holder?: AddressHolder;
-  /** It was freed a moment ago, and rests this long. Milliseconds. */
+  /** The remaining cooldown of a released address, in milliseconds. */
   readonly restLeftMs?: number;
-  /** Others get it last for so long: it is kept for the name that had it. Milliseconds. */
+  /** How long it remains kept for its previous sticky name, in milliseconds. Until then, others get it only as a last resort. */
   readonly keptLeftMs?: number;
-  /** Who owns it as far as this node knows. */
+  /** The owner, according to this node's ownership view. */
   readonly owner?: {
     readonly member: MemberId;
     readonly name: string;
     readonly prefix: Cidr;
     readonly version: number;
     readonly disputed: boolean;
-    /** True for the node that answers. */
+    /** True if the owner is this node. */
     readonly isSelf: boolean;
   };
 }
@@ -86,17 +87,17 @@ export interface AddressHolder {
   readonly container: string;
   readonly interface: string;
   readonly claim: string;
-  /** What people call the container, where its runtime told: `namespace/pod`. */
+  /** The container's `namespace/pod`, if the runtime supplied it. */
   readonly pod?: string;
-  /** When it was claimed, ISO 8601 by the wall clock of that time. */
+  /** When it was allocated: ISO 8601, by the wall clock at that time. */
   readonly since?: string;
   /** Path of its network namespace; missing when its record is gone or names none. */
   readonly netns?: string;
-  /** `present` and `gone` are about the path, as this process sees it. */
+  /** `present` and `gone` describe the path as this process sees it. */
   readonly netnsState: 'present' | 'gone' | 'unknown';
 }
 
-/** `hedgerow addr release`: what was freed. */
+/** What `hedgerow addr release` released. */
 export interface ReleaseReport {
   readonly address: string;
   readonly pool: string;

@@ -10,52 +10,52 @@ import type {
   RulingBody,
 } from '@hedgerow/core/entries';
 
-/** A join token that was made or used at this node. */
+/** A join token that was created or used on this node. */
 export interface TokenReport {
   readonly id: MemberId;
   readonly role: Role;
   /** ISO 8601, UTC. */
   readonly expiresAt: string;
-  /** `used`: as many joined by it as may. `void`: who signed it may let in nobody any more, or whom it is for was taken out. */
+  /** `used`: it has reached its limit of uses. `void`: its signer may no longer admit members, or the member that it is for was revoked. */
   readonly state: 'open' | 'expired' | 'used' | 'revoked' | 'void';
-  /** So many members may join by it; absent: 1,024. */
+  /** How many members may join with it. Absent means 1,024. */
   readonly uses?: number;
-  /** The only member that it is for. */
+  /** The only member that may use it. */
   readonly member?: MemberId;
-  /** Who joined by it at this node. */
+  /** The members that joined with it through this node. */
   readonly joined: readonly { readonly member: MemberId; readonly name: string }[];
-  /** Members that let somebody in by it. */
+  /** The sponsors that admitted a member with it. */
   readonly acceptedBy: readonly MemberId[];
 }
 
 /** A member of the cluster. */
 export interface MemberReport {
   readonly member: MemberId;
-  /** As it announced it; '' before its first start. */
+  /** The announced name, or '' before the member's first start. */
   readonly name: string;
   readonly role: Role;
-  /** This node hears it, or is it. */
+  /** True for a reachable member, and for this node. */
   readonly connected: boolean;
   /** It left, or was forgotten. */
   readonly isGone: boolean;
-  /** Who admitted it; absent for a founder. */
+  /** The sponsor or authority that admitted it. Absent for a founder. */
   readonly by?: MemberId;
   readonly byName?: string;
-  /** Who keeps its register as far as this node knows, and how many of them it takes to write there. */
+  /** The guardians of its register as far as this node knows, and their quorum. */
   readonly guardians?: { readonly members: readonly MemberId[]; readonly quorum: number };
 }
 
-/** What an authority signs to take a member out. */
+/** What an authority signs to revoke a member. */
 export interface RevocationPlan {
   readonly member: MemberId;
   readonly name: string;
-  /** Members that are there by its word alone: the authority signs for them, and they stay. */
+  /** Members whose only admission came from the revoked member. The authority signs new admissions, so that they remain members. */
   readonly admitted: readonly { readonly member: MemberId; readonly name: string }[];
   readonly admissions: readonly AdmissionBody[];
   readonly revocation: RevocationBody;
 }
 
-/** Who says who is a member. */
+/** The authorities, which control membership. */
 export interface AuthoritiesReport {
   /** Counts the changes, from 1. */
   readonly sequence: number;
@@ -66,24 +66,24 @@ export interface AuthoritiesReport {
   }[];
 }
 
-/** What an authority signs to vote for the next ones. */
+/** What an authority signs to vote for a new set of authorities. */
 export interface AuthoritiesPlan {
   readonly vote: AuthoritiesBody;
-  /** Who voted for them before, of those who may. */
+  /** The eligible authorities that have already voted for this set. */
   readonly voted: readonly MemberId[];
-  /** So many votes it takes. */
+  /** The number of votes required. */
   readonly needed: number;
-  /** What only those said that end by this: one that stays signs it too. */
+  /** Admissions that only outgoing authorities signed. A remaining authority must sign them too. */
   readonly admissions: readonly AdmissionBody[];
   readonly revocations: readonly RevocationBody[];
   readonly properties: readonly PropertiesBody[];
   readonly rulings: readonly RulingBody[];
 }
 
-/** What a change of the pre-shared key has come to. */
+/** The state of a rotation of the pre-shared key. */
 export interface KeyChangeReport {
-  /** So many keys are accepted: two while they change. */
+  /** The number of accepted keys: two during a rotation. */
   readonly keys: number;
-  /** Members that did not say yet that they have them. */
+  /** Members that have not yet confirmed these keys. */
   readonly lacking: readonly { readonly member: MemberId; readonly name: string }[];
 }

@@ -2,21 +2,21 @@
 import type { Cidr } from '@hedgerow/core/address';
 import type { AddressReport } from './addressTypes.ts';
 
-/** `GET /v1/block`: what this node has in a block; nothing where the block is another's. */
+/** `GET /v1/block`: the state of a block's addresses on this node. Empty for a block of another node. */
 export interface BlockReport {
   readonly pool: string;
   readonly block: Cidr;
-  /** In order; those that a container can have now are not listed. */
+  /** In address order. Free addresses are not listed. */
   readonly addresses: readonly BlockAddress[];
 }
 
-/** An address that no container can have now. */
+/** An address that cannot be allocated now. */
 export interface BlockAddress {
   readonly address: string;
-  /** `resting`: it was freed a moment ago. `reserved`: the gateway and the like, and what the pool excludes. */
+  /** `resting`: in cooldown. `reserved`: the gateway or a similar address, or one that the pool excludes. */
   readonly state: 'used' | 'resting' | 'reserved';
-  /** Why it is reserved, in words. */
+  /** A human-readable reason why it is reserved. */
   readonly reason?: string;
-  /** Who has it. */
+  /** The attachment that holds it. */
   readonly holder?: Omit<AddressReport, 'address' | 'pool' | 'block'>;
 }

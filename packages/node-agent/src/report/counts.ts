@@ -1,9 +1,9 @@
-/** What a node has done and said since its agent started. */
+/** A node's activity counters since its agent started. */
 export interface Counts {
-  /** To this node's register. */
+  /** Writes to this node's register. */
   readonly registerWrites: number;
-  /** Messages between members, gossip too. */
+  /** Messages between members, including gossip. */
   readonly messages: { readonly sent: number; readonly received: number };
-  /** Their length, without what the transport adds. */
+  /** The size of those messages, without transport overhead. */
   readonly bytes: { readonly sent: number; readonly received: number };
 }

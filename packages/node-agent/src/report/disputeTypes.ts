@@ -3,24 +3,24 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { RulingBody } from '@hedgerow/core/entries';
 
-/** A member, for people. */
+/** A member with its display name. */
 export interface NamedMember {
   readonly member: MemberId;
-  /** '' where it never announced one. */
+  /** '' if the member never announced a name. */
   readonly name: string;
 }
 
-/** Addresses that a member gave away more than once. */
+/** Addresses that a member granted more than once. */
 export interface DisputeReport {
   readonly pool: string;
   readonly prefix: Cidr;
-  /** Who signed both. */
+  /** The donor that signed both grants. */
   readonly signer: NamedMember;
-  /** Members that took them, as they say themselves. */
+  /** Recipients that report having accepted the addresses. */
   readonly taken: readonly NamedMember[];
-  /** Others to whom they were given, on paper. */
+  /** Other recipients that the grants name. */
   readonly alsoGiven: readonly NamedMember[];
-  /** Since when this agent knows, ISO 8601, UTC; absent where that is longer ago than its journal. */
+  /** When this agent learned of the dispute: ISO 8601, UTC. Absent if that predates its event log. */
   readonly since?: string;
 }
 
@@ -29,15 +29,15 @@ export interface DisputesReport {
   /** The first 1,000. */
   readonly disputes: readonly DisputeReport[];
   readonly total: number;
-  /** Members that have not let go yet of what an authority ruled to be others'. */
+  /** Members that have not yet yielded the addresses that a dispute resolution assigned to others. */
   readonly waitsFor: readonly NamedMember[];
 }
 
-/** What an authority signs to end all disputes. */
+/** What an authority signs to resolve all disputes. */
 export interface RulingPlan {
   readonly rulings: readonly RulingBody[];
-  /** So many disputes end. */
+  /** The number of disputes that it resolves. */
   readonly disputes: number;
-  /** Members that sign first that they have nothing there, as soon as that is so. */
+  /** Members that must first sign that they hold nothing in the disputed space. They sign as soon as that is true. */
   readonly waitsFor: readonly NamedMember[];
 }

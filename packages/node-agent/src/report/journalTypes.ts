@@ -2,7 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { RecordId } from '@hedgerow/core/entries';
 
-/** What an entry is about: a stable word for programs. */
+/** The stable code of an event, for programs. */
 export type EntryCode =
   /** This node is ready, cut off, in quarantine... */
   | 'state'
@@ -19,7 +19,7 @@ export type EntryCode =
   | 'waiting'
   | 'alarm';
 
-/** One thing that happened. */
+/** One entry of the event log. */
 export interface JournalEntry {
   /** Counts from 1 since the agent started. */
   readonly number: number;
@@ -28,15 +28,15 @@ export interface JournalEntry {
   readonly level: 'info' | 'warn' | 'error';
   readonly code: EntryCode;
   readonly message: string;
-  /** What an earlier entry of this code spoke of is over. */
+  /** The condition that an earlier entry with this code reported has cleared. */
   readonly isOver?: true;
-  /** Whom it is about. */
+  /** The member that the event concerns. */
   readonly member?: MemberId;
   readonly pool?: string;
   readonly prefix?: string;
-  /** Of a dispute: the records that contradict each other. */
+  /** For a dispute: the conflicting records. */
   readonly records?: readonly RecordId[];
-  /** Of an `alarm` or `waiting` entry: its code and cause in the diagnostics catalogue, and the page that says what to do. */
+  /** For an `alarm` or `waiting` entry: its code and cause in the diagnostics catalogue, and its runbook. */
   readonly diagnostic?: string;
   readonly cause?: string;
   readonly runbook?: string;

@@ -56,7 +56,7 @@ export interface MigrationReport {
   readonly range: readonly Cidr[];
   /** What this node does not allocate: the range without its own part, and all held addresses. */
   readonly fenced: readonly Cidr[];
-  /** How many addresses that is; at most 2^53 - 1. */
+  /** The number of fenced addresses, capped at 2^53 - 1. */
   readonly fencedAddresses: number;
   /** This node first. Departed members are listed only while they hold addresses. */
   readonly members: readonly MigratingMember[];

@@ -2,31 +2,34 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { HoldingStatus } from './types.ts';
 
-/** A member as the node that answers knows it. */
+/** A member as this node sees it. */
 export interface NodeReport {
   readonly member: MemberId;
   readonly name: string;
   /** Failure domain, or ''. */
   readonly zone: string;
   /**
-   * - `here`: the node that answers. - `connected`: it is heard. - `silent`: it is not connected to this node.
-   * - `gone`: it left or was forgotten, and still runs or owns something. - `apart`: not connected, and need not be.
+   * - `here`: this node.
+   * - `connected`: reachable.
+   * - `silent`: not connected to this node.
+   * - `gone`: it left or was forgotten, but still runs or owns space.
+   * - `apart`: not connected, because it is not one of this node's direct peers.
    */
   readonly state: 'here' | 'connected' | 'silent' | 'gone' | 'apart';
-  /** Multiaddrs at which it can be dialled, as it says. */
+  /** The multiaddrs that it advertises. */
   readonly dial: readonly string[];
-  /** What it owns of each pool, as this node knows it. At most 2^53 - 1. */
+  /** How many addresses it owns in each pool, according to this node. Capped at 2^53 - 1. */
   readonly owned: readonly { readonly pool: string; readonly addresses: number }[];
-  /** What it says of itself, asked a moment ago; missing where it gave no answer. */
+  /** The status that it just reported. Absent if it did not reply. */
   readonly told?: NodeTold;
 }
 
-/** What a member says of itself. */
+/** The status that a member reports about itself. */
 export interface NodeTold {
   readonly version: string;
-  /** Since its agent started. */
+  /** The uptime of its agent. */
   readonly upMs: number;
-  /** Its clock is so far ahead of this node's; less than 0: behind. Off by half the time that the answer took at most. */
+  /** How far its clock is ahead of this node's; negative if it is behind. The error is at most half the round-trip time. */
   readonly clockAheadMs: number;
   readonly pools: readonly PoolUse[];
 }
@@ -34,17 +37,17 @@ export interface NodeTold {
 /** How a member uses its part of a pool. */
 export interface PoolUse {
   readonly pool: string;
-  /** Addresses that containers have. */
+  /** The number of allocated addresses. */
   readonly used: number;
-  /** Addresses that containers may have at once: free ones in open blocks. */
+  /** The number of free addresses in open blocks, which can be allocated immediately. */
   readonly free: number;
-  /** What it has of the pool. Another member tells of 1024 at most, all pools together, and leaves out reserve first. */
+  /** Its holdings in the pool. Another member reports at most 1,024 across all pools, and omits reserve first. */
   readonly blocks: readonly BlockUse[];
 }
 
-/** One block, or a piece that is in reserve or rests. */
+/** One block, or a prefix in reserve or in hold-down. */
 export interface BlockUse extends Pick<HoldingStatus, 'prefix' | 'use' | 'closed' | 'used'> {
-  /** Addresses that containers may have, now or once it is open. At most 2^53 - 1. */
+  /** The number of addresses that can be allocated, now or once it is open. Capped at 2^53 - 1. */
   readonly usable: number;
 }
 

@@ -3,43 +3,43 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { AdditionBody, PropertiesBody } from '@hedgerow/core/entries';
 import type { AddressReport } from './addressTypes.ts';
 
-/** A pool as it is now, defaults filled in. */
+/** The current properties of a pool, with defaults filled in. */
 export interface PoolReport {
   readonly name: string;
   readonly prefix: Cidr;
   readonly blockLength: number;
   readonly subnet: 'pool' | 'block';
-  /** The router that containers get, or `none`. Absent where each block has its own, or the pool has one address. */
+  /** The containers' gateway, or `none`. Absent if each block has its own, or if the pool has only one address. */
   readonly gateway?: string;
   readonly exclude: readonly Cidr[];
-  /** `none`: agents write no routes into it. */
+  /** `none`: agents install no routes for this pool. */
   readonly routes: 'default' | 'none';
-  /** How long a freed address rests on this node. */
+  /** The cooldown of a released address on this node. */
   readonly restMs: number;
-  /** So long it is kept for the name that had it; 0: not at all. */
+  /** How long a released address is kept for its sticky name. 0 disables this. */
   readonly stickyMs: number;
-  /** So many percent of it one member may own. */
+  /** The percentage of the pool that one member may own. */
   readonly quota: number;
-  /** This node gets a block when fewer of its addresses are free here. */
+  /** This node opens a block when it has fewer free addresses than this. */
   readonly lowFree: number;
-  /** It gives empty blocks back while more remain free without them. */
+  /** This node returns an empty block to its reserve if more free addresses than this remain without it. */
   readonly highFree: number;
-  /** So many blocks it keeps at hand in reserve. */
+  /** The number of spare blocks that this node keeps in reserve. */
   readonly reserveBlocks: number;
-  /** What containers of this node have, though the pool gives it to nobody any more: theirs until they end. */
+  /** Addresses that containers on this node hold although the pool no longer allocates them. The containers keep them until they stop. */
   readonly kept: readonly AddressReport[];
 }
 
-/** What an authority signs to add a pool, and what comes of it. */
+/** What an authority signs to add a pool, and the effect. */
 export interface AdditionPlan {
   readonly addition: AdditionBody;
-  /** An authority has signed it before. */
+  /** An authority has already signed this addition. */
   readonly isAsked: boolean;
-  /** What it waits for before it is there: words that go after "it waits". */
+  /** What the addition is waiting for, as a phrase that follows "it waits". */
   readonly waits: string;
 }
 
-/** What an authority signs to change a pool, and what comes of it. */
+/** What an authority signs to change a pool, and the effect. */
 export interface PoolPlan {
   readonly change: PropertiesBody;
   readonly before: PoolReport;

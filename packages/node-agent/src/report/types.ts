@@ -8,75 +8,81 @@ import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Use } from '@hedgerow/core/estate';
 import type { MigrationReport } from './migrationTypes.ts';
 
-/** `GET /v1/status`; `hedgerow status --json` has `nodes` beside it. */
+/** `GET /v1/status`. `hedgerow status --json` adds `nodes`. */
 export interface Status {
   readonly member: MemberId;
   readonly name: string;
-  /** Name of the cluster, for people; `network` is what tells two of one name apart. */
+  /** The cluster's display name. `network`, the cluster id, distinguishes clusters with the same name. */
   readonly cluster: string;
   readonly network: NetworkId;
   /** Failure domain, or ''. */
   readonly zone: string;
-  /** Of the agent, which may be another than that of the command line. */
+  /** The agent's version, which may differ from that of the command line. */
   readonly version: string;
-  /** Since the agent started. */
+  /** The uptime of the agent. */
   readonly upMs: number;
   /** Multiaddrs on which the agent listens. */
   readonly listen: readonly string[];
   /** Whether the agent writes routes to the containers of other nodes. */
   readonly routes: 'none' | 'host-gw';
-  /** `stopped`: only told by an agent in this process, once it was stopped. */
+  /** `stopped` is reported only by an embedded agent after it has stopped. */
   readonly state: Phase | 'stopped';
   readonly pools: readonly PoolStatus[];
   readonly guardians: GuardianStatus;
   readonly peers: readonly PeerStatus[];
   /** What this node waits for, and why. */
   readonly waiting: readonly (Waiting & StatusAdvice)[];
-  /** What a human should look at. */
+  /** Conditions that need an operator. */
   readonly alarms: readonly StatusAlarm[];
-  /** What may not do what was meant, and goes on: pools that meet networks of this host. Missing when all is well. */
+  /**
+   * Possible misconfigurations that do not stop the node, such as a pool that overlaps a network of this host. Absent if there are
+   * none.
+   */
   readonly warnings?: readonly string[];
   /** Migrations from other allocators that still fence addresses. Missing when there are none. */
   readonly migrations?: readonly MigrationReport[];
 }
 
-/** One pool as this node has it. */
+/** This node's part of one pool. */
 export interface PoolStatus {
   readonly name: string;
   readonly prefix: Cidr;
   readonly blockLength: number;
-  /** None while the node is joining and has not confirmed what it owns. */
+  /** Empty while the node is joining and has not confirmed what it owns. */
   readonly holdings: readonly HoldingStatus[];
-  /** Free addresses in committed blocks, and addresses in reserve; at most 2^53 - 1. */
+  /** Free addresses in open blocks, and addresses in reserve. Capped at 2^53 - 1. */
   readonly free: { readonly committed: number; readonly reserve: number };
 }
 
-/** One holding. `used` is 0 for everything that is not committed. */
+/** One prefix that this node owns. `used` is 0 unless it is an open (`committed`) block. */
 export interface HoldingStatus {
   readonly prefix: Cidr;
   readonly version: number;
   readonly use: Use;
   readonly used: number;
-  /** Addresses, at most 2^53 - 1. */
+  /** The number of addresses, capped at 2^53 - 1. */
   readonly size: number;
-  /** Addresses that containers may have; missing where it is not committed. The others are reserved or excluded. */
+  /** The number of addresses that are neither reserved nor excluded. Absent unless the block is `committed`. */
   readonly usable?: number;
-  /** It gives out no new addresses: they are in doubt, or this node leaves. Missing where it does. */
+  /** True if no new addresses are allocated from it, because they are in doubt or this node is leaving. Otherwise absent. */
   readonly closed?: boolean;
 }
 
-/** Who keeps this node's register. No members means: itself. */
+/** The guardians of this node's register. If `members` is empty, the node stores the register itself. */
 export interface GuardianStatus {
   /** Counts the changes of guardians, from 1. */
   readonly epoch: number;
   readonly members: readonly MemberId[];
   readonly quorum: number;
   readonly reachable: number;
-  /** Each of them; this node itself counts as connected. */
+  /** The connection to each guardian. This node counts as connected to itself. */
   readonly connections: readonly Pick<PeerStatus, 'member' | 'name' | 'connected'>[];
 }
 
-/** Another member. `lastHeardMs`: this long ago, or null when never since the start or, in a large cluster, too long ago to remember. */
+/**
+ * Another member. `lastHeardMs` is the time since the last contact. It is null if there was none since the agent started or, in a
+ * large cluster, if it is no longer recorded.
+ */
 export interface PeerStatus {
   readonly member: MemberId;
   readonly name: string;
@@ -84,9 +90,9 @@ export interface PeerStatus {
   readonly lastHeardMs: number | null;
   /** It left or was forgotten, and its agent still runs. */
   readonly gone?: boolean;
-  /** It is not connected, and need not be: in a large cluster a node hears a few others. */
+  /** It is not connected, which is normal: in a large cluster a node has only a few direct peers. */
   readonly apart?: boolean;
-  /** An authority took it out. What it owns is its own until it is forgotten. */
+  /** An authority revoked it. It keeps its space until it is forgotten. */
   readonly revoked?: boolean;
 }
 
@@ -105,15 +111,15 @@ export interface StatusAdvice {
 export type StatusAlarm = Pick<Alarm, 'code' | 'cause' | 'args' | 'message' | 'records'> &
   StatusAdvice;
 
-/** `hedgerow map --json`: who owns what, as far as this node knows. */
+/** `hedgerow map --json`: this node's ownership view. */
 export interface MapReport {
   readonly network: NetworkId;
-  /** The member that answers. */
+  /** The member that produced the report. */
   readonly member: MemberId;
   readonly pools: readonly PoolMap[];
 }
 
-/** The partition of one pool. */
+/** How one pool is divided among its owners. */
 export interface PoolMap {
   readonly name: string;
   readonly prefix: Cidr;
@@ -124,7 +130,7 @@ export interface PoolMap {
   readonly shares: readonly MapShare[];
 }
 
-/** One piece of the partition. */
+/** One prefix and its owner. */
 export interface MapPiece {
   readonly prefix: Cidr;
   readonly version: number;
@@ -132,68 +138,68 @@ export interface MapPiece {
   readonly disputed: boolean;
 }
 
-/** What one member has of a pool. */
+/** One member's share of a pool. */
 export interface MapShare {
   readonly member: MemberId;
   readonly name: string;
-  /** At most 2^53 - 1. */
+  /** The number of addresses, capped at 2^53 - 1. */
   readonly addresses: number;
-  /** Of the pool, 0 to 1. */
+  /** The fraction of the pool, from 0 to 1. */
   readonly share: number;
 }
 
-/** `hedgerow forget`: what a member has, and what becomes of it. */
+/** `hedgerow forget`: what a member owns, and what happens to it. */
 export interface ForgetReport {
   readonly member: MemberId;
   readonly name: string;
   /** It left, or was forgotten before. */
   readonly isGone: boolean;
-  /** It runs, and talks to the node that answers: it is not forgotten now. */
+  /** It is running and connected to this node, so it cannot be forgotten now. */
   readonly isConnected: boolean;
-  /** This long ago, or null when never since the start of the agent that answers. */
+  /** The time since the last contact, or null if there was none since this agent started. */
   readonly lastHeardMs: number | null;
-  /** It was revoked, and tried to connect to the node that answers this long ago: it runs. */
+  /** The time since this revoked member last tried to connect to this node, which shows that it is running. */
   readonly triedMs?: number;
-  /** Nobody listens to it any more, so nobody can tell whether it runs. */
+  /** It was revoked. Members no longer accept its messages, so they cannot tell whether it is running. */
   readonly isRevoked?: boolean;
-  /** What it owns as far as this node knows. `size`: addresses, at most 2^53 - 1. */
+  /** What it owns according to this node. `size` is the number of addresses, capped at 2^53 - 1. */
   readonly owned: readonly {
     readonly pool: string;
     readonly prefix: Cidr;
     readonly size: number;
   }[];
-  /** How long its addresses rest at the heir. */
+  /** The hold-down that the heir applies to its blocks. */
   readonly restMs: number;
   readonly state: 'none' | 'running' | 'done' | 'refused';
-  /** How it ended; while it runs, what it waits for. */
+  /** The outcome or, while the operation runs, what it is waiting for. */
   readonly message?: string;
-  /** Who has its addresses now. */
+  /** The member that now owns its space. */
   readonly heir?: { readonly member: MemberId; readonly name: string };
 }
 
-/** `hedgerow leave`: how far this node is with leaving. */
+/** `hedgerow leave`: the progress of this node. */
 export interface LeaveReport {
-  /** `quarantined`: it was leaving, and is not any more. */
+  /** `quarantined`: quarantine interrupted the leave. */
   readonly state: 'no' | 'leaving' | 'left' | 'quarantined';
   readonly waiting: Status['waiting'];
-  /** Why it leaves no more, and what still runs there. */
+  /** Why the leave stopped, and what still runs on the node. */
   readonly message?: string;
 }
 
-/** What the run directory has lost while containers may have lived. */
+/** What was lost from the run directory while containers may have been running. */
 export interface LossReport {
   readonly lost: readonly LostBlock[];
-  /** A container that can be seen to live with an address there, in words. */
+  /** A description of a running container that has an address in a lost block. */
   readonly inUse?: string;
 }
 
-/** A block that gives out nothing until an operator vouches for it. */
+/** A block that stays closed until an operator accepts the loss. */
 export interface LostBlock {
   readonly pool: string;
   readonly prefix: Cidr;
   /**
-   * The block itself, entries in it, or what says that the directory is the one it was. `record`: it is a single address,
-   * and who has it is lost.
+   * What was lost: the whole block, entries in it, or the block journal that identifies the directory (`notes`). `record`: the
+   * holder of a single address.
    */
   readonly lost: 'block' | 'entries' | 'notes' | 'record';
 }

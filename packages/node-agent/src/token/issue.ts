@@ -10,14 +10,14 @@ const defaultTokenTtlMs = 86_400_000;
 /** A year: nobody should have to remember a token for longer. */
 export const maxTokenTtlMs: number = 365 * 86_400_000;
 
-/** What a token is to allow. */
+/** The options of a join token. */
 export interface TokenWish {
   readonly ttlMs?: number;
-  /** So many members may join by it; 1,024 by default. */
+  /** How many members may join with it. Default: 1,024. */
   readonly uses?: number;
   /** Default: `member`. */
   readonly role?: Role;
-  /** Only this member may join by it. */
+  /** Restricts the token to this member. */
   readonly member?: MemberId;
 }
 

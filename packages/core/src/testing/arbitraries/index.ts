@@ -1,6 +1,6 @@
 /**
- * What fast-check can draw of Hedgerow: scripts for the simulator, faults, addresses, pools, records. fast-check is yours to
- * install: the rest of this package does without.
+ * fast-check generators for simulator scripts, faults, addresses, pools and records. Install fast-check yourself: no other module
+ * needs it.
  * @module
  */
 /*

@@ -135,7 +135,7 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
   ),
 };
 
-/** All names. */
+/** The names of all faults. */
 export const faultNames: readonly FaultName[] = Object.keys(faultTable) as FaultName[];
 
 /** True for the name of a fault. */
@@ -143,16 +143,13 @@ export function isFault(name: string): name is FaultName {
   return Object.hasOwn(faultTable, name);
 }
 
-/** True for faults that a self-register does not survive, or that break a promise on purpose. */
+/** True for faults that a register without guardians does not survive, or that violate an invariant on purpose. */
 export function isSpecial(name: string): boolean {
   const shape = faultTable[name as FaultName] as FaultShape | undefined;
   return shape?.special === true;
 }
 
-/**
- * Rates within their bounds. Throws on an unknown name or a rate out of bounds: a typing error. `highest`: other bounds than those
- * of the table.
- */
+/** Validates fault rates. Throws on an unknown name or a rate out of bounds. `highest` overrides the bounds in the table. */
 export function checkFaults(
   faults: Faults,
   highest: (shape: FaultShape) => number = ({ most }) => most,
@@ -170,13 +167,13 @@ export function checkFaults(
   return faults;
 }
 
-/** What a disk does to a node that only guardians of its register can set right. */
+/** Disk faults that a node can recover from only through its guardians. */
 export const diskFaults: readonly FaultName[] = ['lostWrite', 'rollback', 'wipe', 'clone'];
 
 /**
- * A random mix, as in swarm testing (Groce et al., ISSTA 2012): most runs have few faults, at rates over
- * three orders of magnitude, so that each combination gets room to matter. Special faults are drawn only
- * where `also` names them, after all others: these have the same rates with and without.
+ * Draws a random mix of faults, as in swarm testing (Groce et al., ISSTA 2012). Most runs have few faults, at rates that span three
+ * orders of magnitude, so that each combination can take effect. Special faults are drawn only if `also` names them. They are drawn
+ * last, so they do not change the other rates.
  */
 export function mixFaults(random: Chance, also: readonly FaultName[] = []): Faults {
   const density = random.next();

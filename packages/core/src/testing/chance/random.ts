@@ -22,7 +22,7 @@ export class Random implements Chance {
   private c: number;
   private d: number;
 
-  /** Whole numbers; generators of one seed and different streams have nothing to do with each other. */
+  /** Both arguments are integers. Generators with the same seed and different streams are independent. */
   constructor(seed: number, stream: number = 0) {
     this.a = mixed(seed, stream, 1, 0);
     this.b = mixed(seed, stream, 2, 0);

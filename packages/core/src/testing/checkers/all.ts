@@ -18,7 +18,7 @@ import { sameViews } from './sameViews.ts';
 import { served } from './served.ts';
 import { unionLaws } from './unionLaws.ts';
 
-/** One checker for each promise. */
+/** One checker for each invariant. */
 export function allCheckers(): readonly Checker[] {
   return [
     liveOnce(),

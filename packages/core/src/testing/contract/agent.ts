@@ -2,35 +2,35 @@
 
 /** What a start is told besides what lies on the disk. */
 export interface StartWords {
-  /** Why its store suspects that it went back in time. */
+  /** Why the store suspects a rollback. */
   readonly suspicion?: string;
-  /** The operator's word that no other member is left to ask. */
+  /** The operator's confirmation that no other member is left to contact. */
   readonly isAlone?: boolean;
 }
 
-/** What operators do elsewhere, and nobody did at a machine. */
+/** Steps that the operator failed to take on a machine. */
 export interface Neglect {
-  /** It has ended (forgotten, left, in quarantine), and is not switched off. */
+  /** The machine stays on after its node was forgotten, left or was quarantined. */
   isLeftOn: boolean;
-  /** It leaves or has ended, and containers are still started there. */
+  /** Containers are still started there while the node leaves, or after it has ended. */
   keepsContainers: boolean;
 }
 
-/** Where an agent is killed next. */
+/** The point at which an agent is killed next. */
 export interface Armed {
-  /** While a write is under way (`tornWrite`: half done), when it is stored, or among the effects that follow. */
+  /** Before a write is durable (`tornWrite`: halfway through), after it is durable, or during the effects that follow. */
   readonly point: 'beforePersist' | 'tornWrite' | 'afterPersist' | 'afterSend';
-  /** How many writes, or effects after a write, still happen. */
+  /** How many writes, or effects after a write, complete first. */
   skip: number;
   /** Virtual milliseconds until it starts again. */
   readonly downMs: number;
-  /** What was only kept, not stored, is lost. */
+  /** Whether writes that were not flushed are lost. */
   readonly losesUnflushed: boolean;
-  /** Only in a write of this cause: a message's or an input's type. */
+  /** Restricts the crash to writes caused by this type of message or input. */
   readonly aim?: string;
-  /** It happens again in the first write of the next start. */
+  /** Repeats the crash in the first write after the restart. */
   readonly again?: true;
-  /** With `tornWrite`, asked when it happens: is the database damaged, and not just without what is torn? */
+  /** Called at a `tornWrite`. True if the database is corrupted, rather than only missing the torn write. */
   readonly damages?: () => boolean;
 }
 
@@ -42,40 +42,40 @@ export interface Memory {
   forget(): void;
 }
 
-/** One container with the addresses that the plugin answered. */
+/** A container and the addresses that the plugin returned for it. */
 export interface Container {
-  /** Unique in its cluster: a container that starts again has another. */
+  /** Unique in the cluster. A restarted container gets a new id. */
   readonly id: string;
   /** One of each pool, numbered as by `Space`. */
   readonly addresses: readonly number[];
 }
 
 /**
- * Containers of one machine. A `pick` is any whole number from 0: it points at a running container, modulo
- * how many there are; where none runs nothing happens.
+ * The containers of one machine. A `pick` is a non-negative integer that selects a running container, modulo their number. If none
+ * is running, the call does nothing.
  */
 export interface Containers {
-  /** Those that were answered and not stopped. */
+  /** Containers whose ADD succeeded and that have not been stopped. */
   readonly running: readonly Container[];
-  /** Ids of containers that were stopped or that failed, the last few. */
+  /** The ids of the last few containers that stopped or failed. */
   readonly stopped: readonly string[];
   /** ADDs that ended without an address. */
   readonly failures: number;
-  /** Somebody removed the run directory: what running containers hold is not written anywhere. */
+  /** The run directory was deleted, so the addresses of running containers are not recorded. */
   isWiped: boolean;
   /** The container with this id, if it runs. */
   find(id: string): Container | undefined;
   /** ADD for a new container. Where no address is free it waits up to 5 s of virtual time for a block, then fails. */
   add(): void;
-  /** ADD again for a container that runs: it is refused, and what the container has stays. */
+  /** Repeats the ADD of a running container. It is refused, and the container keeps its addresses. */
   addAgain(pick: number): void;
-  /** DEL of a container that runs. Its id, or undefined where none runs. */
+  /** DEL of a running container. Returns its id, or undefined if none is running. */
   del(pick: number): string | undefined;
-  /** DEL once more, for a container that is gone. */
+  /** Repeats the DEL of a stopped container. */
   delAgain(pick: number): void;
-  /** The runtime gives up on a container and starts it again under a new id. */
+  /** The runtime abandons a container and restarts it under a new id. */
   retry(pick: number): void;
-  /** Does each running container still hold what it was answered? Tells the checkers. */
+  /** Reports to the checkers which addresses each running container still holds. */
   lookAtAll(): void;
   /** The machine went down, and all containers with it. */
   reboot(): void;

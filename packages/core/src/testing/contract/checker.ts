@@ -4,25 +4,25 @@ import type { Estate } from '../../estate/types.ts';
 import type { Machine, World } from './world.ts';
 
 /**
- * Watches a run for one promise. Each hook is called when the fact is new, and answers with what is
- * wrong, in words, or with undefined. Hooks must be cheap, and must change nothing.
+ * Checks one invariant during a run. Each hook is called as its event occurs, and returns a description of the violation or
+ * undefined. Hooks must be fast and free of side effects.
  */
 export interface Checker {
   /** `S1` to `S10`, `L1` to `L4`, or a name of your own. */
   readonly invariant: string;
-  /** The promise in one sentence. */
+  /** The invariant in one sentence. */
   readonly says: string;
   /** A container got an address. */
   claimed?(node: Machine, address: number): string | undefined;
-  /** An address is on no container of this node any more. */
+  /** No container of this node holds the address any more. */
   freed?(node: Machine, address: number): void;
-  /** A plugin answered, or looked again at what a container has. */
+  /** A plugin returned addresses, or rechecked those of a container. */
   answered?(node: Machine, container: string, addresses: readonly number[]): string | undefined;
-  /** What the node's member owns changed: its store wrote it, or a quorum of its guardians did. */
+  /** The member's estate changed, by a write to its own store or to a quorum of its guardians. */
   register?(node: Machine, before: Estate | undefined, after: Estate): string | undefined;
-  /** A write became durable, of a register or of entries. */
+  /** A write of a register or of entries became durable. */
   stored?(node: Machine): string | undefined;
-  /** A node carried an input through. */
+  /** A node processed an input. */
   stepped?(node: Machine, input: Input): string | undefined;
   /** A node raised an alarm. */
   alarm?(node: Machine, alarm: Alarm): string | undefined;

@@ -6,69 +6,69 @@ import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Update } from '../../replica/types.ts';
 
-/** A state that the database once had. */
+/** An earlier state of the database. */
 export interface Snapshot {
   /** The register as it was. */
   readonly register: Versioned;
   /** How many updates were stored. */
   readonly updates: number;
-  /** Registers of others that were kept, by owner and epoch. */
+  /** The registers that this node stored as a guardian, by owner and epoch. */
   readonly acceptors: ReadonlyMap<string, AcceptorRecord<Estate>>;
   /** Boot nonces of starts since the one in the register. */
   readonly attempted: readonly string[];
-  /** Notes on the run directory. */
+  /** The block journal. */
   readonly notes: ReadonlyMap<string, string>;
 }
 
-/** What a node keeps: its register and the updates of the replicated set. */
+/** A node's durable state: its register and the updates of the replicated set. */
 export interface Disk {
   /** The register as it is stored now. */
   readonly register: Versioned;
-  /** Drawn when the database was made: another one after a loss. */
+  /** A random id of the database. It changes if the database is lost and recreated. */
   readonly storeId: string;
   /** Stored updates, oldest first. */
   updates: Update[];
-  /** How many of them are surely on the platter: a crash may lose what came by `storeLater` since. */
+  /** How many of the updates are flushed. A crash may lose later ones that `storeLater` added. */
   flushed: number;
-  /** Registers that are kept here, by owner and epoch. A new map for each change. */
+  /** The registers that this node stores as a guardian, by owner and epoch. Each change creates a new map. */
   readonly acceptors: ReadonlyMap<string, AcceptorRecord<Estate>>;
   /** Boot nonces that starts were about to write. */
   readonly attempted: readonly string[];
-  /** What the agent notes of its run directory, by name. A new map for each change. */
+  /** The block journal, by entry name. Each change creates a new map. */
   readonly notes: ReadonlyMap<string, string>;
   /** Every write fails while this is set. */
   isFull: boolean;
   /** One state for each register write, oldest first. */
   readonly history: readonly Snapshot[];
-  /** Notes the nonce of a start before it is used; returns those of the starts before. */
+  /** Records the nonce of a start before it is used. Returns the nonces of earlier starts. */
   attempt(bootNonce: string): readonly string[];
   /** @internal What a start reads from here. */
   startInput(bootNonce: string): Extract<Input, { type: 'start' }>;
-  /** A register that is kept here. */
+  /** Stores a register as its guardian. */
   commitAcceptor(record: AcceptorRecord<Estate>): void;
-  /** That register is kept here no more. What came by `storeLater` is on the platter before. */
+  /** Deletes a guarded register, after flushing the updates from `storeLater`. */
   dropAcceptor(owner: MemberId, epoch: number): void;
-  /** Replaces all notes on the run directory, durably; false when the disk refuses. */
+  /** Durably replaces the block journal. Returns false if the write fails. */
   setNotes(notes: ReadonlyMap<string, string>): boolean;
-  /** One durable transaction. Everything stored before it is durable with it. */
+  /** One durable transaction. It also flushes all earlier writes. */
   commit(register: Versioned | undefined, update: Update | undefined): void;
-  /** Stores without waiting for the platter: it is there a moment later. */
+  /** Stores an update without waiting for the flush, which follows shortly. */
   storeLater(update: Update, nowMs: number): void;
-  /** The machine lost power: returns updates that came by `storeLater` and are gone. */
+  /** Simulates a power loss. Returns the updates from `storeLater` that were lost. */
   crash(losesUnflushed: boolean, nowMs: number): readonly Update[];
-  /** Writes since the register of this node is kept by others: before that, a disk that goes back is not survived. */
+  /** Writes since this node's register has had guardians. The protocol does not survive a rollback to before that. */
   readonly guardedWrites: number;
-  /** Writes since this node first wrote a boot nonce: a state from before has never run. */
+  /** Writes since this node first wrote a boot nonce. No agent has run on an earlier state. */
   readonly bootedWrites: number;
-  /** Updates that it would still have if it went back by so many writes. */
+  /** The updates that would remain after a rollback by this many writes. */
   updatesBefore(writes: number): readonly Update[];
-  /** True where it would still have a note of the same boot if it went back by so many writes. */
+  /** True if a block journal entry of the same boot would remain after a rollback by this many writes. */
   keepsNotes(writes: number): boolean;
-  /** Registers kept here whose latest state would be gone if it went back by this many writes. */
+  /** The guarded registers whose latest state a rollback by this many writes would lose. */
   forgottenBy(writes: number): readonly AcceptorRecord<Estate>[];
-  /** Goes back by this many register writes, at most to the first state. */
+  /** Rolls back by this many register writes, at most to the first state. */
   rollBack(writes: number): void;
-  /** Everything is lost; a new database is made. */
+  /** Replaces the database with a new one. */
   wipe(estate: Estate, storeId: string, updates: readonly Update[]): void;
   /** An image of this disk. */
   copy(): Disk;

@@ -7,28 +7,28 @@ import type { Chance } from './chance.ts';
 import type { Faults } from './faults.ts';
 import type { World } from './world.ts';
 
-/** One number of an action. */
+/** One numeric argument of an action. */
 export interface Argument {
-  /** What it is called in scripts and reports; empty for a number that means nothing. */
+  /** Its name in scripts and reports. Empty if the argument has no meaning. */
   readonly name: string;
   /** What it means, in a few words. */
   readonly says: string;
-  /** The least that chance draws, and what a failing script is shortened to. */
+  /** The minimum that is drawn, and the value that shrinking aims for. */
   readonly least: number;
-  /** The most that chance draws. */
+  /** The maximum that is drawn. */
   readonly most: number;
 }
 
-/** One kind of thing that can happen in a run: a machine reboots, say, or a container starts. */
+/** A kind of event in a run, such as a reboot or the start of a container. */
 export interface FaultEvent {
   /** A fault's name, or a name of your own. */
   readonly name: string;
-  /** What the numbers of its actions mean, in their order. Without it they are numbers from 0 on. */
+  /** Describes the arguments of its actions, in order. By default they are non-negative numbers. */
   readonly args?: readonly Argument[];
-  /** Times a node and hour. A fault's rate comes from the run's faults. */
+  /** Occurrences per node and hour. The rate of a fault comes from the run's `faults`. */
   readonly hourly: (faults: Faults, random: Chance) => number;
-  /** Draws the numbers of one action. */
+  /** Draws the arguments of one action. */
   draw(random: Chance): readonly number[];
-  /** Does it, and says so in a few words. Undefined: there was nothing to do it to. */
+  /** Carries the action out and describes it, or returns undefined if it had no target. */
   play(cluster: World, args: readonly number[]): string | undefined;
 }

@@ -66,41 +66,41 @@ export type FaultName =
   | 'connectionLimit'
   | 'migrate';
 
-/** What happens on a normal day. */
+/** The events of the normal workload. */
 export type DailyEvent = 'add' | 'del' | 'addAgain' | 'delAgain' | 'retry' | 'announce';
 
-/** Everything that can be done to a cluster at a time, by name: not what befalls single messages and writes. */
+/** The names of all events that can be scheduled. Faults of single messages and writes are not included. */
 export type EventName = Exclude<FaultName, NetFaultKind | 'writeError'> | DailyEvent;
 
-/** Rate of each fault. What is not named does not happen. */
+/** The rate of each fault. Omitted faults do not occur. */
 export type Faults = Partial<Readonly<Record<FaultName, number>>>;
 
-/** What a fault is, and how often it may strike. */
+/** The description of a fault, and the bounds of its rate. */
 export interface FaultShape {
-  /** `share`: of messages, of writes, or of crashes. `hourly`: times a node and hour. */
+  /** `share`: a fraction of messages, writes or crashes. `hourly`: occurrences per node and hour. */
   readonly unit: 'share' | 'hourly';
   /** Highest rate, in that unit. */
   readonly most: number;
   /** What happens, in one line. */
   readonly says: string;
   /**
-   * True: a self-register is documented not to survive it, or it breaks what it says on purpose, or a node is of no
-   * use after it until it reboots. Such faults are on only where a run asks for them.
+   * Marks a fault that occurs only if a run asks for it: a register without guardians is known not to survive it, it violates an
+   * invariant on purpose, or it disables a node until a reboot.
    */
   readonly special?: true;
 }
 
-/** What went wrong with one message: the n-th from one node to another. */
+/** A fault of one message: the n-th from one node to another. */
 export interface NetFault {
   /** Number of the sender. */
   readonly from: number;
   /** Number of the receiver. */
   readonly to: number;
-  /** How many messages went this way before it. */
+  /** How many earlier messages went from this sender to this receiver. */
   readonly n: number;
   /** What went wrong. */
   readonly kind: NetFaultKind;
-  /** Milliseconds: how late it is, or how much later its copy arrives. */
+  /** The delay of the message or of its duplicate, in milliseconds. */
   readonly byMs: number;
 }
 

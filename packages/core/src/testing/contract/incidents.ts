@@ -7,23 +7,26 @@ import type { AcceptorRecord } from '../../register/judgement.ts';
 
 /** What happened in one run. */
 export interface Incidents {
-  /** Names of what was done so far, or at least tried. */
+  /** The names of the events that have been attempted so far. */
   readonly tried: Set<string>;
-  /** What documented limits broke, by invariant: no violations. */
+  /** Failures caused by documented limits, by invariant. They do not count as violations. */
   readonly excused: Map<string, number>;
-  /** Blocks that a liar gave away twice: promises about them are off. */
+  /** Blocks that a Byzantine member granted twice. The invariants do not apply to them. */
   readonly tainted: Set<number>;
-  /** What a liar gave away and has all the same: its member id, the record by which it has it, and the block. */
+  /**
+   * Blocks that a Byzantine member granted but also kept. Each key has its member id, the record by which it owns the block, and the
+   * block.
+   */
   readonly keptBack: Set<string>;
-  /** True when a liar gave some address of this prefix away twice. */
+  /** True if a Byzantine member granted any address of this prefix twice. */
   isTainted(pool: string, prefix: string): boolean;
-  /** Members that broke the rules, or whose disk did: their own grants may be stuck. */
+  /** Members that broke the protocol, or whose disk did. Their own grants may be stuck. */
   readonly liars: Set<string>;
-  /** Ids of records that give the same addresses to two members. */
+  /** The ids of records that grant the same addresses to two members. */
   readonly equivocations: string[];
-  /** Members that an operator gave up though they lived. */
+  /** Members that an operator force-forgot while they were running. */
   readonly wronglyForgotten: Set<string>;
-  /** Members whose machines were switched on again after they were taken for gone. */
+  /** Members whose machines were switched on again after they were presumed dead. */
   readonly returned: Set<string>;
   /** @internal What a census took from members that are gone. */
   readonly givenUp: GivenUp;

@@ -2,13 +2,13 @@
 import type { Alarm, Input } from '../../cluster/contract/index.ts';
 import type { Estate } from '../../estate/types.ts';
 
-/** What the world wants to hear. `Node`: what it has for machines. */
+/** What machines report to the simulation. `Node` is the type of its machines. */
 export interface News<Node> {
-  /** Adds a line to the history of a traced run; `text` is only made then. */
+  /** Adds a line to the history of a traced run. `text` is called only if the run is traced. */
   say(text: () => string): void;
-  /** Counts a fault that struck. */
+  /** Counts an injected fault. */
   injected(fault: string): void;
-  /** Records a broken promise, which ends the run unless it is tolerated. For checks that are no `Checker`. */
+  /** Records a violation, which ends the run unless it is tolerated. For checks outside a `Checker`. */
   violated(invariant: string, message: string): void;
   /** @internal A documented limit showed: it is counted, and excuses nothing else. */
   excuse(invariant: string, what: string): void;

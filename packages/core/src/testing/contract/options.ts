@@ -11,87 +11,90 @@ import type { Checker } from './checker.ts';
 import type { FaultEvent } from './faultEvent.ts';
 import type { RunDir, RunDirParts } from './runDir.ts';
 
-/** How a cluster is built. Everything has a default. */
+/** The options of a simulated cluster. All have defaults. */
 export interface ClusterOptions {
   /** Default: `defaultPools`. */
   readonly pools?: readonly Pool[];
-  /** Addresses of no pool, in blocks, of which authorities may make pools in this run. Default: none. */
+  /** Blocks outside all pools, from which authorities may add pools during the run. Default: none. */
   readonly spare?: Pool;
   /** How many of the first nodes share the pools from the start. Default 1. */
   readonly founders?: number;
   /** How many zones the nodes are spread over. With three zones of two other members each a register has six guardians. Default: none. */
   readonly zones?: number;
-  /** How many members a newcomer can dial at first, as from a token. Default: all. */
+  /** How many members a joining node can dial at first, as listed in a token. Default: all. */
   readonly tokenPlaces?: number;
-  /** How long a message travels, milliseconds; two nodes are connected after six times that. Default: 0.5 to 2.5, and up to half a second. */
+  /** Message latency in milliseconds. Connecting takes six times as long. Default: 0.5 to 2.5, and up to 500 to connect. */
   readonly linkMs?: number;
-  /** Told of everything that nodes send, for who counts it. */
+  /** Called for everything that nodes send, to measure traffic. */
   readonly counts?: (parcel: Parcel) => void;
-  /** What differs from the default tuning of a node. `simulate` mixes one from the seed by default. */
+  /** Overrides of the nodes' default tuning. By default `simulate` draws them from the seed. */
   readonly tuning?: Partial<Tuning>;
-  /** A cluster with a past; all estates together must own every address once. Default: just born. */
+  /** The initial state of each member. Together, the estates must own every address exactly once. Default: a new cluster. */
   readonly past?: (member: MemberId, genesis: Genesis) => Past;
   /** Default: all of `allCheckers`. */
   readonly checkers?: () => readonly Checker[];
-  /** What happens by chance. Default: `allFaultEvents`. */
+  /** The events that occur at random. Default: `allFaultEvents`. */
   readonly faultEvents?: readonly FaultEvent[];
   /** @deprecated Use `faultEvents`. */
   readonly deeds?: readonly FaultEvent[];
   /** Default: the plain replica. */
   readonly replica?: (parts: ReplicaParts) => Replica;
   /**
-   * Nodes with the same entries read one replica together: for thousands of nodes, of which few say something new at a time. Not with
-   * `replica`, nor where disks go back in time. Default: each has its own.
+   * Lets nodes with the same entries share one replica. Use it for thousands of nodes of which few publish at a time, but not with
+   * `replica` or with disk rollbacks. Default: each node has its own.
    */
   readonly areReplicasShared?: boolean;
-  /** Two updates go around at a time, and others wait 15 travels for each: so shared replicas stay few. Default: none waits. */
+  /**
+   * Gossips only two updates at a time, while others wait 15 message latencies for each. This keeps the number of shared replicas
+   * low. Default: no update waits.
+   */
   readonly isGossipPaced?: boolean;
-  /** How liars encode what they send; must be that of `replica`. Default: that of the plain replica. */
+  /** The encoding that Byzantine members use, which must match `replica`. Default: that of the plain replica. */
   readonly encoding?: Encoding;
   /** Default: a model of the run directory. */
   readonly runDir?: (parts: RunDirParts) => RunDir;
-  /** Keep readable lines of everything that happens. */
+  /** Records a readable trace of all events. */
   readonly isTraced?: boolean;
-  /** Invariants that may be broken without ending the run: for scenarios that show a known limit. */
+  /** Invariants whose violation does not end the run, for scenarios that show a known limit. */
   readonly tolerated?: readonly string[];
-  /** Stop after this many steps, also where `lastsMs` is not over. */
+  /** Stops after this many steps, even before the end of `lastsMs`. */
   readonly maxSteps?: number;
-  /** Stop at this time when it is before the end of `lastsMs`: what comes after does not matter. */
+  /** Stops at this virtual time, if it is before the end of `lastsMs`. */
   readonly untilMs?: number;
 }
 
-/** What travels: a direct message, gossip, or so many ids of gossip that somebody has. */
+/** One transmission: a direct message, a gossiped update, or a number of advertised gossip ids. */
 export type Parcel =
   | {
       /** To one member. */
       readonly message: Message;
     }
   | {
-      /** Entries of the set, for everybody. */
+      /** Entries of the replicated set, for all members. */
       readonly update: Update;
     }
   | {
-      /** How many. */
+      /** The number of ids. */
       readonly ids: number;
     };
 
-/** What the replica of a node is made of. */
+/** The dependencies of a node's replica. */
 export interface ReplicaParts {
-  /** The network that its records belong to. */
+  /** The id of the cluster that its records belong to. */
   readonly network: NetworkId;
   /** Signs as the node's member. */
   readonly signer: Signer;
-  /** Names the database it is kept in: no two databases share one. */
+  /** The unique id of the database that stores it. */
   readonly storeId: string;
   /** Checks signatures. */
   readonly verify: Verify;
-  /** What it must keep up to date. */
+  /** The ledger that the replica must update. */
   readonly ledger: Ledger;
 }
 
-/** What a member's disk has before it is first started. */
+/** The contents of a member's disk before its first start. */
 export interface Past {
-  /** Its register, kept by itself. */
+  /** The value of its register, which has no guardians yet. */
   readonly estate: Estate;
   /** Stored updates, oldest first. */
   readonly updates: readonly Update[];

@@ -5,7 +5,7 @@ import type { PoolsByName } from '../../membership/pools.ts';
 import type { Disk } from './disk.ts';
 import type { Space } from './space.ts';
 
-/** What became of a block, or of the use of all blocks, since the last look. */
+/** A change to a block, or to the usage of all blocks, since the last poll. */
 export type RunEvent =
   | {
       /** What became of the block. */
@@ -22,11 +22,11 @@ export type RunEvent =
       readonly pool: string;
       /** The block, canonical. */
       readonly prefix: Cidr;
-      /** What is gone: the block, entries in it, or the number of the notes. */
+      /** What was lost: the block, entries in it, or the number that ties it to the block journal. */
       readonly lost: 'block' | 'entries' | 'notes';
     }
   | {
-      /** An operator vouches that no container lives which had an address of what was wiped. */
+      /** An operator confirmed that no running container has an address in the wiped blocks. */
       readonly type: 'lossAccepted';
     }
   | {
@@ -36,13 +36,13 @@ export type RunEvent =
       readonly blocks: readonly BlockUsage[];
     };
 
-/** What a run directory is made of. */
+/** The dependencies of a run directory. */
 export interface RunDirParts {
   /** Turns addresses into numbers. */
   readonly space: Space;
-  /** The database of the machine's agent, which keeps its notes: they go back with it. */
+  /** The agent's database. It stores the block journal, which is rolled back with it. */
   readonly disk: Disk;
-  /** Number of the machine: no two share a boot. */
+  /** The number of the machine. No two machines share a boot id. */
   readonly machine: number;
   /** Wall clock of the machine, milliseconds. */
   readonly wallMs: () => number;
@@ -53,8 +53,8 @@ export interface RunDirParts {
 /** The run directory of one machine, as its agent and its containers use it. */
 export interface RunDir {
   /**
-   * Agent: where a block should be. Outcomes come from `poll`; what is to be closed is closed at once. `isNew`: it was in reserve
-   * until now.
+   * Agent: sets the target state of a block. `poll` reports the outcome, but closing takes effect immediately. `isNew`: the block
+   * was in reserve until now.
    */
   aim(
     goal: 'publish' | 'withdraw' | 'close' | 'reopen',
@@ -62,23 +62,23 @@ export interface RunDir {
     prefix: Cidr,
     isNew?: boolean,
   ): void;
-  /** Agent: carries goals forward and tells what changed. */
+  /** Agent: moves blocks towards their target states, and returns the changes. */
   poll(nowMs: number): readonly RunEvent[];
-  /** A new agent process looks at the same directory and the same durable notes. The blocks that lie there. */
+  /** A new agent process opens the same directory and block journal. Returns the blocks that it finds. */
   agentStarted(): readonly BlockUsage[];
-  /** Agent: so pools are now, for plugins from the next call on. */
+  /** Agent: sets the pool properties that plugins use from their next call. */
   setPools(pools: PoolsByName): void;
-  /** Plugin: one address of each pool for an attachment, all or none; undefined too when it holds some. */
+  /** Plugin: allocates one address from each pool, all or none. Also returns undefined if the attachment already has addresses. */
   add(attachment: string, pools: readonly string[], nowMs: number): readonly number[] | undefined;
-  /** Plugin: frees what an attachment holds and returns it. */
+  /** Plugin: releases an attachment's addresses and returns them. */
   del(attachment: string, nowMs: number): readonly number[];
   /** What an attachment holds. */
   held(attachment: string): readonly number[];
-  /** The machine rebooted: directory and notes of this boot are gone. */
+  /** Simulates a reboot, which discards the directory and this boot's block journal. */
   reboot(): void;
-  /** Somebody removed the directory while containers live. */
+  /** Deletes the directory while containers are running. */
   wipe(): void;
-  /** Somebody removed all links in it while containers live, and spared directories. */
+  /** Deletes all links, but no directories, while containers are running. */
   tidy(): void;
   /** True while something waits for a later `poll`. */
   readonly isWaiting: boolean;

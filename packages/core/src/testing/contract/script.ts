@@ -1,7 +1,7 @@
 /** What is to happen in a run, and what came of it. */
 import type { Faults, NetFault } from './faults.ts';
 
-/** One thing that is done to the cluster at a time. Whole numbers only, so that it is easy to store. */
+/** One scheduled event. Its numbers are all integers, so that it is easy to store. */
 export interface Action {
   /** Virtual time, milliseconds. */
   readonly atMs: number;
@@ -9,28 +9,28 @@ export interface Action {
   readonly name: string;
   /** @deprecated Use `name`. The scripts that `simulate` and `shrink` return have both. */
   readonly deed?: string;
-  /** What its `play` gets: each event gives its own meaning to the numbers. */
+  /** The arguments for the event's `play`. Each event defines their meaning. */
   readonly args: readonly number[];
 }
 
 /** Everything that a run depends on. Equal scripts give equal histories. */
 export interface Script {
-  /** A whole number: all chance follows from it. */
+  /** An integer that determines all random choices. */
   readonly seed: number;
-  /** How many there are at the start, 1 or more. */
+  /** The initial number of nodes, at least 1. */
   readonly nodes: number;
-  /** How long things happen to the cluster, milliseconds of virtual time; healing comes after. */
+  /** How long events occur, in virtual milliseconds. The cluster heals afterwards. */
   readonly lastsMs: number;
-  /** By chance, at these rates, and what is scripted besides; or exactly what is listed. */
+  /** Either random events at given rates, plus any scripted actions, or an exact list. */
   readonly events:
     | {
         /** Rates by name. */
         readonly faults: Faults;
-        /** What is done besides, in order of time: `action` makes them. Default: nothing. */
+        /** Additional actions in order of time, created with `action`. Default: none. */
         readonly actions?: readonly Action[];
         /**
-         * What happens on a normal day, by name, times a node and hour: `{ add: 60, del: 60 }`. What it does not name does
-         * not happen. Default: each at a rate that the seed draws.
+         * The normal workload, in events per node and hour: `{ add: 60, del: 60 }`. Omitted events do not occur. Default: rates
+         * drawn from the seed.
          */
         readonly workload?: Readonly<Record<string, number>>;
       }
@@ -44,7 +44,7 @@ export interface Script {
       };
 }
 
-/** How a cluster stood when its time of quiet began. */
+/** The cluster's counters at the start of the final quiet period. */
 export interface Quiet {
   /** Messages sent until then. */
   readonly sent: number;
@@ -54,7 +54,7 @@ export interface Quiet {
   readonly sinceMs: number;
 }
 
-/** A promise was broken. */
+/** A violation of an invariant. */
 export interface Violation {
   /** Number of the invariant, as in docs/explanation/guarantees.md. */
   readonly invariant: string;

@@ -7,7 +7,7 @@ import type { Cidr } from '../../address/types.ts';
 import { bookPool, candidates } from '../../book/index.ts';
 import type { Pool } from '../../pool/types.ts';
 
-/** Blocks, or addresses, `from` up to, not including, `to`. */
+/** A range of block or address numbers, from `from` (inclusive) to `to` (exclusive). */
 export interface BlockRange {
   /** The first. */
   readonly from: number;
@@ -26,13 +26,13 @@ interface PoolSpace {
 }
 
 /**
- * All pools of a simulated cluster, in small numbers. Blocks of all pools are numbered through from 0; the
- * number of an address is `block * 256 + offset`.
+ * Maps the pools of a simulated cluster to small integers. Blocks are numbered consecutively from 0 across all pools, and an address
+ * is `block * 256 + offset`.
  */
 export class Space {
-  /** How many blocks all pools have together, and the spare ones. */
+  /** The total number of blocks in all pools and in `spare`. */
   readonly blocks: number;
-  /** Addresses of which pools are made later, whatever their names and borders: each has one number in all of them. */
+  /** Addresses from which pools are added later. Each keeps the same number, whatever the name and bounds of its pool. */
   readonly spare: Pool | undefined;
   private readonly pools = new Map<string, PoolSpace>();
   private readonly ranges = new Map<string, BlockRange>();
@@ -71,7 +71,7 @@ export class Space {
     return range;
   }
 
-  /** Name of the pool that a block is in. Throws for a number of no block. */
+  /** The name of the pool that contains a block. Throws if there is no such block. */
   poolOf(block: number): string {
     return this.poolSpaceOf(block).pool.name;
   }
@@ -83,7 +83,7 @@ export class Space {
     return formatPrefix({ family, value, length: pool.blockLength });
   }
 
-  /** Addresses of a block that containers may have, in order. */
+  /** The allocatable addresses of a block, in order. */
   addressesOf(block: number): readonly number[] {
     let addresses = this.usable.get(block);
     if (addresses === undefined) {
@@ -103,7 +103,7 @@ export class Space {
     return formatAddress({ family, value: value + BigInt(address & 255) });
   }
 
-  /** The numbers of the addresses of a prefix inside a pool: from the first up to, not including, the last. */
+  /** The range of address numbers of a prefix inside a pool, with the end exclusive. */
   numbersOf(name: string, cidr: Cidr): BlockRange {
     const { pool, family } = this.spaceOf(name);
     const { value, length } = prefixOf(cidr);
@@ -115,7 +115,7 @@ export class Space {
     return { from, to: from + 2 ** ((family === 4 ? 32 : 128) - length) };
   }
 
-  /** The number of an address that lies in a pool. Throws on a text that is no address. */
+  /** The number of an address in a pool. Throws if the string is not an address. */
   numberOf(name: string, text: string): number {
     const { base, first, hostBits } = this.spaceOf(name);
     const parsed = parseAddress(text);

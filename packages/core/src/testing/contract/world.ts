@@ -21,11 +21,11 @@ import type { Space } from './space.ts';
 
 /** A machine: a disk, a run directory, containers, and an agent that can be killed at any point and started again. */
 export interface Machine {
-  /** Its place in `cluster.nodes`. */
+  /** Its index in `cluster.nodes`. */
   readonly index: number;
   /** `n0`, `n1` and so on, in messages and traces. */
   readonly name: string;
-  /** The member that it is; a copy of a node is the same one. */
+  /** Its member id. A clone has the same id. */
   readonly member: string;
   /** Signs as that member. */
   readonly signer: Signer;
@@ -49,63 +49,60 @@ export interface Machine {
   readonly state: NodeState | undefined;
   /** The replicated set while the agent runs. */
   readonly replica: Replica | undefined;
-  /** True: its agent may not be started again. */
+  /** True if its agent may not be restarted. */
   isGone: boolean;
-  /** True: nor may anything else there. */
+  /** True if nothing else on the machine may be started either. */
   isDead: boolean;
   /** True: an operator told it to leave. */
   isLeaving: boolean;
-  /** What nobody did there. */
+  /** The steps that the operator failed to take on it. */
   readonly neglect: Neglect;
-  /** Why the machine is off for good, with a disk that is what it was. */
+  /** Why the machine is permanently off, with its disk intact. */
   buriedBy: string | undefined;
-  /** No input is carried through before this virtual time, milliseconds. */
+  /** It processes no input before this virtual time, in milliseconds. */
   pausedUntilMs: number;
   /** Milliseconds that each step takes; 0: none. */
   slowMs: number;
-  /** Inputs that wait because it stands still, or is slow. */
+  /** Inputs that are queued because it is suspended or slow. */
   readonly late: ReadonlySet<Input>;
   /** Where the agent is killed next, if it is. */
   armed: Armed | undefined;
   /** Share of writes that fail, from 0 to 1. */
   writeErrors: number;
-  /** Last number of the address that the host has. */
+  /** The last number of the host's address. */
   host: number;
-  /** Starts the agent on what its disk has, and with what an operator or the machine says to it. */
+  /** Starts the agent from its disk, with any confirmations from the operator or signals from the machine. */
   start(words?: StartWords): void;
   /**
-   * Kills the agent; containers stay. `point` names the place for the coverage table. With `losesUnflushed` what
-   * was only kept, not stored, is lost.
+   * Kills the agent; containers keep running. `point` names the crash point for the coverage table. With `losesUnflushed`, writes
+   * that were not flushed are lost.
    */
   crash(point: string, losesUnflushed: boolean): void;
-  /** Gives an input to the agent; later while it is paused or slow, never when it is down. */
+  /** Delivers an input to the agent. The input is delayed while the agent is paused or slow, and dropped while it is down. */
   take(input: Input): void;
-  /** From now on its clock runs at `rate` (0: it stands still), after a jump ahead of `aheadMs`. Timers are set anew. */
+  /** Advances its clock by `aheadMs`, then runs it at `rate` (0 stops it). Timers are rescheduled. */
   changeClock(rate: number, aheadMs: number): void;
-  /** Lets the agent look at its run directory within so many milliseconds. */
+  /** Makes the agent poll its run directory within this many milliseconds. */
   pollSoon(withinMs: number): void;
   /** @internal What it announces of itself. */
   announcement(): Extract<Input, { type: 'announce' }>['body'];
 }
 
-/**
- * All machines with what is between them, and the time that passes for them. `Node`: what it has for machines.
- * Times are virtual milliseconds.
- */
+/** All machines, the network between them, and virtual time in milliseconds. `Node` is the type of the machines. */
 export interface World<Node extends Machine = Machine> extends Incidents, News<Machine> {
-  /** Everything by chance follows from it. */
+  /** Determines all random choices. */
   readonly seed: number;
-  /** The birth of the cluster: pools, founders, and the nonce made from the seed. */
+  /** The cluster's genesis: pools, founders, and a nonce derived from the seed. */
   readonly genesis: Genesis;
   /** Turns addresses and blocks of all pools into small numbers and back. */
   readonly space: Space;
   /** Names of all pools, in the order of the options. */
   readonly poolNames: readonly string[];
-  /** Checks signatures of members; fake ones, as all nodes use. */
+  /** Verifies the fake signatures that all simulated nodes use. */
   readonly verify: Verify;
   /** The network: connections, partitions, messages under way. */
   readonly links: Links;
-  /** All nodes by number: those that joined later and copies of nodes included. */
+  /** All nodes by number, including clones and nodes that joined later. */
   readonly nodes: readonly Node[];
   /** @internal What members own in truth. */
   readonly registers: Registers<Machine>;
@@ -113,25 +110,31 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
   readonly replicas: Replicas;
   /** Virtual time, milliseconds since the start of the run. */
   readonly nowMs: number;
-  /** Inputs that nodes carried through so far. */
+  /** The number of inputs that nodes have processed so far. */
   readonly steps: number;
-  /** The first broken promise that is not tolerated; the run ends with it. */
+  /** The first violation that is not tolerated. It ends the run. */
   readonly violation: Violation | undefined;
-  /** Where the time of quiet at the end began: nothing is done from then on. */
+  /** The start of the final quiet period, in which no more events occur. */
   readonly quiet: Quiet | undefined;
   /** When all faults ended. */
   readonly healedAtMs: number | undefined;
-  /** A new member with an empty estate, or its founder's, admitted by this node or by somebody who may. It is not started. */
+  /**
+   * Adds a member without starting it. Its estate is empty unless it is a founder. It is admitted by `sponsor`, or else by a signer
+   * that may admit members.
+   */
   addNode(sponsor?: Machine): Node;
-  /** Puts a node on this disk into the cluster; what it owns counts from now on. */
+  /** Adds a node with this disk to the cluster. The space that it owns counts from now on. */
   place(signer: Signer, disk: Disk): Node;
-  /** Nodes that say they are this member: more than one only where one was cloned. */
+  /** The nodes that run as this member: more than one only if it was cloned. */
   nodesOf(member: string): readonly Node[];
   /** Calls back at this virtual time, or at once when it is past. */
   at(atMs: number, happens: () => void): void;
-  /** After so many virtual milliseconds. */
+  /** Calls back after this many virtual milliseconds. */
   after(delayMs: number, happens: () => void): void;
-  /** Lets time pass. Stops at a violation, or after so many steps: then false. Not for fault events and checkers. */
+  /**
+   * Advances virtual time. Returns false if it stops early, at a violation or after `maxSteps`. Fault events and checkers must not
+   * call it.
+   */
   runUntil(untilMs: number, maxSteps?: number): boolean;
 }
 
@@ -146,15 +149,15 @@ export interface Links {
   struck: NetFault[] | undefined;
   /** Messages sent so far. */
   readonly sent: number;
-  /** Told of the next grant that somebody sends, once: a liar may pass it on as its own. */
+  /** Called once, with the next grant that any node sends. A Byzantine member may forward that grant as its own. */
   overhears: ((to: Machine, record: SignedRecord) => void) | undefined;
   /** True while the two are connected. */
   areLinked(one: Machine, other: Machine): boolean;
-  /** Who is connected to this one, in the order of their numbers. */
+  /** The nodes connected to this one, ordered by number. */
   peersOf(node: Machine): readonly Machine[];
-  /** True when nothing keeps messages of `from` away from `to`. */
+  /** True if nothing blocks messages from `from` to `to`. */
   isOpen(from: Machine, to: Machine): boolean;
-  /** Tries to connect two nodes; nothing happens while one is down or cannot hear the other. */
+  /** Tries to connect two nodes. Does nothing if one is down or cannot reach the other. */
   connect(one: Machine, other: Machine): void;
   /** Breaks a connection; both sides notice. */
   disconnect(one: Machine, other: Machine): void;
@@ -170,18 +173,24 @@ export interface Links {
   refuse(): void;
   /** Nothing from `from` reaches `to` until `mend`. */
   cut(from: Machine, to: Machine): void;
-  /** Takes one `cut` back; the two connect again. */
+  /** Undoes one `cut`, and the two nodes reconnect. */
   mend(from: Machine, to: Machine): void;
-  /** Cuts and disconnects these from all others until `mendAll`, in place of the last such side. It costs nothing for each pair. */
+  /**
+   * Partitions these nodes from all others until `mendAll`, replacing any earlier partition of this kind. It has no cost per pair of
+   * nodes.
+   */
   divide(side: ReadonlySet<Machine>): void;
-  /** `node` takes no new connection that one of these dials, until what is returned is called. */
+  /** Makes `node` refuse new connections from matching nodes, until the returned function is called. */
   refuseDials(node: Machine, isRefused: (from: Machine) => boolean): () => void;
-  /** Takes all cuts and refusals back. */
+  /** Undoes all cuts and dial refusals. */
   mendAll(): void;
-  /** Sends a direct message. It is lost when the two are not connected, unless `from` stays connected to some members only: then it connects them. */
+  /**
+   * Sends a direct message. It is lost if the nodes are not connected, unless `from` uses a partial mesh, in which case it connects
+   * on demand.
+   */
   send(from: Machine, member: string, message: Message): void;
-  /** Sends an update to everybody who is connected, and by them to all others where some nodes stay connected to some members only. */
+  /** Sends an update to all connected nodes. In a partial mesh, they forward it to all others. */
   gossip(from: Machine, update: Update): void;
-  /** Delivers a recent message, chosen by any whole number from 0, so many times. Its type, for the trace. */
+  /** Redelivers a recent message `copies` times. `pick`, any non-negative integer, selects it. Returns its type for the trace. */
   flood(pick: number, copies: number): string;
 }

@@ -4,10 +4,10 @@ import { allFaultEvents } from './all.ts';
 import { listNodes } from './listed.ts';
 
 /**
- * An action for a script: this event at this virtual time, in milliseconds. `args`: its numbers by name; `true` is 1, and a
- * list names nodes. What is left out is the least that chance draws. For an event of your own, pass the event itself.
+ * Creates a script action: this event at this virtual time, in milliseconds. `args` has its arguments by name; `true` means 1, and a
+ * list names nodes. An omitted argument takes its minimum. For an event of your own, pass the event itself.
  *
- * Throws on a name that is not known, and says which are.
+ * Throws on an unknown name, and lists the valid ones.
  */
 export function action(
   atMs: number,
@@ -41,7 +41,7 @@ function numberOf(
   throw new Error(`${name} of ${event} is ${number}, not a whole number of at least 0`);
 }
 
-/** An action in one line: `12.000s crash node=1 downMs=10`. `events`: where its event is found. */
+/** Formats an action as one line: `12.000s crash node=1 downMs=10`. Its event is looked up in `events`. */
 export function actionText(
   { atMs, name, args }: Action,
   events: readonly FaultEvent[] = allFaultEvents,

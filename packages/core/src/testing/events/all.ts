@@ -27,7 +27,7 @@ import { alone, stop, suspect } from './starts.ts';
 import { stranger } from './stranger.ts';
 import { clockFreeze, clockJump, clockSkew, pause, slow } from './times.ts';
 
-/** All events, those of a normal day first. */
+/** All events, starting with the normal workload. */
 export const allFaultEvents: readonly FaultEvent[] = [
   add,
   del,

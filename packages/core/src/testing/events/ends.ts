@@ -85,7 +85,7 @@ export const forgetUnsafe: FaultEvent = {
   },
 };
 
-/** An operator types it there, with the key of an authority. */
+/** Runs a force-forget on `heir`, as an operator with an authority's key would. */
 export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean = false): void {
   const { replicas, givenUp } = heir.cluster;
   const [first, ...others] = lost.map((member) => replicas.giveUp(member, heir.member));
@@ -138,7 +138,7 @@ export const wrongForget: FaultEvent = {
   },
 };
 
-/** An operator types it there, with the key of an authority where the node's own word would not count. */
+/** Runs `forget` on `node`, with an authority's key if the node may not order it itself. */
 export function tellForget(node: Machine, member: string, now: boolean): void {
   const { replica, cluster } = node;
   const counts = replica?.admissions.mayOrder(node.member) === true;

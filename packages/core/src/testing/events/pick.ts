@@ -7,7 +7,7 @@ export function rateOf(name: FaultName): (faults: Faults) => number {
   return (faults) => faults[name] ?? 0;
 }
 
-/** The node that a number points at. */
+/** The node that a number selects. */
 export function nodeAt(cluster: World, pick: number | undefined): Machine {
   return cluster.nodes[(pick ?? 0) % cluster.nodes.length] as Machine;
 }

@@ -154,7 +154,7 @@ const bounded: ReadonlyMap<string, FaultEvent> = new Map(
   ].map((event) => [event.name, event]),
 );
 
-/** All events, with those that are otherwise on only where a run asks for them kept within what is survived. */
+/** All events, with the special faults restricted to cases that the protocol survives. */
 export const survivableFaultEvents: readonly FaultEvent[] = allFaultEvents.map((event) => {
   const args = boundedArguments[event.name] ?? event.args ?? [];
   return { ...event, ...bounded.get(event.name), args };

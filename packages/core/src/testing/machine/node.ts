@@ -71,9 +71,9 @@ export class SimNode implements Machine {
   /** Counts pauses that ended before their time. */ private resumed = 0;
   armed: Armed | undefined;
   writeErrors = 0;
-  /** What differs from the default tuning, from the next start on. */ tuning: Partial<Tuning>;
+  /** Overrides of the default tuning, which apply from the next start. */ tuning: Partial<Tuning>;
   host: number;
-  /** The zone that it says it stands in. */ readonly zone: string;
+  /** The zone that it announces. */ readonly zone: string;
   /** @internal How registers are kept. */ readonly rules: NodeState['rules'];
   /** @internal */ cause = '';
   private readonly confirmation: Confirmation = new Confirmation();
@@ -174,7 +174,7 @@ export class SimNode implements Machine {
     this.step(running, input);
   }
 
-  /** Ends a pause before its time: what came meanwhile is taken first, in its order. */
+  /** Ends a pause early. Queued inputs are processed first, in order. */
   resume(): void {
     const late = [...this.late];
     this.late.clear();

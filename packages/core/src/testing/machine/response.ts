@@ -55,7 +55,7 @@ function switchOff(node: Machine, point: string): void {
   });
 }
 
-/** The machine is gone with its disk and its containers. `point`: as of `Machine.crash`. */
+/** Destroys the machine with its disk and containers. `point` is as for `Machine.crash`. */
 export function bury(node: Machine, point: string): void {
   node.crash(point, true);
   node.containers.reboot();

@@ -11,19 +11,19 @@ import { violationError } from './violationError.ts';
 
 type ByChance = Extract<Script['events'], { readonly faults: object }>;
 
-/** What `check` runs. Everything has a default. What a cluster is built of holds for all runs. */
+/** Options of `check`. All have defaults, and the cluster options apply to every run. */
 export interface CheckOptions
   extends Omit<ClusterOptions, 'isTraced' | 'untilMs'>,
     Partial<ByChance> {
-  /** How many seeds, from 1 on; or these. Default 100. */
+  /** A number of seeds, counted from 1, or a list of seeds. Default: 100. */
   readonly seeds?: number | readonly number[];
-  /** How many nodes there are at the start. Default 5. */
+  /** The initial number of nodes. Default: 5. */
   readonly nodes?: number;
-  /** How long things happen to each cluster, milliseconds of virtual time. Default half an hour. */
+  /** How long events occur in each run, in virtual milliseconds. Default: 30 minutes. */
   readonly lastsMs?: number;
-  /** This script in place of seeds: one that a report printed, or that fast-check drew. */
+  /** Runs this script instead of seeds, such as one from a failure report or from fast-check. */
   readonly script?: Script;
-  /** When to stop shortening; `false`: do not shorten. */
+  /** The limits for shrinking a failing run. `false` disables shrinking. */
   readonly shrink?: ShrinkLimits | false;
 }
 
@@ -39,21 +39,21 @@ const ownNames: Readonly<Record<Exclude<keyof CheckOptions, keyof ClusterOptions
   workload: true,
 };
 
-/** What was run, where no promise was broken. */
+/** The summary of a `check` that found no violation. */
 export interface Checked {
   /** How many runs there were. */
   readonly runs: number;
-  /** Inputs that nodes carried through, in all runs. */
+  /** The number of inputs that nodes processed, in all runs. */
   readonly steps: number;
   /** Virtual time that passed in all runs, milliseconds. */
   readonly simulatedMs: number;
-  /** How often each fault struck, and where agents were killed: what was not struck was not tested. */
+  /** How often each fault was injected, and where agents were killed. A fault that never occurred was not tested. */
   readonly coverage: Coverage;
 }
 
 /**
- * Runs a cluster for each seed and throws a `ViolationError` at the first broken promise. Without `faults` each seed draws a
- * mix of its own. Equal options give equal runs: a new night needs new seeds.
+ * Runs a cluster for each seed, and throws a `ViolationError` at the first violation. Without `faults`, each seed draws its own mix.
+ * Equal options produce equal runs, so a nightly job needs new seeds each time.
  */
 export function check(options: CheckOptions = {}): Checked {
   mustKnow('option', Object.keys(options), [...Object.keys(ownNames), ...optionNames]);

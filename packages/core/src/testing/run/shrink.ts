@@ -14,25 +14,25 @@ import { withSmallNumbers } from './smaller.ts';
 
 type Event = { readonly action: Action } | { readonly net: NetFault };
 
-/** A short script, and what it breaks. */
+/** A shrunk script and its violation. */
 export interface Shrunk {
   /** Replays with `simulate` and the options that it was found with. */
   readonly script: Script;
-  /** What it breaks: the same promise as the script that it was made from. */
+  /** A violation of the same invariant as in the original script. */
   readonly violation: Violation;
-  /** Things done, and network faults. */
+  /** The number of actions and network faults. */
   readonly events: number;
-  /** How often it was run to find out. */
+  /** The number of runs that shrinking took. */
   readonly runs: number;
 }
 
-/** When to stop. A script that is not minimal by then is still a failing one. */
+/** Limits for shrinking. If one is reached, the script still fails but may not be minimal. */
 export interface ShrinkLimits {
-  /** Runs at most. Default 2000. */
+  /** The maximum number of runs. Default: 2,000. */
   readonly maxRuns?: number;
-  /** Of all runs together. */
+  /** The maximum number of steps, across all runs. */
   readonly maxSteps?: number;
-  /** False: leave numbers as they are, and only take events, nodes and time away. Default true. */
+  /** If false, shrinking removes only events, nodes and time, and leaves arguments unchanged. Default: true. */
   readonly numbers?: boolean;
 }
 
@@ -44,8 +44,8 @@ const graceMs = 120_000;
 const sampled: ReadonlySet<string> = new Set(['S6', 'S7']);
 
 /**
- * The shortest script found that breaks the same promise. `given` must fail: it is what `simulate` gave
- * back for the failing run. Undefined when it does not fail, which would be a fault of this harness.
+ * Returns the shortest script that it finds to violate the same invariant. `given` must be what `simulate` returned for the failing
+ * run. Returns undefined if that script does not fail, which indicates a bug in the simulator.
  */
 export function shrink(
   given: Script | DeedScript,

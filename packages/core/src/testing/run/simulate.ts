@@ -14,19 +14,19 @@ import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type ActionSource, listedActions, randomActions } from './actions.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
 
-/** What came out of a run. */
+/** The result of a run. */
 export interface Outcome {
-  /** The first broken promise, or undefined when all were kept. */
+  /** The first violation, or undefined if all invariants held. */
   readonly violation: Violation | undefined;
   /** 16 hex digits: equal hashes mean equal histories. */
   readonly hash: string;
-  /** Inputs that nodes carried through. */
+  /** The number of inputs that nodes processed. */
   readonly steps: number;
   /** Virtual time that passed, milliseconds. */
   readonly simulatedMs: number;
-  /** The same run as a list of what was done: replays without chance. Runs a random script once more. */
+  /** The same run as an explicit list of events, which replays without randomness. For a random script, reading this repeats the run. */
   readonly listed: Script;
-  /** As the run left it. */
+  /** The cluster at the end of the run. */
   readonly cluster: Cluster;
 }
 
@@ -44,7 +44,7 @@ interface Played {
   readonly net: NetFault[];
 }
 
-/** Runs a script from its start to the last promise, or to the first violation. */
+/** Runs a script until the final invariant has been checked, or until the first violation. */
 export function simulate(given: Script | DeedScript, options: ClusterOptions = {}): Outcome {
   const script = withActionNames(given);
   const cluster = run(script, options, undefined);

@@ -10,13 +10,13 @@ import { type Outcome, simulate } from './simulate.ts';
 /** So many events and lines of history are printed; `script` has all. */
 const mostShown = 20;
 
-/** A promise was broken in a run. Its message is the whole report. */
+/** Thrown when a run violates an invariant. The message contains the full report. */
 export class ViolationError extends Error {
-  /** For whoever tells errors apart by it. */
+  /** Identifies this class of error. */
   override readonly name = 'ViolationError';
-  /** What was broken, and when. */
+  /** Which invariant was violated, and when. */
   readonly violation: Violation;
-  /** The shortest script found that breaks it: `check({ script })`, with the same options otherwise, runs it again. */
+  /** The shortest failing script found. To replay it, call `check({ script })` with otherwise the same options. */
   readonly script: Script;
 
   /** @internal */

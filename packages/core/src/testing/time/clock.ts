@@ -6,20 +6,20 @@ export class Clock {
   private baseLocalMs = 0;
   private rate = 1;
 
-  /** What it shows at a virtual time, milliseconds. */
+  /** The clock's reading at a virtual time, in milliseconds. */
   localMs(nowMs: number): number {
     return this.baseLocalMs + (nowMs - this.baseMs) * this.rate;
   }
 
-  /** Virtual time at which the node's clock shows `localMs`; infinite while it stands still. */
+  /** The virtual time at which the clock shows `localMs`. Infinite while the clock is stopped. */
   worldMs(localMs: number): number {
     if (this.rate === 0) return Number.POSITIVE_INFINITY;
     return this.baseMs + (localMs - this.baseLocalMs) / this.rate;
   }
 
   /**
-   * From `nowMs` on: `rate` local milliseconds for each virtual one (0: it stands still), after a jump ahead of
-   * `aheadMs`. A monotonic clock never goes back.
+   * At `nowMs`, advances the clock by `aheadMs`, then runs it at `rate` local milliseconds per virtual one (0 stops it). The clock
+   * is monotonic.
    */
   change(nowMs: number, rate: number, aheadMs: number): void {
     this.baseLocalMs = this.localMs(nowMs) + aheadMs;

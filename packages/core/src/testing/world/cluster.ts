@@ -33,7 +33,7 @@ import { byHook, type Hook } from './hooks.ts';
 import { SimLinks } from './links.ts';
 import { SimReplicas } from './replicas.ts';
 
-/** Fault events change it, checkers look at it; `simulate` makes it and lets time pass. Times: virtual milliseconds. */
+/** A simulated cluster. `simulate` creates and runs it, fault events change it, and checkers inspect it. Times are virtual milliseconds. */
 export class Cluster implements World<SimNode> {
   readonly seed: number;
   readonly genesis: Genesis;
@@ -45,7 +45,8 @@ export class Cluster implements World<SimNode> {
   readonly links: Links;
   readonly nodes: SimNode[] = [];
   /** @internal */ readonly registers: Registers<Machine> = new SimRegisters(this);
-  /** What was really hit so far. */ readonly coverage: Coverage = new Coverage();
+  /** The faults and crash points that have occurred so far. */ readonly coverage: Coverage =
+    new Coverage();
   readonly tainted: Set<number> = new Set();
   readonly keptBack: Set<string> = new Set();
   readonly excused: Map<string, number> = new Map();
@@ -56,7 +57,8 @@ export class Cluster implements World<SimNode> {
   readonly tried: Set<string> = new Set();
   readonly equivocations: string[] = [];
   /** @internal */ readonly wentBack: Map<string, WentBack> = new Map();
-  /** What may be broken: `options.tolerated`. */ readonly tolerated: ReadonlySet<string>;
+  /** The invariants that may be violated: `options.tolerated`. */
+  readonly tolerated: ReadonlySet<string>;
   nowMs = 0;
   steps = 0;
   violation: Violation | undefined;

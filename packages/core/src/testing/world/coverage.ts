@@ -5,19 +5,19 @@ const nearMs = 60_000;
 
 /** Counts of one or many runs. */
 export class Coverage {
-  /** How often each fault struck. */
+  /** How often each fault was injected. */
   readonly faults: Map<string, number> = new Map();
-  /** Crashes by `what the write was for|point|another fault nearby`. */
+  /** Crash counts, keyed by `cause of the write|crash point|recent other fault`. */
   readonly crashes: Map<string, number> = new Map();
   private readonly lastMs = new Map<string, number>();
 
-  /** Counts a fault that struck at this virtual time. */
+  /** Counts a fault injected at this virtual time. */
   struck(fault: string, nowMs: number): void {
     this.faults.set(fault, (this.faults.get(fault) ?? 0) + 1);
     this.lastMs.set(fault, nowMs);
   }
 
-  /** Counts a crash, and each fault that struck within a minute before it. */
+  /** Counts a crash, and each fault injected in the minute before it. */
   crashed(point: string, cause: string, nowMs: number): void {
     this.count(`${cause}|${point}|`);
     for (const [fault, atMs] of this.lastMs) {

@@ -7,7 +7,7 @@ import type { Founder, Genesis } from '../../membership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { ClusterOptions, Past } from '../contract/index.ts';
 
-/** What a cluster has unless it is told otherwise: one pool of 64 blocks. */
+/** The default pools of a cluster: one pool of 64 blocks. */
 export const defaultPools: readonly Pool[] = [
   { name: 'default', prefix: '10.32.0.0/20', blockLength: 26, subnet: 'pool' },
 ];
@@ -15,7 +15,7 @@ export const defaultPools: readonly Pool[] = [
 /** Who admits and revokes: a key that no node has. */
 export const authorityName = 'authority';
 
-/** The member that the node of this number is. */
+/** The member id of the node with this number. */
 export function memberName(index: number): string {
   return `node-${index}`;
 }

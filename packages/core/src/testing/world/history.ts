@@ -5,7 +5,7 @@
 
 /** The history of one run. */
 export class History {
-  /** One line for each thing that happened, oldest first; empty unless the run is traced. */
+  /** One line per event, oldest first. Empty unless the run is traced. */
   readonly lines: string[] = [];
   /** True when lines are kept. */
   readonly isTraced: boolean;
@@ -25,7 +25,7 @@ export class History {
     this.low = Math.imul(this.low ^ (this.high >>> 16), 0x01000193);
   }
 
-  /** Adds a line; `text` is only made when the run is traced. */
+  /** Adds a line. `text` is called only if the run is traced. */
   say(atMs: number, text: () => string): void {
     if (this.isTraced) this.lines.push(`${(atMs / 1000).toFixed(3).padStart(10)}s ${text()}`);
   }

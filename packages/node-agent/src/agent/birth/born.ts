@@ -25,7 +25,7 @@ import {
   openState,
 } from '../../store/index.ts';
 
-/** A member that was just made. */
+/** A newly created member. */
 export interface Born {
   readonly member: MemberId;
   readonly network: NetworkId;

@@ -19,22 +19,22 @@ import {
 import { birthKey, checkUnused, prepareStateDirectory } from '../../store/index.ts';
 import { type Born, beBorn } from './born.ts';
 
-/** What `init` needs. */
+/** Options of `initCluster`. */
 export interface InitOptions {
   /** Absolute path. */
   readonly stateDir: string;
-  /** Its name. */
+  /** The name of the cluster. */
   readonly cluster: string;
-  /** Each as data, or as on the command line: `pods=10.9.0.0/16`. */
+  /** Each pool as an object, or in command-line syntax: `pods=10.9.0.0/16`. */
   readonly pools: readonly (Pool | string)[];
-  /** Other members that own parts from the start; this member gets what they do not. Default: none. */
+  /** Other members that own space from the start. This member owns the remainder. Default: none. */
   readonly founders?: readonly Founder[];
   /**
-   * File for the key of the authority, which says who is a member: written here, or read where one is there. Default:
+   * The key file of the authority, which controls membership. An existing file is read; otherwise it is created. Default:
    * `authority.key` in the state directory.
    */
   readonly authorityKey?: string;
-  /** Opens that key, where one is there and closed. */
+  /** Decrypts that key, if the file exists and is encrypted. */
   readonly passphrase?: string;
   /** Other keys that are authorities from the start. Default: none. */
   readonly authorities?: readonly MemberId[];
@@ -42,9 +42,9 @@ export interface InitOptions {
   readonly isMigrating?: boolean;
 }
 
-/** A cluster that was just made. */
+/** A newly created cluster. */
 export interface Founded extends Born {
-  /** Where the key of its authority is. */
+  /** The path of the authority's key file. */
   readonly authorityKey: string;
 }
 
@@ -65,8 +65,8 @@ const optionKinds: OptionKinds<InitOptions> = {
 };
 
 /**
- * Makes a new cluster with this node as its first member. Changes nothing when it refuses. Codes: `bad-option`, `relative-path`,
- * `bad-pool`, `pools-overlap`, `genesis`, `state-used`, and others of the state directory and of keys.
+ * Creates a cluster with this node as its first member. A refusal changes nothing. Codes: `bad-option`, `relative-path`, `bad-pool`,
+ * `pools-overlap`, `genesis`, `state-used`, and other codes for the state directory and keys.
  */
 export function initCluster(options: InitOptions): Result<Founded> {
   const given = checkOptions(options, optionKinds);

@@ -31,18 +31,15 @@ import { askToJoin, type JoinQuestion } from '../../transport/index.ts';
 import { type Born, beBorn } from './born.ts';
 import { settleFounding } from './foundAside.ts';
 
-/** What `join` needs. */
+/** Options of `joinCluster`. */
 export interface JoinOptions {
   /** Absolute path. */
   readonly stateDir: string;
-  /** What `Agent.createToken` or `hedgerow token create` gave. */
+  /** A token from `Agent.createToken` or `hedgerow token create`. */
   readonly token: string;
   /** Wall clock; for tests. */
   readonly nowMs?: number;
-  /**
-   * Ends the asking: the refusal is `aborted`. A member may have said yes by then, and counts this node; the next try is the
-   * same member again.
-   */
+  /** Cancels the join with code `aborted`. A sponsor may already have admitted this node; a retry then joins as the same member. */
   readonly signal?: AbortSignal;
 }
 
@@ -53,7 +50,7 @@ const optionKinds: OptionKinds<JoinOptions> = {
   signal: 'an AbortSignal?',
 };
 
-/** Makes this node a member of the token's cluster. Changes nothing when it refuses. */
+/** Joins the cluster that issued the token. A refusal changes nothing. */
 export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;

@@ -1,4 +1,4 @@
-/** What the agent needs of a logger; pino has it, and so have most others. */
+/** The logger interface that the agent uses. pino and most other loggers implement it. */
 export interface Log {
   debug(fields: object, message: string): void;
   info(fields: object, message: string): void;

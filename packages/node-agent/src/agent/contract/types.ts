@@ -41,34 +41,34 @@ import type { TokenWish } from '../../token/index.ts';
 import type { MachineIds } from '../machine/index.ts';
 import type { Log } from './log.ts';
 
-/** What `createAgent` takes. Everything but the state directory has a default. */
+/** Options of `createAgent`. Only `stateDir` is required. */
 export interface AgentOptions {
-  /** Absolute path: key, genesis, database. Made by `initCluster` or `joinCluster`. */
+  /** Absolute path of the directory with the key, genesis and database. `initCluster` or `joinCluster` creates it. */
   readonly stateDir: string;
-  /** Absolute path: what CNI plugins read. Default `/run/hedgerow`. */
+  /** Absolute path of the directory that the agent shares with CNI plugins. Default: `/run/hedgerow`. */
   readonly runDir?: string;
-  /** Multiaddrs. Default: port 4710 of all addresses, IPv4 and IPv6. */
+  /** Multiaddrs to listen on. Default: port 4710 on all IPv4 and IPv6 addresses. */
   readonly listen?: readonly string[];
-  /** Multiaddrs that others dial. Default: what we listen on, with the addresses of the interfaces. */
+  /** Multiaddrs that other members dial. Default: those of `listen`, with the addresses of the interfaces. */
   readonly advertise?: readonly string[];
-  /** Multiaddrs of members to dial, beside those that are known. */
+  /** Multiaddrs of members to dial, in addition to the known ones. */
   readonly peers?: readonly string[];
-  /** For people. Default: the host name. */
+  /** The display name of this node. Default: the host name. */
   readonly name?: string;
   /** Failure domain. */
   readonly zone?: string;
-  /** Addresses of this host that others route pods to. Default: from the interfaces. */
+  /** Addresses of this host that other nodes use as the next hop for its pods. Default: taken from the interfaces. */
   readonly nodeAddresses?: readonly string[];
   /** `host-gw`: keep a kernel route for each remote prefix. */
   readonly routes?: 'none' | 'host-gw';
   readonly tuning?: Partial<Tuning>;
-  /** How long a freed address is not given again. Default 30 s. */
+  /** The cooldown: the time before a released address is allocated again. Default: 30 s. */
   readonly restMs?: number;
-  /** `off`: leave addresses alone whose container's network namespace is gone. Default `on`. */
+  /** `off`: do not release addresses whose network namespace is gone. Default: `on`. */
   readonly leakCollection?: 'on' | 'off';
-  /** The operator's word that this machine is the rightful one now, though its ids have changed. */
+  /** Confirms that this machine is the legitimate owner of the state directory, although its machine ids have changed. */
   readonly adopt?: boolean;
-  /** The operator's word that no other member is left to ask. */
+  /** Confirms that no other member is left to contact. */
   readonly alone?: boolean;
   /** Boot id of the machine; for tests. */
   readonly bootId?: string;
@@ -76,54 +76,51 @@ export interface AgentOptions {
   readonly machine?: MachineIds;
   readonly log?: Log;
   /**
-   * Rewrites what people are told of this node, in its status and by plugins. Messages name options as they are called here, in
-   * backquotes; the command line puts its flags there. Default: as it is.
+   * Rewrites the messages in this node's status and in plugin errors. Messages name options as in this interface, in backquotes; the
+   * command line substitutes its flags. Default: no change.
    */
   readonly reword?: (message: string) => string;
 }
 
-/**
- * What an agent tells while it runs. What happens while it starts is told too, once whoever awaits `createAgent` had the
- * chance to listen.
- */
+/** The events of an agent. Events from startup are delivered after the caller of `createAgent` has had a chance to add listeners. */
 export interface AgentEvents {
-  /** Records that are new in the set: the map may have changed. */
+  /** New records in the replicated set. Ownership may have changed. */
   ownership: [records: readonly SignedRecord[]];
-  /** Members that announced something new about themselves, or whose registers moved on or ended. */
+  /** Members that sent a new announcement, or whose registers moved to new guardians or were sealed. */
   members: [members: readonly MemberBody[]];
-  /** An authority changed these pools: so they are now. */
+  /** An authority changed these pools. The argument has their new properties. */
   pools: [pools: readonly Pool[]];
   alarm: [alarm: Alarm];
-  /** Something that an operator wants to know of: the log has the same line. */
+  /** An event for operators. The same line goes to the log. */
   entry: [entry: JournalEntry];
-  /** A `forget` ended, for good or without effect. */
+  /** A `forget` finished, either with the member permanently removed or without effect. */
   forgotten: [outcome: Extract<ClusterEvent, { type: 'forgotten' }>];
-  /** This node has left: nothing is owned or guarded here any more. */
+  /** This node has left the cluster. It no longer owns space or acts as a guardian. */
   left: [];
-  /** The agent found its own state broken, and stopped. */
+  /** The agent stopped because it found its own state inconsistent. */
   failed: [error: Error];
-  /** From now on this node gives out addresses. */
+  /** This node can now allocate addresses. */
   ready: [];
-  /** Where the node stands is another state than before. */
+  /** The node's state changed. */
   state: [state: Status['state'], before: Status['state'] | undefined];
-  /** No address of this pool is free here, and nobody who was asked has space for it. Told once, until some is free again. */
+  /** This node has no free address in the pool, and no donor that it asked has space. Emitted once, until an address is free again. */
   full: [pool: string, why: string];
 }
 
-/** Who holds an address: any text without `/`, `:` or spaces, or the three names that CNI uses. */
+/** The holder of an address: any string without `/`, `:` or spaces, or CNI's network, container and interface. */
 export type AttachmentName =
   | string
   | { readonly network: string; readonly container: string; readonly interface: string };
 
-/** An invitation that an authority signed, and the seed of its bearer's key, if it has one. */
+/** An invitation signed by an authority, and the seed of its bearer key, if it has one. */
 export interface Prepared {
   readonly signed: Uint8Array;
   readonly bearer?: Uint8Array;
 }
 
-/** A `forget` where no quorum is left. */
+/** The arguments of a force-forget, for a member whose register has lost its quorum. */
 export interface Unsafe {
-  /** Of an authority, with this node as the heir: for the member, and for each that was lost together with it. */
+  /** Orders signed by an authority that name this node as the heir: one for the member, and one for each member lost with it. */
   readonly orders: readonly GiveUpOrder[];
 }
 
@@ -132,125 +129,134 @@ export interface Agent {
   readonly member: MemberId;
   readonly network: NetworkId;
   status(): Status;
-  /** All members; those that are connected are asked how they are, for a second at most. */
+  /** Lists all members. Asks the connected ones for their status, and waits at most 1 s. */
   nodes(): Promise<readonly NodeReport[]>;
-  /** The same of one other member: what it says of itself, or undefined where it gives no answer. */
+  /** Asks one other member for its status. Resolves to undefined if it does not reply. */
   askNode(member: MemberId): Promise<NodeTold | undefined>;
   map(pool?: string): MapReport;
-  /** What happened since the start, oldest first: the last 1000 entries, or those after the one with this number. */
+  /** Events since the agent started, oldest first: the last 1,000, or those after entry number `after`. */
   journal(after?: number): readonly JournalEntry[];
-  /** What was done and said since the start. */
+  /** Activity counters since the agent started. */
   counts(): Counts;
-  /** ADDs of plugins on this node since the last call. The first one begins the counting, which ends with the agent. */
+  /**
+   * Returns the plugin ADDs on this node since the previous call. The first call starts the recording, which lasts until the agent
+   * stops.
+   */
   takeAdds(): readonly AddNote[];
   addresses(): readonly AddressReport[];
-  /** How many of them pods hold, where runtimes told their names. */
+  /** How many addresses each pod holds, for pods whose names the runtime supplied. */
   podUse(): Promise<readonly PodUse[]>;
-  /** All that this node knows about an address. Refused when the text is none. */
+  /** Everything that this node knows about an address. Refuses a string that is not an address. */
   showAddress(address: string): Result<AddressDetail>;
-  /** Which addresses of a block no container can have now, and why. Refused when the text is no block of a pool. */
+  /** Which addresses of a block cannot be allocated now, and why. Refuses a string that is not a block of a pool. */
   showBlock(block: string): Result<BlockReport>;
   /**
-   * An operator's word that an address is free: frees what holds it on this node. Refused while the network
-   * namespace of its container is there, or nobody can tell, unless `force` says otherwise.
+   * Releases an address on this node at an operator's request. Unless `force` is set, refuses while the container's network
+   * namespace exists or its state is unknown.
    */
   releaseAddress(address: string, force?: boolean): Result<ReleaseReport>;
-  /** Looks for leaked addresses now. `dryRun`: says what it would free. */
+  /** Releases leaked addresses now. With `dryRun`, only reports what it would release. */
   collectGarbage(dryRun?: boolean): Promise<GcReport>;
-  /** What the run directory lost while containers may have lived: those blocks give out nothing. */
+  /** Reports what was lost from the run directory while containers may have been running. The affected blocks are closed. */
   aboutLoss(): Promise<LossReport>;
   /**
-   * The operator's word that no container lives which had an address there: the blocks are used again. Refused, as
-   * `in-use`, while one can be seen that does. Answers what was lost.
+   * Confirms that no running container has an address in the lost blocks, and reopens them. Refuses with `in-use` while such a
+   * container is visible. Returns what was lost.
    */
   acceptLoss(): Promise<Result<LossReport>>;
   /** @deprecated Pass `{ ttlMs }`. */
   createToken(ttlMs: number | undefined): Result<string>;
   /**
-   * A text for `joinCluster` and `hedgerow join`. `prepared`: what an authority signed in place of this node. Codes:
-   * `not-allowed`, `no-address`.
+   * Creates a token for `joinCluster` and `hedgerow join`. `prepared` is an invitation signed by an authority instead of this node.
+   * Codes: `not-allowed`, `no-address`.
    */
   createToken(wish?: TokenWish, prepared?: Prepared): Result<string>;
-  /** Join tokens that were made or used here. */
+  /** The join tokens that were created or used on this node. */
   tokens(): Result<readonly TokenReport[]>;
-  /** Lets nobody in by a token any more; by id or start of it. Other sponsors go on. Code: `unknown-token`. */
+  /** Makes this node reject a token, given its id or a prefix of the id. Other sponsors still accept it. Code: `unknown-token`. */
   revokeToken(id: string): Result<TokenReport>;
-  /** All members, also those that never started. */
+  /** All members, including those that never started. */
   members(): readonly MemberReport[];
-  /** What an authority signs to take a member out. Codes as `aboutForget`, and `revoked`. */
+  /** Prepares what an authority must sign to revoke a member. Codes: `revoked`, and those of `aboutForget`. */
   planRevocation(member: string): Result<RevocationPlan>;
-  /** Who says who is a member. */
+  /** The current authorities, which control membership. */
   authorities(): AuthoritiesReport;
   /**
-   * What the authority `voter` signs to have these keys be the authorities from then on. Codes: `authorities`, `not-authority`,
-   * `same`, and `last-word` while members would go with an authority that ends.
+   * Prepares the vote that the authority `voter` signs to make `keys` the new authorities. Codes: `authorities`, `not-authority`,
+   * `same`, and `last-word` if members, pool changes or dispute resolutions depend only on outgoing authorities.
    */
   planAuthorities(keys: readonly string[], voter: MemberId): Result<AuthoritiesPlan>;
   /**
-   * A new pre-shared key, which all members hear of; both are accepted until it is called with `isEnd`. Codes: `not-allowed`,
-   * `key-change`, and `lacking` while members would be shut out, unless it is forced.
+   * Rotates the pre-shared key and distributes the new one. Members accept both keys until a call with `isEnd` retires the old one.
+   * Codes: `not-allowed`, `key-change`, and `lacking` if that would lock members out and `isForced` is not set.
    */
   changeKey(isEnd?: boolean, isForced?: boolean): Result<KeyChangeReport>;
-  /** What pools are like now. */
+  /** The current properties of all pools. */
   pools(): readonly PoolReport[];
   /**
-   * What the authority `writer` signs to change a pool, as in `gateway=192.0.2.254`. Codes: `unknown-pool`, `bad-pool`,
-   * `not-authority`, `same`, and `ownerless` for addresses that no node could give out.
+   * Prepares what the authority `writer` signs to change a pool. A change looks like `gateway=192.0.2.254`. Codes: `unknown-pool`,
+   * `bad-pool`, `not-authority`, `same`, and `ownerless` for addresses that no node could allocate.
    */
   planPool(name: string, changes: readonly string[], writer: MemberId): Result<PoolPlan>;
   /**
-   * What the authority `writer` signs to add a pool, written as for `init`, and what it waits for then. Codes: `bad-pool`,
-   * `pools-overlap`, `not-authority`, and `same` once it is there.
+   * Prepares what the authority `writer` signs to add a pool, given in the syntax of `init`, and reports what the addition then
+   * waits for. Codes: `bad-pool`, `pools-overlap`, `not-authority`, and `same` once the pool exists.
    */
   planAddition(pool: string, writer: MemberId): Result<AdditionPlan>;
-  /** The latest migration from another allocator of each pool that has had one. */
+  /** For each pool that has had a migration from another allocator, the latest one. */
   migrations(): readonly MigrationReport[];
   /**
    * Takes one step in the migration of a pool, within 10 s. Codes: `bad-option`, `unknown-pool`, `not-ready`, `not-operator`,
    * `too-old`, `unconfirmed`, `not-migrating`, `not-imported`, `used-elsewhere`, `too-many`.
    */
   migrate(step: MigrationStep): Promise<Result<MigrationReport>>;
-  /** Addresses that a member gave away more than once. */
+  /** Addresses that a member granted more than once. */
   disputes(): DisputesReport;
   /**
-   * What the authority `writer` signs to end all disputes. `against`: members that give way where others have the same addresses.
-   * Codes: `not-authority`, `no-dispute`, `nobody-has`, `undecided` where that must be said, and those of `aboutForget`.
+   * Prepares what the authority `writer` signs to resolve all disputes. The members in `against` yield addresses that others also
+   * hold. Codes: `not-authority`, `no-dispute`, `nobody-has`, `undecided` if `against` must name a member, and those of
+   * `aboutForget`.
    */
   planRuling(against: readonly string[], writer: MemberId): Result<RulingPlan>;
   /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`. */
   publishMembership(entries: readonly Uint8Array[]): Result<void>;
   /**
-   * What this node knows of a member that may be forgotten, by id, start of the id, or name, and how the last
-   * `forget` of it ended. Codes: `unknown-member`, `ambiguous`, `self`.
+   * Reports what this node knows about a candidate for `forget`, and how the last attempt ended. `member` is an id, a prefix of an
+   * id, or a name. Codes: `unknown-member`, `ambiguous`, `self`.
    */
   aboutForget(member: string): Result<ForgetReport>;
   /**
-   * The operator's word that a member is off for good: all that it owns goes to this node. `now`: its
-   * addresses need not rest. Returns at once; the end is the event `forgotten`. Codes as `aboutForget`.
-   * `unsafe`: by a census of all living members, because no quorum of its guardians is left.
-   * `order`: signed by an authority; only an operator's node needs none. Code of both: `not-authority`.
+   * Removes a permanently stopped member and transfers all its space to this node. Returns immediately; the event `forgotten`
+   * reports the outcome. Codes: those of `aboutForget`, and `not-authority` for `unsafe` and `order`.
+   *
+   * - `now` skips the hold-down.
+   * - `unsafe` replaces a lost quorum of its guardians with a census of all remaining members.
+   * - `order` is signed by an authority. It is required unless this node has the operator role.
    */
   forget(member: string, now?: boolean, unsafe?: Unsafe, order?: Order): Result<ForgetReport>;
-  /** Hands everything over; the end is the event `left`. Codes: `alone`, `quarantined`. */
+  /** Starts handing over all of this node's space and duties. The event `left` reports completion. Codes: `alone`, `quarantined`. */
   leave(): Result<LeaveReport>;
-  /** How far that is. */
+  /** The progress of `leave`. */
   leaving(): LeaveReport;
-  /** Has another node leave. `order`: as for `forget`. Codes as `aboutForget`, `not-authority`, `not-connected`. */
+  /** Orders another node to leave. `order` is as for `forget`. Codes: `not-authority`, `not-connected`, and those of `aboutForget`. */
   orderLeave(member: string, order?: Order): Promise<Result<NamedMember>>;
-  /** Multiaddrs on which the agent listens, with our member id. */
+  /** The multiaddrs on which the agent listens, including its member id. */
   readonly listening: readonly string[];
-  /** Resolves when this node gives out addresses, at once where it does. Codes: `aborted` by the signal, `stopped`. */
+  /** Resolves as soon as this node can allocate addresses. Codes: `aborted` (by the signal), `stopped`. */
   untilReady(options?: { readonly signal?: AbortSignal }): Promise<Result<void>>;
-  /** One address of a pool; the same again for the same attachment. Waits for a block if none is free. */
+  /**
+   * Allocates one address from a pool. Repeating the call for an attachment returns the same address. Waits for a new block if no
+   * address is free.
+   */
   allocate(
     wish: AddressWish & { readonly pool: string; readonly attachment: AttachmentName },
   ): Promise<Result<Allocation, AllocationRefusal>>;
-  /** Frees what the attachment holds, in all pools. Idempotent. */
+  /** Releases the attachment's addresses in all pools. Idempotent. */
   release(held: { readonly attachment: AttachmentName }): Result<void, AllocationRefusal>;
   on<K extends keyof AgentEvents>(event: K, listener: (...args: AgentEvents[K]) => void): void;
   off<K extends keyof AgentEvents>(event: K, listener: (...args: AgentEvents[K]) => void): void;
-  /** Closes connections and files. Containers and plugins go on. Whatever is asked of the agent from then on is refused: `stopped`. */
+  /** Closes connections and files. Containers and plugins keep working. Later calls are refused with `stopped`. */
   stop(): Promise<void>;
-  /** The same, for `await using`. */
+  /** Calls `stop`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }

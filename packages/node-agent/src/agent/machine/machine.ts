@@ -2,11 +2,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** Ids of a machine. One that cannot be read is absent. */
+/** The ids of a machine. An id that cannot be read is absent. */
 export interface MachineIds {
-  /** That of the installed system (machine-id(5)), or of the hardware where there is none. */
+  /** The id of the installed system (machine-id(5)), or else that of the hardware. */
   readonly machine?: string;
-  /** Changes when a virtual machine is cloned or goes back to a snapshot. */
+  /** Changes when a virtual machine is cloned or restored from a snapshot. */
   readonly generation?: string;
 }
 

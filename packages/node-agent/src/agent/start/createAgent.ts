@@ -52,8 +52,8 @@ const optionKinds: OptionKinds<AgentOptions> = {
 };
 
 /**
- * Opens the state, starts everything and greets the cluster. A refusal leaves nothing running. Codes: `bad-option`,
- * `relative-path`, those of the state (`state-...`, `storage-...`, `key-...`), `run-directory`, those of listening, and `left`.
+ * Opens the state directory, starts the agent and connects to the cluster. A refusal leaves nothing running. Codes: `bad-option`,
+ * `relative-path`, `state-...`, `storage-...`, `key-...`, `run-directory`, `left`, and the codes for a failure to listen.
  */
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
   const places = checkPlaces(options);
