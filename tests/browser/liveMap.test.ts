@@ -3,7 +3,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { waits } from '@hedgerow/core/internal/diagnostics';
+import { alarms, waits } from '@hedgerow/core/internal/diagnostics';
 import { type Agent, type JoinOptions, joinCluster } from '@hedgerow/node-agent';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -177,6 +177,28 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       await page.keyboard.press('Escape');
       await takePicture('live-map-light', 'light');
       await takePicture('live-map-dark', 'dark');
+    });
+
+    it('shows the steps and the runbook of every alarm as the catalogue has them', async () => {
+      const notices = Object.fromEntries(
+        Object.keys(alarms).map((code) => [code, { kind: 'alarm', code, message: code }]),
+      );
+      const start = { pools: {}, members: {}, pieces: {}, blocks: {}, notices };
+      const past = { start, startMs: Date.now(), nowMs: Date.now(), changes: [] };
+      const body = `event: past\ndata: ${JSON.stringify(past)}\n\n`;
+      const other = await browser.newPage();
+      other.setDefaultTimeout(patienceMs);
+      await other.route('**/v1/history/stream', (route) =>
+        route.fulfill({ contentType: 'text/event-stream', body }),
+      );
+      await other.goto(page.url());
+      for (const [code, { title, steps, runbook }] of Object.entries(alarms)) {
+        const alarm = other.locator('.alarm', { hasText: `Alarm ${code}: ${title}` });
+        expect(await alarm.locator('.more').textContent()).toBe(`Runbook: ${runbook}`);
+        const shown = await alarm.locator('li').allTextContents();
+        expect(shown).toEqual(steps.map((step) => step.replaceAll('`', '')));
+      }
+      await other.close();
     });
 
     it('says when its agent has ended, which the open page does not keep from it', async () => {

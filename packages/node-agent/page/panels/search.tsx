@@ -3,8 +3,8 @@ import { useRef, useState } from 'preact/hooks';
 import type { Snapshot } from '../../src/history/index.ts';
 import type { AddressReport } from '../../src/report/index.ts';
 import { ask } from '../feed/ask.ts';
-import { useKeys } from '../view/useKeys.ts';
 import { type Found, find } from '../words/find.ts';
+import { useKeys } from './useKeys.ts';
 
 interface Props {
   readonly snapshot: Snapshot;

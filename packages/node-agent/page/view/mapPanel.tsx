@@ -3,10 +3,10 @@ import type { Prefix } from '@hedgerow/core/address';
 import { useEffect, useState } from 'preact/hooks';
 import { Age } from '../panels/age.tsx';
 import { Legend } from '../panels/legend.tsx';
+import { useKeys } from '../panels/useKeys.ts';
 import type { Choice, MapProps } from '../types.ts';
 import { blockAt, describe } from '../words/place.ts';
 import type { MapView } from './mapView.ts';
-import { useKeys } from './useKeys.ts';
 import { useMapView } from './useMapView.ts';
 
 export function MapPanel(props: MapProps) {
