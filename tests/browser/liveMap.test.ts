@@ -105,7 +105,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
         }
       }
       const countMembers = () => page.locator('.members tbody tr').count();
-      const given = page.locator('.events li', { hasText: /elm has 10\.244\..* from/ });
+      const given = page.locator('.events li', { hasText: /elm now owns 10\.244\..* from/ });
       await given.first().waitFor();
       await expect.poll(countMembers).toBe(others.length + 1);
       await page.locator('.hour input').press('Home');
