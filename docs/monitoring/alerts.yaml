@@ -13,7 +13,7 @@ groups:
           description: |-
             Running containers keep their addresses. New ones get addresses from the open blocks for half the hold-down (12 h by default).
             1. Run `hedgerow doctor`, which works without an agent.
-            2. Start the agent: `systemctl start hedgerow`, or `hedgerow agent`.
+            2. Start the agent: `systemctl start hedgerow`, or `hedgerow agent`. On Kubernetes, check the agent pod of this node.
           runbook: docs/runbooks/node-not-ready.md#the-agent-is-down
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="dispute"}) > 0

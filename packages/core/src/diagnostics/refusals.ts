@@ -194,7 +194,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       'Running containers keep their addresses. New ones get addresses from the open blocks for half the hold-down (12 h by default).',
     steps: [
       'Run `hedgerow doctor`, which works without an agent.',
-      'Start the agent: `systemctl start hedgerow`, or `hedgerow agent`.',
+      'Start the agent: `systemctl start hedgerow`, or `hedgerow agent`. On Kubernetes, check the agent pod of this node.',
     ],
     runbook: 'docs/runbooks/node-not-ready.md#the-agent-is-down',
     messages: {

@@ -6,12 +6,34 @@ import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { commonOptions, nodeOptions } from '../config/index.ts';
 import { camelCase, valuesOf } from './options.ts';
+import type { Surroundings } from './surroundings.ts';
 
 /** Where the packages put the unit of the agent. */
 const units = ['/usr/lib/systemd/system', '/lib/systemd/system'];
 
-/** `hedgerow agent` with the flags of `command` that it takes too, each word quoted for a shell; or what starts its unit, where no flag was given. */
-export function agentCommand(command: Command): string {
+/** How to start the agent here, and how to make it install routes. */
+export function startAdvice(
+  command: Command,
+  surroundings: Surroundings,
+  exists: (path: string) => boolean = existsSync,
+): { readonly start: string; readonly routes: string } {
+  const hint = (how: string): string =>
+    `(add ${how} to install routes to containers on other nodes)`;
+  if (surroundings === 'pod') {
+    const start = "Kubernetes starts the agent, in the DaemonSet's pod on this node";
+    return { start, routes: '(it takes its options, such as routes, from its ConfigMap)' };
+  }
+  const words = agentWords(command);
+  const hasUnit = units.some((folder) => exists(`${folder}/hedgerow.service`));
+  if (surroundings === 'systemd' && hasUnit && words.length === 2) {
+    const routes = hint('routes: host-gw in /etc/hedgerow/config.yaml');
+    return { start: 'systemctl start hedgerow', routes };
+  }
+  return { start: words.map(quoted).join(' '), routes: hint('--routes host-gw') };
+}
+
+/** `hedgerow agent` with the flags of `command` that it takes too. */
+function agentWords(command: Command): readonly string[] {
   const words = ['hedgerow', 'agent'];
   const values = valuesOf(command);
   const file = values['config'];
@@ -22,17 +44,7 @@ export function agentCommand(command: Command): string {
     if (value === undefined) continue;
     for (const each of [value].flat()) words.push(`--${key}`, `${each}`);
   }
-  const hasUnit = units.some((folder) => existsSync(`${folder}/hedgerow.service`));
-  if (hasUnit && words.length === 2) return 'systemctl start hedgerow';
-  return words.map(quoted).join(' ');
-}
-
-/** How that start leads to the containers of other nodes, too. */
-export function routesHint(command: string): string {
-  const how = command.startsWith('systemctl')
-    ? 'routes: host-gw in /etc/hedgerow/config.yaml'
-    : '--routes host-gw';
-  return `(add ${how} to install routes to containers on other nodes)`;
+  return words;
 }
 
 function quoted(word: string): string {

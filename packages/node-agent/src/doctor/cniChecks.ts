@@ -1,9 +1,18 @@
 /** What container runtimes need: the plugin, and a network that names it. */
 import type { Facts } from './facts.ts';
-import { type Finding, fine, problem, warning } from './findings.ts';
+import { type Finding, fine, problem, skipped, warning } from './findings.ts';
+
+function notMounted(what: string, flag: string): readonly Finding[] {
+  return [
+    skipped(
+      `skipped: the host's ${what} directory is not mounted in this container; mount it and pass ${flag} to check it`,
+    ),
+  ];
+}
 
 /** Is the plugin where runtimes look, and does it run? */
 export function checkPlugin({ cni, version }: Facts): readonly Finding[] {
+  if (cni.binDirs.length === 0) return notMounted('CNI plugin', '--bin-dir');
   if (cni.plugins.length === 0) {
     const where = cni.binDirs.join(', ');
     return [
@@ -30,6 +39,7 @@ export function checkPlugin({ cni, version }: Facts): readonly Finding[] {
 
 /** Is there a network that uses it, and would it work? */
 export function checkNetworks({ cni, config, pools }: Facts): readonly Finding[] {
+  if (cni.confDirs.length === 0) return notMounted('CNI network', '--conf-dir');
   if (cni.networks.length === 0) {
     const where = cni.confDirs.join(', ');
     return [
@@ -41,7 +51,7 @@ export function checkNetworks({ cni, config, pools }: Facts): readonly Finding[]
   }
   return cni.networks.map(({ file, problem: why, missing, runDir, refusal, pools: wanted }) => {
     if (why !== undefined) return problem(`${file} cannot be read: ${why}`);
-    if (missing.length > 0) {
+    if (missing.length > 0 && cni.binDirs.length > 0) {
       const todo = 'install the standard plugins there (Debian: containernetworking-plugins)';
       return problem(`${file} needs plugins that are not installed: ${missing.join(', ')}`, todo);
     }

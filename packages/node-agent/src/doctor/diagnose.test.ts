@@ -176,6 +176,8 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     withCni({ plugins: [{ path: '/p', version: '0.9.0' }] }),
     /^warning \/p has version 0\.9\.0/,
   ],
+  ['plugin', withCni({ binDirs: [], plugins: [] }), /^skipped .* not mounted/],
+  ['networks', withCni({ confDirs: [], networks: [] }), /^skipped .* not mounted/],
   ['networks', withCni({ networks: [] }), /^warning no network in \/etc\/cni\/net\.d/],
   [
     'networks',

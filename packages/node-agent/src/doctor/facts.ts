@@ -57,7 +57,7 @@ export interface TryFacts {
 
 /** What container runtimes find here. */
 export interface CniFacts {
-  /** Where plugins were looked for. */
+  /** Where plugins were looked for. Like `confDirs`, it is empty in a container that does not see the host's directories. */
   readonly binDirs: readonly string[];
   readonly confDirs: readonly string[];
   readonly plugins: readonly PluginFacts[];

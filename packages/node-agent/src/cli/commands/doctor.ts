@@ -1,11 +1,19 @@
 /** `hedgerow doctor`: what is wrong with this host, and what to do. */
+import { existsSync } from 'node:fs';
 import { refuse } from '@hedgerow/core';
 import { alreadySaid, say } from '../answer.ts';
+import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandSpec } from './types.ts';
 
 /** Where runtimes look unless they are told: theirs, Debian's, Podman's; then Nomad's configurations. */
 const binDirs = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni'];
 const confDirs = ['/etc/cni/net.d', '/opt/cni/config'];
+
+/** Those of the host's directories that a container sees, in place or under /host. /usr/lib/cni is the image's own. */
+function mounted(dirs: readonly string[]): readonly string[] {
+  const places = dirs.flatMap((dir) => [dir, `/host${dir}`]);
+  return places.filter((dir) => dir !== '/usr/lib/cni' && existsSync(dir));
+}
 
 /** Fails when something does not work. Needs no agent. */
 export const doctor: CommandSpec = {
@@ -32,7 +40,11 @@ export const doctor: CommandSpec = {
   async run(context) {
     const { config, command, io } = context;
     const flags = command.opts<{ binDir?: readonly string[]; confDir?: readonly string[] }>();
-    const places = { binDirs: flags.binDir ?? binDirs, confDirs: flags.confDir ?? confDirs };
+    const contained = isContained(surroundingsOf(io.env));
+    const places = {
+      binDirs: flags.binDir ?? (contained ? mounted(binDirs) : binDirs),
+      confDirs: flags.confDir ?? (contained ? mounted(confDirs) : confDirs),
+    };
     const { diagnose, doctorText, gatherFacts } = await import('../../doctor/index.ts');
     const diagnosis = diagnose(await gatherFacts(config, places));
     const told = say(context, diagnosis, (all) => doctorText(all, io));

@@ -9,12 +9,13 @@ import { initOptions, nodeOptions } from '../../config/index.ts';
 import { readInputText } from '../../input/index.ts';
 import { fileErrorText } from '../../report/index.ts';
 import { tokenWarnings } from '../../token/index.ts';
-import { agentCommand, routesHint } from '../agentCommand.ts';
+import { startAdvice } from '../agentCommand.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
 import { crowdWarnings } from '../crowdWarnings.ts';
 import { hostWarnings } from '../hostWarnings.ts';
 import { passphraseOf } from '../passphrase.ts';
+import { surroundingsOf } from '../surroundings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** Prints what was made, and a join token as the last line. */
@@ -87,10 +88,10 @@ export function ignoreLiveOption(command: Command): void {
 
 /** The token is the last line, so that a script finds it. */
 function madeText(
-  { config, command }: CommandContext,
+  { config, command, io }: CommandContext,
   { member, network, authorityKey, token }: Founded & { readonly token: string },
 ): string {
-  const start = agentCommand(command);
+  const { start, routes } = startAdvice(command, surroundingsOf(io.env));
   return `Created a new cluster. This node is its first member.
   member   ${member}
   cluster  ${network}
@@ -100,7 +101,7 @@ Keep ${authorityKey} in a safe place, off this machine: this authority key contr
 revoke members, to add and change pools, and to admit or forget nodes when no operator is left.
 
 Start this node:           ${start}
-                           ${routesHint(start)}
+                           ${routes}
 Add others within 24 h:    hedgerow join TOKEN, with the token on the next line (keep it secret)
 ${token}`;
 }

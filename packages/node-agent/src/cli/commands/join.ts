@@ -3,9 +3,10 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
 import { nodeOptions } from '../../config/index.ts';
-import { agentCommand, routesHint } from '../agentCommand.ts';
+import { startAdvice } from '../agentCommand.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
+import { surroundingsOf } from '../surroundings.ts';
 import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
 import { ignoreLiveOption } from './init.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -60,7 +61,7 @@ export const join: CommandSpec = {
 
 /** Says that this node is a member from now on, and how it is started. */
 export function sayJoined(context: CommandContext, born: Member): Result<unknown> {
-  const start = agentCommand(context.command);
+  const { start, routes } = startAdvice(context.command, surroundingsOf(context.io.env));
   return say(
     context,
     born,
@@ -70,7 +71,7 @@ export function sayJoined(context: CommandContext, born: Member): Result<unknown
   state    ${context.config.state}
 
 Start it:  ${start}
-           ${routesHint(start)}`,
+           ${routes}`,
   );
 }
 
