@@ -1,7 +1,8 @@
 // The controller of deploy/kubernetes/controller: its very containers, beside agents that run, and a stand-in for the API of Kubernetes,
 // which allows what the manifests do.
 
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { once } from 'node:events';
+import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
@@ -35,6 +36,8 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
   let api: FakeApi;
   /** Starts the controller's pod beside one of the first two agents. */
   let starts: readonly [() => Started, () => Started];
+  let first: Started;
+  let second: Started;
 
   beforeAll(async () => {
     cleanup = createCleanup();
@@ -60,7 +63,12 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
     api.setNodes(nodesBut());
     const pod = podOf(find(manifests, 'Deployment', 'hedgerow-controller')) as PodSpec;
     const container = pod.containers[0] as Container;
-    const args = [...(container.args ?? []), '--after=3s', '--look-every=1s'];
+    const args = [
+      ...(container.args ?? []),
+      '--after=3s',
+      '--look-every=1s',
+      '--health=127.0.0.1:0',
+    ];
     const kubelets = join(home, 'kubelets');
     const startOn = ({ name, node }: Member): (() => Started) => {
       mkdirSync(join(kubelets, name, 'run'), { recursive: true });
@@ -70,6 +78,7 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
       return () => kubelet.start(pod, { ...container, args });
     };
     starts = [startOn(members[0]), startOn(members[1])];
+    first = starts[0]();
   });
   afterAll(() => cleanup.run());
 
@@ -82,11 +91,24 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
   const nodesBut = (...gone: readonly string[]): Record<string, object> =>
     Object.fromEntries(names.filter((name) => !gone.includes(name)).map((name) => [name, {}]));
 
+  it("reports another node's alarm as an Event, and its end", async () => {
+    const { node } = members[2];
+    const shown = (): readonly string[] =>
+      api.events().map(({ involvedObject, reason }) => `${involvedObject.name} ${reason}`);
+    expect(await node.cni('ADD', 'pod')).toMatchObject({ ok: true });
+    rmSync(node.place.runDir, { recursive: true, force: true, maxRetries: 10 });
+    await until('the alarm is an Event', () => shown().length > 0);
+    await until('the loss is accepted', async () => {
+      return (await node.cli('run-dir', 'accept-loss', '--yes')).code === 0;
+    });
+    await until('its end is an Event', () => shown().length > 1);
+    expect(shown()).toEqual(['cedar HedgerowWiped', 'cedar HedgerowAlarmCleared']);
+  });
+
   it('forgets a member whose Node is gone once nobody hears it, also when the controller that acted is killed', async () => {
     const [, birch, cedar] = members;
-    const first = starts[0]();
     await until('it has seen all Nodes', () => api.lease().includes(cedar.id.slice(-10)));
-    starts[1]();
+    second = starts[1]();
     api.setNodes(nodesBut(cedar.name));
     await until('it counts for how long that Node is gone', () =>
       new RegExp(`${cedar.id.slice(-10)}\\\\":0[,}]`).test(api.lease()),
@@ -106,5 +128,10 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
     await until('its agent has ended, and does not start again', async () =>
       (await birch.node.cli('agent')).stderr.includes('This node has left its cluster'),
     );
+  });
+
+  it('exits with 0 at SIGTERM while its watch is open', async () => {
+    second.child.kill('SIGTERM');
+    expect(await once(second.child, 'exit')).toEqual([0, null]);
   });
 });

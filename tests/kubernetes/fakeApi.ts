@@ -26,12 +26,26 @@ export interface FakeApi {
   setNodes(nodes: FakeNodes): void;
   /** These Pods are there from now on. */
   setPods(pods: readonly object[]): void;
+  /** The Events that were written. */
+  events(): readonly {
+    readonly reason: string;
+    readonly involvedObject: { readonly name: string };
+  }[];
   /** The Lease as it was written last, or ''. */
   lease(): string;
   /** From now on the next write of a token waits for ever, before or after it counts. */
   hold(when: Hold): void;
   /** Resolves when a write waits; from then on all writes are answered again. */
   untilHeld(): Promise<void>;
+}
+
+/** Writes `key.pem` and a self-signed `ca.crt` for this address. */
+export async function makeCertificate(folder: string, address: string): Promise<void> {
+  const subject = ['-subj', '/CN=kubernetes', '-addext', `subjectAltName=IP:${address}`];
+  const files = ['-keyout', join(folder, 'key.pem'), '-out', join(folder, 'ca.crt')];
+  const made = ['req', '-x509', '-newkey', 'ec', '-nodes', '-days', '2', ...subject];
+  const curve = ['-pkeyopt', 'ec_paramgen_curve:prime256v1'];
+  await mustRun('openssl', [...made, ...curve, ...files]);
 }
 
 /** Starts it. Everything ends by `cleanup`. */
@@ -43,11 +57,7 @@ export async function startFakeApi(
 ): Promise<FakeApi> {
   const folder = join(home, 'api');
   mkdirSync(folder);
-  const subject = ['-subj', '/CN=kubernetes', '-addext', `subjectAltName=IP:${host.address}`];
-  const files = ['-keyout', join(folder, 'key.pem'), '-out', join(folder, 'ca.crt')];
-  const made = ['req', '-x509', '-newkey', 'ec', '-nodes', '-days', '2', ...subject];
-  const curve = ['-pkeyopt', 'ec_paramgen_curve:prime256v1'];
-  await mustRun('openssl', [...made, ...curve, ...files]);
+  await makeCertificate(folder, host.address);
   writeFileSync(join(folder, 'manifests.json'), JSON.stringify(manifests));
   const program = fileURLToPath(new URL('fakeApiMain.ts', import.meta.url));
   const [command = '', ...enter] = host.enter;
@@ -80,6 +90,10 @@ export async function startFakeApi(
       renameSync(join(folder, 'nodes.new'), join(folder, 'nodes.json'));
     },
     setPods: (pods) => writeFileSync(join(folder, 'pods.json'), JSON.stringify(pods)),
+    events() {
+      const path = join(folder, 'events.json');
+      return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : [];
+    },
     lease() {
       const path = join(folder, 'lease.json');
       return existsSync(path) ? readFileSync(path, 'utf8') : '';

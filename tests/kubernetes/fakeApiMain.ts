@@ -20,6 +20,7 @@ const lease = createLease(
   manifests.find(({ kind }) => kind === 'Lease'),
   join(folder, 'lease.json'),
 );
+const events = new Map<string, object>();
 const secrets = new Map<string, Secret>();
 for (const each of manifests.filter(({ kind }) => kind === 'Secret')) {
   const { name } = each.metadata;
@@ -60,6 +61,7 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
     const items = existsSync(join(folder, 'pods.json')) ? JSON.parse(read('pods.json')) : [];
     return say(200, { metadata: {}, items });
   }
+  if (url.startsWith('/api/v1/namespaces/default/events')) return say(...event(method, url, text));
   if (url === '/apis/coordination.k8s.io/v1/namespaces/hedgerow/leases/hedgerow-controller') {
     const verb = method === 'PUT' ? 'update' : 'get';
     if (!mayDo(account, verb, 'leases', 'hedgerow-controller'))
@@ -87,6 +89,20 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
   keep();
   if (isHeld) return renameSync(join(folder, 'hold'), join(folder, 'held'));
   return say(200, secrets.get(name));
+}
+
+/** Lists no earlier Events, and checks no rights. */
+function event(method: string | undefined, url: string, text: string): [number, object] {
+  if (url.includes('?')) return [200, { items: [] }];
+  if (method === 'GET') {
+    const found = events.get(url.split('/').at(-1) ?? '');
+    return found === undefined ? [404, {}] : [200, found];
+  }
+  const written = JSON.parse(text);
+  events.set(written.metadata.name, written);
+  writeFileSync(join(folder, 'events.new'), JSON.stringify([...events.values()]));
+  renameSync(join(folder, 'events.new'), join(folder, 'events.json'));
+  return [200, written];
 }
 
 /** By the roles that are bound to the service account. Only what no names limit is allowed without one. */

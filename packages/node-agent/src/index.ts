@@ -56,6 +56,7 @@ export type {
   MigrationReport,
   MigrationStep,
   NamedMember,
+  NodeAlarm,
   NodeReport,
   NodeTold,
   PeerStatus,

@@ -72,6 +72,7 @@ function send<T>(runDir: string, path: string, body?: unknown): Promise<Result<T
       response.on('data', (chunk: string) => {
         text += chunk;
       });
+      response.on('error', (error) => resolve(explain(runDir, error)));
       response.on('end', () => resolve(readAnswer(path, response.statusCode ?? 0, text)));
     });
     call.on('timeout', () => {
@@ -97,7 +98,10 @@ export function followEvents(
   return new Promise((resolve) => {
     const call = request({ socketPath, path, agent: false }, (response) => {
       if (response.statusCode === 404) resolve(agentLacks(path));
-      createInterface(response).on('line', (line) => {
+      const lines = createInterface(response);
+      // A killed agent cuts the stream; `close` below reports it.
+      lines.on('error', () => undefined);
+      lines.on('line', (line) => {
         if (line.startsWith('data: ')) read(JSON.parse(line.slice('data: '.length)));
       });
       response.on('close', () => resolve(refusal('agent-down', 'ended', {})));

@@ -9,3 +9,4 @@ export {
   type RouteName,
 } from './client.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
+export { type Endpoint, endpointOf, listenOn } from './listen.ts';

@@ -1,6 +1,6 @@
 /** The shape of what is known of all members. */
 import * as z from 'zod';
-import type { NodeReport } from '../report/index.ts';
+import type { NodeAlarm, NodeReport } from '../report/index.ts';
 import { count } from './schemas.ts';
 
 const block = z.object({
@@ -29,4 +29,9 @@ export const nodesSchema: z.ZodType<readonly NodeReport[]> = z.array(
     owned: z.array(z.object({ pool: z.string(), addresses: count })),
     told: told.exactOptional(),
   }),
+);
+
+/** `GET /v1/node/alarms` */
+export const nodeAlarmsSchema: z.ZodType<readonly NodeAlarm[]> = z.array(
+  z.object({ code: z.string(), message: z.string() }),
 );

@@ -28,6 +28,7 @@ const giveUpOrder = { member: 'birch', heir: 'alder', by: '12D3x' };
 const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[] = [
   ['GET /v1/status', undefined, 'status', []],
   ['GET /v1/nodes', undefined, 'nodes', []],
+  ['GET /v1/node/alarms?member=12D3a', undefined, 'askAlarms', ['12D3a']],
   ['GET /v1/map', undefined, 'map', [undefined]],
   ['GET /v1/map?pool=default', undefined, 'map', ['default']],
   ['GET /v1/events', undefined, 'journal', [undefined]],

@@ -8,6 +8,7 @@ import type {
   GcReport,
   LossReport,
   MapReport,
+  NodeAlarm,
   NodeReport,
   ReleaseReport,
   Status,
@@ -24,7 +25,7 @@ import { type DepartureRoutes, departures } from './departures.ts';
 import { type DisputeRoutes, disputes } from './disputes.ts';
 import { type JournalRoutes, journal } from './journal.ts';
 import { type MigrationRoutes, migrations } from './migrations.ts';
-import { nodesSchema } from './nodeSchemas.ts';
+import { nodeAlarmsSchema, nodesSchema } from './nodeSchemas.ts';
 import {
   type Handlers,
   type Nothing,
@@ -37,6 +38,7 @@ import { type PoolRoutes, pools } from './pools.ts';
 import { addressesSchema, mapSchema, statusSchema } from './schemas.ts';
 
 const whichPool = z.strictObject({ pool: z.string().min(1).max(63).optional() });
+const whichMember = z.strictObject({ member: z.string().min(1).max(64) });
 const whichAddress = z.strictObject({ address: z.string().min(2).max(64) });
 const whichBlock = z.strictObject({ block: z.string().min(2).max(64) });
 const release = z.strictObject({
@@ -49,6 +51,7 @@ const collect = z.strictObject({ dryRun: z.boolean().optional() });
 interface NodeRoutes {
   'GET /v1/status': Route<Nothing, Status>;
   'GET /v1/nodes': Route<Nothing, readonly NodeReport[]>;
+  'GET /v1/node/alarms': Route<{ readonly member: string }, readonly NodeAlarm[]>;
   'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
   'GET /v1/addresses': Route<Nothing, readonly AddressReport[]>;
   'GET /v1/address': Route<{ readonly address: string }, AddressDetail>;
@@ -76,6 +79,20 @@ const node: Handlers<NodeRoutes> = {
     input: nothing,
     output: nodesSchema,
     run: async (agent) => ok(await agent.nodes()),
+  },
+  'GET /v1/node/alarms': {
+    id: 'getNodeAlarms',
+    summary: 'The alarms of the member with this id; queries that member',
+    input: whichMember,
+    output: nodeAlarmsSchema,
+    async run(agent, { member }) {
+      const alarms = await agent.askAlarms(member);
+      if (alarms !== undefined) return ok(alarms);
+      return refuse(
+        'no-answer',
+        `No alarm report from ${member}: this is not a member's id, the member is unreachable, or its agent is too old. Run "hedgerow status" on that node.`,
+      );
+    },
   },
   'GET /v1/map': {
     id: 'getMap',

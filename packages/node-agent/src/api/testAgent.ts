@@ -111,6 +111,7 @@ export const testAgent: AgentHandle = {
     { member: '12D3a', name: 'alder', zone: '', state: 'here', dial: [], owned: [] },
   ],
   askNode: async () => undefined,
+  askAlarms: async () => [{ code: 'wiped', message: 'a block was deleted' }],
   map: (name): MapReport => ({
     network: status.network,
     member: status.member,

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
+import type { Memory } from '../forgetting/index.ts';
 import type { NodeFacts } from '../kubernetes/index.ts';
 import type { PeerStatus } from '../report/index.ts';
-import { type Decision, decide, type Look, type Memory } from './decide.ts';
+import { type Decision, decide, type Look } from './decide.ts';
 
 const day = 24 * 3_600_000;
-const here: NodeFacts = { isOut: false, isLeaving: false };
+const here: NodeFacts = { uid: '', isOut: false, isLeaving: false };
 const nothing: Memory = { gone: {}, forgotten: {} };
 
 function peer(name: string, more: Partial<PeerStatus> = {}): PeerStatus {
@@ -64,7 +65,7 @@ test('the day begins anew when a member was heard meanwhile', () => {
 
 test('somebody vouches by a taint that a machine is off: it is forgotten at once, unless it is heard', () => {
   const { nodes, forgets } = controller(peer('a'), peer('b', { connected: true }));
-  for (const name of ['a', 'b']) nodes.set(name, { isOut: true, isLeaving: false });
+  for (const name of ['a', 'b']) nodes.set(name, { uid: '', isOut: true, isLeaving: false });
   expect(forgets(0)).toEqual(['a']);
 });
 
@@ -90,10 +91,10 @@ test.each([
 
 test('a member leaves while its Node says so and it is there to hear it', () => {
   const { nodes, look } = controller(peer('a', { connected: true }), peer('b'));
-  for (const name of ['a', 'b']) nodes.set(name, { isOut: false, isLeaving: true });
+  for (const name of ['a', 'b']) nodes.set(name, { uid: '', isOut: false, isLeaving: true });
   expect(look(0).leave.map(({ name }) => name)).toEqual(['a']);
   expect(look(0).leavesHere).toBe(false);
-  nodes.set('me', { isOut: false, isLeaving: true });
+  nodes.set('me', { uid: '', isOut: false, isLeaving: true });
   expect(look(0).leavesHere).toBe(true);
 });
 

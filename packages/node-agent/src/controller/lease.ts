@@ -3,12 +3,12 @@
  * before it is kept in the same object, so that it is written by the holder alone.
  */
 import { ok, type Result } from '@hedgerow/core';
+import type { Memory } from '../forgetting/index.ts';
 import type { KubernetesClient } from '../kubernetes/index.ts';
-import type { Memory } from './decide.ts';
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/lease-v1/ */
 interface LeaseObject {
-  readonly metadata: {
+  readonly metadata?: {
     readonly name: string;
     readonly annotations?: Readonly<Record<string, string>>;
   };
@@ -42,7 +42,7 @@ export function openLease(
   forMs: number,
 ): Lease {
   const path = `/apis/coordination.k8s.io/v1/namespaces/${client.namespace}/leases/${name}`;
-  let seen: LeaseObject | undefined;
+  let seen: LeaseObject = {};
   /** By the clock of this process: those of others may be wrong. */
   let unchanged = { text: '', sinceMs: 0 };
   return {
@@ -50,7 +50,7 @@ export function openLease(
       const read = await client.ask<LeaseObject>('GET', path);
       if (!read.ok) return read;
       seen = read.value;
-      const { spec = {}, metadata } = seen;
+      const { spec = {}, metadata = { name } } = seen;
       const { holderIdentity = '', renewTime = '' } = spec;
       const text = `${holderIdentity} ${renewTime}`;
       const nowMs = performance.now();
@@ -60,7 +60,7 @@ export function openLease(
       return ok(memoryIn(metadata.annotations?.[memoryKey]));
     },
     async hold(memory) {
-      const { metadata, spec = {}, ...rest } = seen ?? { metadata: { name } };
+      const { metadata = { name }, spec = {}, ...rest } = seen;
       const annotations = { ...metadata.annotations, [memoryKey]: JSON.stringify(memory) };
       // The API wants microseconds.
       const now = new Date().toISOString().replace('Z', '000Z');

@@ -1,10 +1,11 @@
 /** The Nodes of a Kubernetes cluster, as they are now: listed once, and followed by a watch. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { backoffMs, pause } from './backoff.ts';
 import type { KubernetesClient } from './client.ts';
 
 /** What of a Node matters to its member. */
 export interface NodeFacts {
+  readonly uid: string;
   /** Somebody vouches that the machine is off, by the taint `node.kubernetes.io/out-of-service`. */
   readonly isOut: boolean;
   /** Somebody wants its member to leave, by an annotation. */
@@ -12,11 +13,12 @@ export interface NodeFacts {
 }
 
 /** Nodes by name. */
-type Nodes = Map<string, NodeFacts>;
+export type Nodes = ReadonlyMap<string, NodeFacts>;
 
 interface NodeObject {
   readonly metadata: {
     readonly name: string;
+    readonly uid?: string;
     readonly resourceVersion: string;
     readonly annotations?: Readonly<Record<string, string>>;
   };
@@ -24,13 +26,21 @@ interface NodeObject {
 }
 
 interface NodeList {
-  readonly metadata: { readonly resourceVersion: string; readonly continue?: string };
-  readonly items: readonly NodeObject[];
+  readonly metadata?: { readonly resourceVersion: string; readonly continue?: string };
+  readonly items?: readonly NodeObject[];
 }
 
-interface Event {
-  readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
-  readonly object: NodeObject;
+type Event =
+  | { readonly type: 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK'; readonly object: NodeObject }
+  | {
+      readonly type: 'ERROR';
+      readonly object: { readonly code: number; readonly message: string };
+    };
+
+/** The Nodes, and the version from which a watch continues. */
+interface Listed {
+  readonly nodes: Map<string, NodeFacts>;
+  version: string;
 }
 
 const outTaint = 'node.kubernetes.io/out-of-service';
@@ -38,86 +48,95 @@ const leaveAnnotation = 'hedgerow.dev/leave';
 
 /** Some hundred bytes to some thousand each. */
 const pageSize = 200;
-/** A watch ends after this time, and the next one shows that the API is there. */
-const watchSeconds = 60;
-/** Without a word for so long nobody knows which Nodes there are. */
-const freshMs = 2.5 * watchSeconds * 1000;
-const pauseMs = 5_000;
+/** A watch that lasted this long resets the backoff. */
+const steadyMs = 30_000;
+/** After these failures the version is still valid, and a new list would only add load. */
+const resumable: readonly string[] = ['kubernetes-down', 'kubernetes-busy'];
 
 /**
- * Follows them until the signal. The answer gives them as of now: undefined until they were listed, and while the API says
- * nothing. `tell`: what is wrong, once for each time that it begins.
+ * Follows the Nodes until the signal, which must be the client's too. The result returns them, or undefined from a failure until the
+ * next watch opens. `tell` receives each failure, unless it repeats the last one. `firstPauseMs` starts the backoff.
  */
 export function watchNodes(
   client: KubernetesClient,
   signal: AbortSignal,
   tell: (problem: string) => void,
-): () => ReadonlyMap<string, NodeFacts> | undefined {
-  let nodes: Nodes | undefined;
-  let heardMs = Number.NEGATIVE_INFINITY;
-  const heard = (): void => {
-    heardMs = performance.now();
-  };
+  firstPauseMs: number = 1_000,
+): () => Nodes | undefined {
+  let listed: Listed | undefined;
+  let current: Nodes | undefined;
   void follow();
-  return () => (performance.now() - heardMs < freshMs ? nodes : undefined);
+  return () => current;
 
   async function follow(): Promise<void> {
+    let [attempts, told] = [0, ''];
     while (!signal.aborted) {
-      const listed = await listNodes(client);
-      if (listed.ok) {
-        nodes = listed.value.nodes;
-        heard();
-      }
-      const ended = listed.ok ? await watchOn(listed.value) : listed;
+      const startMs = performance.now();
+      const ended = await attempt();
+      if (!ended.ok) current = undefined;
       if (signal.aborted) return;
-      if (!ended.ok) tell(ended.error.message);
-      await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+      if (!ended.ok && !resumable.includes(ended.error.code)) listed = undefined;
+      const problem = ended.ok || ended.error.code === 'expired' ? '' : ended.error.message;
+      if (problem !== '' && problem !== told) tell(problem);
+      told = problem;
+      const isSteady = listed !== undefined && performance.now() - startMs >= steadyMs;
+      attempts = isSteady ? 1 : attempts + 1;
+      await pause(backoffMs(attempts, firstPauseMs), signal);
     }
   }
 
-  /** One watch after the other, each from where the last one ended; until one is refused or too old. */
-  async function watchOn(listed: Listed): Promise<Result<void>> {
-    let { version } = listed;
-    let isOld = false;
-    const take = ({ type, object }: Event): void => {
-      heard();
-      if (type === 'ERROR') isOld = true;
-      else version = object.metadata.resourceVersion;
-      if (type === 'DELETED') listed.nodes.delete(object.metadata.name);
-      if (type === 'ADDED' || type === 'MODIFIED') note(listed.nodes, object);
-    };
-    while (!signal.aborted && !isOld) {
-      const query = `watch=1&allowWatchBookmarks=true&timeoutSeconds=${watchSeconds}`;
-      const path = `/api/v1/nodes?${query}&resourceVersion=${version}`;
-      const ended = await client.watch(path, take, signal);
-      if (!ended.ok) return ended;
-      heard();
-    }
-    return ok(undefined);
+  async function attempt(): Promise<Result<void>> {
+    const from = listed === undefined ? await listNodes(client) : ok(listed);
+    if (!from.ok) return from;
+    listed = from.value;
+    return watchFrom(client, listed, (isCurrent) => {
+      current = isCurrent ? from.value.nodes : undefined;
+    });
   }
 }
 
-interface Listed {
-  readonly nodes: Nodes;
-  /** From where a watch goes on. */
-  readonly version: string;
+/** Applies the events of one watch: https://kubernetes.io/docs/reference/using-api/api-concepts/ */
+async function watchFrom(
+  client: KubernetesClient,
+  listed: Listed,
+  setCurrent: (isCurrent: boolean) => void,
+): Promise<Result<void>> {
+  let failure: Result<never> | undefined;
+  const take = ({ type, object }: Event): void => {
+    if (type === 'ERROR') {
+      setCurrent(false);
+      const code = object.code === 410 ? 'expired' : 'kubernetes';
+      failure = refuse(code, `Kubernetes ended the watch (${object.code}): ${object.message}.`);
+      return;
+    }
+    if (type === 'DELETED') listed.nodes.delete(object.metadata.name);
+    if (type === 'ADDED' || type === 'MODIFIED') note(listed.nodes, object);
+    listed.version = object.metadata.resourceVersion;
+  };
+  const version = encodeURIComponent(listed.version);
+  const path = `/api/v1/nodes?watch=1&allowWatchBookmarks=true&resourceVersion=${version}`;
+  const ended = await client.watch(path, take, () => setCurrent(true));
+  return failure ?? ended;
 }
 
 async function listNodes(client: KubernetesClient): Promise<Result<Listed>> {
-  const nodes: Nodes = new Map();
+  const nodes = new Map<string, NodeFacts>();
   for (let next = ''; ; ) {
     const path = `/api/v1/nodes?limit=${pageSize}&continue=${encodeURIComponent(next)}`;
     const page = await client.ask<NodeList>('GET', path);
     if (!page.ok) return page;
     const { items, metadata } = page.value;
+    if (!metadata || !Array.isArray(items) || !items.every((each) => each?.metadata))
+      return refuse('kubernetes', 'The Kubernetes response to /api/v1/nodes is not a Node list.');
     for (const each of items) note(nodes, each);
     next = metadata.continue ?? '';
     if (next === '') return ok({ nodes, version: metadata.resourceVersion });
   }
 }
 
-function note(nodes: Nodes, { metadata, spec }: NodeObject): void {
+function note(nodes: Listed['nodes'], { metadata, spec }: NodeObject): void {
   nodes.set(metadata.name, {
+    uid: metadata.uid ?? metadata.name,
     isOut: spec?.taints?.some(({ key }) => key === outTaint) ?? false,
     isLeaving: metadata.annotations?.[leaveAnnotation] === 'true',
   });

@@ -38,7 +38,7 @@ export { mapReport, reportedSize } from './mapReport.ts';
 export { mapLine, mapText } from './mapText.ts';
 export { migrationsText, migrationText } from './migrationText.ts';
 export type { MigratingMember, MigrationReport, MigrationStep } from './migrationTypes.ts';
-export type { BlockUse, NodeReport, NodeTold, PoolUse, UseTold } from './nodeTypes.ts';
+export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse, UseTold } from './nodeTypes.ts';
 export { changedPoolText, poolsText } from './poolText.ts';
 export type { AdditionPlan, PoolPlan, PoolReport } from './poolTypes.ts';
 export { printable, printableText } from './printable.ts';

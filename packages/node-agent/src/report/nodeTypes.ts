@@ -59,3 +59,9 @@ export interface UseTold {
   /** None where it gives no answer any more. */
   readonly pools: readonly PoolUse[];
 }
+
+/** An alarm as its node reports it to other members. A node of a later version may report codes that this one does not know. */
+export interface NodeAlarm {
+  readonly code: string;
+  readonly message: string;
+}

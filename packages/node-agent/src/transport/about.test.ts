@@ -14,6 +14,7 @@ async function telling(n: number, told: string | undefined, admits = true): Prom
     onKeys: () => {},
     checkGossip: () => 'ignore' as const,
     onJoin: () => ({ kind: 'refused', code: 'no', message: 'no' }) as const,
+    onAskedAlarms: () => (told === undefined ? undefined : bytes('no alarms')),
     onAsked: () => (told === undefined ? undefined : bytes(told)),
   };
   return started(n, { handlers, admits: () => admits });
@@ -28,6 +29,14 @@ it('a connected member answers, one that tells nothing or is not there does not'
   expect(await asker.transport.ask(well.member)).toEqual(bytes('I am well'));
   expect(await asker.transport.ask(silent.member)).toBeUndefined();
   expect(await asker.transport.ask(keyOf(9).member)).toBeUndefined();
+});
+
+it('a member of a large cluster is connected in order to ask for its alarms', async () => {
+  const well = await telling(2, 'I am well');
+  const asker = await started(1, { placesOf: () => well.transport.addresses() });
+  await expect
+    .poll(() => asker.transport.askAlarms(well.member), { timeout: 30_000 })
+    .toEqual(bytes('no alarms'));
 });
 
 it('who asks too often gets nothing, and others go on being told', async () => {

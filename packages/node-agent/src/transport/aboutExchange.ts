@@ -1,11 +1,10 @@
 // How members are, for people who look: whoever opens the stream gets one frame. It costs nothing while nobody looks, and
 // nothing is decided by what is told.
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream, RateLimiter } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import type { Gate } from './gate.ts';
-import { aboutProtocol } from './protocols.ts';
 
 const maxBytes = 64 * 1024;
 const timeoutMs = 1000;
@@ -17,13 +16,13 @@ const [maxAnswers, seconds] = [100, 10];
 /** Tells members how this node is. */
 export async function handleAbout(
   node: Libp2p,
-  network: NetworkId,
+  protocol: string,
   gate: Gate,
   answer: () => Uint8Array | undefined,
 ): Promise<void> {
   const answers = new RateLimiter({ points: maxAnswers, duration: seconds });
   await node.handle(
-    aboutProtocol(network),
+    protocol,
     async (stream, { remotePeer }) => {
       try {
         const asker = remotePeer.toString();
@@ -45,14 +44,13 @@ export async function handleAbout(
 /** What a connected member tells; undefined where it is not connected, too slow, or of a version that does not tell. */
 export async function askAbout(
   node: Libp2p,
-  network: NetworkId,
+  protocol: string,
   member: MemberId,
 ): Promise<Uint8Array | undefined> {
   const [connection] = node.getConnections(peerIdFromString(member));
   if (connection === undefined) return undefined;
   const signal = AbortSignal.timeout(timeoutMs);
   try {
-    const protocol = aboutProtocol(network);
     const stream = await connection.newStream(protocol, { signal, maxOutboundStreams: maxStreams });
     const told = await lpStream(stream, { maxDataLength: maxBytes }).read({ signal });
     await stream.close({ signal });

@@ -5,7 +5,14 @@ import { hostOf } from './dial.ts';
 import type { Gate } from './gate.ts';
 import { answerJoin } from './joinExchange.ts';
 import { takeNotices } from './notices.ts';
-import { fenceProtocol, joinProtocol, keyProtocol, leaveProtocol } from './protocols.ts';
+import {
+  aboutProtocol,
+  alarmsProtocol,
+  fenceProtocol,
+  joinProtocol,
+  keyProtocol,
+  leaveProtocol,
+} from './protocols.ts';
 import type { TransportOptions } from './types.ts';
 
 /** Registers all of them. */
@@ -24,5 +31,6 @@ export async function answerStreams(
   await node.handle(fenceProtocol(network), (stream) => {
     stream.abort(new Error('this protocol carries nothing'));
   });
-  await handleAbout(node, network, gate, () => handlers.onAsked?.());
+  await handleAbout(node, aboutProtocol(network), gate, () => handlers.onAsked?.());
+  await handleAbout(node, alarmsProtocol(network), gate, () => handlers.onAskedAlarms?.());
 }

@@ -16,7 +16,13 @@ import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import type { Services } from './node.ts';
 import { speaks, tellNotice } from './notices.ts';
-import { fenceProtocol, keyProtocol, leaveProtocol } from './protocols.ts';
+import {
+  aboutProtocol,
+  alarmsProtocol,
+  fenceProtocol,
+  keyProtocol,
+  leaveProtocol,
+} from './protocols.ts';
 import { Redialer } from './redial.ts';
 import { Sessions, whyDropped } from './sessions.ts';
 import { Squeezer } from './squeeze.ts';
@@ -169,7 +175,12 @@ export class Libp2pTransport implements Transport {
   }
 
   ask(member: MemberId): Promise<Uint8Array | undefined> {
-    return askAbout(this.#node, this.#options.network, member);
+    return askAbout(this.#node, aboutProtocol(this.#options.network), member);
+  }
+
+  async askAlarms(member: MemberId): Promise<Uint8Array | undefined> {
+    await this.#visits.reach(member, () => this.#sessions.isOpen(member));
+    return askAbout(this.#node, alarmsProtocol(this.#options.network), member);
   }
 
   async dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {

@@ -36,6 +36,11 @@ export function aboutProtocol(network: NetworkId): string {
   return `/hedgerow/${shortOf(network)}/about/2`;
 }
 
+/** A member's alarms, asked for people who look. */
+export function alarmsProtocol(network: NetworkId): string {
+  return `/hedgerow/${shortOf(network)}/alarms/1`;
+}
+
 /**
  * Gossip of entries of the replicated set, and its version. Every message has it, so it is short; it goes between members alone, so it
  * need not name their network.

@@ -87,6 +87,8 @@ interface TransportHandlers {
   onOrdered?(order: Uint8Array): void;
   /** A member asks how this node is, see `ask`. It gets no answer where there is none. */
   onAsked?(): Uint8Array | undefined;
+  /** The same for `askAlarms`. */
+  onAskedAlarms?(): Uint8Array | undefined;
   /**
    * Takes an update in, and says whether it may be passed on to others. Must be quick. `from` is the neighbour, not the
    * author.
@@ -175,6 +177,8 @@ export interface Transport {
   knowsFences(member: MemberId): Promise<boolean | undefined>;
   /** How a connected member is, in its own bytes; undefined when it does not say within a second. */
   ask(member: MemberId): Promise<Uint8Array | undefined>;
+  /** The same for a member's alarms. In a large cluster it connects first, which may take three more seconds. */
+  askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
   /** Dials these addresses now and until they are connected; the outcome of the first attempt. */
   dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>>;
   /**

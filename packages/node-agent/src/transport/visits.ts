@@ -1,4 +1,5 @@
 /** Connections to members that this node does not stay connected with: they begin with a message, and end when nothing more is said. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Libp2p } from 'libp2p';
@@ -11,6 +12,8 @@ import type { TransportOptions } from './types.ts';
 
 /** An answer comes within this time, or over a connection of its own. Milliseconds. */
 const answerMs = 1_000;
+/** How long `reach` waits for a connection, and how often it checks. Milliseconds. */
+const [reachMs, checkMs] = [3_000, 50];
 
 /** What they are made of. */
 interface VisitOptions extends Pick<TransportOptions, 'placesOf'> {
@@ -52,6 +55,15 @@ export class Visits {
     if (!places?.length || !this.#calls.hold(to, message)) return false;
     this.#options.redialer.call(to, addressesOf(to, places));
     return true;
+  }
+
+  /** Begins a visit without a message, and waits a few seconds at most until `isOpen`. */
+  async reach(member: MemberId, isOpen: () => boolean): Promise<void> {
+    const places = this.#options.placesOf?.(member);
+    if (isOpen() || !places?.length) return;
+    this.#options.redialer.call(member, addressesOf(member, places));
+    const deadlineMs = performance.now() + reachMs;
+    while (!isOpen() && performance.now() < deadlineMs) await sleep(checkMs);
   }
 
   /** What waited for a member that is connected now. */

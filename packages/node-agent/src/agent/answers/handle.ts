@@ -23,6 +23,7 @@ import { aboutForget, forget, leave, leaveReport, orderLeave } from '../departur
 import { migrate } from '../migrations/index.ts';
 import { type Parts, placeOf } from '../parts/index.ts';
 import {
+  askAlarms,
   askNode,
   countsOf,
   migrationsOf,
@@ -90,6 +91,7 @@ export function agentHandle(parts: Parts, outlet: Outlet, stop: () => Promise<vo
 type Reports =
   | 'nodes'
   | 'askNode'
+  | 'askAlarms'
   | 'map'
   | 'journal'
   | 'counts'
@@ -112,6 +114,7 @@ function reportsOf(parts: Parts): Pick<Agent, Reports> {
   return {
     nodes: () => nodesOf(parts),
     askNode: (member) => askNode(parts, member),
+    askAlarms: (member) => askAlarms(parts, member),
     map: (pool) => {
       const { view, members } = env.replica;
       return mapReport({ network, member, pools: parts.pools, members, view }, pool);

@@ -26,6 +26,7 @@ import type {
   MigrationReport,
   MigrationStep,
   NamedMember,
+  NodeAlarm,
   NodeReport,
   NodeTold,
   PodUse,
@@ -133,6 +134,8 @@ export interface Agent {
   nodes(): Promise<readonly NodeReport[]>;
   /** Asks one other member for its status. Resolves to undefined if it does not reply. */
   askNode(member: MemberId): Promise<NodeTold | undefined>;
+  /** A member's alarms, at most 24. Undefined if it is unknown, does not answer within seconds, or is of a release that does not report them. */
+  askAlarms(member: MemberId): Promise<readonly NodeAlarm[] | undefined>;
   map(pool?: string): MapReport;
   /** Events since the agent started, oldest first: the last 1,000, or those after entry number `after`. */
   journal(after?: number): readonly JournalEntry[];

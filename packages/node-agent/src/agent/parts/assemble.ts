@@ -53,6 +53,7 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   const transport = await openTransport(options, entrance, preSharedKeys.value, {
     onConnected: () => parts.routes?.update(),
     onAsked: () => parts.about(),
+    onAskedAlarms: () => parts.alarms(),
     onOrdered: (order) => parts.obey(order),
   });
   const heard = eventsFor(() => parts);

@@ -38,6 +38,7 @@ export function listenOf({ listen }: Pick<AgentOptions, 'listen'>): readonly str
 interface Callers {
   readonly onConnected: () => void;
   readonly onAsked: () => Uint8Array | undefined;
+  readonly onAskedAlarms: () => Uint8Array | undefined;
   readonly onOrdered: (order: Uint8Array) => void;
 }
 
@@ -46,7 +47,7 @@ export async function openTransport(
   options: AgentOptions,
   entrance: Entrance & { readonly shell: Shell },
   preSharedKeys: PreSharedKeys,
-  { onConnected, onAsked, onOrdered }: Callers,
+  { onConnected, onAsked, onAskedAlarms, onOrdered }: Callers,
 ): Promise<Transport> {
   const { state, env, shell, log } = entrance;
   const { network, bootstrap } = state.store.identity;
@@ -82,6 +83,7 @@ export async function openTransport(
         if (preSharedKeys.hear(from, told)) transport.tellKeys(told);
       },
       onAsked,
+      onAskedAlarms,
       onOrdered,
       onJoin: (peer, question, seenAt) => answerJoin(entrance, peer, question, seenAt),
       onMessage: (from, message) => {

@@ -48,6 +48,8 @@ export interface Parts {
   readonly departures: Departures;
   /** What other members are told who ask how this node is; nothing before it has started. */
   about: () => Uint8Array | undefined;
+  /** The same for its alarms. */
+  alarms: () => Uint8Array | undefined;
   /** What an order to leave does that another member passed on; nothing before it has started. */
   obey: (order: Uint8Array) => void;
   /** Says at once what follows for pools when this host is on other networks; nothing before the agent has started. */
@@ -84,6 +86,7 @@ export function nothingYet(): Pick<
   | 'startedMs'
   | 'departures'
   | 'about'
+  | 'alarms'
   | 'obey'
   | 'lookAtHost'
   | 'registerWrites'
@@ -97,6 +100,7 @@ export function nothingYet(): Pick<
     startedMs: performance.now(),
     departures: { forgets: new Map(), own: 'no' },
     about: () => undefined,
+    alarms: () => undefined,
     obey: () => undefined,
     lookAtHost: () => undefined,
     registerWrites: 0,

@@ -23,7 +23,7 @@ import { watchHeld, watchStrays } from '../migrations/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { assemble, bytesOf, placeOf, runBlock } from '../parts/index.ts';
 import type { ShellPorts } from '../shell/index.ts';
-import { aboutOf, withNames } from '../status/index.ts';
+import { aboutOf, alarmsToTell, withNames } from '../status/index.ts';
 import { startAnnouncing } from './announcing.ts';
 import { greet, learnPeers, startOf } from './greet.ts';
 import { createOwnerHints } from './ownerHints.ts';
@@ -84,6 +84,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   const hints = createOwnerHints(parts);
   for (const event of ['ownership', 'members'] as const) parts.events.on(event, hints.changed);
   parts.about = () => aboutOf(parts);
+  parts.alarms = () => alarmsToTell(parts);
   parts.obey = (told) => void (hearRevocation(parts, told) || obeyLeave(parts, told));
   parts.shell.connect(portsOf(parts, telling));
   hints.changed();

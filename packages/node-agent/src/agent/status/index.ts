@@ -5,6 +5,7 @@
  * Never: change anything.
  */
 export { aboutOf } from './about.ts';
+export { alarmsToTell, askAlarms } from './alarms.ts';
 export { givesAddresses } from './givesAddresses.ts';
 export { migrationOf, migrationsOf } from './migrations.ts';
 export { askNode, nodesOf } from './nodes.ts';

@@ -1,5 +1,6 @@
 /** `hedgerow controller`: follows the Nodes of Kubernetes, in the foreground, until SIGTERM or SIGINT. */
 import { ok, refuse } from '@hedgerow/core';
+import { endpointOf } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
 import { openKubernetes } from '../../kubernetes/index.ts';
 import { withKey } from '../keySecret.ts';
@@ -11,12 +12,14 @@ interface Flags {
   readonly lease: string;
   readonly lookEvery: string;
   readonly authoritySecret: string;
+  readonly health?: string;
+  readonly events: boolean;
 }
 
 /** Logs to stderr, one JSON object a line. */
 export const controller: CommandSpec = {
   usage: 'controller',
-  help: 'forget members whose Kubernetes Nodes were deleted; runs in a pod, in the foreground',
+  help: 'forget members whose Kubernetes Nodes were deleted, and report alarms as Events; runs in a pod',
   options: [],
   setUp: (command) => {
     command
@@ -35,10 +38,15 @@ export const controller: CommandSpec = {
         '--authority-secret <name>',
         'the Secret whose "authority.key" signs the orders; if it is empty, this node must be an operator',
         'hedgerow-authority',
-      );
+      )
+      .option(
+        '--health <host:port>',
+        'serve /healthz and /readyz on this address, such as 127.0.0.1:9471',
+      )
+      .option('--no-events', 'do not report alarms as Events on the Nodes');
   },
   async run({ config, command, io }) {
-    const { after, lease, lookEvery, authoritySecret } = command.opts<Flags>();
+    const { after, lease, lookEvery, authoritySecret, health, events } = command.opts<Flags>();
     const [afterMs, lookMs] = [parseDuration(after), parseDuration(lookEvery)];
     if (!afterMs || !lookMs) {
       return refuse(
@@ -46,30 +54,38 @@ export const controller: CommandSpec = {
         '--after and --look-every take a duration of at least 1s, such as 90s or 1h30m.',
       );
     }
+    const endpoint = health === undefined ? undefined : endpointOf(health);
+    if (endpoint !== undefined && (!/:\d+$/.test(health ?? '') || endpoint.port > 65_535))
+      return refuse('usage', `--health takes HOST:PORT, such as 127.0.0.1:9471, not "${health}".`);
     const [{ runController }, { loadAuthorityKey, signerOf }, { createLog }] = await Promise.all([
       import('../../controller/index.ts'),
       import('../../keys/index.ts'),
       import('../createLog.ts'),
     ]);
-    const opened = openKubernetes(io.env);
+    const end = new AbortController();
+    const opened = openKubernetes(io.env, { signal: end.signal });
     if (!opened.ok) return opened;
-    const client = opened.value;
-    return runController(
-      {
-        client,
-        runDir: config.run,
-        lease,
-        afterMs,
-        lookMs,
-        order: (member, what) =>
-          withKey(client, authoritySecret, async (path) => {
-            if (path === undefined) return ok({});
-            const key = loadAuthorityKey(path);
-            return key.ok ? orderBy(signerOf(key.value), config.run, member, what) : key;
-          }),
-        log: createLog(config.logLevel),
-      },
-      io.untilStopped,
-    );
+    const [client, log] = [opened.value, createLog(config.logLevel)];
+    void io.untilStopped().then((reason) => {
+      log.info({ reason }, 'stopping');
+      end.abort();
+    });
+    return runController({
+      client,
+      runDir: config.run,
+      lease,
+      afterMs,
+      lookMs,
+      health: endpoint,
+      hasEvents: events,
+      signal: end.signal,
+      order: (member, what) =>
+        withKey(client, authoritySecret, async (path) => {
+          if (path === undefined) return ok({});
+          const key = loadAuthorityKey(path);
+          return key.ok ? orderBy(signerOf(key.value), config.run, member, what) : key;
+        }),
+      log,
+    }).finally(() => end.abort());
   },
 };

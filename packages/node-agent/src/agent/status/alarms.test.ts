@@ -1,0 +1,19 @@
+import { encode } from 'cborg';
+import { expect, it } from 'vitest';
+import { encodeAlarms, readAlarms } from './alarms.ts';
+
+it('many long alarms fit one frame, and no code is lost', () => {
+  const many = Array.from({ length: 500 }, () => ({ code: 'wiped', message: '€'.repeat(5000) }));
+  const bytes = encodeAlarms([...many, { code: 'clone', message: 'stop the copy' }]);
+  expect(bytes.length).toBeLessThan(64 * 1024);
+  expect(readAlarms(bytes)).toContainEqual({ code: 'clone', message: 'stop the copy' });
+});
+
+it.each([
+  new Uint8Array([0xff]),
+  encode([['wiped']]),
+  encode([['wiped', 'x'.repeat(801)]]),
+  encode(Array(25).fill(['wiped', ''])),
+])('a malformed answer is no answer: %#', (bytes) => {
+  expect(readAlarms(bytes)).toBeUndefined();
+});

@@ -1,0 +1,1 @@
+export { dueToForget, type Memory, type Observation, uniquelyNamed, wasTracked } from './policy.ts';

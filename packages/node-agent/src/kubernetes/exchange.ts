@@ -1,0 +1,84 @@
+/** One HTTPS request to the Kubernetes API. It always ends: with the whole response, at a deadline, or when its connection fails. */
+import { request } from 'node:https';
+import { ok, type Result, refuse } from '@hedgerow/core';
+
+/** The API server and the credentials for it. */
+export interface Access {
+  readonly host: string;
+  readonly port: number;
+  readonly ca: string;
+  readonly token: string;
+}
+
+/** A request and its limits. */
+export interface Exchange {
+  readonly method: string;
+  readonly path: string;
+  readonly body?: unknown;
+  /** Until the response headers arrive, including the connection. Milliseconds. */
+  readonly headersMs: number;
+  /** Until the response ends. Milliseconds. */
+  readonly totalMs: number;
+  readonly signal: AbortSignal;
+  /** Receives a 200 response line by line, in place of `Reply.text`. If `onLine` throws, the request fails. */
+  readonly stream?: { onOpen(): void; onLine(line: string): void };
+}
+
+/** A complete response. */
+export interface Reply {
+  readonly status: number;
+  readonly text: string;
+  readonly retryAfter: string | undefined;
+}
+
+/** Node then sends ten TCP probes a second apart, so a watch on a dead machine fails after about 25 s. */
+const keepAliveMs = 15_000;
+
+/** Uses a new connection, so that a retry can reach another API server. Code: `kubernetes-down`. */
+export function exchange(
+  { host, port, ca, token }: Access,
+  { method, path, body, headersMs, totalMs, signal, stream }: Exchange,
+): Promise<Result<Reply>> {
+  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+  return new Promise((resolve) => {
+    const call = request({ host, port, ca, method, path, headers, signal, agent: false });
+    const finish = (result: Result<Reply>): void => {
+      clearTimeout(untilHeaders);
+      clearTimeout(untilEnd);
+      resolve(result);
+      call.destroy();
+    };
+    const fail = ({ message }: { readonly message: string }): void =>
+      finish(
+        refuse('kubernetes-down', `Request to the Kubernetes API at ${host} failed: ${message}.`),
+      );
+    const deadline = (what: string, ms: number): NodeJS.Timeout =>
+      setTimeout(fail, ms, { message: `${what} within ${ms / 1000} s` });
+    const untilHeaders = deadline('no answer', headersMs);
+    const untilEnd = deadline('the response did not end', totalMs);
+    call.on('socket', (socket) => socket.setKeepAlive(true, keepAliveMs));
+    call.on('error', fail);
+    call.on('response', (response) => {
+      clearTimeout(untilHeaders);
+      const status = response.statusCode ?? 0;
+      const reader = status === 200 ? stream : undefined;
+      let text = '';
+      reader?.onOpen();
+      response.setEncoding('utf8').on('data', (chunk: string) => {
+        text += chunk;
+        if (reader === undefined) return;
+        const lines = text.split('\n');
+        text = lines.pop() ?? '';
+        try {
+          for (const line of lines) if (line.trim() !== '') reader.onLine(line);
+        } catch {
+          fail({ message: 'the watch sent a line that is not an event' });
+        }
+      });
+      response.on('error', () => fail({ message: 'the connection closed during the response' }));
+      const retryAfter = response.headers['retry-after'];
+      response.on('end', () => finish(ok({ status, text, retryAfter })));
+    });
+    call.end(body === undefined ? undefined : JSON.stringify(body));
+  });
+}
