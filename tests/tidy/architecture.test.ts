@@ -47,7 +47,10 @@ it('names no place that is gone', () => {
 });
 
 it('has pictures of the houses, floor by floor', () => {
-  const blocks = Array.from(page.matchAll(/^```\n([\s\S]*?)^```$/gm), ([, block = '']) => block);
+  const blocks = Array.from(
+    page.matchAll(/^```text\n([\s\S]*?)^```$/gm),
+    ([, block = '']) => block,
+  );
   const pictures = blocks.map((block) =>
     block
       .trim()
