@@ -65,7 +65,7 @@ describe.skipIf(requires({ binaries: ['openssl'] }))('the Kubernetes client', ()
 
   it('sends nothing during a Retry-After that is longer than its patience', async () => {
     const { client, asked } = await serve([
-      (to) => to.writeHead(429, { 'retry-after': 300 }).end(),
+      (to) => to.writeHead(429, { 'retry-after': '300' }).end(),
     ]);
     for (const path of ['/x', '/y'])
       expect(await client.ask('GET', path)).toMatchObject({ error: { code: 'kubernetes-busy' } });
