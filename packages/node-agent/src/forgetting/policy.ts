@@ -26,6 +26,10 @@ export interface Observation {
   readonly passedMs: number;
   /** How long a member must be absent and unreachable. */
   readonly afterMs: number;
+  /** Members that joined within the last hour. Each raises the hourly limit by one, up to a quarter of the members. Default: 0. */
+  readonly joined?: number;
+  /** True if other callers act at the same time. Each then orders few members at once, and all choose the same ones. */
+  readonly isConcurrent?: boolean;
 }
 
 /** Store `memory` before ordering `forget`, so that the limit holds across a crash. */
@@ -38,9 +42,13 @@ interface Verdict {
 
 /** Three heartbeats at the default interval. */
 const silentMs = 180_000;
-const hourSeconds = 3_600;
+export const hourSeconds = 3_600;
 /** The share of members that may be forgotten in an hour; at least one. */
 const mostPercent = 10;
+/** The same while new members replace them. */
+const mostPercentReplaced = 25;
+/** The share that one of several callers orders at once; at least one. */
+const concurrentPercent = 1;
 /** Two ids do not end alike in this many characters. */
 const keyLength = 10;
 
@@ -56,9 +64,11 @@ export function dueToForget(
     ([key, ago]) => [key, ago + seen.passedMs / 1000] as const,
   );
   const forgotten = Object.fromEntries(aged.filter(([, ago]) => ago < hourSeconds));
-  const most = Math.max(1, Math.floor((memberCount * mostPercent) / 100));
+  const most = mostBooked(seen, memberCount, Object.keys(forgotten).length);
   const forget: PeerStatus[] = [];
-  const due = tracked.filter(({ isDue }) => isDue).sort((a, b) => b.gone - a.gone);
+  const due = tracked
+    .filter(({ isDue }) => isDue)
+    .sort((a, b) => (seen.isConcurrent ? (a.key < b.key ? -1 : 1) : b.gone - a.gone));
   for (const { peer, key } of due) {
     if (forgotten[key] === undefined && Object.keys(forgotten).length >= most) continue;
     forgotten[key] ??= 0;
@@ -74,6 +84,18 @@ export function dueToForget(
   };
 }
 
+/** How many members may count as forgotten within the last hour after this observation, where `booked` did before it. */
+function mostBooked(seen: Observation, memberCount: number, booked: number): number {
+  const share = (percent: number): number => Math.max(1, Math.floor((memberCount * percent) / 100));
+  const hourly = Math.min(share(mostPercent) + (seen.joined ?? 0), share(mostPercentReplaced));
+  return seen.isConcurrent ? Math.min(hourly, booked + share(concurrentPercent)) : hourly;
+}
+
+/** True if the member is connected, or was until a moment ago. */
+export function isInContact({ connected, lastHeardMs }: PeerStatus, afterMs: number): boolean {
+  return connected || (lastHeardMs !== null && lastHeardMs < Math.min(silentMs, afterMs));
+}
+
 /** The other members that a name identifies, the names that several members share, and the size of the cluster. */
 export function uniquelyNamed(status: Observation['status']): {
   readonly peers: readonly PeerStatus[];
@@ -82,7 +104,9 @@ export function uniquelyNamed(status: Observation['status']): {
 } {
   const members = status.peers.filter(({ gone }) => gone !== true);
   const names = [status.name, ...members.map(({ name }) => name)];
-  const shared = new Set(names.filter((name, at) => names.indexOf(name) !== at));
+  const once = new Set<string>();
+  const shared = new Set<string>();
+  for (const name of names) (once.has(name) ? shared : once).add(name);
   const peers = members.filter(({ name }) => name !== '' && !shared.has(name));
   return { peers, shared, memberCount: names.length };
 }
@@ -108,8 +132,7 @@ function judge(
 ): readonly Judged[] {
   if (evidence === 'untracked') return [];
   const key = keyOf(peer.member);
-  const { connected, lastHeardMs } = peer;
-  const isHeard = connected || (lastHeardMs !== null && lastHeardMs < Math.min(silentMs, afterMs));
+  const isHeard = isInContact(peer, afterMs);
   const before = memory.gone[key];
   const isGone = evidence === 'absent' && before !== undefined && !isHeard;
   const gone = isGone ? before + passedMs / 1000 : 0;
@@ -117,6 +140,7 @@ function judge(
   return [{ peer, key, gone, isDue }];
 }
 
-function keyOf(member: MemberId): string {
+/** A member's key in the memory. */
+export function keyOf(member: MemberId): string {
   return member.slice(-keyLength);
 }
