@@ -23,7 +23,7 @@ describe.skipIf(requires({ binaries }))('the executable for arm64', () => {
       { name: 'four', prefix: '10.244.0.0/16', blockLength: 26, blocks: ['10.244.1.0/26'] },
       { name: 'six', prefix: 'fd00::/64', blockLength: 122, blocks: ['fd00::40/122'] },
     ]);
-  }, 600_000);
+  }, 1_800_000);
   afterAll(() => run?.remove());
 
   function call(verb: string, id: string, more: object = {}): Ran {

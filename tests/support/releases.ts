@@ -52,7 +52,7 @@ export async function releaseBuild(commit: string): Promise<ReleaseBuild> {
     mkdirSync(join(cache, 'releases'), { recursive: true });
     const shell = ['bash', '-e', '-o', 'pipefail', '-c', script, 'build-release'];
     const args = [`${tree}.lock`, ...shell, root, commit, tree, process.execPath];
-    await mustRun('flock', args, { timeoutMs: 900_000 });
+    await mustRun('flock', args, { timeoutMs: 1_800_000 });
   }
   const bin = join(tree, 'dist', 'bin');
   return { tree, hedgerow: join(bin, 'hedgerow'), hedgerowIpam: join(bin, 'hedgerow-ipam') };
