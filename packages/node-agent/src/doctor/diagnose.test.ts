@@ -4,6 +4,7 @@ import type { NodeReport, Status } from '../report/index.ts';
 import { checks, diagnose } from './diagnose.ts';
 import { doctorText } from './doctorText.ts';
 import type { Facts, NetworkFacts } from './facts.ts';
+import { parseIptables } from './firewall/iptables.ts';
 
 const pool: Pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' };
 const six: Pool = { ...pool, name: 'six', prefix: 'fd00::/64', blockLength: 122 };
@@ -51,6 +52,7 @@ const well: Facts = {
   pools: [pool],
   overlaps: [],
   switches: { 'net.ipv4.ip_forward': '1', 'net.ipv6.conf.all.forwarding': '1' },
+  firewall: [],
   routes: { count: 3 },
   ports: [{ address: '/ip4/0.0.0.0/tcp/4710', answers: true }],
   tries: [],
@@ -141,6 +143,12 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     'routes',
     { routes: { count: 0, problem: 'cannot run ip' } },
     /^problem cannot run ip .*iproute2/,
+  ],
+  ['firewall', { firewall: undefined }, /^skipped .*needs root/],
+  [
+    'firewall',
+    { firewall: [parseIptables('iptables-nft', '-P FORWARD DROP')] },
+    /^problem .*FORWARD .*DROP.* pool default.*do: .*iptables-nft -I FORWARD -s 10\.0\.0\.0\/16 /,
   ],
   ['routes', { agent: down, routes: { count: 0 } }, /^skipped/],
   ['routes', { agent: waiting('route') }, /^problem for a route to 10\.0\.1\.0\/24/],

@@ -9,6 +9,7 @@ import {
 import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
+import { checkFirewall } from './firewall/check.ts';
 import { checkBridges, checkForwarding, checkOverlaps, checkRoutes } from './hostChecks.ts';
 
 /** A check gives one finding at least, unless there is nothing of its kind here. */
@@ -23,6 +24,7 @@ export const checks: Readonly<Record<string, Check>> = {
   clocks: checkClocks,
   pools: checkOverlaps,
   forwarding: checkForwarding,
+  firewall: checkFirewall,
   routes: checkRoutes,
   bridges: checkBridges,
   plugin: checkPlugin,

@@ -2,6 +2,7 @@
 import type { Pool } from '@hedgerow/core/pool';
 import type { Config } from '../config/index.ts';
 import type { NodeReport, Status } from '../report/index.ts';
+import type { ForwardChain } from './firewall/chains.ts';
 
 /** Everything that checks look at. */
 export interface Facts {
@@ -17,6 +18,8 @@ export interface Facts {
   readonly overlaps: readonly string[];
   /** Files below /proc/sys by their names, `net.ipv4.ip_forward`; '' where there is none. */
   readonly switches: Readonly<Record<string, string>>;
+  /** Undefined where the firewall cannot be read. */
+  readonly firewall: readonly ForwardChain[] | undefined;
   /** Routes to other nodes, or why nobody can tell. */
   readonly routes: { readonly count: number; readonly problem?: string };
   readonly ports: readonly PortFacts[];

@@ -5,6 +5,7 @@ import { type NodeReport, version } from '../report/index.ts';
 import { checkStateDirectory, openState } from '../store/index.ts';
 import { endpointOf, tryConnect } from './connect.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
+import { gatherFirewall } from './firewall/gather.ts';
 import { type CniPlaces, gatherCni } from './gatherCni.ts';
 import {
   aboutDirectory,
@@ -33,8 +34,9 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     const checked = opened ?? checkStateDirectory(config.state);
     return checked.ok ? undefined : checked.error.message;
   });
-  const [cni, routes, overlaps, ports, tries] = await Promise.all([
+  const [cni, firewall, routes, overlaps, ports, tries] = await Promise.all([
     gatherCni(places),
+    gatherFirewall(),
     routesHere(pools),
     agent.status === undefined ? overlapsOf(pools) : (agent.status.warnings ?? []),
     tryPorts(agent.status?.listen ?? config.listen),
@@ -51,6 +53,7 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     pools,
     overlaps,
     switches: readSwitches(names),
+    firewall,
     routes,
     ports,
     tries,

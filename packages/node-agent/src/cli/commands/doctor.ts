@@ -18,7 +18,7 @@ function mounted(dirs: readonly string[]): readonly string[] {
 /** Fails when something does not work. Needs no agent. */
 export const doctor: CommandSpec = {
   usage: 'doctor',
-  help: 'check this host: agent, directories, ports, clocks, forwarding, routes, CNI plugin and networks',
+  help: 'check this host: agent, directories, ports, clocks, forwarding, firewall, routes, CNI plugin and networks',
   options: [],
   setUp: (command) => {
     const collect = (text: string, before: readonly string[] = []): readonly string[] => [

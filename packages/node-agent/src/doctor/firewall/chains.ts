@@ -1,0 +1,94 @@
+/**
+ * Predicts what a firewall does with the first packet between containers on two nodes. A rule may depend on something unknown, such
+ * as a port or an interface, so the prediction can be uncertain.
+ */
+import { covers, overlaps, type Prefix, parsePrefix } from '@hedgerow/core/address';
+
+/** Whether a condition holds for all such packets, for none, or for some. */
+export type Match = 'yes' | 'no' | 'maybe';
+
+/** A test of the source or destination address, or a condition that does not depend on the pool. */
+export type Condition = Match | { readonly prefixes: readonly string[]; readonly not: boolean };
+
+/** A rule without effect on the packet's fate, such as one that logs, is left out. */
+export interface Rule {
+  readonly conditions: readonly Condition[];
+  readonly action: 'accept' | 'drop' | 'return' | 'jump' | 'goto';
+  /** For `jump` and `goto`. */
+  readonly chain?: string;
+}
+
+/** A chain on the forward hook. A packet must pass all such chains, whichever program wrote them. */
+export interface ForwardChain {
+  /** `nft`, or the variant of iptables that shows it. */
+  readonly program: string;
+  /** As that program names it: `FORWARD`, `inet filter forward`. */
+  readonly label: string;
+  readonly families: readonly (4 | 6)[];
+  readonly policy: 'accept' | 'drop';
+  readonly rules: readonly Rule[];
+  /** The chains of its table, by name. */
+  readonly chains: ReadonlyMap<string, readonly Rule[]>;
+}
+
+/** `doubtful`: dropped unless one of the uncertain rules accepts it. Rules that drop only some packets are taken as intended. */
+export function fateOf(chain: ForwardChain, pool: Prefix): 'accepted' | 'doubtful' | 'dropped' {
+  const known = new Map<string, ReadonlySet<Outcome>>();
+  const enter = (name = ''): ReadonlySet<Outcome> => {
+    const found = known.get(name) ?? outcomesOf(chain.chains.get(name) ?? [], pool, enter);
+    known.set(name, found);
+    return found;
+  };
+  const outcomes = [...outcomesOf(chain.rules, pool, enter)];
+  const ends = new Set(outcomes.map((one) => (one === 'return' ? chain.policy : one)));
+  if (!ends.has('drop')) return 'accepted';
+  return ends.has('accept') ? 'doubtful' : 'dropped';
+}
+
+type Outcome = 'accept' | 'drop' | 'return';
+
+/** The kernel refuses loops of chains, so this ends. */
+function outcomesOf(
+  rules: readonly Rule[],
+  pool: Prefix,
+  enter: (name?: string) => ReadonlySet<Outcome>,
+): ReadonlySet<Outcome> {
+  const found = new Set<Outcome>();
+  for (const { conditions, action, chain } of rules) {
+    const matches = conditions.map((condition) => matchOf(condition, pool));
+    if (matches.includes('no')) continue;
+    const isCertain = !matches.includes('maybe');
+    const outcomes = new Set(action === 'jump' || action === 'goto' ? enter(chain) : [action]);
+    const goesOn = action === 'jump' && outcomes.delete('return');
+    for (const outcome of outcomes) if (isCertain || outcome !== 'drop') found.add(outcome);
+    if (isCertain && !goesOn) return found;
+  }
+  return found.add('return');
+}
+
+function matchOf(condition: Condition, pool: Prefix): Match {
+  if (typeof condition === 'string') return condition;
+  const parsed = condition.prefixes.map(withLength).map(parsePrefix);
+  if (parsed.some((one) => one.ok && covers(one.value, pool))) return negated('yes', condition.not);
+  if (parsed.some((one) => !one.ok || overlaps(one.value, pool))) return 'maybe';
+  return negated('no', condition.not);
+}
+
+function withLength(text: string): string {
+  return text.includes('/') ? text : `${text}/${text.includes(':') ? 128 : 32}`;
+}
+
+function negated(match: 'yes' | 'no', not: boolean): Match {
+  return (match === 'yes') === not ? 'no' : 'yes';
+}
+
+/** A test of the connection state: the first packet is `new`. */
+export function stateMatch(states: readonly string[], not: boolean): Match {
+  return negated(states.some((state) => state.toLowerCase() === 'new') ? 'yes' : 'no', not);
+}
+
+/** A test of an interface. Docker's own bridges are never on the way between nodes. */
+export function interfaceMatch(name: string, not: boolean): Match {
+  const isOffTheWay = /^(lo|docker0|docker_gwbridge|br-[\da-f]{12})$/.test(name);
+  return isOffTheWay ? negated('no', not) : 'maybe';
+}

@@ -1,0 +1,58 @@
+/** Reads the host's forward chains from both iptables backends and from nftables, which all filter the same packets. Changes nothing. */
+import { execFile } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import type { ForwardChain } from './chains.ts';
+import { parseIptables } from './iptables.ts';
+import { parseNftables } from './nftables.ts';
+
+/** Undefined where no program shows any rules: none is installed, or this is not root. */
+export async function gatherFirewall(): Promise<readonly ForwardChain[] | undefined> {
+  const [four, six, native] = await Promise.all([
+    ofIptables('iptables', 'ip_tables_names'),
+    ofIptables('ip6tables', 'ip6_tables_names'),
+    ofNftables(),
+  ]);
+  const shown = [...four, ...six];
+  if (shown.length === 0) return native;
+  // nft also lists the chains of iptables-nft, but cannot show their extensions.
+  const isShown = (label: string): boolean =>
+    shown.some(({ program, families }) => {
+      const same = `${families[0] === 4 ? 'ip' : 'ip6'} filter FORWARD`;
+      return program.endsWith('-nft') && label === same;
+    });
+  return [...shown, ...(native ?? []).filter(({ label }) => !isShown(label))];
+}
+
+async function ofIptables(name: string, loadedTables: string): Promise<readonly ForwardChain[]> {
+  const read = async (program: string): Promise<readonly ForwardChain[]> => {
+    const text = await outputOf(program, ['-w', '-S']);
+    return text === undefined ? [] : [parseIptables(program, text)];
+  };
+  // Listing a legacy table would create it.
+  const loaded = await readFile(`/proc/net/${loadedTables}`, 'utf8').catch(() => '');
+  const modern = await read(`${name}-nft`);
+  if (!/^filter$/m.test(loaded)) return modern;
+  const legacy = await read(`${name}-legacy`);
+  // Before version 1.8 there is one backend, and its program has no suffix.
+  return modern.length + legacy.length === 0 ? read(name) : [...modern, ...legacy];
+}
+
+async function ofNftables(): Promise<readonly ForwardChain[] | undefined> {
+  const text = await outputOf('nft', ['--json', '--terse', 'list', 'ruleset']);
+  try {
+    return text === undefined ? undefined : parseNftables(text);
+  } catch {
+    // Some versions print broken JSON for the extensions of iptables.
+    return undefined;
+  }
+}
+
+/** Undefined if the program is missing, fails or takes over 5 s. */
+function outputOf(program: string, args: readonly string[]): Promise<string | undefined> {
+  const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
+  return new Promise((resolve) => {
+    execFile(program, args, { env, timeout: 5000, maxBuffer: 2 ** 26 }, (error, stdout) => {
+      resolve(error === null ? stdout : undefined);
+    });
+  });
+}

@@ -1,0 +1,55 @@
+/** Reads the output of `iptables -S`. */
+import {
+  type Condition,
+  type ForwardChain,
+  interfaceMatch,
+  type Rule,
+  stateMatch,
+} from './chains.ts';
+
+const verdicts: ReadonlyMap<string, Rule['action']> = new Map([
+  ['ACCEPT', 'accept'],
+  ['DROP', 'drop'],
+  ['REJECT', 'drop'],
+  ['RETURN', 'return'],
+]);
+
+/** The FORWARD chain of the filter table, as `program` printed it. */
+export function parseIptables(program: string, text: string): ForwardChain {
+  const chains = new Map<string, Rule[]>([['FORWARD', []]]);
+  for (const line of text.split('\n')) {
+    const [verb, name = '', ...words] = line.match(/"(?:\\.|[^"\\])*"|\S+/g) ?? [];
+    if (verb === '-N') chains.set(name, []);
+    if (verb === '-A') chains.get(name)?.push(...ruleOf(words, chains));
+  }
+  return {
+    program,
+    label: 'FORWARD',
+    families: [program.startsWith('ip6') ? 6 : 4],
+    policy: /^-P FORWARD DROP/m.test(text) ? 'drop' : 'accept',
+    rules: chains.get('FORWARD') ?? [],
+    chains,
+  };
+}
+
+/** The target comes last, and iptables prints all chains before the first rule. */
+function ruleOf(words: readonly string[], chains: ReadonlyMap<string, unknown>): readonly Rule[] {
+  const end = words.findLastIndex((word) => word === '-j' || word === '-g');
+  if (end < 0) return [];
+  const conditions = words.slice(0, end).flatMap((word, at): readonly Condition[] => {
+    if (!word.startsWith('-')) return [];
+    return [conditionOf(word, words[at + 1] ?? '', words[at - 1] === '!')];
+  });
+  const target = words[end + 1] ?? '';
+  const verdict = verdicts.get(target);
+  if (verdict !== undefined) return [{ conditions, action: verdict }];
+  const action = words[end] === '-g' ? 'goto' : 'jump';
+  return chains.has(target) ? [{ conditions, action, chain: target }] : [];
+}
+
+function conditionOf(option: string, value: string, not: boolean): Condition {
+  if (option === '-s' || option === '-d') return { prefixes: [value], not };
+  if (option === '-i' || option === '-o') return interfaceMatch(value, not);
+  if (option === '--ctstate' || option === '--state') return stateMatch(value.split(','), not);
+  return option === '-m' || option === '--comment' ? 'yes' : 'maybe';
+}

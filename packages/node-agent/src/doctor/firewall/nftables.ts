@@ -1,0 +1,107 @@
+/** Reads the output of `nft --json list ruleset`: see libnftables-json(5). */
+import {
+  type Condition,
+  type ForwardChain,
+  interfaceMatch,
+  type Rule,
+  stateMatch,
+} from './chains.ts';
+
+interface InTable {
+  readonly family: string;
+  readonly table: string;
+}
+
+interface Item {
+  readonly chain?: InTable & {
+    readonly name: string;
+    readonly hook?: string;
+    readonly policy?: string;
+  };
+  readonly rule?: InTable & { readonly chain: string; readonly expr: readonly Statement[] };
+}
+
+interface Key {
+  readonly payload?: { readonly protocol?: string; readonly field?: string };
+  readonly ct?: { readonly key: string };
+  readonly meta?: { readonly key: string };
+}
+
+interface Statement {
+  readonly match?: { readonly op: string; readonly left: Key; readonly right: unknown };
+  readonly vmap?: {
+    readonly key: Key;
+    readonly data: { readonly set?: readonly (readonly [unknown, Statement])[] };
+  };
+  readonly jump?: { readonly target: string };
+  readonly goto?: { readonly target: string };
+}
+
+const familiesOf: Readonly<Record<string, readonly (4 | 6)[]>> = {
+  ip: [4],
+  ip6: [6],
+  inet: [4, 6],
+};
+
+/** All chains on the forward hook. Throws if the text is not JSON. */
+export function parseNftables(text: string): readonly ForwardChain[] {
+  const items: readonly Item[] = JSON.parse(text).nftables;
+  return items.flatMap(({ chain }): readonly ForwardChain[] => {
+    const families = chain?.hook === 'forward' ? familiesOf[chain.family] : undefined;
+    if (chain === undefined || families === undefined) return [];
+    const chains = new Map<string, Rule[]>();
+    for (const { rule } of items) {
+      if (rule?.family !== chain.family || rule.table !== chain.table) continue;
+      const rules = chains.get(rule.chain) ?? [];
+      rules.push(...rulesOf(rule.expr));
+      chains.set(rule.chain, rules);
+    }
+    const label = `${chain.family} ${chain.table} ${chain.name}`;
+    const policy = chain.policy === 'drop' ? 'drop' : 'accept';
+    const rules = chains.get(chain.name) ?? [];
+    return [{ program: 'nft', label, families, policy, rules, chains }];
+  });
+}
+
+/** One rule, none if it has no verdict, or one for each element of a verdict map. */
+function rulesOf(statements: readonly Statement[]): readonly Rule[] {
+  const conditions = statements.slice(0, -1).map(conditionOf);
+  const last = statements.at(-1) ?? {};
+  if (last.vmap === undefined) return withVerdict(conditions, last);
+  const { key: left, data } = last.vmap;
+  if (data.set === undefined) return [{ conditions: ['maybe'], action: 'accept' }];
+  return data.set.flatMap(([right, verdict]) =>
+    withVerdict([...conditions, conditionOf({ match: { op: '==', left, right } })], verdict),
+  );
+}
+
+function withVerdict(conditions: readonly Condition[], last: Statement): readonly Rule[] {
+  if (last.jump) return [{ conditions, action: 'jump', chain: last.jump.target }];
+  if (last.goto) return [{ conditions, action: 'goto', chain: last.goto.target }];
+  if ('reject' in last) return [{ conditions, action: 'drop' }];
+  const verdicts = ['accept', 'drop', 'return'] as const;
+  return verdicts.filter((action) => action in last).map((action) => ({ conditions, action }));
+}
+
+function conditionOf(statement: Statement): Condition {
+  if (statement.match === undefined)
+    return 'counter' in statement || 'log' in statement ? 'yes' : 'maybe';
+  const { op, left, right } = statement.match;
+  const [values, not] = [valuesOf(right), op === '!='];
+  const { protocol, field } = left.payload ?? {};
+  if (/^ip6? [sd]addr$/.test(`${protocol} ${field}`)) return { prefixes: values, not };
+  if (left.ct?.key === 'state') return stateMatch(values, not);
+  const isInterface = /^[io]if(name)?$/.test(left.meta?.key ?? '');
+  return isInterface && typeof right === 'string' ? interfaceMatch(right, not) : 'maybe';
+}
+
+/** A value, a list or an anonymous set, as strings. A range or the name of a set is no prefix, and so counts as uncertain. */
+function valuesOf(value: unknown): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap(valuesOf);
+  const { set, prefix } = Object(value) as {
+    readonly set?: unknown;
+    readonly prefix?: { readonly addr: string; readonly len: number };
+  };
+  if (set !== undefined) return valuesOf(set);
+  return [prefix === undefined ? String(value) : `${prefix.addr}/${prefix.len}`];
+}
