@@ -13,6 +13,7 @@ interface Rule {
   readonly summary?: string;
 }
 
+const refused = 'hedgerow_add_duration_seconds_count{outcome="none"}';
 const instance = '{{ $labels.instance }}';
 
 const rules: readonly Rule[] = [
@@ -38,7 +39,8 @@ const rules: readonly Rule[] = [
   },
   {
     alert: 'HedgerowNoAddress',
-    expr: 'increase(hedgerow_add_duration_seconds_count{outcome="none"}[10m]) > 0',
+    // increase() misses refusals that precede the first scrape of an agent's process.
+    expr: `increase(${refused}[10m]) > 0 or (${refused} > 0 and ignoring (outcome) time() - process_start_time_seconds < 600)`,
     advice: waits.space,
     severity: 'critical',
     summary: `Containers on ${instance} did not get an address.`,

@@ -1,6 +1,6 @@
 // What others watch a node by says what an agent really has: metrics, alert rules, the dashboard, and the page on them.
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
@@ -59,5 +59,30 @@ describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {
   it('takes the metrics and the alert rules', async () => {
     expect(promtool(['check', 'metrics'], await scrape())).toBe('');
     expect(promtool(['check', 'rules', `${docs}monitoring/alerts.yaml`])).toContain('SUCCESS');
+  });
+
+  // One sample a minute. The rules are evaluated in minute 19.
+  it.each([
+    ['the first refusal', '0x15 1x5', '0x20', 1],
+    ['a refusal before the first scrape', '_x15 1x5', '_x15 890x5', 1],
+    ['a refusal that a restart hides', '1x20', '0x14 890x5', 1],
+    ['no refusal', '_x15 0x5', '_x15 890x5', 0],
+    ['an old refusal', '0 1x20', '0x20', 0],
+  ])('evaluates HedgerowNoAddress after %s', (_, refusals, started, alerts) => {
+    const input_series = [
+      {
+        series: 'hedgerow_add_duration_seconds_count{instance="a",outcome="none"}',
+        values: refusals,
+      },
+      { series: 'process_start_time_seconds{instance="a"}', values: started },
+    ];
+    const expr = 'count(ALERTS{alertname="HedgerowNoAddress"}) or vector(0)';
+    const promql_expr_test = [
+      { expr, eval_time: '19m', exp_samples: [{ labels: '{}', value: alerts }] },
+    ];
+    const tests = [{ interval: '1m', input_series, promql_expr_test }];
+    const file = `${createHome(cleanup)}/test.json`;
+    writeFileSync(file, JSON.stringify({ rule_files: [`${docs}monitoring/alerts.yaml`], tests }));
+    expect(promtool(['test', 'rules', file])).toContain('SUCCESS');
   });
 });

@@ -2,8 +2,7 @@
 import { addNoteText, addsPath, type RunPlace } from '@hedgerow/core/claims';
 import type { Request } from './verbs/request.ts';
 
-/** An agent that was killed takes nothing away any more: so much may lie there. */
-export const maxNotesBytes: number = 4 * 1024 * 1024;
+export { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
 
 export function noteAdd(
   { port, beganMs }: Pick<Request, 'port' | 'beganMs'>,

@@ -8,6 +8,9 @@ export interface AddNote {
   readonly ms: number;
 }
 
+/** Writers stop at this size, because an agent that was killed no longer empties the file. */
+export const maxNotesBytes: number = 4 * 1024 * 1024;
+
 /** The line, with its end. */
 export function addNoteText({ isGiven, ms }: AddNote): string {
   return `${isGiven ? 'given' : 'none'} ${Math.round(ms * 1000)}\n`;

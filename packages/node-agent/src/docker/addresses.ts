@@ -1,5 +1,5 @@
 /**
- * `RequestAddress` and `ReleaseAddress`. Docker names neither container nor network. A MAC address comes with those that are
+ * `RequestAddress` and `ReleaseAddress`. Docker 28 and older name neither container nor network. A MAC address comes with those that are
  * for a container, and with no others: it tells `--ip` from `--aux-address`.
  */
 import { randomBytes } from 'node:crypto';
@@ -13,9 +13,12 @@ import {
   subtract,
 } from '@hedgerow/core/address';
 import type { Allocator, Wish } from '../allocator/index.ts';
+import { noteAdd } from '../rundir/addNotes.ts';
 import type { Kept } from './kept.ts';
 import { type PoolId, parsePoolId } from './poolId.ts';
+import { gatewayLabel } from './pools.ts';
 import { partIn, type Said, textIn } from './said.ts';
+import { stickyNameOf } from './stickyName.ts';
 
 /** What calls work with. */
 export interface DriverState {
@@ -29,12 +32,7 @@ export interface DriverState {
 export const networkName = 'docker';
 
 const macOption = 'com.docker.network.endpoint.macaddress';
-/**
- * Docker makes others up at each start. One that somebody chose, as by `mac_address` in a Compose file, is all that tells a container
- * that comes back.
- */
-const madeUp = '02:42:';
-const gatewayType = 'com.docker.network.gateway';
+const nameOption = 'com.docker.network.endpoint.name';
 
 /** An address as Docker wants it. */
 type Answer = Result<{ readonly Address: string; readonly Data: object }>;
@@ -49,12 +47,12 @@ export async function requestAddress(state: DriverState, said: Said): Promise<An
   const text = textIn(said, 'Address');
   const mac = textIn(options, macOption);
   if (text === '' && mac === '') {
-    const isGateway = textIn(options, 'RequestAddressType') === gatewayType;
+    const isGateway = textIn(options, 'RequestAddressType') === gatewayLabel;
     return isGateway ? gatewayOf(state, id) : refuse('no-mac', noMac);
   }
   const address = text === '' ? undefined : parseAddress(text);
   if (address?.ok === false) return address;
-  if (mac !== '') return give(state, id, mac, address?.value);
+  if (mac !== '') return give(state, id, options, address?.value);
   return address === undefined ? refuse('no-mac', noMac) : keep(state, id, address.value);
 }
 
@@ -76,7 +74,8 @@ function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer
 }
 
 /** Answers what was asked for and claims nothing: every host is asked for the same. */
-function keep({ allocator, kept }: DriverState, { prefix }: PoolId, address: Address): Answer {
+function keep({ allocator, kept }: DriverState, id: PoolId, address: Address): Answer {
+  const { prefix, network } = id;
   const text = formatAddress(address);
   if (!contains(prefix, address)) {
     return refuse('outside', `${text} is outside the subnet ${formatPrefix(prefix)}`);
@@ -86,27 +85,37 @@ function keep({ allocator, kept }: DriverState, { prefix }: PoolId, address: Add
   if (holder.value !== undefined) {
     return refuse('taken', `A container already has ${text}: see \`hedgerow addr show ${text}\``);
   }
-  const added = kept.add(text);
+  const added = kept.add(`${text} ${network}`);
   return added.ok ? ok({ Address: `${text}/${prefix.length}`, Data: {} }) : added;
 }
 
-/** An address for a container. */
+/** An address for a container. `--ip` may lie outside `--ip-range`, as with Docker's own allocator. */
 async function give(
   state: DriverState,
   id: PoolId,
-  mac: string,
+  options: Said,
   address: Address | undefined,
 ): Promise<Answer> {
-  const refusal = address && whyNot(state, id, address);
-  if (refusal !== undefined) return refuse('not-given', refusal);
-  const outside = id.range === undefined ? [] : subtract(id.prefix, [id.range]);
+  const [mac, name] = [textIn(options, macOption), textIn(options, nameOption)];
+  const requested = address && formatAddress(address);
+  const reserved = state.kept.all();
+  if (requested !== undefined && reserved.has(requested)) {
+    const why = 'is reserved by --gateway or --aux-address of a network on this host';
+    return refuse('not-given', `${requested} ${why}`);
+  }
+  const isRanged = id.range !== undefined && requested === undefined;
+  const outside = isRanged ? subtract(id.prefix, [id.range]) : [];
+  const stickyName = stickyNameOf(id, name, mac);
+  const beganMs = performance.now();
   const given = await allocateWithAgent(state, {
     attachment: attachmentOf(id, mac),
     pools: [id.pool],
-    exclude: [...state.kept.all(), ...outside.map(formatPrefix)],
-    ...(address === undefined ? {} : { requested: [formatAddress(address)] }),
-    ...(mac.startsWith(madeUp) ? {} : { stickyName: `${id.network}/${mac}` }),
+    exclude: [...reserved, ...outside.map(formatPrefix)],
+    ...(requested === undefined ? {} : { requested: [requested] }),
+    ...(stickyName === undefined ? {} : { stickyName }),
+    ...(name === '' ? {} : { pod: name }),
   });
+  noteAdd(state.allocator.runDir, { isGiven: given.ok, ms: performance.now() - beganMs });
   if (!given.ok) return given;
   return ok({ Address: given.value[0]?.cidr ?? '', Data: {} });
 }
@@ -118,15 +127,6 @@ async function give(
 function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachment'], string> {
   const interfaceName = `${network}.${randomBytes(3).toString('hex')}`;
   return { container: mac.replaceAll(':', '-'), interface: interfaceName };
-}
-
-function whyNot({ kept }: DriverState, { range }: PoolId, address: Address): string | undefined {
-  const text = formatAddress(address);
-  if (kept.all().has(text)) {
-    return `${text} is reserved by --gateway or --aux-address of a network on this host`;
-  }
-  if (range === undefined || contains(range, address)) return undefined;
-  return `${text} is outside the --ip-range ${formatPrefix(range)} of this network`;
 }
 
 /** What an agent that starts will mend by itself. */
@@ -151,13 +151,15 @@ async function allocateWithAgent(
 }
 
 /**
- * Frees what a container of that network holds. After a reboot Docker gives back addresses of before: others may have them by
+ * Frees what that network reserves, or a container of it holds. After a reboot Docker gives back addresses of before: others may have them by
  * now, and keep them.
  */
-export function releaseAddress({ allocator }: DriverState, said: Said): Result<object> {
+export function releaseAddress({ allocator, kept }: DriverState, said: Said): Result<object> {
   const id = parsePoolId(textIn(said, 'PoolID'));
   const address = textIn(said, 'Address');
   if (id === undefined || address === '') return ok({});
+  const removed = kept.remove([`${address} ${id.network}`]);
+  if (!removed.ok) return removed;
   const holder = allocator.holder(address);
   if (!holder.ok) return holder;
   if (holder.value?.network !== networkName) return ok({});

@@ -4,7 +4,7 @@
  */
 import { ok, type Result } from '@hedgerow/core';
 import { type DriverState, networkName, releaseAddress, requestAddress } from './addresses.ts';
-import { requestPool } from './pools.ts';
+import { releasePool, requestPool } from './pools.ts';
 import type { Said } from './said.ts';
 
 type Call = (state: DriverState, said: Said) => Result<object> | Promise<Result<object>>;
@@ -21,8 +21,7 @@ const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
     () => ok({ LocalDefaultAddressSpace: networkName, GlobalDefaultAddressSpace: networkName }),
   ],
   ['/IpamDriver.RequestPool', requestPool],
-  // Nothing is held for a network: Docker gives back its containers' addresses one by one.
-  ['/IpamDriver.ReleasePool', () => ok({})],
+  ['/IpamDriver.ReleasePool', releasePool],
   ['/IpamDriver.RequestAddress', requestAddress],
   ['/IpamDriver.ReleaseAddress', releaseAddress],
 ]);

@@ -5,13 +5,13 @@
  */
 import type { Allocator, Held } from '../allocator/index.ts';
 import type { Seen } from './engine.ts';
-import type { Kept } from './kept.ts';
+import { addressOf, type Kept } from './kept.ts';
 
 /** What is held and kept, and what became of it. */
 export interface Comparison {
   /** Held, and by no endpoint twice. */
   readonly left: readonly Held[];
-  /** Kept, and named by no network twice. */
+  /** Entries of `Kept` whose address no network named in two looks. */
   readonly unnamed: readonly string[];
   /** For the next look: what was missing in this one. */
   readonly missing: ReadonlySet<string>;
@@ -25,10 +25,10 @@ export function compare(
   before: ReadonlySet<string>,
 ): Comparison {
   const absent = held.filter(({ address }) => !seen.inUse.has(address));
-  const unnamed = [...kept].filter((address) => !seen.named.has(address));
+  const unnamed = [...kept].filter((entry) => !seen.named.has(addressOf(entry)));
   return {
     left: absent.filter((one) => before.has(keyOf(one))),
-    unnamed: unnamed.filter((address) => before.has(address)),
+    unnamed: unnamed.filter((entry) => before.has(entry)),
     missing: new Set([...absent.map(keyOf), ...unnamed]),
   };
 }
@@ -60,7 +60,7 @@ export function createLook({ allocator, kept, ask, tell }: Ground): () => Promis
   }
   return async () => {
     const held = allocator.list();
-    const named = [...kept.all()];
+    const named = kept.entries();
     const seen = await ask();
     if (!held.ok) return say(held.error.message);
     if (!seen.ok) return say(seen.error.message);

@@ -45,6 +45,7 @@ beforeAll(async () => {
     'six=fd00::/112',
     'kept=10.7.0.0/24,block=28,sticky=10m',
     'lan=10.8.0.0/28,block=28',
+    'bare=10.6.0.0/24,gateway=none',
     'blocks=10.9.0.0/24,subnet=block,block=28',
   ];
   must(initCluster({ stateDir, cluster: 'one', pools }));
@@ -93,6 +94,39 @@ describe('a network', () => {
   ])('of subnet "%s" and range %s is refused in words', async (subnet, range, words) => {
     const answer = await call('RequestPool', bodies.pool(subnet, range));
     expect(answer).toEqual({ Error: expect.stringMatching(words) });
+  });
+
+  it.each([
+    ['10.244.0.0/22', { 'com.docker.network.gateway': '10.244.0.1/22' }],
+    ['fd00::/112', { 'com.docker.network.gateway': 'fd00::1/112' }],
+    ['10.6.0.0/24', {}],
+  ])('on %s is told its gateway without asking', async (subnet, Data) => {
+    expect((await call('RequestPool', bodies.pool(subnet))).Data).toEqual(Data);
+  });
+
+  it.each([
+    ['10.244.0.1/22', '10.244.0.77/28', '10.244.0.0/22', /^10\.244\.0\.(6[4-9]|7\d)\/22$/],
+    ['10.244.0.0/22', '10.0.0.0/8', '10.244.0.0/22', /^10\.244\./],
+    ['FD00:0::5/112', '', 'fd00::/112', /^fd00::/],
+  ])('may write subnet %s and range "%s"', async (subnet, range, Pool, address) => {
+    const { PoolID = '', ...answer } = await call('RequestPool', bodies.pool(subnet, range));
+    expect(answer).toMatchObject({ Pool });
+    const given = await call('RequestAddress', bodies.container(PoolID, newMac()));
+    expect(given.Address).toMatch(address);
+  });
+
+  it('reserves an address until the last network that names it is removed', async () => {
+    const address = '10.244.0.12';
+    const subnet = '10.244.0.0/22';
+    const [first, second] = [await networkOn(subnet), await networkOn(subnet)];
+    for (const id of [first, second]) await call('RequestAddress', bodies.auxiliary(id, address));
+    await driver.close();
+    await start();
+    const wish = bodies.container(await networkOn(subnet), newMac(), address);
+    await call('ReleaseAddress', bodies.release(first, address));
+    expect((await call('RequestAddress', wish)).Error).toMatch(/is reserved by/);
+    await call('ReleasePool', { PoolID: second });
+    expect(await call('RequestAddress', wish)).toMatchObject({ Address: `${address}/22` });
   });
 
   it('gets the gateway of its pool, for which nothing is claimed', async () => {
@@ -160,24 +194,20 @@ describe('a container', () => {
     expect(second.Error).toContain(`in use by docker/${mac.replaceAll(':', '-')}`);
   });
 
-  it('gets one of the range of its network only', async () => {
+  it('gets one of the range of its network, unless it requests another', async () => {
     const id = await networkOn('10.244.0.0/22', '10.244.0.64/30');
     const given = await call('RequestAddress', bodies.container(id, newMac()));
     expect(given.Address).toMatch(/^10\.244\.0\.6[4-7]\/22$/);
     const outside = await call('RequestAddress', bodies.container(id, newMac(), '10.244.0.9'));
-    expect(outside.Error).toMatch(/outside the --ip-range 10\.244\.0\.64\/30/);
+    expect(outside).toMatchObject({ Address: '10.244.0.9/22' });
   });
 
-  it('that comes back has its address again, where somebody chose its MAC address and the pool keeps such', async () => {
-    const id = await networkOn('10.7.0.0/24');
-    const start = async (mac: string): Promise<string> => {
-      const { Address = '' } = await call('RequestAddress', bodies.container(id, mac));
-      await call('ReleaseAddress', bodies.release(id, Address.split('/')[0] ?? ''));
-      return Address;
-    };
-    const first = await start('0a:00:00:00:00:01');
-    expect(await start(newMac())).not.toBe(first);
-    expect(await start('0a:00:00:00:00:01')).toBe(first);
+  it('is counted for the metrics, with or without an address', async () => {
+    const id = await networkOn('10.244.0.0/22', '10.244.0.2/32');
+    agent.takeAdds();
+    for (const address of ['10.244.0.2', ''])
+      await call('RequestAddress', bodies.container(id, newMac(), address));
+    expect(agent.takeAdds()).toMatchObject([{ isGiven: true }, { isGiven: false }]);
   });
 
   it('has an address of its own also where two have one MAC address', async () => {
@@ -186,6 +216,43 @@ describe('a container', () => {
     const both = [await call('RequestAddress', bodies.container(id, mac))];
     both.push(await call('RequestAddress', bodies.container(id, mac)));
     expect(new Set(both.map(({ Address }) => Address)).size).toBe(2);
+  });
+});
+
+describe('a sticky pool', () => {
+  /** Starts a container and stops it again. */
+  async function run(id: string, mac: string, name?: string): Promise<string> {
+    const body = name === undefined ? bodies.container(id, mac) : bodies.named(id, mac, name);
+    const [address = ''] = (await call('RequestAddress', body)).Address?.split('/') ?? [];
+    expect(address).toMatch(/^10\.7\./);
+    await call('ReleaseAddress', bodies.release(id, address));
+    return address;
+  }
+  const network = (): Promise<string> => networkOn('10.7.0.0/24');
+  const task = (digit: string): string => `web.1.${digit.repeat(25)}`;
+
+  it.each([
+    ['a chosen MAC address', ['0a:00:00:00:00:01'], ['0a:00:00:00:00:01']],
+    ['a name', ['6a:00:00:00:00:01', 'db'], ['ba:00:00:00:00:02', 'db']],
+    ['a slot of a service', ['6a:00:00:00:00:03', task('a')], ['ba:00:00:00:00:04', task('b')]],
+  ] as const)('keeps the address of %s, also in a new network', async (_, before, after) => {
+    const first = await run(await network(), before[0], before[1]);
+    const id = await network();
+    expect(await run(id, newMac())).not.toBe(first);
+    expect(await run(id, after[0], after[1])).toBe(first);
+  });
+
+  it('keeps nothing for a generated MAC address', async () => {
+    const [id, mac] = [await network(), newMac()];
+    expect(await run(id, mac)).not.toBe(await run(id, mac));
+  });
+
+  it('finds what release 45f18412 kept', async () => {
+    const mac = '0a:00:00:00:00:02';
+    const wish = { attachment: 'old', pools: ['kept'], stickyName: `3f9a01bc/${mac}` };
+    const [before] = must(await docker.allocate(wish));
+    must(docker.release({ attachment: 'old' }));
+    expect(await run('kept 10.7.0.0/24 3f9a01bc', mac)).toBe(before?.address);
   });
 });
 

@@ -15,7 +15,7 @@ import { createCallServer, isHanded, listen } from './serve.ts';
 export interface DriverOptions {
   /** The run directory of the machine's agent, which need not be there yet. */
   readonly runDir: string;
-  /** Keeps the one file that must outlive the next start of the machine. */
+  /** Keeps the files that must outlive the next start of the machine. */
   readonly stateDir: string;
   /** Where Docker calls. Default: the socket that systemd hands over; without one, `defaultSocket`. */
   readonly socket?: string | undefined;

@@ -1,7 +1,8 @@
 /** What Docker's own API says of networks: https://docs.docker.com/engine/api/v1.41/ */
 import { request } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { enclosingPrefix, formatAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
+import { formatAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
+import { parseMasked } from './prefix.ts';
 
 /** Addresses as canonical texts, of all networks, whoever gave them. */
 export interface Seen {
@@ -119,10 +120,9 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
 
 /** Docker accepts a prefix with host bits, and reports it as it was typed. Throws for any other text. */
 function maskedPrefix(text: string): Prefix {
-  const [, start = '', length] = /^(.+)\/(\d+)$/.exec(text) ?? [];
-  const address = parseAddress(start);
-  if (!address.ok) throw new Error(`"${text}" is not a subnet`);
-  return enclosingPrefix(address.value, Number(length));
+  const prefix = parseMasked(text);
+  if (!prefix.ok) throw new Error(`"${text}" is not a subnet`);
+  return prefix.value;
 }
 
 /** With or without a prefix length; empty ones are left out. */

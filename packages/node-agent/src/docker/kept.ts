@@ -15,47 +15,70 @@ import { dirname } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 
-/** The addresses, as canonical texts. */
+/**
+ * An entry is a canonical address, a space and the id of the network that reserves it. Where the network is unknown, the entry is
+ * the address alone.
+ */
 export interface Kept {
+  /** The addresses of all entries. */
   all(): ReadonlySet<string>;
+  entries(): readonly string[];
   /** Durable once it returns. Code: `kept-io`. */
-  add(address: string): Result<undefined>;
+  add(entry: string): Result<undefined>;
   /** The same. */
-  remove(addresses: readonly string[]): Result<undefined>;
+  remove(entries: readonly string[]): Result<undefined>;
 }
 
-/** Reads the file, which need not be there yet. Codes: `kept-io`, `kept-file`. */
+/** The address of an entry. */
+export function addressOf(entry: string): string {
+  return entry.split(' ')[0] ?? '';
+}
+
+/**
+ * Reads the list of addresses at `path`, which need not exist. The entries are in a second file, so that the list stays readable
+ * after a downgrade. Only the list decides what is reserved. Codes: `kept-io`, `kept-file`.
+ */
 export function openKept(path: string): Result<Kept> {
-  const read = readKept(path);
-  if (!read.ok) return read;
-  let kept = read.value;
-  function replace(next: ReadonlySet<string>): Result<undefined> {
-    const written = write(path, next);
-    if (written.ok) kept = next;
+  const entriesPath = `${path}-by`;
+  const [listed, stored] = [readAddresses(path), readLines(entriesPath)];
+  if (!listed.ok) return listed;
+  if (!stored.ok) return stored;
+  let entries = listed.value.flatMap((address) => {
+    const known = stored.value.filter((entry) => addressOf(entry) === address);
+    return known.length > 0 ? known : [address];
+  });
+  function replace(next: string[]): Result<undefined> {
+    const first = write(entriesPath, new Set(next));
+    const written = first.ok ? write(path, new Set(next.map(addressOf))) : first;
+    if (written.ok) entries = next;
     return written;
   }
   return ok({
-    all: () => kept,
-    add: (address) => (kept.has(address) ? ok(undefined) : replace(new Set([...kept, address]))),
-    remove(addresses) {
-      const gone = new Set(addresses);
-      if (gone.size === 0) return ok(undefined);
-      return replace(new Set([...kept].filter((each) => !gone.has(each))));
+    all: () => new Set(entries.map(addressOf)),
+    entries: () => entries,
+    add: (entry) => (entries.includes(entry) ? ok(undefined) : replace([...entries, entry])),
+    remove(gone) {
+      const next = entries.filter((entry) => !gone.includes(entry));
+      return next.length === entries.length ? ok(undefined) : replace(next);
     },
   });
 }
 
-function readKept(path: string): Result<ReadonlySet<string>> {
+function readLines(path: string): Result<readonly string[]> {
   let text: string;
   try {
     text = readFileSync(path, 'utf8');
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ok(new Set());
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ok([]);
     return refuse('kept-io', `${path} cannot be read: ${(error as Error).message}`);
   }
-  const lines = text.split('\n').filter((line) => line !== '');
-  const wrong = lines.find((line) => !parseAddress(line).ok);
-  if (wrong === undefined) return ok(new Set(lines));
+  return ok(text.split('\n').filter((line) => line !== ''));
+}
+
+function readAddresses(path: string): Result<readonly string[]> {
+  const lines = readLines(path);
+  const wrong = lines.ok ? lines.value.find((line) => !parseAddress(line).ok) : undefined;
+  if (wrong === undefined) return lines;
   return refuse(
     'kept-file',
     `${path} has a line that is not an address: ${JSON.stringify(wrong.slice(0, 60))}. The file lists the --gateway and --aux-address ` +

@@ -11,13 +11,21 @@ export interface PoolId {
   readonly prefix: Prefix;
   /** Tells the networks of one pool apart: 8 hex digits. */
   readonly network: string;
-  /** Only addresses in here are given: `--ip-range`. */
+  /** `--ip-range`: containers without `--ip` get addresses in here. */
   readonly range?: Prefix;
 }
 
+/** Begins the id of each network that this version creates. Release 45f18412 drew all eight digits at random. */
+const currentMark = 'ff';
+
 /** A name that no network had before. */
 export function newNetwork(): string {
-  return randomBytes(4).toString('hex');
+  return currentMark + randomBytes(3).toString('hex');
+}
+
+/** True for a network that release 45f18412 created, except for one in 256. */
+export function isOfRelease({ network }: PoolId): boolean {
+  return !network.startsWith(currentMark);
 }
 
 /** `default 10.244.0.0/16 3f9a01bc 10.244.8.0/24` */

@@ -1,9 +1,14 @@
-/** `RequestPool`: a network names the pool that it wants by `--subnet`. */
+/** `RequestPool` and `ReleasePool`: a network names the pool that it wants by `--subnet`. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, type Prefix, parsePrefix } from '@hedgerow/core/address';
 import type { Allocator, OpenPoolInfo } from '../allocator/index.ts';
-import { formatPoolId, newNetwork } from './poolId.ts';
+import type { Kept } from './kept.ts';
+import { formatPoolId, newNetwork, parsePoolId } from './poolId.ts';
+import { parseMasked } from './prefix.ts';
 import { type Said, textIn } from './said.ts';
+
+/** Docker's name for a gateway, in requests and in answers. */
+export const gatewayLabel = 'com.docker.network.gateway';
 
 /**
  * Without a subnet it is refused in words: Docker would throw away each answer that overlaps one of its bridges, and ask again,
@@ -17,7 +22,7 @@ export function requestPool(
   if (!pools.ok) return pools;
   const text = textIn(said, 'Pool');
   if (text === '') return refuse('no-subnet', `Specify the pool: ${subnetsOf(pools.value)}`);
-  const subnet = parsePrefix(text);
+  const subnet = parseMasked(text);
   if (!subnet.ok) return subnet;
   const wanted = formatPrefix(subnet.value);
   const pool = pools.value.find(({ prefix }) => prefix === wanted);
@@ -27,7 +32,17 @@ export function requestPool(
   if (!range.ok) return range;
   const network = newNetwork();
   const id = { pool: pool.name, prefix: subnet.value, network, ...range.value };
-  return ok({ PoolID: formatPoolId(id), Pool: wanted, Data: {} });
+  // From Docker 29 on, macvlan does not request a gateway: it has this one, that of --gateway, or none.
+  const Data = pool.gateway ? { [gatewayLabel]: `${pool.gateway}/${subnet.value.length}` } : {};
+  return ok({ PoolID: formatPoolId(id), Pool: wanted, Data });
+}
+
+/** Ends what the network reserved. Docker releases its containers' addresses one by one. */
+export function releasePool({ kept }: { readonly kept: Kept }, said: Said): Result<object> {
+  const id = parsePoolId(textIn(said, 'PoolID'));
+  if (id === undefined) return ok({});
+  const removed = kept.remove(kept.entries().filter((entry) => entry.endsWith(` ${id.network}`)));
+  return removed.ok ? ok({}) : removed;
 }
 
 function subnetsOf(pools: readonly OpenPoolInfo[]): string {
@@ -61,8 +76,10 @@ function rangeIn(
   text: string,
 ): Result<{ readonly range?: Prefix }> {
   if (text === '') return ok({});
-  const range = parsePrefix(text);
+  const range = parseMasked(text);
   if (!range.ok) return range;
+  // Docker's own allocator reads a range that is larger than the subnet as the whole subnet.
+  if (covers(range.value, subnet)) return ok({});
   if (covers(subnet, range.value)) return ok({ range: range.value });
   const where = `pool ${name}, which is ${formatPrefix(subnet)}`;
   return refuse('outside', `--ip-range ${text} is outside ${where}`);

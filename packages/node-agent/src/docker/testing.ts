@@ -32,6 +32,12 @@ export const bodies = {
   container: (PoolID: string, mac: string, Address = ''): object => {
     return { PoolID, Address, Options: { 'com.docker.network.endpoint.macaddress': mac } };
   },
+  /** Docker 29 and later, by its source. */
+  named: (PoolID: string, mac: string, name: string): object => {
+    const endpoint = 'com.docker.network.endpoint';
+    const Options = { [`${endpoint}.macaddress`]: mac, [`${endpoint}.name`]: name };
+    return { PoolID, Address: '', Options };
+  },
   release: (PoolID: string, Address: string): object => ({ PoolID, Address }),
 };
 

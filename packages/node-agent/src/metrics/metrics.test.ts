@@ -58,6 +58,14 @@ test('each look has the numbers of now', async () => {
   expect(events.listenerCount('ownership')).toBe(0);
 });
 
+test('both outcomes of an ADD are 0 before the first one', async () => {
+  const metrics = createMetrics(agent, '1.2.3');
+  const lines = (await metrics.text()).split('\n');
+  for (const outcome of ['given', 'none'])
+    expect(lines).toContain(`hedgerow_add_duration_seconds_count{outcome="${outcome}"} 0`);
+  metrics.stop();
+});
+
 test('fenced addresses are counted by pool, and are 0 without a migration', async () => {
   const pool = 'default';
   const free = { committed: 0, reserve: 0 };

@@ -230,11 +230,13 @@ function countGrants(registry: Registry, agent: Measured, self: string): () => v
 function countAdds(registry: Registry, agent: Measured): () => void {
   const durations = new Histogram({
     name: `${prefix}add_duration_seconds`,
-    help: 'Duration of CNI ADD calls, without process startup; outcome none: no address was free',
+    help: 'Duration of CNI ADDs and Docker address requests; outcome none: the container got no address',
     labelNames: ['outcome'],
     buckets: addBuckets,
     registers: [registry],
   });
+  // increase() cannot see the first refusal of a series that begins with it.
+  for (const outcome of ['given', 'none']) durations.zero({ outcome });
   const take = (): void => {
     for (const { isGiven, ms } of agent.takeAdds()) {
       durations.observe({ outcome: isGiven ? 'given' : 'none' }, ms / 1000);

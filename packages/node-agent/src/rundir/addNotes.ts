@@ -1,6 +1,41 @@
 /** Counts the ADDs of plugins, for who wants to know: they note them in a file while there is one. */
-import { closeSync, openSync, readFileSync, rmSync, truncateSync } from 'node:fs';
-import { type AddNote, addsPath, parseAddNotes, type RunPlace } from '@hedgerow/core/claims';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  truncateSync,
+  writeSync,
+} from 'node:fs';
+import {
+  type AddNote,
+  addNoteText,
+  addsPath,
+  parseAddNotes,
+  type RunPlace,
+  runPlace,
+} from '@hedgerow/core/claims';
+import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { readBootId } from './prepareRoot.ts';
+
+/** Notes an allocation as the plugin does, for a driver that is a process of its own. Does nothing while no agent counts. */
+export function noteAdd(runDir: string, note: AddNote): void {
+  try {
+    const place = runPlace(runDir, readBootId());
+    if (place === undefined) return;
+    const { O_APPEND, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants;
+    const file = openSync(addsPath(place), O_WRONLY | O_APPEND | O_NOFOLLOW | O_NONBLOCK);
+    try {
+      if (fstatSync(file).size < maxNotesBytes) writeSync(file, addNoteText(note));
+    } finally {
+      closeSync(file);
+    }
+  } catch {
+    // A missing note must not fail the allocation.
+  }
+}
 
 /** What plugins noted since the last call; the first call lets them begin. What is written meanwhile may be lost. */
 export function takeAddNotes(place: RunPlace): readonly AddNote[] {

@@ -1,0 +1,2 @@
+/** The file in which plugins and drivers note their ADDs. */
+export { maxNotesBytes } from '../claims/addNote.ts';
