@@ -3,27 +3,23 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
+import { sample } from '../support/sample.ts';
 import { letPass } from '../support/timePasses.ts';
 import { until } from '../support/until.ts';
 import { claim, heldOn, inDocker, start, untilLooked, untilReached } from './dockerContainers.ts';
-import {
-  bringBack,
-  createDockerHosts,
-  type DockerHost,
-  page,
-  whyNoDebian13,
-} from './dockerHost.ts';
+import { bringBack, createDockerHosts, type DockerHost, page } from './dockerHost.ts';
 import { formSwarm, startControl, startService } from './dockerSwarm.ts';
 import { needed } from './setting.ts';
 
 const binaries = [
   ...needed,
-  ...['dockerd', 'crun', 'iptables', 'sysctl', 'tar', 'systemd-socket-activate'],
+  ...['dockerd', 'crun', 'iptables', 'sysctl', 'tar', 'systemd-socket-activate', 'apt-get'],
 ];
 type Hosts = readonly [DockerHost, DockerHost, DockerHost, DockerHost, DockerHost];
 
-/** Compose for a dockerd of today is no part of Debian 12. */
-const composeUp = page.after('In its folder:');
+/** The Docker of three of the hosts. The other two have this machine's. */
+const suites = sample(['forky', 'trixie'] as const, 2);
+const bridge = page.after('leads to the other hosts, and run on each host:');
 /** Containers that start at once on each host. */
 const each = 12;
 /** What is behind a host's other interface. */
@@ -37,12 +33,16 @@ ip -n world link set eth0 up`;
 /** Each start is half a second of work, on machines that may be busy. */
 const patienceMs = 300_000;
 
-describe.skipIf(requires({ root: true, netns: true, binaries }))('Docker', () => {
+const macvlan = 'docker network create -d macvlan -o parent=eth0 --ipam-driver hedgerow';
+const withHostBits = ['-d', 'macvlan', '--subnet', '192.0.2.4/24', '--ip-range', '192.0.2.4/25'];
+
+const whyNot = requires({ root: true, netns: true, binaries });
+
+describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
   const cleanup = createCleanup();
   let hosts: Hosts;
   beforeAll(async () => {
-    hosts = (await createDockerHosts(cleanup, 5, [1, 2, 5])) as unknown as Hosts;
-    const bridge = page.after('routes lead from one to the other. On each host:');
+    hosts = (await createDockerHosts(cleanup, 5, [1, 2, 5], suite)) as unknown as Hosts;
     await Promise.all(hosts.map(({ type }) => type(bridge)));
     await hosts[2].driver.kill();
     // Longer than a start takes here, from the address to the endpoint.
@@ -52,9 +52,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Docker', () =>
 
   it('gives the address that was asked for, or says who has it', async () => {
     const [first, second] = hosts;
-    await first.type(page.after('Then, on any host:'));
+    await first.type(page.after('Start containers on any host:'));
     expect(await heldOn(first)).toContain('10.244.0.9');
-    const wish = ['--network', 'pods', '--ip', '10.244.0.9', 'busybox', 'true'];
+    const wish = ['--network', 'pods', '--ip', '10.244.0.9', 'busybox', 'sleep', '0'];
     expect((await first.docker('run', ...wish)).stderr).toMatch(/is in use by docker\//);
     expect((await second.docker('run', ...wish)).stderr).toMatch(/belongs to node d1/);
     expect(await heldOn(second)).toEqual([]);
@@ -65,21 +65,61 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Docker', () =>
     await host.type(world);
     const ping = ['busybox', 'ping', '-c', '1', '-W', '1', '198.51.100.2'];
     expect((await host.docker('exec', 'web', ...ping)).code).toBe(1);
-    await host.type(page.after('once their host lends them its address, there only:'));
+    await host.type(page.after('masquerade only those:'));
     await untilReached(host, 'web', '198.51.100.2');
   });
 
-  it.skipIf(whyNoDebian13)(
-    'gives the service of a Compose file the address that it names',
-    async () => {
-      const [host] = hosts;
-      await host.host.write('/root/page/compose.yaml', page.file('compose.yaml'));
-      await host.type(`cd /root/page\n${composeUp}`);
-      expect(await inDocker(host)).toContain('10.244.0.10');
-      await host.type('cd /root/page && docker compose down');
-      expect(await heldOn(host)).toEqual(await inDocker(host));
-    },
-  );
+  it.runIf(suite === 'forky')('needs a trusted interface or a raw rule from 28.2 on', async () => {
+    const [first, , , , host] = hosts;
+    await host.type(`docker network rm pods\n${bridge.replace(/-o \S+trusted_host\S+/, '')}`);
+    await start(host, 'hidden');
+    const [address = ''] = await inDocker(host);
+    await untilReached(host, 'hidden', '10.244.0.1');
+    const ping = ['busybox', 'ping', '-c', '1', '-W', '1', address];
+    expect((await first.docker('exec', 'web', ...ping)).code).toBe(1);
+    const rule = page.after('run this command and add it to `pods.conf`:');
+    await host.type(rule);
+    await untilReached(first, 'web', address);
+    const undo = `${rule.replace(' -I ', ' -D ')}docker rm -f hidden\ndocker network rm pods`;
+    await host.type(`${undo}\n${bridge}`);
+  });
+
+  it('gives the service of a Compose file the address that it names', async () => {
+    const [host] = hosts;
+    await host.host.write('/root/page/compose.yaml', page.file('compose.yaml'));
+    await host.type(`cd /root/page\n${page.after('In its folder:')}`);
+    expect(await inDocker(host)).toContain('10.244.0.10');
+    await host.type('cd /root/page && docker compose down');
+    expect(await heldOn(host)).toEqual(await inDocker(host));
+  });
+
+  it('keeps a sticky address and ends reservations when a network is created again', async () => {
+    const [host] = hosts;
+    await host.node.json('pool', 'set', 'lan', 'sticky=10m');
+    const create = `${macvlan} --subnet 192.0.2.0/24 --ip-range 192.0.2.24/29`;
+    const run = (name: string, option: string): string =>
+      `docker run -d --network again --name ${name} ${option} busybox sleep 100000`;
+    const chosen = run('chosen', '--mac-address 0a:00:00:00:00:01');
+    await host.type(`${create} --aux-address printer=192.0.2.20 again\n${chosen}`);
+    const [before = ''] = await inDocker(host, 'again');
+    expect(before).toMatch(/^192\.0\.2\.(2[4-9]|3[01])$/);
+    await host.type(`docker rm -f chosen\ndocker network rm again\n${create} again`);
+    await host.type(`${run('outside', '--ip 192.0.2.20')}\n${chosen}`);
+    expect(await inDocker(host, 'again')).toEqual(['192.0.2.20', before]);
+    await host.type('docker rm -f chosen outside\ndocker network rm again');
+    await host.node.json('pool', 'set', 'lan', 'sticky=0s');
+  });
+
+  it('takes a prefix with host bits wherever Docker does', async () => {
+    const [, , , host] = hosts;
+    const create = (driver: string) =>
+      host.docker('network', 'create', '--ipam-driver', driver, ...withHostBits, 'bits');
+    const own = await create('default');
+    expect(own.stderr).toMatch(/^$|it should be 192/);
+    await host.docker('network', 'rm', 'bits');
+    expect((await create('hedgerow')).code).toBe(own.code);
+    await host.docker('network', 'rm', 'bits');
+  });
 
   it('connects containers on the network of the hosts, with both families', async () => {
     const [first, second] = hosts;
@@ -95,6 +135,8 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Docker', () =>
     ]);
     await untilReached(first, 'on-lan', four);
     await untilReached(first, 'on-lan', six);
+    const { stdout } = await first.docker('exec', 'on-lan', 'busybox', 'ip', 'route');
+    expect(stdout).toContain('default via 192.0.2.254');
     // Swarm makes one of that name, on that interface.
     await first.type('docker rm -f on-lan && docker network rm lan');
   });

@@ -1,33 +1,31 @@
 // Hosts on one link, each with an agent, a driver and a dockerd of its own, set up as docs/how-to/docker.md says.
 
-import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { request } from 'node:http';
 import { dirname, join } from 'node:path';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import type { Cleanup } from '../support/cleanup.ts';
+import { debianRoot } from '../support/debianRoot.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
-import { requires } from '../support/requires.ts';
 import type { Ran } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { unitRights } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
-import { debian13, debian13Root } from './debian13.ts';
 import { openPage, type Page, poolsOn } from './docPage.ts';
+import { type Service, startService } from './service.ts';
 import { layRootfs } from './setting.ts';
 
 /** docs/how-to/docker.md. */
 export const page: Page = openPage('how-to/docker.md');
 
-/** Why this machine's Docker is on all hosts; undefined where some have that of Debian 13. */
-export const whyNoDebian13 = requires(debian13);
+/** A suite of Debian whose Docker is newer than that of Debian 12: forky has 28 or later, trixie has 26. */
+export type Suite = 'forky' | 'trixie';
 
-/** A program in the background of a host. */
-interface Service {
-  /** SIGKILL. */
-  kill(): Promise<void>;
-}
+const packages = [
+  ...['docker.io', 'docker-cli', 'docker-compose', 'crun', 'iptables', 'nftables'],
+  ...['iproute2', 'busybox-static', 'libstdc++6', 'mount', 'procps', 'systemd'],
+];
 
 /** See the head of this file. */
 export interface DockerHost {
@@ -65,12 +63,14 @@ const env = {
 
 /**
  * runc would want cgroups of its own, which not every machine that runs tests has to give. Without them crun knows no processes of a
- * container, and containerd 1.7, when it comes back, ends one that has none: so the first is named.
+ * container, and containerd 1.7, when it comes back, ends one that has none: so the first is named. For the same reason `kill --all` would
+ * end nothing, and Docker 28 waits for that when a container gets no address.
  */
 const runtimeText = `#!/bin/sh
 all=$*
 case $all in
   *' ps '*) crun \${all%% ps *} state "\${all##* }" | sed -n 's/.*"pid": *\\([0-9]*\\).*/[\\1]/p' ;;
+  *' kill --all '*) exec crun \${all%% kill --all *} kill \${all##* kill --all } ;;
   *) exec crun --cgroup-manager=disabled "$@" ;;
 esac
 `;
@@ -88,14 +88,15 @@ function surroundings(runtime: string): string {
 
 /**
  * Makes so many, members of one cluster with the pools of the page. Each has an image `busybox`. Those whose numbers, from 1 on, are in
- * `newer` have Debian 13 with its Docker, where somebody asks for that.
+ * `newer` run that suite of Debian, and the others this machine's Docker.
  */
 export async function createDockerHosts(
   cleanup: Cleanup,
   count: number,
   newer: readonly number[],
+  suite: Suite = 'forky',
 ): Promise<readonly DockerHost[]> {
-  const root = whyNoDebian13 === undefined ? await debian13Root() : undefined;
+  const root = newer.length > 0 ? await debianRoot(suite, packages) : undefined;
   const [home, lan] = [createHome(cleanup), await createLan(cleanup)];
   const numbers = Array.from({ length: count }, (_, at) => at + 1);
   const hosts = await Promise.all(
@@ -126,12 +127,12 @@ async function createHost(
       await made.agent.untilReady();
     },
     startDriver(...args) {
-      made.driver = startService(cleanup, host, 'driver', [...driver, ...args]);
+      made.driver = startService(cleanup, host, 'driver', [...driver, ...args], env);
     },
     async startDockerd(...args) {
       const script = 'rm -f /run/docker.pid && exec dockerd "$@"';
       const service = ['sh', '-c', script, 'dockerd', ...args];
-      made.dockerd = startService(cleanup, host, 'dockerd', service);
+      made.dockerd = startService(cleanup, host, 'dockerd', service, env);
       // It takes a question as soon as it has a socket, and answers once it is ready.
       await until('dockerd answers', () => made.ask('GET', '/info'));
     },
@@ -160,29 +161,6 @@ function askDocker<T>(socketPath: string, method: string, path: string, body?: o
   });
 }
 
-function logOf({ scratch }: PrivateHost, name: string): string {
-  return `${scratch}/${name}.log`;
-}
-
-function startService(
-  cleanup: Cleanup,
-  host: PrivateHost,
-  name: string,
-  service: readonly string[],
-): Service {
-  const [command = '', ...enter] = host.enter;
-  const logged = ['sh', '-c', 'exec "$@" >>"$0" 2>&1', logOf(host, name), ...service];
-  const all = { ...process.env, ...env };
-  const child = spawn(command, [...enter, ...logged], { stdio: 'ignore', env: all });
-  const closed = new Promise((resolve) => child.once('close', resolve));
-  const kill = async (): Promise<void> => {
-    child.kill('SIGKILL');
-    await closed;
-  };
-  cleanup.add(name, kill);
-  return { kill };
-}
-
 /** The driver as systemd starts it: when Docker first calls. */
 const activated = ['systemd-socket-activate', '--listen=/run/hedgerow-docker.sock'];
 
@@ -192,7 +170,7 @@ async function startDocker(cleanup: Cleanup, made: DockerHost): Promise<void> {
   await host.write(runtime, runtimeText, '755');
   await host.write('/etc/docker/daemon.json', surroundings(runtime));
   await made.type(page.after('write that file yourself:'));
-  made.driver = startService(cleanup, host, 'driver', [...activated, ...driver]);
+  made.driver = startService(cleanup, host, 'driver', [...activated, ...driver], env);
   await made.startDockerd();
   const rootfs = await layRootfs(host);
   // The first process of a container takes no milder signal, and Docker would wait for it for 10 s.

@@ -18,7 +18,7 @@ export async function formSwarm([manager, ...workers]: readonly [
 
 /** Types what the page says; resolves once all replicas run. */
 export async function startService(nodes: readonly [DockerHost, ...DockerHost[]]): Promise<void> {
-  const network = page.after('On each node, workers too:');
+  const network = page.after('On each node, including workers:');
   await Promise.all(nodes.map(({ type }) => type(network)));
   await nodes[0].type(page.after('Then on a manager:'));
 }

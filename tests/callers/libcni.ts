@@ -71,13 +71,7 @@ export function createLibcni({ host }: Pick<Setting, 'host'>, list: NetworkList)
       if (added.ok) results.set(call.id, added.answer);
       return added;
     },
-    // portmap 1.1.1, which Debian has, wants rules for IPv6 where there is none. Nomad sends no CHECK to plugins before 1.3.0.
-    check: (call) =>
-      all(
-        'CHECK',
-        list.plugins.filter(({ type }) => type !== 'portmap'),
-        call,
-      ),
+    check: (call) => all('CHECK', list.plugins, call),
     async del(call) {
       const deleted = await all('DEL', list.plugins.toReversed(), call);
       if (deleted.ok) results.delete(call.id);

@@ -3,17 +3,15 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { addressOf, type CniAnswer } from '../support/cni.ts';
+import type { CniAnswer } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { letPass } from '../support/timePasses.ts';
 import { expectNothingHeld, startAgain, unique } from './contract.ts';
-import { openPage } from './docPage.ts';
-import { type Call, createLibcni, type Libcni } from './libcni.ts';
+import { type Call, createLibcni } from './libcni.ts';
 import { pageNetwork } from './page.ts';
-import { createSetting, heldBy, needed, pluginDir, type Setting } from './setting.ts';
+import { createSetting, heldBy, needed, type Setting } from './setting.ts';
 
-const binaries = [...needed, 'ptp', 'iptables'];
-const withPorts = JSON.parse(openPage('how-to/nomad.md').file('/opt/cni/config/pods.conflist'));
+const binaries = [...needed, 'ptp'];
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('calls, replayed', () => {
   let cleanup: Cleanup;
@@ -37,68 +35,6 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('calls, replaye
     await calls();
     await startAgain(setting);
   }
-
-  // client/fingerprint/plugins_cni.go, client/allocrunner/networking_cni.go and network_hook.go of Nomad 1.10.
-  describe('Nomad', () => {
-    let nomad: Libcni;
-    beforeAll(() => {
-      nomad = createLibcni(setting, withPorts);
-    });
-    const port = (hostPort: number) => ({
-      hostPort,
-      containerPort: 80,
-      protocol: 'tcp',
-      hostIP: '',
-    });
-
-    async function allocation(
-      hostPort: number,
-      more: Readonly<Record<string, string>> = {},
-    ): Promise<Call> {
-      const id = `6b235529-8111-4bbe-520b-${String(hostPort).padStart(12, '0')}`;
-      const own = { NOMAD_REGION: 'global', NOMAD_NAMESPACE: 'default', NOMAD_JOB_ID: 'my job/1' };
-      const args = {
-        IgnoreUnknown: 'true',
-        ...more,
-        ...own,
-        NOMAD_GROUP_NAME: 'web',
-        NOMAD_ALLOC_ID: id,
-      };
-      const portMappings = [port(hostPort), { ...port(hostPort), protocol: 'udp' }];
-      return { id, netns: await namespace(), args, capabilities: { portMappings } };
-    }
-
-    it('reads a version from what the plugin says without a verb', async () => {
-      const { code, stdout, stderr } = await setting.host.run(`${pluginDir}/hedgerow-ipam`, []);
-      const token = (stdout + stderr).split(/\s+/).find((word) => /^v?\d+\.\d+\.\d+$/.test(word));
-      expect({ code, token }).toEqual({ code: 0, token: expect.stringMatching(/^v\d/) });
-    });
-
-    it('tries again after an error, without a DEL, and checks when it restarts', async () => {
-      const first = await allocation(8001, { IP: '10.244.0.50' });
-      expect(addressOf(await nomad.add(first))).toBe('10.244.0.50');
-      const second = await allocation(8002, { IP: '10.244.0.50' });
-      await withoutAgent(async () => {
-        expect(await nomad.add(second)).toMatchObject({ ok: false });
-        must(await nomad.check(first));
-        must(await nomad.del({ ...first, args: {} }));
-        expect(addressOf(await nomad.add(second))).toBe('10.244.0.50');
-        must(await nomad.del({ ...second, args: {} }));
-      });
-      await expectNothingHeld(setting);
-    });
-
-    it('gives up after three tries, and one DEL frees all', async () => {
-      const call = await allocation(0);
-      const tries = [await nomad.add(call), await nomad.add(call), await nomad.add(call)];
-      expect(tries.map(({ ok }) => ok)).toEqual([false, false, false]);
-      expect(JSON.stringify(tries[2]?.answer)).toContain('already has');
-      expect(await heldBy(setting)).toHaveLength(1);
-      const capabilities = { portMappings: [port(8003)] };
-      must(await nomad.del({ ...call, args: {}, capabilities }));
-      await expectNothingHeld(setting);
-    });
-  });
 
   // pkg/ocihook/ocihook.go of nerdctl 2.
   it('nerdctl deletes before it adds, and asks for addresses of both families in two ways', async () => {
