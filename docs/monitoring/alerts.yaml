@@ -159,7 +159,7 @@ groups:
             2. Make sure that no other machine runs with a copy of this state directory.
           runbook: docs/runbooks/node-not-ready.md
       - alert: HedgerowNoAddress
-        expr: increase(hedgerow_add_duration_seconds_count{outcome="none"}[10m]) > 0
+        expr: increase(hedgerow_add_duration_seconds_count{outcome="none"}[10m]) > 0 or (hedgerow_add_duration_seconds_count{outcome="none"} > 0 and ignoring (outcome) time() - process_start_time_seconds < 600)
         labels:
           severity: critical
         annotations:
