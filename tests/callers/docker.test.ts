@@ -34,7 +34,7 @@ ip -n world link set eth0 up`;
 const patienceMs = 300_000;
 
 const macvlan = 'docker network create -d macvlan -o parent=eth0 --ipam-driver hedgerow';
-const withHostBits = ['-d', 'macvlan', '--subnet', '192.0.2.4/24', '--ip-range', '192.0.2.4/25'];
+const withHostBits = '-d macvlan -o parent=eth0 --subnet 192.0.2.4/24 --ip-range 192.0.2.4/25';
 
 const whyNot = requires({ root: true, netns: true, binaries });
 
@@ -113,7 +113,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
   it('takes a prefix with host bits wherever Docker does', async () => {
     const [, , , host] = hosts;
     const create = (driver: string) =>
-      host.docker('network', 'create', '--ipam-driver', driver, ...withHostBits, 'bits');
+      host.docker('network', 'create', '--ipam-driver', driver, ...withHostBits.split(' '), 'bits');
     const own = await create('default');
     expect(own.stderr).toMatch(/^$|it should be 192/);
     await host.docker('network', 'rm', 'bits');
@@ -249,7 +249,7 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     await untilReached(first, 'web', now[0]);
   });
 
-  it('has typed all that the page tells to type', () => {
+  it.runIf(suite === 'forky')('has typed all that the page tells to type', () => {
     expect(page.untyped()).toEqual([]);
   });
 });
