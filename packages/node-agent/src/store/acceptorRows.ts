@@ -60,8 +60,15 @@ export function acceptorRows(database: DatabaseSync, path: string): Stored<Rows>
 }
 
 function load(database: DatabaseSync, path: string): Stored<readonly AcceptorRecord<Estate>[]> {
-  const rows = guarded(path, () =>
-    database.prepare('SELECT owner, epoch, value, sum FROM acceptors ORDER BY owner, epoch').all(),
+  const rows = guarded(
+    path,
+    () =>
+      database
+        .prepare(
+          'SELECT owner, CAST(epoch AS TEXT) AS epoch, value, sum FROM acceptors ORDER BY owner, epoch',
+        )
+        .all(),
+    'storage-corrupt',
   );
   if (!rows.ok) return rows;
   const corrupt = (detail: string): Stored<never> =>

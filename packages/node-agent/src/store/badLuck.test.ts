@@ -118,7 +118,9 @@ describe('bad luck', () => {
     closeSync(file);
     expect(codeOf(openStore(stores.directory))).toBe('storage-corrupt');
     unlinkSync(path);
-    new DatabaseSync(path).close();
+    const foreign = new DatabaseSync(path);
+    foreign.exec('CREATE TABLE bookmarks (url TEXT)');
+    foreign.close();
     expect(codeOf(openStore(stores.directory))).toBe('storage-foreign');
   });
 

@@ -10,6 +10,7 @@ import { registerRow } from './registerRow.ts';
 import { schema } from './schema.ts';
 import { databasePath } from './store.ts';
 import type { NewStore } from './types.ts';
+import { insertUpdate } from './updateLog.ts';
 
 /** Creates `hedgerow.db`, never over an existing one. Codes: `storage-exists` and `StorageFault`. */
 export function createStore(directory: string, contents: NewStore): Result<void> {
@@ -57,7 +58,7 @@ function buildStore(draft: string, contents: NewStore): Stored<void> {
       database.exec(schema);
       writeMeta(database, contents.storeId, contents);
       registerRow(database, draft, contents.member).write(contents.register);
-      const insert = database.prepare('INSERT INTO updates (bytes) VALUES (?)');
+      const insert = database.prepare(insertUpdate);
       for (const update of contents.updates) insert.run(update);
     });
   } finally {

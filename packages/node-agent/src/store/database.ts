@@ -2,6 +2,7 @@
 // the disk when the call returns, or it did not happen. SQLite's error numbers end here.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { Damage, defineRowSum } from './rowSums.ts';
 
 /** Why the database did not do something. */
 export type StorageFault =
@@ -30,6 +31,8 @@ const faults: Readonly<Record<number, StorageFault>> = {
   26: 'storage-corrupt',
 };
 
+const genericError = 1;
+
 const explanations: Readonly<Record<StorageFault, string>> = {
   'storage-full':
     'the disk, or the quota on it, is full. Nothing was changed. Free some space; the write is retried',
@@ -39,7 +42,8 @@ const explanations: Readonly<Record<StorageFault, string>> = {
     'own directory with `stateDir`',
   'storage-corrupt':
     'it is damaged, so the space that this node owns is unknown. Do not restore an old copy: ' +
-    'addresses would be allocated twice. Move the directory away and join again',
+    'addresses would be allocated twice. Stop the containers of this node, then run `hedgerow rejoin TOKEN` ' +
+    'to join again as a new member. See docs/runbooks/storage-failure.md',
   'storage-readonly': 'it cannot be written. Mount its file system read-write',
   'storage-newer': 'a newer version of Hedgerow wrote it. Run that version, or a later one',
   'storage-older':
@@ -56,7 +60,9 @@ export function storageRefusal(fault: StorageFault, path: string, detail = ''): 
 
 /** Loads `node:sqlite` on first use: a static import would fail on an old Node before the version check could explain why. */
 export function connect(path: string, options: { readonly timeout?: number } = {}): DatabaseSync {
-  return new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, options);
+  const database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, options);
+  defineRowSum(database);
+  return database;
 }
 
 /** Opens the file for this process alone: write-ahead log, every commit synced, lock kept until `close`. */
@@ -92,14 +98,22 @@ export function durably<T>(database: DatabaseSync, path: string, work: () => T):
   });
 }
 
-/** Turns SQLite's exceptions into refusals; any other exception is our bug and goes on. */
-export function guarded<T>(path: string, work: () => T): Stored<T> {
+/**
+ * Turns SQLite's exceptions and `Damage` into refusals; any other exception is our bug and goes on. `badQuery`: what it means if
+ * SQLite rejects a statement.
+ */
+export function guarded<T>(
+  path: string,
+  work: () => T,
+  badQuery: StorageFault = 'storage-io',
+): Stored<T> {
   try {
     return ok(work());
   } catch (error) {
+    if (error instanceof Damage) return storageRefusal('storage-corrupt', path, error.message);
     const { code, errcode, message } = error as Error & { code?: string; errcode?: number };
     if (code !== 'ERR_SQLITE_ERROR' || errcode === undefined) throw error;
-    const fault = faults[errcode & 0xff] ?? 'storage-io';
+    const fault = errcode === genericError ? badQuery : (faults[errcode & 0xff] ?? 'storage-io');
     return storageRefusal(fault, path, `SQLite ${errcode}: ${message}`);
   }
 }

@@ -1,4 +1,5 @@
 export { createStore, syncDirectory } from './createStore.ts';
+export { type DamagedState, damagedState, setAside } from './damaged.ts';
 export { durably, openDatabase } from './database.ts';
 export { newStoreId } from './meta.ts';
 export { moveState } from './moveState.ts';

@@ -27,7 +27,9 @@ export function newStoreId(): string {
 /** Writes the identity; part of the transaction that lays the tables. */
 export function writeMeta(database: DatabaseSync, storeId: string, identity: StoreIdentity): void {
   const { member, network, genesis, psk, bootstrap } = identity;
-  const insert = database.prepare('INSERT INTO meta (name, value) VALUES (?, ?)');
+  const insert = database.prepare(
+    'INSERT INTO meta (name, value, sum) VALUES (?1, ?2, row_sum(?1, ?2))',
+  );
   insert.run('store', storeId);
   insert.run('member', member);
   insert.run('network', network);

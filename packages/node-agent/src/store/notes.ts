@@ -1,6 +1,7 @@
 // Small named texts that must survive a crash: what this boot published, what was about to be withdrawn.
 import type { DatabaseSync } from 'node:sqlite';
 import { durably, guarded } from './database.ts';
+import { intact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
 /** The notes' part of a store. */
@@ -8,16 +9,18 @@ export function notesOf(
   database: DatabaseSync,
   path: string,
 ): Pick<Store, 'note' | 'notes' | 'putNotes'> {
-  const one = database.prepare('SELECT value FROM notes WHERE name = ?');
+  const one = database.prepare(`${selectChecked('value', 'notes')} WHERE name = ?`);
   const some = database.prepare(
-    'SELECT name, value FROM notes WHERE substr(name, 1, length(?)) = ? ORDER BY name',
+    `${selectChecked('name, value', 'notes')} WHERE substr(name, 1, length(?)) = ? ORDER BY name`,
   );
-  const put = database.prepare('INSERT OR REPLACE INTO notes (name, value) VALUES (?, ?)');
+  const put = database.prepare(
+    'INSERT OR REPLACE INTO notes (name, value, sum) VALUES (?1, ?2, row_sum(?1, ?2))',
+  );
   const drop = database.prepare('DELETE FROM notes WHERE name = ?');
   return {
     note: (name) =>
       guarded(path, () => {
-        const value = one.get(name)?.['value'];
+        const value = intact(one.get(name))?.['value'];
         return value === undefined ? undefined : String(value);
       }),
     notes: (prefix) =>
@@ -25,7 +28,10 @@ export function notesOf(
         path,
         () =>
           new Map(
-            some.all(prefix, prefix).map((row) => [String(row['name']), String(row['value'])]),
+            some
+              .all(prefix, prefix)
+              .map(intact)
+              .map((row) => [String(row['name']), String(row['value'])]),
           ),
       ),
     putNotes: (notes) =>

@@ -20,8 +20,10 @@ export function registerRow(database: DatabaseSync, path: string, member: Member
     storageRefusal('storage-corrupt', path, `register of ${member}: ${detail}`);
   return {
     load: () => {
-      const found = guarded(path, () =>
-        database.prepare('SELECT value, sum FROM register WHERE member = ?').get(member),
+      const found = guarded(
+        path,
+        () => database.prepare('SELECT value, sum FROM register WHERE member = ?').get(member),
+        'storage-corrupt',
       );
       if (!found.ok) return found;
       if (found.value === undefined) return corrupt('missing');

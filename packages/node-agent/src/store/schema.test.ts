@@ -5,9 +5,13 @@ import { checkSchema, schema, schemaOf } from './schema.ts';
 /** A database of today's schema with one note, and the number of that schema. */
 function today() {
   const database = new DatabaseSync(':memory:');
-  database.exec(`${schema} INSERT INTO notes VALUES ('kept', 'yes');`);
+  database.exec(`${schema} INSERT INTO notes (name, value) VALUES ('kept', 'yes');`);
   const version = Number(database.prepare('PRAGMA user_version').get()?.['user_version']);
-  const notes = () => database.prepare('SELECT * FROM notes').all();
+  const notes = () =>
+    database
+      .prepare('SELECT * FROM notes')
+      .all()
+      .map(({ sum: _, ...row }) => row);
   return { database, version, notes };
 }
 

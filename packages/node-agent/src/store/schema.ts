@@ -2,12 +2,17 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
 import { durably, guarded, type Stored, storageRefusal } from './database.ts';
+import { rowSums } from './rowSums.ts';
 
 /**
  * The schema this program writes. Before 4 a cluster admitted nobody by name; before 5 the node that ran `init` gave members up by
  * its own word; before 6 guardians did not keep what shows that another guardian might propose a value. Such a state is of no cluster of today.
+ * Before 7 only registers had a checksum.
  */
-const schemaVersion = 6;
+const schemaVersion = 7;
+
+/** See rowSums.ts. A column that a migration adds needs a default. */
+const sum = 'sum INTEGER NOT NULL DEFAULT 0';
 
 /** The SQL that makes the next schema out of each older one, by the number of the older one. */
 export type Migrations = Readonly<Record<number, string>>;
@@ -16,7 +21,14 @@ export type Migrations = Readonly<Record<number, string>>;
  * A new schema adds its step here, and no step is ever removed: every schema from 6 on was released or lies on the way from
  * one that was. tests/compat opens the database of each release and compares the outcome with a new one.
  */
-const migrations: Migrations = {};
+const migrations: Migrations = {
+  6: (['meta', 'updates', 'notes', 'tokens', 'token_uses'] as const)
+    .map(
+      (table) =>
+        `ALTER TABLE ${table} ADD COLUMN ${sum}; UPDATE ${table} SET sum = ${rowSums[table]};`,
+    )
+    .join('\n'),
+};
 
 /** The schema of the release 623671a. No migration leads on from it, because its cluster has no authority: it is imported. */
 export const schemaOf623671a = 2;
@@ -32,13 +44,13 @@ export const schema: string = `
   PRAGMA application_id = ${applicationId};
   PRAGMA user_version = ${schemaVersion};
   -- who this store belongs to; written once
-  CREATE TABLE meta (name TEXT PRIMARY KEY, value ANY NOT NULL) STRICT, WITHOUT ROWID;
+  CREATE TABLE meta (name TEXT PRIMARY KEY, value ANY NOT NULL, ${sum}) STRICT, WITHOUT ROWID;
   -- ballot and estate as JSON, with the SHA-256 of that text
   CREATE TABLE register (member TEXT PRIMARY KEY, value TEXT NOT NULL, sum TEXT NOT NULL) STRICT;
   -- entries of the replicated set, in the order in which they came
-  CREATE TABLE updates (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL) STRICT;
+  CREATE TABLE updates (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL, ${sum}) STRICT;
   -- small things to remember: what this boot published, intents
-  CREATE TABLE notes (name TEXT PRIMARY KEY, value TEXT NOT NULL) STRICT, WITHOUT ROWID;
+  CREATE TABLE notes (name TEXT PRIMARY KEY, value TEXT NOT NULL, ${sum}) STRICT, WITHOUT ROWID;
   -- registers that are kept for others, as JSON with the SHA-256 of that text, until their epoch is over
   CREATE TABLE acceptors (
     owner TEXT NOT NULL, epoch INTEGER NOT NULL, value TEXT NOT NULL, sum TEXT NOT NULL,
@@ -46,23 +58,35 @@ export const schema: string = `
   ) STRICT;
   -- join tokens that were made or used here, without their secrets
   CREATE TABLE tokens (
-    id TEXT PRIMARY KEY, invitation BLOB NOT NULL, revoked INTEGER NOT NULL
+    id TEXT PRIMARY KEY, invitation BLOB NOT NULL, revoked INTEGER NOT NULL, ${sum}
   ) STRICT, WITHOUT ROWID;
   -- who joined by them
   CREATE TABLE token_uses (
-    token TEXT NOT NULL, member TEXT NOT NULL, PRIMARY KEY (token, member)
+    token TEXT NOT NULL, member TEXT NOT NULL, ${sum}, PRIMARY KEY (token, member)
   ) STRICT, WITHOUT ROWID;
 `;
 
-/** The schema of a database. Refuses one that is not ours. */
+/** The schema of a database. Refuses one that is not ours. One that is empty, or has our tables under another id, is damaged. */
 export function schemaOf(database: DatabaseSync, path: string): Stored<number> {
-  const found = guarded(path, () => ({
-    application: pragma(database, 'application_id'),
-    version: pragma(database, 'user_version'),
-  }));
+  const found = guarded(
+    path,
+    () => ({
+      application: pragma(database, 'application_id'),
+      version: pragma(database, 'user_version'),
+      tables: database
+        .prepare('SELECT name FROM sqlite_schema')
+        .all()
+        .map(({ name }) => name),
+    }),
+    'storage-corrupt',
+  );
   if (!found.ok) return found;
-  const { application, version } = found.value;
-  return application === applicationId ? ok(version) : storageRefusal('storage-foreign', path);
+  const { application, version, tables } = found.value;
+  if (application === applicationId) return ok(version);
+  if (tables.length === 0) return storageRefusal('storage-corrupt', path, 'it has no tables');
+  return ['register', 'acceptors'].every((table) => tables.includes(table))
+    ? storageRefusal('storage-corrupt', path, 'its header is wrong')
+    : storageRefusal('storage-foreign', path);
 }
 
 /**

@@ -87,7 +87,7 @@ function checkWhole(directory: string): Result<void> {
     'state-lost',
     `${directory} has a key but no database: the record of what this member owns and granted is lost, so it ` +
       'cannot run. Do not restore an old copy of the database: addresses would be allocated twice. ' +
-      'Move the directory away and join again as a new member.',
+      'Stop the containers of this node, then run `hedgerow rejoin TOKEN` to join again as a new member.',
   );
 }
 

@@ -1,14 +1,15 @@
 // Opens the database of a node that has joined before. See `Store` for what it guarantees.
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
 import { acceptorRows } from './acceptorRows.ts';
-import { durably, openDatabase, type Stored } from './database.ts';
+import { durably, guarded, openDatabase, type Stored, storageRefusal } from './database.ts';
 import { readMeta } from './meta.ts';
 import { notesOf } from './notes.ts';
 import { registerRow } from './registerRow.ts';
+import { checkRows } from './rowSums.ts';
 import { checkSchema } from './schema.ts';
 import { tokensOf } from './tokens.ts';
 import type { Store, Write } from './types.ts';
@@ -25,20 +26,28 @@ export function databasePath(directory: string): string {
   return join(directory, 'hedgerow.db');
 }
 
-/** Opens an existing store and takes its lock. Codes: `storage-missing` and those of `StorageFault`. */
+/** Opens an existing store, takes its lock and checks every row. Codes: `storage-missing` and those of `StorageFault`. */
 export function openStore(directory: string, options: StoreOptions = {}): Result<Store> {
   const path = databasePath(directory);
   if (!existsSync(path)) return refuse('storage-missing', `There is no database ${path}.`);
+  // SQLite would take it for a new database, and delete its log.
+  if (statSync(path).size === 0)
+    return storageRefusal('storage-corrupt', path, 'the file is empty');
   const opened = openDatabase(path);
   if (!opened.ok) return opened;
-  const store = storeOn(opened.value, path, options);
+  const checked = checkDatabase(opened.value, path);
+  const store = checked.ok ? storeOn(opened.value, path, options) : checked;
   if (!store.ok) opened.value.close();
   return store;
 }
 
+/** The schema is ours by then, so a table or column that SQLite does not find is damage. */
+function checkDatabase(database: DatabaseSync, path: string): Stored<void> {
+  const migrated = checkSchema(database, path);
+  return migrated.ok ? guarded(path, () => checkRows(database), 'storage-corrupt') : migrated;
+}
+
 function storeOn(database: DatabaseSync, path: string, options: StoreOptions): Stored<Store> {
-  const checked = checkSchema(database, path);
-  if (!checked.ok) return checked;
   if (options.maxBytes !== undefined) limitSize(database, options.maxBytes);
   const meta = readMeta(database, path);
   if (!meta.ok) return meta;

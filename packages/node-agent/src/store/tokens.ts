@@ -2,6 +2,7 @@
 // crash gives a use back.
 import type { DatabaseSync } from 'node:sqlite';
 import { durably, guarded } from './database.ts';
+import { intact, selectChecked } from './rowSums.ts';
 import type { Store } from './types.ts';
 
 /** The tokens' part of a store. */
@@ -9,22 +10,34 @@ export function tokensOf(
   database: DatabaseSync,
   path: string,
 ): Pick<Store, 'tokens' | 'noteToken' | 'revokeToken'> {
-  const all = database.prepare('SELECT id, invitation, revoked FROM tokens ORDER BY id');
-  const uses = database.prepare('SELECT member FROM token_uses WHERE token = ? ORDER BY member');
-  const note = database.prepare(
-    'INSERT OR IGNORE INTO tokens (id, invitation, revoked) VALUES (?, ?, 0)',
+  const all = database.prepare(`${selectChecked('id, invitation, revoked', 'tokens')} ORDER BY id`);
+  const uses = database.prepare(
+    `${selectChecked('member', 'token_uses')} WHERE token = ? ORDER BY member`,
   );
-  const use = database.prepare('INSERT OR IGNORE INTO token_uses (token, member) VALUES (?, ?)');
-  const revoke = database.prepare('UPDATE tokens SET revoked = 1 WHERE id = ?');
+  const note = database.prepare(
+    'INSERT OR IGNORE INTO tokens (id, invitation, revoked, sum) VALUES (?1, ?2, 0, row_sum(?1, ?2, 0))',
+  );
+  const use = database.prepare(
+    'INSERT OR IGNORE INTO token_uses (token, member, sum) VALUES (?1, ?2, row_sum(?1, ?2))',
+  );
+  const revoke = database.prepare(
+    'UPDATE tokens SET revoked = 1, sum = row_sum(id, invitation, 1) WHERE id = ?',
+  );
   return {
     tokens: () =>
       guarded(path, () =>
-        all.all().map(({ id, invitation, revoked }) => ({
-          id: String(id),
-          invitation: Uint8Array.from(invitation as Uint8Array),
-          isRevoked: revoked === 1,
-          members: uses.all(id as string).map(({ member }) => String(member)),
-        })),
+        all
+          .all()
+          .map(intact)
+          .map(({ id, invitation, revoked }) => ({
+            id: String(id),
+            invitation: Uint8Array.from(invitation as Uint8Array),
+            isRevoked: revoked === 1,
+            members: uses
+              .all(id as string)
+              .map(intact)
+              .map(({ member }) => String(member)),
+          })),
       ),
     noteToken: ({ id, invitation }, member) =>
       durably(database, path, () => {

@@ -2,6 +2,10 @@
 import type { DatabaseSync } from 'node:sqlite';
 import { ok } from '@hedgerow/core';
 import { durably, guarded, type Stored } from './database.ts';
+import { intact, selectChecked } from './rowSums.ts';
+
+/** Appends one update. */
+export const insertUpdate = 'INSERT INTO updates (bytes, sum) VALUES (?1, row_sum(?1))';
 
 /** Compact when the log is longer than this... */
 const minCount = 1000;
@@ -33,11 +37,11 @@ export function updateLog(database: DatabaseSync, path: string): Stored<UpdateLo
   if (!measured.ok) return measured;
   let { count, bytes } = measured.value;
   const numbers = new WeakMap<Uint8Array, number>();
-  const insert = database.prepare('INSERT INTO updates (bytes) VALUES (?)');
+  const insert = database.prepare(insertUpdate);
   const append = (update: Uint8Array): void => {
     numbers.set(update, Number(insert.run(update).lastInsertRowid));
   };
-  const select = database.prepare('SELECT bytes FROM updates WHERE id = ?');
+  const select = database.prepare(`${selectChecked('bytes', 'updates')} WHERE id = ?`);
   return ok({
     append,
     load: (after = 0, most = -1) =>
@@ -52,7 +56,8 @@ export function updateLog(database: DatabaseSync, path: string): Stored<UpdateLo
           }),
       ),
     numberOf: (update) => numbers.get(update),
-    read: (number) => guarded(path, () => select.get(number)?.['bytes'] as Uint8Array | undefined),
+    read: (number) =>
+      guarded(path, () => intact(select.get(number))?.['bytes'] as Uint8Array | undefined),
     grown: (updates) => {
       count += updates.length;
       for (const update of updates) bytes += update.length;

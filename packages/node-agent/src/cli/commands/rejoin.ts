@@ -1,9 +1,10 @@
-/** `hedgerow rejoin TOKEN`: the way back of a machine that was forgotten, or has left. */
+/** `hedgerow rejoin TOKEN`: the way back of a machine that was forgotten, has left, or has a damaged database. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import { nodeOptions } from '../../config/index.ts';
 import type { Status } from '../../report/index.ts';
+import type { DamagedState } from '../../store/index.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
@@ -14,7 +15,7 @@ import type { CommandContext, CommandSpec } from './types.ts';
 /** May be said at each start of a machine: a member that lives is left alone. */
 export const rejoin: CommandSpec = {
   usage: 'rejoin [token]',
-  help: 'join as a new member after forget or leave, and archive the old state; pass - to read the token from standard input',
+  help: 'join as a new member after forget, leave or damage to the database, and archive the old state; pass - to read the token from standard input',
   options: nodeOptions,
   setUp: (command) => {
     tokenOptions(command);
@@ -37,13 +38,15 @@ export const rejoin: CommandSpec = {
     }
     const { joinAnew, memberIn } = await import('../../agent/index.ts');
     const { state: stateDir, run: runDir } = config;
-    const there = memberIn({ stateDir, runDir, ends: ['left', 'forgotten'] });
+    const there = memberIn({ stateDir, runDir, ends: ['left', 'forgotten', 'damaged'] });
     if (!there.ok) return there;
     if (there.value?.end === 'revoked') return refuse('revoked', revokedText);
     if (there.value !== undefined) {
       const other = await otherCluster(context, there.value.network, token);
       return other ?? sayWell(context, there.value);
     }
+    const { damagedState } = await import('../../store/index.ts');
+    const damaged = damagedState(stateDir);
     const { checkBeforeJoin } = await import('../earlierCluster.ts');
     const born = await untilJoined({
       token: async () => (tokenFile === undefined ? token : givenToken(command, io)),
@@ -55,9 +58,14 @@ export const rejoin: CommandSpec = {
       tell: (why) => io.err(`Cannot join yet, retrying for ${wait}: ${why}`),
       waitMs: waitMs.value,
     });
+    if (born.ok && damaged !== undefined) io.err(`warning: ${damagedText(damaged)}`);
     return born.ok ? sayJoined(context, born.value) : born;
   },
 };
+
+function damagedText({ member, folder }: DamagedState): string {
+  return `the damaged state is kept in ${folder}. The old member owns its address space until you run "hedgerow forget ${member}" on an operator node.`;
+}
 
 /** Before anything is moved: who mistyped it has changed nothing. One that is not there yet may come. */
 async function checkToken(token: Result<string>, mayCome: boolean): Promise<Result<unknown>> {

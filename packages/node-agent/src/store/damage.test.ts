@@ -1,0 +1,176 @@
+// Damage to the file is refused as damage, and never read as other data.
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { must } from '@hedgerow/core';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { connect } from './database.ts';
+import {
+  checkUnused,
+  createState,
+  damagedState,
+  databasePath,
+  openStore,
+  type Store,
+  setAside,
+} from './index.ts';
+import { notesOf } from './notes.ts';
+import { rowSums } from './rowSums.ts';
+import { codeOf, contents, key, stranger, TestStores } from './testStores.ts';
+import { tokensOf } from './tokens.ts';
+import { updateLog } from './updateLog.ts';
+
+const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
+
+function everything(store: Store): unknown {
+  const { storeId, identity } = store;
+  const tables = [
+    store.loadRegister(),
+    store.loadAcceptors(),
+    store.loadUpdates(),
+    store.notes(''),
+    store.tokens(),
+  ];
+  return { storeId, identity, tables };
+}
+
+let stores: TestStores;
+let path: string;
+let written: unknown;
+beforeEach(() => {
+  stores = new TestStores();
+  path = databasePath(stores.directory);
+  must(createState(stores.directory, key, contents));
+  const store = stores.open();
+  must(store.appendUpdates([bytesOf('an-update'), new Uint8Array(0)]));
+  must(store.putNotes({ 'a-name': 'a-value' }));
+  must(store.noteToken({ id: 'a-token', invitation: bytesOf('an-invitation') }, stranger.member));
+  must(store.noteToken({ id: 'revoked-token', invitation: bytesOf('another') }, 'a-user'));
+  must(store.revokeToken('revoked-token'));
+  written = everything(store);
+  stores.close(store);
+});
+afterEach(() => stores.end());
+
+function flipped(file: Buffer, at: number, bit: number): Buffer {
+  const changed = Buffer.from(file);
+  changed.writeUInt8(file.readUInt8(at) ^ (1 << bit), at);
+  return changed;
+}
+
+it.each([
+  ['meta', '/ip4/127.0.0.1'],
+  ['updates', 'an-update'],
+  ['notes', 'a-name'],
+  ['notes', 'a-value'],
+  ['tokens', 'an-invitation'],
+  ['token_uses', 'a-user'],
+])('a flipped bit in table %s (%s) is named, with the way back', (table, text) => {
+  const file = readFileSync(path);
+  writeFileSync(path, flipped(file, file.indexOf(text) + 3, 0));
+  const message = expect.stringMatching(`is damaged.*hedgerow rejoin.*table ${table} `);
+  expect(openStore(stores.directory)).toMatchObject({
+    error: { code: 'storage-corrupt', message },
+  });
+});
+
+it('a flipped bit anywhere after the header is refused as damage, or changes no data', () => {
+  const file = readFileSync(path);
+  const pageBytes = 4096;
+  // All of the pages' headers, and a sample of the other bytes that are in use.
+  const places = [...file.keys()].filter(
+    (at) => at >= 100 && (at % pageBytes < 10 || (file[at] !== 0 && at % 11 === 0)),
+  );
+  let refused = 0;
+  for (const at of places) {
+    writeFileSync(path, flipped(file, at, at % 8));
+    const opened = openStore(stores.directory);
+    if (opened.ok) {
+      expect(everything(opened.value), `byte ${at}`).toEqual(written);
+      opened.value.close();
+    } else {
+      expect(opened.error.code, `byte ${at}: ${opened.error.message}`).toBe('storage-corrupt');
+      refused += 1;
+    }
+  }
+  expect(refused).toBeGreaterThan(places.length / 2);
+});
+
+it('a row that changes while the agent runs is refused when it is read', () => {
+  const database = connect(path);
+  const log = must(updateLog(database, path));
+  database.exec(
+    `UPDATE updates SET bytes = x'00'; UPDATE notes SET value = ''; UPDATE tokens SET revoked = 0`,
+  );
+  const notes = notesOf(database, path);
+  const reads = [
+    log.read(1),
+    notes.note('a-name'),
+    notes.notes(''),
+    tokensOf(database, path).tokens(),
+  ];
+  database.close();
+  expect(reads.map(codeOf)).toEqual(reads.map(() => 'storage-corrupt'));
+});
+
+function alter(sql: string): void {
+  const database = new DatabaseSync(path);
+  database.exec(sql);
+  database.close();
+}
+
+it.each([
+  ['has no bytes', (): void => writeFileSync(path, '')],
+  [
+    'has no tables',
+    (): void => {
+      writeFileSync(path, '');
+      alter('PRAGMA journal_mode = WAL');
+    },
+  ],
+  ['has a wrong application id', (): void => alter('PRAGMA application_id = 1')],
+  ['lacks a table', (): void => alter('DROP TABLE notes')],
+])("a file that %s is damaged, not another program's", (_, damage) => {
+  damage();
+  const { size } = statSync(path);
+  expect(codeOf(openStore(stores.directory))).toBe('storage-corrupt');
+  expect(statSync(path).size).toBe(size);
+});
+
+it('schema 6 gets its checksums in one transaction, or stays as it is', () => {
+  const dropped = Object.keys(rowSums).map((table) => `ALTER TABLE ${table} DROP COLUMN sum;`);
+  const failing = `CREATE TRIGGER failing BEFORE UPDATE ON token_uses BEGIN SELECT raise(FAIL, 'no'); END`;
+  alter(`${dropped.join('')} PRAGMA user_version = 6; ${failing}`);
+  const before = readFileSync(path);
+  expect(codeOf(openStore(stores.directory))).toBe('storage-io');
+  expect(readFileSync(path).equals(before)).toBe(true);
+  alter('DROP TRIGGER failing');
+  expect(everything(stores.reopen(stores.open()))).toEqual(written);
+});
+
+it('only a damaged state is set aside, and an interrupted move is finished', () => {
+  const { directory } = stores;
+  const locked = stores.open();
+  expect(damagedState(directory)).toBeUndefined();
+  stores.close(locked);
+  expect(damagedState(directory)).toBeUndefined();
+  writeFileSync(path, '');
+  writeFileSync(`${path}-wal`, 'a log');
+  const folder = join(directory, `damaged-${key.member}`);
+  const damaged = { member: key.member, folder };
+  expect(damagedState(directory)).toEqual(damaged);
+  mkdirSync(folder);
+  renameSync(path, join(folder, 'hedgerow.db'));
+  expect(damagedState(directory)).toEqual(damaged);
+  must(setAside(directory, damaged));
+  expect(readdirSync(folder).sort()).toEqual(['hedgerow.db', 'hedgerow.db-wal', 'key']);
+  expect([checkUnused(directory).ok, existsSync(`${path}-wal`)]).toEqual([true, false]);
+});

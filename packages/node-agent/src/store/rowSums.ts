@@ -1,0 +1,57 @@
+// SQLite does not notice a flipped bit in a row, so every row carries a checksum. Registers have their own, in registerText.ts.
+// The others use the SQL function `row_sum`, a CRC-32 over the type, length and content of each column.
+/// <reference lib="es2024.arraybuffer" />
+import type { DatabaseSync, SQLOutputValue } from 'node:sqlite';
+import { crc32 } from 'node:zlib';
+
+/** By table, the SQL expression that its column `sum` must equal. */
+export const rowSums = {
+  meta: 'row_sum(name, value)',
+  updates: 'row_sum(bytes)',
+  notes: 'row_sum(name, value)',
+  tokens: 'row_sum(id, invitation, revoked)',
+  token_uses: 'row_sum(token, member)',
+} as const;
+
+type Table = keyof typeof rowSums;
+
+/** A row is not what was written. `guarded` turns this into `storage-corrupt`. */
+export class Damage extends Error {}
+
+/** Defines `row_sum` on a connection. */
+export function defineRowSum(database: DatabaseSync): void {
+  database.function('row_sum', { deterministic: true, varargs: true }, (...columns) => {
+    let sum = 0;
+    for (const column of columns) {
+      const content = column instanceof Uint8Array ? column : String(column);
+      sum = crc32(content, crc32(`${typeof column} ${content.length} `, sum));
+      // It is a copy. Left to the garbage collector, the copies would pile up to the size of the database.
+      if (column instanceof Uint8Array) (column.buffer as ArrayBuffer).transfer(0);
+    }
+    return sum;
+  });
+}
+
+/** A query for these columns of a table, whose rows must pass through `intact`. */
+export function selectChecked(columns: string, table: Table): string {
+  return `SELECT ${columns}, iif(sum IS ${rowSums[table]}, NULL, '${table}') AS damaged FROM ${table}`;
+}
+
+/** The row of a `selectChecked`, if there is one. Throws `Damage`. */
+export function intact<Row extends Record<string, SQLOutputValue> | undefined>(row: Row): Row {
+  if (row?.['damaged']) throw new Damage(`a row of table ${row['damaged']} has a wrong checksum`);
+  return row;
+}
+
+/** Checks the structure of the file, its indexes, and the rows of `rowSums`. Throws `Damage`, or an error of SQLite. */
+export function checkRows(database: DatabaseSync): void {
+  const found = String(database.prepare('PRAGMA integrity_check(1)').get()?.['integrity_check']);
+  if (found !== 'ok') throw new Damage(found.replace(/\s+/g, ' '));
+  // SQL ignores the case of a column's name, but the rows that it returns do not.
+  const renamed =
+    'SELECT c.name FROM sqlite_schema t, pragma_table_info(t.name) c WHERE c.name != lower(c.name)';
+  if (database.prepare(renamed).get() !== undefined) throw new Damage('a column has a wrong name');
+  for (const table of Object.keys(rowSums) as Table[]) {
+    intact(database.prepare(`${selectChecked('sum', table)} WHERE damaged NOT NULL`).get());
+  }
+}
