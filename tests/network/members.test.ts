@@ -66,7 +66,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
       await Promise.all([
         join(alder, maple, line('hedgerow token create --ttl')),
         join(birch, maple, line('hedgerow token create --for', await idOf(birch))),
-        join(oak, maple, line('hedgerow token create --role operator ')),
+        join(oak, maple, pageLine('README.md', 'hedgerow token create --role operator ')),
       ]);
       const { stdout } = await maple.type(line('hedgerow member ls'));
       expect(stdout.split('\n', 1)[0]).toSatisfy(isShown);

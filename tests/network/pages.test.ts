@@ -105,7 +105,8 @@ async function prepare({ host, type }: TypedHost): Promise<void> {
 async function untilAllIsWell({ name, type }: TypedHost): Promise<void> {
   await until(`nothing is wrong on ${name}`, async () => {
     const { stdout } = await type('hedgerow doctor');
-    if (!stdout.startsWith('no problems found')) throw new Error(stdout);
+    // This cluster has one operator and one authority key.
+    if (/^ {2}(PROBLEM|warning +(?! |operators))/m.test(stdout)) throw new Error(stdout);
     return true;
   });
 }

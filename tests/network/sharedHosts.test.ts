@@ -52,8 +52,12 @@ describe.skipIf(blocked)('hosts that clusters share', () => {
     const shown = await ip(host as Host, ['route', 'show', 'proto', '104']);
     return shown.split('\n').filter((line) => line.startsWith(start));
   }
-  const warnings = async (member = other[1]): Promise<string> =>
-    (await member?.node.cli('status'))?.stdout.split('\nwarnings\n')[1] ?? '';
+  /** Those about the host. */
+  async function warnings(member = other[1]): Promise<string> {
+    const status = await member?.node.json<Record<string, readonly string[] | undefined>>('status');
+    const { warnings: all = [], membershipWarnings = [] } = status ?? {};
+    return all.filter((each) => !membershipWarnings.includes(each)).join('\n');
+  }
 
   beforeAll(async () => {
     const lan = await createLan(cleanup);

@@ -127,6 +127,7 @@ export const statusSchema: z.ZodType<Status> = z.object({
     }),
   ),
   warnings: z.array(z.string()).exactOptional(),
+  membershipWarnings: z.array(z.string()).exactOptional(),
   migrations: z.array(migrationSchema).exactOptional(),
 });
 

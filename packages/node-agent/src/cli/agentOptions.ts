@@ -18,6 +18,7 @@ export function agentOptions(config: Config, log: Log): AgentOptions {
     peers: peer,
     routes,
     leakCollection,
+    ...(config.forgetAfterMs === undefined ? {} : { forgetAfterMs: config.forgetAfterMs }),
     tuning,
     log: flagged(log),
     reword: inFlags,

@@ -11,6 +11,7 @@ const flags: Readonly<Record<string, string>> = {
   advertise: '--advertise',
   nodeAddresses: '--node-address',
   peers: '--peer',
+  forgetAfterMs: '--forget-after',
   adopt: '--adopt',
   alone: '--alone',
   authorityKey: '--authority-key',

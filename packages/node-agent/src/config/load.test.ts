@@ -34,6 +34,21 @@ describe('a configuration', () => {
     });
   });
 
+  test('forget-after is off unless set, can be turned off again, and is at least three heartbeats', () => {
+    const load = (text: string, flags = {}, env = {}) => {
+      writeFileSync(file, text);
+      const loaded = loadConfig({ flags, env, file });
+      return loaded.ok ? loaded.value.config.forgetAfterMs : loaded.error.message;
+    };
+    expect(load('')).toBeUndefined();
+    expect(load('forget-after: 1h')).toBe(3_600_000);
+    expect(load('', {}, { HEDGEROW_FORGET_AFTER: '2h' })).toBe(7_200_000);
+    expect(load('forget-after: 1h', { 'forget-after': 'off' })).toBeUndefined();
+    expect(load('forget-after: 2m')).toMatch(/forget-after.* must be at least 180s/);
+    expect(load('forget-after: 2m', { heartbeat: '10s' })).toBe(120_000);
+    expect(load('forget-after: 0')).toMatch(/must be a duration/);
+  });
+
   test('takes a flag before the environment before the file', () => {
     writeFileSync(file, 'state: /from/file\nrun: /from/file\nzone: file\nlow-free: 3\n');
     const env = { HEDGEROW_STATE: '/from/env', HEDGEROW_RUN: '/from/env', HEDGEROW_LOW_FREE: '7' };

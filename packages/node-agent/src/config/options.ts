@@ -168,6 +168,13 @@ export const daemonOptions: readonly OptionSpec[] = [
     help: 'how long a node may be unreachable before other nodes reclaim its reserve',
   },
   {
+    key: 'forget-after',
+    kind: 'text',
+    value: 'time',
+    help: 'on an operator node: forget members that have been unreachable for this long; unsafe if such a member still runs containers',
+    otherwise: 'off',
+  },
+  {
     key: 'hold-down',
     kind: 'text',
     value: 'time',

@@ -6,6 +6,7 @@ import { silentHeartbeats } from '@hedgerow/core/register';
 export interface Related {
   readonly heartbeat?: number | undefined;
   readonly 'reclaim-delay'?: number | undefined;
+  readonly 'forget-after'?: number | undefined;
   readonly 'low-free'?: number | undefined;
   readonly 'high-free'?: number | undefined;
 }
@@ -14,6 +15,19 @@ export interface Related {
 interface Clash {
   readonly key: keyof Related;
   readonly message: string;
+}
+
+/** Why a node cannot forget members after this time; undefined if it can, or if no time is set. */
+export function forgetAfterProblem(
+  afterMs: number | undefined,
+  heartbeatMs: number,
+): string | undefined {
+  const leastMs = silentHeartbeats * heartbeatMs;
+  if (afterMs === undefined || (afterMs >= leastMs && Number.isFinite(afterMs))) return undefined;
+  return (
+    `must be at least ${leastMs / 1000}s (${silentHeartbeats} heartbeats): a few lost messages would make a live node look dead. ` +
+    'Choose a time that is longer than any reboot or network outage'
+  );
 }
 
 /** Everything that does not go together. */
@@ -30,6 +44,8 @@ export function clashesOf(options: Related): readonly Clash[] {
         `${heartbeat / 1000}s: a few lost messages would make a live node look dead. Raise reclaim-delay or lower heartbeat`,
     });
   }
+  const tooShort = forgetAfterProblem(options['forget-after'], heartbeat);
+  if (tooShort !== undefined) clashes.push({ key: 'forget-after', message: tooShort });
   if (low > high) {
     clashes.push({
       key: options['low-free'] === undefined ? 'high-free' : 'low-free',

@@ -45,6 +45,8 @@ export interface Config {
   readonly ui: string | undefined;
   /** A file with a token, for a node that was forgotten. */
   readonly rejoin: string | undefined;
+  /** The time after which an operator node forgets an unreachable member. Absent: never. */
+  readonly forgetAfterMs?: number;
   readonly tuning: TuningConfig;
 }
 
@@ -163,6 +165,7 @@ const options = z.strictObject({
   'reserve-blocks': z.int().min(0).max(highestWatermarks.reserveBlocks).optional(),
   heartbeat: duration.optional(),
   'reclaim-delay': duration.optional(),
+  'forget-after': duration.optional(),
   rest: duration
     .refine(
       (ms) => ms >= minRestMs,
@@ -230,6 +233,7 @@ export function toConfig(file: FileConfig): Config {
     http: file.http,
     ui: file.ui,
     rejoin: file.rejoin,
+    ...(file['forget-after'] === undefined ? {} : { forgetAfterMs: file['forget-after'] }),
     tuning: {
       ...(file['low-free'] === undefined ? {} : { lowFree: file['low-free'] }),
       ...(file['high-free'] === undefined ? {} : { highFree: file['high-free'] }),

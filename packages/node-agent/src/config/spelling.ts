@@ -28,8 +28,13 @@ const spellings: Readonly<Record<string, (text: string) => string | undefined>> 
   http: endpointOf,
   // The live map prints its URL, which needs a host.
   ui: (text) => endpointOf(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
-  rejoin: (text) => (truthOf(text) === false && text !== '0' ? undefined : text),
+  rejoin: unlessOff,
+  'forget-after': unlessOff,
 };
+
+function unlessOff(text: string): string | undefined {
+  return truthOf(text) === false && text !== '0' ? undefined : text;
+}
 
 /** The canonical form of a value. `listen`: the canonical listen addresses, whose port `advertise` defaults to. */
 export function canonicalValue(option: OptionSpec, value: unknown, listen: unknown): unknown {

@@ -197,6 +197,11 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     withNetwork({ missing: ['ptp'] }),
     /^problem .*not installed: ptp .*containernetworking/,
   ],
+  [
+    'operators',
+    { agent: { status: { ...status, membershipWarnings: ['one operator'] } } },
+    /^warning one operator/,
+  ],
   ['networks', withNetwork({ runDir: '/run/x' }), /^problem .*uses the run directory \/run\/x/],
   [
     'networks',

@@ -11,6 +11,7 @@ import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
 import { checkFirewall } from './firewall/check.ts';
 import { checkBridges, checkForwarding, checkOverlaps, checkRoutes } from './hostChecks.ts';
+import { checkOperators } from './operatorChecks.ts';
 
 /** A check gives one finding at least, unless there is nothing of its kind here. */
 type Check = (facts: Facts) => readonly Finding[];
@@ -21,6 +22,7 @@ export const checks: Readonly<Record<string, Check>> = {
   directories: checkDirectories,
   port: checkPorts,
   nodes: checkPeers,
+  operators: checkOperators,
   clocks: checkClocks,
   pools: checkOverlaps,
   forwarding: checkForwarding,

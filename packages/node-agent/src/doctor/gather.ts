@@ -1,7 +1,7 @@
 /** Collects what checks look at. Each part works whatever became of the others. */
 import { callAgent } from '../api/index.ts';
 import type { Config } from '../config/index.ts';
-import { type NodeReport, version } from '../report/index.ts';
+import { hostWarningsOf, type NodeReport, version } from '../report/index.ts';
 import { checkStateDirectory, openState } from '../store/index.ts';
 import { endpointOf, tryConnect } from './connect.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
@@ -38,7 +38,7 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     gatherCni(places),
     gatherFirewall(),
     routesHere(pools),
-    agent.status === undefined ? overlapsOf(pools) : (agent.status.warnings ?? []),
+    agent.status === undefined ? overlapsOf(pools) : hostWarningsOf(agent.status),
     tryPorts(agent.status?.listen ?? config.listen),
     tryPeers(agent.nodes, known),
   ]);

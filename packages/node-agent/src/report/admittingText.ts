@@ -92,3 +92,8 @@ export function keyChangeText({ keys, lacking }: KeyChangeReport): string {
   const first = names === '' ? '' : `\nFirst wait until these members have the new key: ${names}`;
   return `A new pre-shared key is being distributed, and new tokens contain it. Retire the previous key with: hedgerow key rotate --end${first}`;
 }
+
+/** The command that makes a member an operator. */
+export function promotionCommand(member: string): string {
+  return `hedgerow token create --role operator --for ${member} --authority-key FILE`;
+}

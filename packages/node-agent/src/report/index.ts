@@ -12,6 +12,7 @@ export {
   authoritiesText,
   keyChangeText,
   membersText,
+  promotionCommand,
   revocationPlanText,
   revokedText,
   tokensText,
@@ -32,6 +33,7 @@ export { disputesText, ruledText } from './disputeText.ts';
 export type { DisputeReport, DisputesReport, NamedMember, RulingPlan } from './disputeTypes.ts';
 export { entryText } from './entryText.ts';
 export { fileErrorText } from './fileErrorText.ts';
+export { hostWarningsOf } from './hostWarnings.ts';
 export type { EntryCode, JournalEntry, News } from './journalTypes.ts';
 export { acceptedLossText, lossPlanText } from './lossText.ts';
 export { mapReport, reportedSize } from './mapReport.ts';

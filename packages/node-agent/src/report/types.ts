@@ -39,6 +39,8 @@ export interface Status {
    * none.
    */
   readonly warnings?: readonly string[];
+  /** Those of `warnings` that are about admitting and forgetting members. Agents of earlier releases do not report it. */
+  readonly membershipWarnings?: readonly string[];
   /** Migrations from other allocators that still fence addresses. Missing when there are none. */
   readonly migrations?: readonly MigrationReport[];
 }

@@ -1,4 +1,5 @@
 /** Makes a snapshot of what an agent reports. Pure. */
+
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
   keyOf,
@@ -7,7 +8,13 @@ import {
   type Rows,
   type Snapshot,
 } from '../history/index.ts';
-import type { MapReport, MemberReport, PeerStatus, Status } from '../report/index.ts';
+import {
+  hostWarningsOf,
+  type MapReport,
+  type MemberReport,
+  type PeerStatus,
+  type Status,
+} from '../report/index.ts';
 
 const minuteMs = 60_000;
 
@@ -79,7 +86,8 @@ function healthOf(
 }
 
 /** What is waited for changes its words from second to second, and has a key without them. */
-function noticeRows({ alarms, waiting, warnings = [] }: Status): Rows<NoticeRow> {
+function noticeRows(status: Status): Rows<NoticeRow> {
+  const { alarms, waiting } = status;
   const rows: [string, NoticeRow][] = [];
   for (const { code, message } of alarms) {
     rows.push([`alarm ${code} ${rows.length}`, { kind: 'alarm', code, message }]);
@@ -88,7 +96,7 @@ function noticeRows({ alarms, waiting, warnings = [] }: Status): Rows<NoticeRow>
     const about = pool === '' ? message : `${pool}: ${message}`;
     rows.push([`waiting ${code} ${pool}${member}`, { kind: 'waiting', code, message: about }]);
   }
-  for (const message of warnings) {
+  for (const message of hostWarningsOf(status)) {
     rows.push([`warning ${message}`, { kind: 'warning', code: 'network', message }]);
   }
   return Object.fromEntries(rows);

@@ -99,7 +99,7 @@ function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
   const advice =
     names === ''
       ? `No remaining member may do so: specify an authority key with \`authorityKey\`, and ${newcomer}`
-      : `Create the token on ${names}, or specify an authority key with \`authorityKey\``;
+      : `Create the token on ${names}, or specify an authority key with \`authorityKey\`, and ${newcomer}`;
   return `This node may not admit a node as ${role}. ${advice}.`;
 }
 

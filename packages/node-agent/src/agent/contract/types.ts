@@ -67,6 +67,11 @@ export interface AgentOptions {
   readonly restMs?: number;
   /** `off`: do not release addresses whose network namespace is gone. Default: `on`. */
   readonly leakCollection?: 'on' | 'off';
+  /**
+   * On an operator node: forget members that have been unreachable for this long, at least three heartbeats. It confirms in advance
+   * that such a member is off. If one still runs containers, their addresses can be allocated twice after the hold-down. Default: never.
+   */
+  readonly forgetAfterMs?: number;
   /** Confirms that this machine is the legitimate owner of the state directory, although its machine ids have changed. */
   readonly adopt?: boolean;
   /** Confirms that no other member is left to contact. */

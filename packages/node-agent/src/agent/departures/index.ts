@@ -1,5 +1,5 @@
 /**
- * Owns: how members go: `forget` for another one, `leave` for this node, and its notes of both.
+ * Owns: how members go: `forget` for another one, by command or after a set time, `leave` for this node, and its notes of both.
  * May call: parts, status.
  * Tells by: the events `forgotten` and `left`.
  * Never: take or hand over an address: that is the reducer's.
@@ -19,4 +19,5 @@ export {
   resumeLeave,
 } from './departures.ts';
 export { findMember } from './findMember.ts';
+export { checkForgetAfter, watchUnreachable } from './forgetAfter.ts';
 export { obeyLeave, orderLeave } from './orderLeave.ts';

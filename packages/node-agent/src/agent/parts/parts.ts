@@ -78,6 +78,8 @@ interface Departures {
   /** By member; undefined while it runs. */
   readonly forgets: Map<MemberId, Forgotten | undefined>;
   own: LeaveReport['state'];
+  /** Why `forgetAfterMs` has no effect at present. */
+  warning?: string | undefined;
 }
 
 /** What is noted while an agent runs, before anything was. */

@@ -12,12 +12,14 @@ import { hearRevocation } from '../admitting/index.ts';
 import { agentHandle, createOutlet } from '../answers/index.ts';
 import type { Agent, AgentOptions } from '../contract/index.ts';
 import {
+  checkForgetAfter,
   checkNotLeft,
   lastWords,
   noteEnd,
   obeyLeave,
   onForgotten,
   onLeft,
+  watchUnreachable,
 } from '../departures/index.ts';
 import { watchHeld, watchStrays } from '../migrations/index.ts';
 import type { Parts } from '../parts/index.ts';
@@ -43,6 +45,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   tuning: 'an object?',
   restMs: 'a number?',
   leakCollection: 'a text?',
+  forgetAfterMs: 'a number?',
   adopt: 'true or false?',
   alone: 'true or false?',
   bootId: 'a text?',
@@ -56,8 +59,8 @@ const optionKinds: OptionKinds<AgentOptions> = {
  * `relative-path`, `state-...`, `storage-...`, `key-...`, `run-directory`, `left`, and the codes for a failure to listen.
  */
 export async function createAgent(options: AgentOptions): Promise<Result<Agent>> {
-  const places = checkPlaces(options);
-  if (!places.ok) return places;
+  const checked = checkAgentOptions(options);
+  if (!checked.ok) return checked;
   const state = openState(options.stateDir);
   if (!state.ok) return state;
   const assembled = await assemble(options, state.value);
@@ -90,15 +93,13 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   hints.changed();
   greet(parts, start.value, found.value);
   const watch = watchHost(parts);
-  const stopAnnouncing = startAnnouncing(parts);
-  const stopWatchingHeld = watchHeld(parts);
-  const stopWatchingStrays = watchStrays(parts);
+  const stops = [startAnnouncing, watchHeld, watchStrays, watchUnreachable].map((begin) =>
+    begin(parts),
+  );
   outlet.open();
   return ok(
     agentHandle(parts, outlet, async () => {
-      stopAnnouncing();
-      stopWatchingHeld();
-      stopWatchingStrays();
+      for (const stop of stops) stop();
       telling.stop();
       hints.stop();
       watch.stop();
@@ -107,9 +108,11 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   );
 }
 
-function checkPlaces(options: AgentOptions): Result<unknown> {
+function checkAgentOptions(options: AgentOptions): Result<unknown> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
+  const forgetAfter = checkForgetAfter(options);
+  if (!forgetAfter.ok) return forgetAfter;
   const { stateDir, runDir } = options;
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;

@@ -44,7 +44,13 @@ function node({
         present: new Map([...members].filter(([id]) => !gone.includes(id))),
         view: { shares: () => new Map() },
         registers: { isGone: (id: string) => gone.includes(id) },
-        admissions: { isAdmitted: () => true, isRevoked: () => false },
+        admissions: {
+          isAdmitted: () => true,
+          isRevoked: () => false,
+          mayAdmit: () => true,
+          mayOrder: () => true,
+          authorities: { current: ['Kx', 'Ky'] },
+        },
       },
     },
     shell: { state: { ...state, peers, quarantined } },
@@ -53,6 +59,7 @@ function node({
     runDirectory: { problems: () => [] },
     routeProblems: [],
     hostWarnings: [],
+    departures: {},
   } as unknown as Parts;
 }
 

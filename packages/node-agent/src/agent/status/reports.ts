@@ -33,6 +33,7 @@ import { isApart } from './apart.ts';
 import { withCounts } from './counted.ts';
 import { dialsOf } from './dials.ts';
 import { givesAddresses } from './givesAddresses.ts';
+import { membershipWarnings } from './membershipWarnings.ts';
 import { migrationsInForce } from './migrations.ts';
 import { silentFor } from './silence.ts';
 
@@ -68,8 +69,23 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     alarms: alarmsOf(node).map(({ member, countsLive, ...each }) =>
       described(parts, 'alarm', each),
     ),
-    ...(parts.hostWarnings.length === 0 ? {} : { warnings: parts.hostWarnings }),
+    ...warningsOf(parts, among === undefined),
     ...migrationsInForce(parts),
+  };
+}
+
+/** Those about membership take a pass over all members, so only a whole status has them. */
+function warningsOf(
+  parts: Parts,
+  isWhole: boolean,
+): Pick<Status, 'warnings' | 'membershipWarnings'> {
+  const { warning } = parts.departures;
+  const paused = warning === undefined ? [] : [withNames(parts, warning)];
+  const membership = isWhole ? [...paused, ...membershipWarnings(parts)] : [];
+  const warnings = [...parts.hostWarnings, ...membership];
+  return {
+    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(isWhole ? { membershipWarnings: membership } : {}),
   };
 }
 

@@ -102,6 +102,7 @@ revoke members, to add and change pools, and to admit or forget nodes when no op
 
 Start this node:           ${start}
                            ${routes}
+Add two more operators:    hedgerow token create --role operator --uses 2, so that the cluster outlives this node
 Add others within 24 h:    hedgerow join TOKEN, with the token on the next line (keep it secret)
 ${token}`;
 }

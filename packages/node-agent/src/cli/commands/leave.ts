@@ -8,6 +8,7 @@ import { type LeaveReport, shortId } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
 import { orderOf } from '../order.ts';
+import { leaveWarning } from '../sponsors.ts';
 import { untilEnded } from '../untilEnded.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -51,8 +52,10 @@ export const leave: CommandSpec = {
     if (timeoutMs === undefined) return badTimeout(timeout);
     const [other] = command.args;
     if (other !== undefined) return leaveThere(context, other);
+    const lost = await rightsLost(context);
     const begun = await callAgent(config.run, 'POST /v1/leave');
     if (!begun.ok) return begun;
+    if (lost !== undefined) io.err(`warning: ${lost}`);
     const key = await keyLeftIn(context);
     if (key !== undefined) {
       io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${withoutKey}.`);
@@ -86,10 +89,23 @@ async function leaveThere(context: CommandContext, text: string): Promise<Result
   if (!order.ok) return order;
   const asked = await callAgent(run, 'POST /v1/members/leave', { member, ...order.value });
   if (!asked.ok) return asked;
+  const lost = await rightsLost(context, member);
+  if (lost !== undefined) context.io.err(`warning: ${lost}`);
   return say(context, asked.value, ({ name }) => {
     const who = name || shortId(member);
     return `${who} was ordered to leave. It allocates no new addresses, hands over its blocks as its containers end, and then stops.`;
   });
+}
+
+/** A warning if the member, by default this node, is the last that may admit or forget. A failure here does not stop the leave. */
+async function rightsLost(
+  { config }: CommandContext,
+  member?: string,
+): Promise<string | undefined> {
+  const status = await callAgent(config.run, 'GET /v1/status');
+  const members = await callAgent(config.run, 'GET /v1/members');
+  if (!status.ok || !members.ok) return undefined;
+  return leaveWarning(members.value, member ?? status.value.member);
 }
 
 function hasEnded({ state }: LeaveReport): boolean {

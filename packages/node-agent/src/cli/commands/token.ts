@@ -9,6 +9,7 @@ import { invite, maxTokenTtlMs, type TokenWish, tokenWarnings } from '../../toke
 import { admission } from '../admission.ts';
 import { say } from '../answer.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
+import { checkSponsorAnswers } from '../sponsors.ts';
 import { show } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -206,6 +207,8 @@ async function prepared(context: CommandContext, wish: TokenWish): Promise<Resul
   const issuer = { network, signer: signer.value, counter, nowMs: Date.now() };
   const signed = Buffer.from(invite(issuer, key.member, wish)).toString('base64');
   if (member === undefined) {
+    const usable = await checkSponsorAnswers(config.run, counter, role);
+    if (!usable.ok) return usable;
     const bearer = Buffer.from(seedOf(key)).toString('base64');
     return ok({ body: { prepared: { signed, bearer } }, admissions: [] });
   }

@@ -1,0 +1,74 @@
+/** What commands check about the members that may admit nodes, before they make a token or let one of them leave. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { Role } from '@hedgerow/core/entries';
+import { callAgent } from '../api/index.ts';
+import { type MemberReport, promotionCommand, shortId } from '../report/index.ts';
+
+/** A busy sponsor may miss one request. */
+const tries = 3;
+const mostAsked = 8;
+
+/**
+ * Refuses a token for any node if no sponsor answers now. An authority can sign such a token on any member, but only a sponsor can
+ * admit by it. The agent itself refuses where no sponsor is a member any more. Codes: `not-allowed`, and those of the agent.
+ */
+export async function checkSponsorAnswers(
+  run: string,
+  self: MemberId,
+  role: Role,
+): Promise<Result<void>> {
+  const members = await callAgent(run, 'GET /v1/members');
+  if (!members.ok) return members;
+  const able = members.value.filter((each) => !each.isGone && mayAdmit(each, role));
+  if (able.length === 0 || able.some(({ member }) => member === self)) return ok(undefined);
+  const asked = able.toSorted((a, b) => +b.connected - +a.connected).slice(0, mostAsked);
+  for (let tried = 0; tried < tries; tried++) {
+    const nodes = await callAgent(run, 'GET /v1/nodes');
+    if (!nodes.ok) return nodes;
+    const theirs = nodes.value.filter((node) => asked.some(({ member }) => member === node.member));
+    if (theirs.some(({ told }) => told !== undefined)) return ok(undefined);
+    // In a large cluster, this request connects to a member.
+    const apart = theirs.filter(({ state }) => state === 'apart');
+    await Promise.all(apart.map(({ member }) => callAgent(run, 'GET /v1/node/alarms', { member })));
+  }
+  const here =
+    role === 'member'
+      ? `, or first make this node an operator with "${promotionCommand(self)}"`
+      : '';
+  return refuse(
+    'not-allowed',
+    `This token would not work: no member that may admit a node as ${role} answers (${asked.map(nameOf).join(', ')}). ` +
+      `Add --for with the id that "hedgerow key" prints on the new node${here}. Nothing was changed.`,
+  );
+}
+
+/** Only a founder admits sponsors and operators. */
+function mayAdmit({ role, by }: MemberReport, admitted: Role): boolean {
+  return admitted === 'member' ? role !== 'member' : by === undefined;
+}
+
+/** What the cluster can no longer do once this member has left, and how to restore it; undefined if it loses nothing. */
+export function leaveWarning(
+  members: readonly MemberReport[],
+  leaving: MemberId,
+): string | undefined {
+  const own = members.find(({ member }) => member === leaving);
+  const others = members.filter(
+    ({ member, name, isGone }) => member !== leaving && !isGone && name !== '',
+  );
+  const heir = others.find(({ connected }) => connected) ?? others[0];
+  if (own === undefined || heir === undefined) return undefined;
+  const admits = own.role !== 'member' && others.every(({ role }) => role === 'member');
+  const forgets = own.role === 'operator' && others.every(({ role }) => role !== 'operator');
+  if (!admits && !forgets) return undefined;
+  const rights = [admits && 'admit nodes', forgets && 'forget members']
+    .filter(Boolean)
+    .join(' and ');
+  const tokens = admits ? ' Once it has left, no token works.' : '';
+  return `${nameOf(own)} is the only member that may ${rights}.${tokens} To make ${nameOf(heir)} an operator, run "${promotionCommand(heir.member)}" there.`;
+}
+
+function nameOf({ name, member }: MemberReport): string {
+  return name || shortId(member);
+}

@@ -1,0 +1,119 @@
+// A cluster survives the loss of its first node, or of a database, by the commands that the command line advises.
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, describe, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { callCni } from '../support/cni.ts';
+import { timing } from '../support/hostCluster.ts';
+import { requires } from '../support/requires.ts';
+import {
+  createHome,
+  createNode,
+  hedgerow,
+  hedgerowIpam,
+  networkOf,
+  type TestNode,
+} from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterEach(() => cleanup.run());
+
+async function twoNodes() {
+  const home = createHome(cleanup);
+  const key = join(home, 'authority.key');
+  const [alder, birch] = [
+    await createNode(cleanup, home, 'alder'),
+    await createNode(cleanup, home, 'birch'),
+  ];
+  const token = await alder.init('default=10.77.0.0/24,block=28', `--authority-key=${key}`);
+  const first = alder.start(...timing);
+  await first.untilReady();
+  expect(await warningsOf(alder)).toBe('');
+  await birch.join(token);
+  const second = birch.start(...timing);
+  await second.untilReady();
+  /** Runs the promotion that a message advises. */
+  const follow = async (node: TestNode, advice: string): Promise<void> => {
+    const words = /"hedgerow (token create --role operator [^"]+)"/.exec(advice)?.[1] ?? advice;
+    await node.json(...words.replace(/FILE$/, key).split(' '));
+  };
+  return { home, key, token, alder, birch, first, second, follow };
+}
+
+async function warningsOf(node: TestNode): Promise<string> {
+  const { membershipWarnings } = await node.json<{ membershipWarnings: string[] }>('status');
+  return membershipWarnings.join('\n');
+}
+
+describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of two', () => {
+  it('warns of its only operator and its only key until there are two of each', async () => {
+    const { home, key, alder, birch, follow } = await twoNodes();
+    const warned = await until('birch warns', async () => (await warningsOf(birch)) || false);
+    expect(warned).toMatch(/^alder is the only operator.*\n.*only one authority key/);
+    expect((await birch.cli('status')).stdout).toContain('  - alder is the only operator');
+    const doctor = await birch.cli('doctor', '--bin-dir', home, '--conf-dir', home);
+    expect(doctor.stdout.match(/\w+ +\w+(?= +alder is the only)/g)).toEqual(['warning  operators']);
+    await follow(birch, warned);
+    const spare = await birch.json<{ key: string }>('authority', 'create', join(home, 'spare.key'));
+    const { authorities } = await birch.json<{ authorities: { key: string }[] }>('authority', 'ls');
+    const keys = [...authorities, spare].map((each) => each.key);
+    await birch.json('authority', 'set', ...keys, '--authority-key', key);
+    await until('alder has no warning', async () => (await warningsOf(alder)) === '');
+    expect((await alder.cli('leave')).stderr).not.toContain('the only member');
+  });
+
+  it('warns when its only operator leaves, and afterwards', async () => {
+    const { alder, birch } = await twoNodes();
+    const left = await alder.cli('leave');
+    expect(left.code).toBe(0);
+    expect(left.stderr).toContain(
+      'alder is the only member that may admit nodes and forget members',
+    );
+    await until('birch warns', async () =>
+      (await warningsOf(birch)).startsWith('no operator is left'),
+    );
+  });
+
+  it('makes only tokens that admit while its only operator is dead', async () => {
+    const { home, key, birch, first, follow } = await twoNodes();
+    await first.kill();
+    expect((await birch.cli('token', 'create')).stderr).toMatch(/--authority-key.*--for/);
+    const refused = await birch.cli('token', 'create', '--authority-key', key);
+    expect(refused).toMatchObject({ code: 1, stdout: '' });
+    await follow(birch, refused.stderr);
+    const { token } = await birch.json<{ token: string }>('token', 'create');
+    await (await createNode(cleanup, home, 'cedar')).join(token);
+    expect(await birch.json('member', 'ls')).toHaveLength(3);
+  });
+
+  it('takes back a node with a damaged database once its containers have stopped', async () => {
+    const { token, birch, second } = await twoNodes();
+    const { stateDir, runDir } = birch.place;
+    const { member } = await second.status();
+    const call = {
+      plugin: hedgerowIpam,
+      containerId: 'web',
+      config: networkOf(runDir),
+      netns: '/proc/self/ns/net',
+    };
+    expect((await callCni({ ...call, verb: 'ADD' })).ok).toBe(true);
+    await second.stop();
+    writeFileSync(join(stateDir, 'hedgerow.db'), '');
+    for (const words of [['agent'], ['join', '--if-needed', token]]) {
+      expect((await birch.cli(...words)).stderr).toMatch(/is damaged.*hedgerow rejoin TOKEN/);
+    }
+    const early = await birch.cli('rejoin', token);
+    expect(early).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/still use addresses.*web/),
+    });
+    expect((await callCni({ ...call, verb: 'DEL' })).ok).toBe(true);
+    const back = await birch.cli('rejoin', token, '--wait=50s');
+    expect(back.stderr).toContain(`hedgerow forget ${member}`);
+    expect(readdirSync(join(stateDir, `damaged-${member}`)).sort()).toEqual(['hedgerow.db', 'key']);
+    const again = birch.start(...timing);
+    await again.untilReady();
+    expect((await again.status()).member).not.toBe(member);
+  });
+});

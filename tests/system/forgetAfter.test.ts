@@ -1,0 +1,117 @@
+// `forgetAfterMs` with real agents and short timers.
+import { must } from '@hedgerow/core';
+import type { Tuning } from '@hedgerow/core/cluster';
+import { type Agent, type AgentOptions, createAgent, joinCluster } from '@hedgerow/node-agent';
+import { afterEach, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { found, quick, quickOptions, start } from '../support/embedded.ts';
+import { freePort } from '../support/freePort.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterEach(() => cleanup.run());
+
+const forgetAfterMs = 2_000;
+
+/** Members n0, n1, ... with guardians. The option is set on none of them until `restart`. */
+async function form(size: number, role: 'member' | 'operator', more: Partial<Tuning> = {}) {
+  const home = createHome(cleanup);
+  const tuning = { ...quick, heartbeatMs: 500, ...more };
+  // A member that restarts is found at its old port.
+  const ports: number[] = [];
+  while (ports.length < size) ports.push(await freePort());
+  const optionsOf = (at: number): AgentOptions => ({
+    ...quickOptions(home, `n${at}`),
+    listen: [`/ip4/127.0.0.1/tcp/${ports[at]}`],
+    tuning,
+  });
+  const agents = [await found(cleanup, optionsOf(0), 'default=10.80.0.0/16,block=28')];
+  const agent = (at: number): Agent => agents[at] as Agent;
+  const token = must(agent(0).createToken({ role }));
+  for (let at = 1; at < size; at++) {
+    const { stateDir } = optionsOf(at);
+    await until(`n${at} has joined`, async () => (await joinCluster({ stateDir, token })).ok);
+    agents.push(await start(cleanup, optionsOf(at)));
+  }
+  const guardians = Math.min(size, 4);
+  await until('all are ready, and know the guardians of all', () =>
+    agents.every((each) => {
+      const guarded = each
+        .members()
+        .filter((member) => member.guardians?.members.length === guardians);
+      return each.status().state === 'ready' && guarded.length === size;
+    }),
+  );
+  const logged: string[] = [];
+  const note = (_: object, message: string): void => void logged.push(message);
+  const log = { debug: () => undefined, info: note, warn: note, error: note };
+  return {
+    agents,
+    agent,
+    logged,
+    /** Restarts a member with the option. */
+    async restart(at: number): Promise<void> {
+      await agent(at).stop();
+      agents[at] = await start(cleanup, { ...optionsOf(at), forgetAfterMs, log });
+      await until(`n${at} is back`, () => {
+        const { state, guardians } = agent(at).status();
+        return state === 'ready' && guardians.reachable === guardians.members.length;
+      });
+    },
+    forgotten: (): string[] =>
+      agent(0)
+        .members()
+        .flatMap(({ name, isGone }) => (isGone ? [name] : [])),
+  };
+}
+
+const warningsOf = (agent: Agent): string => agent.status().warnings?.join('\n') ?? '';
+
+it('an operator forgets a stopped member, with the hold-down; another member warns that it cannot', async () => {
+  const { agents, agent, restart, forgotten } = await form(3, 'member');
+  await restart(1);
+  expect(warningsOf(agent(1))).toMatch(/`forgetAfterMs` has no effect here.* not an operator/);
+  await restart(0);
+  expect(warningsOf(agent(0))).not.toContain('has no effect');
+  const { address } = must(
+    await agent(2).allocate({ pool: 'default', attachment: 'c', waitMs: 60_000 }),
+  );
+  await agent(2).stop();
+  await until('n2 is forgotten', () => forgotten().join() === 'n2');
+  const block = address.replace(/\d+(\/\d+)?$/, (last) => `${Number.parseInt(last, 10) & 0xf0}/28`);
+  await until('its block is in hold-down', () =>
+    agents
+      .slice(0, 2)
+      .flatMap((each) => each.status().pools.flatMap(({ holdings }) => holdings))
+      .some(({ prefix, use }) => prefix === block && use === 'resting'),
+  );
+}, 240_000);
+
+it('an operator that lost most members at once forgets none, and says so', async () => {
+  const { agent, restart, logged } = await form(3, 'member');
+  await restart(0);
+  await Promise.all([agent(1).stop(), agent(2).stop()]);
+  await until('n0 is paused', () => warningsOf(agent(0)).includes('is paused'));
+  expect(logged.filter((line) => line.startsWith('forgetting'))).toEqual([]);
+}, 240_000);
+
+it('in a partial mesh, two operators forget only the member that is off', async () => {
+  const { agent, restart, forgotten } = await form(8, 'operator', { meshUpTo: 3, neighbours: 1 });
+  await restart(0);
+  await restart(1);
+  const { member } =
+    agent(0)
+      .status()
+      .peers.find(({ apart, name }) => apart && name !== 'n1') ?? agent(7);
+  const at = [2, 3, 4, 5, 6, 7].find((each) => agent(each).member === member) as number;
+  await agent(at).stop();
+  await until('it is forgotten', () => forgotten().length > 0);
+  expect(forgotten()).toEqual([`n${at}`]);
+}, 240_000);
+
+it.each([0, 179_999, -1])('%d ms is refused as too short', async (ms) => {
+  const options = { ...quickOptions(createHome(cleanup), 'n0'), forgetAfterMs: ms };
+  const message = expect.stringContaining('`forgetAfterMs` must be at least 180s');
+  expect(await createAgent(options)).toMatchObject({ error: { code: 'bad-option', message } });
+});
