@@ -1,5 +1,5 @@
-// The least of a system in which Hedgerow runs, made of Debian's files: a C library, a shell for the launcher, and the `ip`
-// that writes routes.
+// The least of a system in which Hedgerow runs, made of Debian's files: a C library, a shell for the launcher, the `ip`
+// that writes routes, and `nft` for --preserve-source.
 
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
@@ -14,10 +14,11 @@ import type { Part } from './parts.ts';
 const programs: Readonly<Record<string, string>> = {
   'bin/dash': 'bin/dash',
   'bin/ip': 'usr/bin/ip',
+  'usr/sbin/nft': 'usr/bin/nft',
 };
 
 /** Standard plugins that a network of Kubernetes needs; hosts that lack them get them from the image. */
-const plugins = ['bridge', 'host-local', 'loopback', 'portmap', 'ptp'];
+const plugins = ['bridge', 'host-local', 'loopback', 'macvlan', 'portmap', 'ptp'];
 
 /** Libraries that Hedgerow brings itself. */
 const brought: ReadonlySet<string> = new Set(['libgcc_s.so.1', 'libstdc++.so.6']);

@@ -1,7 +1,8 @@
 // Files of Debian that go along: the two libraries of its compiler that Node needs, and for the image a C library, a shell, the
-// `ip` that writes routes, and the standard CNI plugins. Fetched once for each processor.
+// `ip` that writes routes, `nft`, and the standard CNI plugins. Fetched once for each processor.
 
 import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import {
   existsSync,
   mkdirSync,
@@ -21,7 +22,7 @@ import type { Part } from './parts.ts';
 /** Packages whose files Node needs beside a C library. */
 export const runtimePackages: readonly string[] = ['libgcc-s1', 'libstdc++6'];
 
-/** Packages of the image. Those after `iproute2` are what `ip` is linked with. */
+/** Packages of the image. The libraries after `iproute2` and `nftables` are what `ip` and `nft` are linked with. */
 const imagePackages: readonly string[] = [
   'libc6',
   'dash',
@@ -33,6 +34,14 @@ const imagePackages: readonly string[] = [
   'libmd0',
   'libmnl0',
   'zlib1g',
+  'nftables',
+  'libedit2',
+  'libgmp10',
+  'libjansson4',
+  'libnftables1',
+  'libnftnl11',
+  'libtinfo6',
+  'libxtables12',
 ];
 
 /** Packages of one release of Debian. */
@@ -70,7 +79,8 @@ export async function debianFiles(
   name: keyof typeof shelves = 'system',
 ): Promise<DebianFiles> {
   const shelf: Shelf = shelves[name];
-  const folder = join(cache, 'package', `${shelf.suite}-${debian}`);
+  const print = createHash('sha256').update(shelf.packages.join()).digest('hex').slice(0, 8);
+  const folder = join(cache, 'package', `${shelf.suite}-${debian}-${print}`);
   if (!existsSync(folder)) {
     const [first] = shelf.packages;
     await step(`fetching ${first} and related packages for ${debian} from Debian`, () =>

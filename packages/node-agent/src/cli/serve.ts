@@ -18,9 +18,10 @@ export async function serve(
 ): Promise<Result<readonly Closable[]>> {
   const { startApi } = await import('../api/server.ts');
   const starts: (() => Promise<Result<Closable>>)[] = [() => startApi(config.run, running)];
-  const { http, ui } = config;
+  const { http, ui, preserveSource } = config;
   if (http !== undefined) starts.push(() => serveNumbers(http, running));
   if (ui !== undefined) starts.push(() => serveMap(ui, config.state, running, log));
+  if (preserveSource !== undefined) starts.push(() => serveFirewall(preserveSource, running, log));
   const servers: Closable[] = [tidyMemory()];
   for (const start of starts) {
     const started = await start();
@@ -47,6 +48,21 @@ async function serveNumbers(endpoint: string, running: Agent): Promise<Result<Cl
     if (health.ok) await health.value.close();
   }
   return ok({ close });
+}
+
+async function serveFirewall(
+  mode: 'on' | 'off',
+  running: Agent,
+  log: Log,
+): Promise<Result<Closable>> {
+  const { preserveSources } = await import('../routes/index.ts');
+  const keeper = preserveSources({
+    network: running.status().network,
+    pools: () => (mode === 'on' ? running.pools() : []),
+    warn: (message) => log.warn({}, message),
+  });
+  running.on('pools', keeper.update);
+  return ok(keeper);
 }
 
 async function serveMap(

@@ -114,6 +114,13 @@ export const daemonOptions: readonly OptionSpec[] = [
     help: 'none, or host-gw to install a route to each prefix of another node',
   },
   {
+    key: 'preserve-source',
+    kind: 'text',
+    value: 'mode',
+    help: 'on or off: exempt traffic between routed pools from masquerading; needs nft',
+    otherwise: 'leave the firewall alone',
+  },
+  {
     key: 'leak-collection',
     kind: 'text',
     value: 'mode',

@@ -38,6 +38,8 @@ export interface Config {
   /** Multiaddrs of members to dial beside the known ones. */
   readonly peer: readonly string[];
   readonly routes: RouteMode;
+  /** Whether traffic between pools is exempt from masquerading. Absent: the agent leaves the firewall alone. */
+  readonly preserveSource?: 'on' | 'off';
   readonly leakCollection: LeakMode;
   /** Listener for health checks, `host:port`. */
   readonly http: string | undefined;
@@ -155,6 +157,7 @@ const options = z.strictObject({
   'node-address': z.array(address).max(announced.most, announced.error).default([]),
   peer: z.array(multiaddr).default([]),
   routes: z.enum(['none', 'host-gw']).default('none'),
+  'preserve-source': z.enum(['on', 'off']).optional(),
   'leak-collection': z.enum(['on', 'off']).default('on'),
   http: endpoint.optional(),
   ui: endpoint.optional(),
@@ -199,6 +202,7 @@ interface FileConfig extends Related {
   readonly 'node-address': readonly string[];
   readonly peer: readonly string[];
   readonly routes: RouteMode;
+  readonly 'preserve-source'?: 'on' | 'off' | undefined;
   readonly 'leak-collection': LeakMode;
   readonly http?: string | undefined;
   readonly ui?: string | undefined;
@@ -229,6 +233,7 @@ export function toConfig(file: FileConfig): Config {
     nodeAddress: file['node-address'],
     peer: file.peer,
     routes: file.routes,
+    ...(file['preserve-source'] === undefined ? {} : { preserveSource: file['preserve-source'] }),
     leakCollection: file['leak-collection'],
     http: file.http,
     ui: file.ui,

@@ -14,6 +14,11 @@ export function truthOf(value: unknown): boolean | undefined {
   return /^(0|false|no|off|none|disabled?)$/i.test(text) ? false : undefined;
 }
 
+function onOrOff(text: string): string {
+  const isOn = truthOf(text);
+  return isOn === undefined ? text : isOn ? 'on' : 'off';
+}
+
 /** Spellings of single options, by key. Undefined turns the option off. */
 const spellings: Readonly<Record<string, (text: string) => string | undefined>> = {
   'log-level': (text) =>
@@ -21,10 +26,8 @@ const spellings: Readonly<Record<string, (text: string) => string | undefined>> 
       ? 'silent'
       : text.toLowerCase().replace(/(?<=^warn)ing$/, ''),
   routes: (text) => (truthOf(text) === false ? 'none' : text.toLowerCase()),
-  'leak-collection': (text) => {
-    const isOn = truthOf(text);
-    return isOn === undefined ? text : isOn ? 'on' : 'off';
-  },
+  'preserve-source': onOrOff,
+  'leak-collection': onOrOff,
   http: endpointOf,
   // The live map prints its URL, which needs a host.
   ui: (text) => endpointOf(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),

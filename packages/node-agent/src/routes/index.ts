@@ -13,6 +13,7 @@ export { areSame, type HostNetwork, hostNetworks, hostRoutes } from './networks.
 export { createNextHops } from './nextHop.ts';
 export { overlapWarnings } from './overlaps.ts';
 export { createPresence } from './presence.ts';
+export { preserveSources } from './preserveSources.ts';
 export { isPodBridge, onlyRouted } from './routed.ts';
 export { createRoutes, type RouteProblem, type Routes } from './routes.ts';
 export { strayWarnings } from './strays.ts';

@@ -1,0 +1,92 @@
+/**
+ * Keeps the source address of traffic between pools. The standard plugins' `ipMasq` exempts only a container's own pool, and
+ * masquerades the rest.
+ *
+ * The kernel applies the first source NAT that matches a connection. So a chain ahead of the plugins' rules maps such
+ * connections to their own source address. The table stays while the agent is down, as its routes do.
+ */
+import { execFile } from 'node:child_process';
+import type { PoolReport } from '../report/index.ts';
+
+type Routed = Pick<PoolReport, 'prefix' | 'routes'>;
+
+interface Options {
+  /** The cluster id: each cluster on a host has its own table. */
+  readonly network: string;
+  readonly pools: () => readonly Routed[];
+  readonly warn: (message: string) => void;
+}
+
+/** Rewrites the table until it is closed. */
+interface Keeper {
+  /** Call it when the pools have changed. */
+  update(): void;
+  close(): Promise<void>;
+}
+
+/** Restores the table after another program has flushed the rule set. */
+const rewriteEveryMs = 60_000;
+
+/** kube-proxy (0x4000) and portmap (0x2000) set these bits on connections that must be masqueraded for replies to return. */
+const masqueradeMarks = '0x6000';
+
+/**
+ * The nftables transaction that replaces the table, or removes it if no two pools need it. Pools with `routes=none` are left out:
+ * their machines may have no route back to a container.
+ */
+export function sourceRules(network: string, pools: readonly Routed[]): string {
+  const table = `inet hedgerow_${network.replace(/\W/g, '').slice(0, 8)}`;
+  const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
+  const familyOf = (prefix: string): string => (prefix.includes(':') ? 'ip6' : 'ip');
+  const rules = prefixes.flatMap((prefix) => {
+    const ip = familyOf(prefix);
+    const others = prefixes.filter((other) => other !== prefix && familyOf(other) === ip);
+    if (others.length === 0) return [];
+    const between = `${ip} saddr ${prefix} ${ip} daddr { ${others.join(', ')} }`;
+    return `add rule ${table} sources ${between} meta mark & ${masqueradeMarks} == 0 snat ${ip} to ${ip} saddr`;
+  });
+  // 90 comes before 100, the usual priority of source NAT.
+  const chain = `add chain ${table} sources { type nat hook postrouting priority 90; }`;
+  const filled = rules.length === 0 ? [] : [`add table ${table}`, chain, ...rules];
+  return [`add table ${table}`, `delete table ${table}`, ...filled, ''].join('\n');
+}
+
+/** Writes the table now and every minute. Reports each new failure once. */
+export function preserveSources({ network, pools, warn }: Options): Keeper {
+  let writing = Promise.resolve();
+  let lastFailure: string | undefined;
+  let isClosed = false;
+  const write = async (): Promise<void> => {
+    if (isClosed) return;
+    const failure = await runNft(sourceRules(network, pools()));
+    if (failure !== undefined && failure !== lastFailure) {
+      warn(
+        `cannot write the nftables rules that preserve source addresses, so traffic between pools may be masqueraded: ${failure}. ` +
+          'The agent needs nft, CAP_NET_ADMIN and Linux 5.2 or later, and retries every minute',
+      );
+    }
+    lastFailure = failure;
+  };
+  const update = (): void => {
+    writing = writing.then(write);
+  };
+  const timer = setInterval(update, rewriteEveryMs);
+  update();
+  return {
+    update,
+    close() {
+      isClosed = true;
+      clearInterval(timer);
+      return writing;
+    },
+  };
+}
+
+/** The first line of the error, or undefined. The rules are an argument, because nft cannot open Node's input socket as a file. */
+function runNft(rules: string): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    execFile('nft', [rules], { timeout: 30_000 }, (error, _output, errors) =>
+      resolve(error === null ? undefined : (errors || error.message).split('\n')[0]),
+    );
+  });
+}
