@@ -1,5 +1,6 @@
 import { matchesGlob } from 'node:path';
 import { defineConfig, type TestUserConfig } from 'vitest/config';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { testFiles } from './scripts/test/tiers.mjs';
 
 /**
@@ -52,6 +53,15 @@ function kindOf(file: string): Kind | undefined {
   return KINDS.find(({ patterns }) => patterns.some((glob) => matchesGlob(file, glob)));
 }
 
+/** The Kubernetes cluster takes minutes, most of them waiting. It starts first, so that the other files run meanwhile. */
+class ClusterFirst extends BaseSequencer {
+  override async sort(specifications: TestSpecification[]): Promise<TestSpecification[]> {
+    const isCluster = ({ moduleId }: TestSpecification): number =>
+      Number(moduleId.endsWith('/kubernetes/cluster.test.ts'));
+    return (await super.sort(specifications)).sort((a, b) => isCluster(b) - isCluster(a));
+  }
+}
+
 // Timeouts are many times what a test takes alone: a busy machine must not fail one.
 export default defineConfig({
   resolve: { conditions: ['hedgerow-source'] },
@@ -59,6 +69,7 @@ export default defineConfig({
   test: {
     expect: { poll: { timeout: 60_000 } },
     globalSetup: ['tests/support/leftovers.ts'],
+    sequence: { sequencer: ClusterFirst },
     testTimeout: 240_000,
     hookTimeout: 180_000,
     projects: KINDS.map((kind, order) => ({

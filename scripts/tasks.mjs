@@ -16,6 +16,7 @@ export const PROGRAMS = {
   conformance: 'tests/conformance/main.ts',
   demo: 'scripts/demo/demo.ts',
   'install-plugin': 'scripts/installPlugin.mjs',
+  lab: 'tests/kubernetes/lab/main.ts',
   package: 'scripts/package/main.ts',
   redteam: 'tests/redteam/main.ts',
   sim: 'tests/sim/cli.ts',

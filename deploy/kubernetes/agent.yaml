@@ -1,4 +1,5 @@
-# An agent on each node. It never asks the API of Kubernetes, so it has no token for it: pods start while that API is down.
+# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
+# An agent on each node. It has no access to the Kubernetes API, so pods get addresses while that API is down.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -16,23 +17,23 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # It must run before the pod network and the cluster's DNS do.
       hostNetwork: true
+      dnsPolicy: Default
+      nodeSelector:
+        kubernetes.io/os: linux
       # To see which containers are gone.
       hostPID: true
-      # No pod has an address before this one runs, those of the cluster's DNS included.
-      dnsPolicy: Default
       priorityClassName: system-node-critical
-      nodeSelector: { kubernetes.io/os: linux }
       tolerations:
         - operator: Exists
       securityContext:
         seccompProfile: { type: RuntimeDefault }
-        # The usual profile hides other processes, and with them which addresses are still in use.
+        # The default profile hides other processes, and so which addresses are still in use.
         appArmorProfile: { type: Unconfined }
         seLinuxOptions: { type: spc_t }
       initContainers:
-        # Who is in no cluster gets no configuration, and the node stays NotReady. The token comes with the first start of
-        # bootstrap.yaml; the kubelet looks for it when it starts this again.
+        # Nothing is installed until the node is a member. The kubelet mounts a new token when it restarts this container.
         - name: join
           image: localhost/hedgerow
           imagePullPolicy: IfNotPresent
@@ -56,11 +57,12 @@ spec:
             - --bin-dir=/host/opt/cni/bin
             - --conf-dir=/host/etc/cni/net.d
             - --conf=/etc/hedgerow-network/05-hedgerow.conflist
+            - --host-root=/proc/1/root
+          # To write into directories of another owner, and to read which C library the host has.
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
-            # On some hosts these directories belong to whoever packed the plugins.
-            capabilities: { drop: [ALL], add: [DAC_OVERRIDE] }
+            capabilities: { drop: [ALL], add: [DAC_OVERRIDE, SYS_PTRACE] }
           volumeMounts:
             - { name: config, mountPath: /etc/hedgerow, readOnly: true }
             - { name: network, mountPath: /etc/hedgerow-network, readOnly: true }
@@ -76,27 +78,32 @@ spec:
               valueFrom: { fieldRef: { fieldPath: spec.nodeName } }
             - name: HEDGEROW_NODE_ADDRESS
               valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
-            # From 1.35 on pods have this label of their node. Before, nodes are in no zone.
+            # Pods have this label of their node from Kubernetes 1.35 on. Before that, nodes are in no zone.
             - name: HEDGEROW_ZONE
               valueFrom:
                 fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" }
+            # Traffic between pools is not masqueraded.
+            - { name: HEDGEROW_PRESERVE_SOURCE, value: "on" }
           resources:
-            requests: { cpu: 50m, memory: 160Mi }
+            requests:
+              cpu: 50m
+              memory: 160Mi
+          # To write routes, and to see which containers are gone.
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
-            # To write routes, and to see which containers are gone.
             capabilities: { drop: [ALL], add: [NET_ADMIN, SYS_PTRACE] }
           startupProbe:
             httpGet: { host: 127.0.0.1, port: 9470, path: /healthz }
             periodSeconds: 2
-            failureThreshold: 60
+            timeoutSeconds: 5
+            failureThreshold: 150
           livenessProbe:
             httpGet: { host: 127.0.0.1, port: 9470, path: /healthz }
             periodSeconds: 10
             timeoutSeconds: 10
             failureThreshold: 6
-          # Not while the node gives no addresses, or refuses the routes to other nodes.
+          # Fails while the node allocates no addresses, or the kernel refuses routes to other nodes.
           readinessProbe:
             httpGet: { host: 127.0.0.1, port: 9470, path: /readyz }
             periodSeconds: 5

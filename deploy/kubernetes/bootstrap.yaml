@@ -1,23 +1,45 @@
-# Makes the cluster of agents, once, on whichever node it runs. That node is the first member; no node is special afterwards.
-# It may be killed at any moment, and run again anywhere: only what is in the Secret hedgerow-join counts.
-
-# The token by which nodes join. Filled by the Job below, renewed by renewal.yaml.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: hedgerow-join
----
-# The key that says who is a member. Whoever reads it can let in anybody, and take out everybody: keep a copy elsewhere.
-apiVersion: v1
-kind: Secret
-metadata:
-  name: hedgerow-authority
----
+# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: hedgerow-bootstrap
 automountServiceAccountToken: false
+---
+# The join token. The manager fills and renews it.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: hedgerow-join
+---
+# The authority key, which admits and revokes members and changes pools. The manager creates it. Keep a copy elsewhere.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: hedgerow-authority
+  annotations: { helm.sh/resource-policy: keep }
+---
+# Before it creates a pool, the manager checks that no pod has an address in it.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: hedgerow-bootstrap
+rules:
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: hedgerow-bootstrap
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: hedgerow-bootstrap
+subjects:
+  - kind: ServiceAccount
+    name: hedgerow-bootstrap
+    namespace: hedgerow
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -41,69 +63,71 @@ subjects:
   - kind: ServiceAccount
     name: hedgerow-bootstrap
 ---
-# Before it makes a cluster, the Job checks that no pod has an address of the pools.
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
+# Creates the cluster of agents, then keeps the join token, the operators and the pools up to date. Allocation never waits for it.
+# It is no Job, because a Job cannot be updated, and a CronJob would leave new nodes waiting for their role.
+apiVersion: apps/v1
+kind: Deployment
 metadata:
-  name: hedgerow-bootstrap
-rules:
-  - apiGroups: [""]
-    resources: [pods]
-    verbs: [list]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: hedgerow-bootstrap
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: hedgerow-bootstrap
-subjects:
-  - kind: ServiceAccount
-    name: hedgerow-bootstrap
-    namespace: hedgerow
----
-apiVersion: batch/v1
-kind: Job
-metadata:
-  name: hedgerow-bootstrap
+  name: hedgerow-manager
+  labels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: manager }
 spec:
-  # A Job cannot be changed: it goes when it is done, so that the next version can be applied.
-  ttlSecondsAfterFinished: 60
-  backoffLimit: 1000
+  replicas: 1
+  # Recreate would wait forever for a pod on a dead node.
+  strategy:
+    rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
+  selector:
+    matchLabels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: manager }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: bootstrap }
+      labels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: manager }
     spec:
-      restartPolicy: OnFailure
       serviceAccountName: hedgerow-bootstrap
       automountServiceAccountToken: true
       enableServiceLinks: false
-      # There is no other network yet, and no node is ready.
+      # It must run before the pod network and the cluster's DNS do.
       hostNetwork: true
       dnsPolicy: Default
-      priorityClassName: system-node-critical
-      nodeSelector: { kubernetes.io/os: linux }
+      nodeSelector:
+        kubernetes.io/os: linux
+      priorityClassName: system-cluster-critical
+      terminationGracePeriodSeconds: 5
+      # It must start on nodes that have no pod network yet, but never on an unreachable one, and it leaves a node that dies.
       tolerations:
-        - operator: Exists
+        - { key: node.kubernetes.io/not-ready, operator: Exists }
+        - { key: node.kubernetes.io/network-unavailable, operator: Exists }
+        - { key: node.cloudprovider.kubernetes.io/uninitialized, operator: Exists }
+        - { key: node-role.kubernetes.io/control-plane, operator: Exists }
+        - { key: CriticalAddonsOnly, operator: Exists }
+        - { key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10 }
       securityContext:
         seccompProfile: { type: RuntimeDefault }
         seLinuxOptions: { type: spc_t }
       containers:
-        - name: init
+        - name: manager
           image: localhost/hedgerow
           imagePullPolicy: IfNotPresent
-          args: [kubernetes, init]
+          args: [kubernetes, manage, --status-file=/tmp/status]
           env:
             - name: HEDGEROW_NODE_ADDRESS
               valueFrom: { fieldRef: { fieldPath: status.hostIPs } }
+          resources:
+            requests:
+              cpu: 5m
+              memory: 100Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          # The kubelet reports the output of a failed probe as an Event.
+          readinessProbe:
+            exec:
+              command: [/bin/sh, -c, 'status=starting; [ ! -e /tmp/status ] || read -r status </tmp/status; echo "$status"; [ "$status" = ok ]']
+            periodSeconds: 5
+            timeoutSeconds: 10
           volumeMounts:
             - { name: config, mountPath: /etc/hedgerow, readOnly: true }
+            # For commands that you run in this pod with --authority-key.
+            - { name: authority, mountPath: /etc/hedgerow-authority, readOnly: true }
             - { name: state, mountPath: /var/lib/hedgerow }
             - { name: run, mountPath: /run/hedgerow }
             - { name: netns, mountPath: /run/netns, mountPropagation: HostToContainer }
@@ -111,6 +135,8 @@ spec:
       volumes:
         - name: config
           configMap: { name: hedgerow-config }
+        - name: authority
+          secret: { secretName: hedgerow-authority, optional: true, defaultMode: 0400 }
         - name: state
           hostPath: { path: /var/lib/hedgerow, type: DirectoryOrCreate }
         - name: run

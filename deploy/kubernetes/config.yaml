@@ -1,16 +1,15 @@
-# Options of every agent, and of the new cluster: docs/reference/cli.md has them all.
+# The options of every agent; docs/reference/cli.md lists them all.
 
-# What pods get their addresses from. Kubernetes needs not know it; where kube-proxy has a --cluster-cidr it must be the same.
-# For dual stack add one like default6=fd00:10:244::/56, and name both in 05-hedgerow.conflist.
-# It counts once, when the cluster is made; later `hedgerow pool add` does it.
+# The pools, each as NAME=CIDR[,KEY=VALUE...]. Applying this file again adds new pools and changes properties.
+# A pool cannot be removed, and its name, prefix, block and subnet cannot change.
 pool:
   - default=10.244.0.0/16
 
-# Each node has a route to the pods of every other one. It takes nodes on one link; else `none`, and routes of your own.
+# host-gw routes to the pods of every other node, and needs all nodes on one link. With none, you provide the routes.
 routes: host-gw
 
-# Where the kubelet asks how an agent is.
+# Health probes and metrics.
 http: 127.0.0.1:9470
 
-# A node that was forgotten while it was off comes back by itself.
+# A node that was forgotten while it was off rejoins with this token.
 rejoin: /etc/hedgerow-join/token

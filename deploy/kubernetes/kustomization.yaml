@@ -5,15 +5,17 @@ namespace: hedgerow
 resources:
   - namespace.yaml
   - bootstrap.yaml
-  - renewal.yaml
   - agent.yaml
-# Their names change with what is in them, so the agents of all nodes are restarted, one after the other, when you edit one.
+  # Here rather than in controller/, so that deleting this folder's objects leaves nothing outside the namespace.
+  - controller-access.yaml
+  - retired.yaml
+# Their names change with their contents, so an edit restarts the agents, one node at a time.
 configMapGenerator:
   - name: hedgerow-config
     files: [config.yaml]
   - name: hedgerow-network
     files: [05-hedgerow.conflist]
-# `npm run package -- --only oci` makes this image. To take it from a registry of yours add `newName`.
+# `npm run package -- --only oci` builds this image. To pull it from your registry, add `newName`.
 images:
   - name: localhost/hedgerow
     newTag: 0.1.0

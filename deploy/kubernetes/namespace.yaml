@@ -3,5 +3,5 @@ kind: Namespace
 metadata:
   name: hedgerow
   labels:
-    # The agents serve the nodes themselves: their network, and directories of theirs.
+    # The pods use the network and some directories of their nodes.
     pod-security.kubernetes.io/enforce: privileged

@@ -19,6 +19,7 @@ export const versionPlaces: Readonly<Record<string, RegExp>> = {
   'pnpm-lock.yaml': /(?<='@hedgerow\/[\w-]+':\n +specifier: )\d\S*/g,
   'packages/cni/src/contract/about.ts': constant,
   'packages/node-agent/src/report/version.ts': constant,
+  'deploy/helm/Chart.yaml': /(?<=^(?:version|appVersion): )\S+/gm,
   'deploy/kubernetes/kustomization.yaml': imageTag,
   'deploy/kubernetes/controller/kustomization.yaml': imageTag,
   'deploy/kubernetes/removal/kustomization.yaml': imageTag,

@@ -1,14 +1,9 @@
-// What docs/how-to/cni-runtimes.md shows is what the tests of callers run, also where it shows it twice.
+// What docs/how-to/cni-runtimes.md shows is what the tests of callers run.
 
 import { errorCode } from '@hedgerow/cni';
 import { expect, it } from 'vitest';
 import { openPage } from './docPage.ts';
 import { pageFile, pageNetwork } from './page.ts';
-
-it('has the network that was tested in the object for Multus', () => {
-  const [, config = ''] = pageFile('lan.yaml').split('config: |\n');
-  expect(JSON.parse(config)).toEqual(pageNetwork('/etc/cni/net.d/30-lan.conflist'));
-});
 
 it('shows no network configuration that no test reads', () => {
   const names = ['10-pods', '20-bridged', '30-lan'];

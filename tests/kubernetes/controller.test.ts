@@ -17,7 +17,7 @@ import { type FakeApi, startFakeApi } from './fakeApi.ts';
 import { createKubelet, type Started } from './kubelet.ts';
 import { type Container, deploy, find, type PodSpec, podOf, render } from './manifests.ts';
 
-const binaries = ['kubectl', 'openssl', 'setpriv', hedgerow];
+const binaries = ['micromamba', 'openssl', 'setpriv', hedgerow];
 /** All on this one. */
 const here: Host = { name: 'loopback', path: '', enter: ['env'], address: '127.0.0.1' };
 const names = ['alder', 'birch', 'cedar'] as const;
@@ -53,7 +53,7 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
     };
     members = [await add(names[0]), await add(names[1]), await add(names[2])];
     const key = readFileSync(join(members[0].node.place.stateDir, 'authority.key'));
-    const manifests = (await render(join(deploy, 'controller'))).concat({
+    const manifests = (await render(join(deploy, 'controller'))).concat(await render(), {
       apiVersion: 'v1',
       kind: 'Secret',
       metadata: { name: 'hedgerow-authority' },

@@ -45,8 +45,6 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
   const say = (status: number, body: unknown): void => {
     to.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   };
-  const listed = discovery(url.split('?')[0] ?? '');
-  if (listed !== undefined) return say(200, listed);
   const account = headers.authorization?.replace('Bearer ', '') ?? '';
   if (url.startsWith('/api/v1/nodes?')) {
     const query = new URL(url, 'https://api').searchParams;
@@ -74,7 +72,7 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
   const name = /^\/api\/v1\/namespaces\/hedgerow\/secrets\/([\w-]+)$/.exec(url)?.[1] ?? '';
   const secret = secrets.get(name);
   const verb = method === 'PUT' ? 'update' : 'get';
-  if (account !== 'admin' && !mayDo(account, verb, 'secrets', name))
+  if (!mayDo(account, verb, 'secrets', name))
     return say(403, { message: `${account} may not ${verb} secret ${name}` });
   if (secret === undefined) return say(404, { message: `${url} not found` });
   if (verb === 'get') return say(200, secret);
@@ -120,34 +118,4 @@ function mayDo(account: string, verb: string, resource: string, name?: string): 
       verbs.includes(verb) &&
       (resourceNames === undefined || (name !== undefined && resourceNames.includes(name))),
   );
-}
-
-/** Which kinds there are: kubectl asks before all else. */
-function discovery(path: string): object | undefined {
-  const groups = [...new Set(manifests.map(({ apiVersion }) => apiVersion))];
-  if (path === '/api') return { kind: 'APIVersions', versions: ['v1'] };
-  if (path === '/apis') {
-    const named = groups.filter((group) => group.includes('/'));
-    const described = named.map((groupVersion) => {
-      const [name, version] = groupVersion.split('/');
-      const one = { groupVersion, version };
-      return { name, versions: [one], preferredVersion: one };
-    });
-    return { kind: 'APIGroupList', apiVersion: 'v1', groups: described };
-  }
-  const groupVersion = groups.find(
-    (group) => path === `/${group === 'v1' ? 'api' : 'apis'}/${group}`,
-  );
-  if (groupVersion === undefined) return undefined;
-  const kinds = new Set(
-    manifests.filter(({ apiVersion }) => apiVersion === groupVersion).map(({ kind }) => kind),
-  );
-  const resources = [...kinds].map((kind) => ({
-    name: `${kind.toLowerCase()}s`,
-    singularName: kind.toLowerCase(),
-    namespaced: kind !== 'Namespace',
-    kind,
-    verbs: ['get', 'create', 'patch'],
-  }));
-  return { kind: 'APIResourceList', apiVersion: 'v1', groupVersion, resources };
 }

@@ -1,8 +1,9 @@
-// What deploy/kubernetes has is what Kubernetes takes, and what docs/how-to/kubernetes.md says of it is there.
+// What deploy/kubernetes renders: valid in other versions of Kubernetes than the lab's, with few rights, and usable in overlays.
 
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, relative } from 'node:path';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { requires } from '../support/requires.ts';
 import { containersOf, deploy, find, type Manifest, podOf, render } from './manifests.ts';
 import { clients, schemaOf } from './schemas.ts';
@@ -11,9 +12,8 @@ const root = join(deploy, '../..');
 const { version } = JSON.parse(
   readFileSync(join(root, 'packages/node-agent/package.json'), 'utf8'),
 );
-const page = readFileSync(join(root, 'docs/how-to/kubernetes.md'), 'utf8');
 
-describe.skipIf(requires({ binaries: ['kubectl'] }))('deploy/kubernetes', () => {
+describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/kubernetes', () => {
   let manifests: readonly Manifest[];
   /** What people apply besides. */
   let removal: readonly Manifest[];
@@ -58,21 +58,59 @@ describe.skipIf(requires({ binaries: ['kubectl'] }))('deploy/kubernetes', () => 
     expect(agent?.securityContext.capabilities.add).toEqual(['NET_ADMIN', 'SYS_PTRACE']);
   });
 
-  it('has all that the page names', () => {
-    const names = new Set(
-      [...manifests, ...removal].map(
-        ({ kind, metadata }) => `${kind.toLowerCase()}/${metadata.name}`,
-      ),
+  it('keeps the manager and the controller off dead nodes, and has nothing that cannot be updated', () => {
+    const all = [...manifests, ...removal];
+    expect(all.map(({ kind }) => kind).filter((kind) => kind.endsWith('Job'))).toEqual([]);
+    const pods = all
+      .filter(({ kind }) => kind === 'Deployment')
+      .flatMap((each) => podOf(each) ?? []);
+    expect(pods).toHaveLength(2);
+    for (const toleration of pods.flatMap(({ tolerations = [] }) => tolerations)) {
+      const isBrief = 'tolerationSeconds' in toleration;
+      expect(toleration).toHaveProperty(
+        'key',
+        expect.stringMatching(isBrief ? /./ : /^(?!.*unreachable)/),
+      );
+    }
+  });
+
+  it('has no command that Kubernetes would rewrite', () => {
+    const containers = [...manifests, ...removal]
+      .flatMap((each) => podOf(each) ?? [])
+      .flatMap(containersOf);
+    const commands = containers.map(({ command, args, readinessProbe }) => [
+      command,
+      args,
+      readinessProbe,
+    ]);
+    expect(JSON.stringify(commands)).not.toMatch(/\$[$(]/);
+  });
+
+  it('builds an overlay that was written for release 45f18412', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'hedgerow-overlay-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const patch = (apiVersion: string, kind: string, name: string, spec: object) => ({
+      patch: JSON.stringify({ apiVersion, kind, metadata: { name }, spec }),
+    });
+    const volumes = [{ name: 'cni-bin', hostPath: { path: '/x' } }];
+    const overlay = {
+      resources: [relative(folder, deploy), relative(folder, join(deploy, 'controller'))],
+      images: [{ name: 'localhost/hedgerow', newName: 'images.example/hedgerow' }],
+      configMapGenerator: [
+        { name: 'hedgerow-config', behavior: 'merge', literals: ['config.yaml=zone: a'] },
+      ],
+      patches: [
+        patch('apps/v1', 'DaemonSet', 'hedgerow', { template: { spec: { volumes } } }),
+        patch('batch/v1', 'Job', 'hedgerow-bootstrap', { backoffLimit: 3 }),
+        patch('batch/v1', 'CronJob', 'hedgerow-renewal', { schedule: '@daily' }),
+      ],
+    };
+    writeFileSync(join(folder, 'kustomization.yaml'), JSON.stringify(overlay));
+    const built = await render(folder);
+    expect(podOf(find(built, 'DaemonSet', 'hedgerow'))?.volumes).toContainEqual(
+      expect.objectContaining({ hostPath: { path: '/x', type: 'DirectoryOrCreate' } }),
     );
-    const lines = [...page.matchAll(/^kubectl .*$/gm)].map(([line]) => line);
-    expect(lines.length).toBeGreaterThan(12);
-    const named = lines.flatMap((line) =>
-      [...line.matchAll(/\b(?:daemonset|job)\/[\w-]+/g)].flat(),
-    );
-    expect(named.filter((name) => !names.has(name))).toEqual([]);
-    const folders = lines.flatMap((line) => / -k (\S+)/.exec(line)?.[1] ?? []);
-    for (const folder of folders) readFileSync(join(root, folder, 'kustomization.yaml'));
-    for (const [, kind, name] of page.matchAll(/^\| (\w+) `(hedgerow-?\w*)` \|/gm))
-      expect(names).toContain(`${kind?.toLowerCase()}/${name}`);
+    expect(built.map(({ data }) => data?.['config.yaml'])).toContain('zone: a');
+    expect(JSON.stringify(built)).not.toMatch(/localhost\/hedgerow|Job"/);
   });
 });

@@ -1,8 +1,10 @@
 // What `kubectl apply -k` would send, as the API of Kubernetes reads it.
 
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseAllDocuments } from 'yaml';
 import { mustRun } from '../support/run.ts';
+import { kubernetesBin } from './lab/tools.ts';
 
 /** What people apply. */
 export const deploy: string = fileURLToPath(new URL('../../deploy/kubernetes', import.meta.url));
@@ -15,7 +17,6 @@ export interface Manifest {
   readonly data?: Readonly<Record<string, string>>;
   readonly spec?: {
     readonly template?: { readonly spec: PodSpec };
-    readonly jobTemplate?: { readonly spec: { readonly template: { readonly spec: PodSpec } } };
   };
   /** Of a Role. */
   readonly rules?: readonly Rule[];
@@ -35,6 +36,7 @@ export interface Rule {
 export interface PodSpec {
   readonly serviceAccountName?: string;
   readonly automountServiceAccountToken?: boolean;
+  readonly tolerations?: readonly object[];
   readonly initContainers?: readonly Container[];
   readonly containers: readonly Container[];
   readonly volumes: readonly Volume[];
@@ -75,8 +77,13 @@ export interface Volume {
 
 /** Renders a folder by kustomize, as kubectl has it. */
 export async function render(folder: string = deploy): Promise<readonly Manifest[]> {
-  const { stdout } = await mustRun('kubectl', ['kustomize', folder]);
-  return parseAllDocuments(stdout).map((document) => document.toJS() as Manifest);
+  const { stdout } = await mustRun(join(await kubernetesBin(), 'kubectl'), ['kustomize', folder]);
+  return parseManifests(stdout);
+}
+
+/** The objects in a YAML stream. */
+export function parseManifests(text: string): readonly Manifest[] {
+  return parseAllDocuments(text, { version: '1.1' }).flatMap((document) => document.toJS() ?? []);
 }
 
 /** The one of this kind and name. */
@@ -88,7 +95,7 @@ export function find(manifests: readonly Manifest[], kind: string, name: string)
 
 /** The pod that an object makes; undefined for one that makes none. */
 export function podOf({ spec }: Manifest): PodSpec | undefined {
-  return spec?.template?.spec ?? spec?.jobTemplate?.spec.template.spec;
+  return spec?.template?.spec;
 }
 
 /** All containers of a pod, in the order in which they start. */

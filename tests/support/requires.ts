@@ -45,7 +45,6 @@ const PACKAGES: Readonly<Record<string, string>> = {
   'systemd-analyze': 'systemd',
   'systemd-socket-activate': 'systemd',
   busybox: 'busybox-static',
-  kubectl: 'kubernetes-client',
   portmap: 'containernetworking-plugins',
   ctr: 'containerd',
   curl: 'curl',
@@ -71,7 +70,7 @@ export function requires(needs: Needs): string | undefined {
   const reason = missing(needs, machine());
   if (reason === undefined) return undefined;
   // A machine that forbids namespaces even to root is no fault of the packages that CI installs; nor is it asked for everything.
-  const isExcused = reason === NO_NETNS || reason.startsWith(NOT_ASKED);
+  const isExcused = [NO_NETNS, NO_CONDA].includes(reason) || reason.startsWith(NOT_ASKED);
   const isFatal = process.env['TESTS_MAY_NOT_SKIP'] === '1' && !isExcused;
   if (isFatal) throw new Error(`CI must not skip this: ${reason}`);
   process.stderr.write(`skipped: ${reason}\n`);
@@ -79,6 +78,8 @@ export function requires(needs: Needs): string | undefined {
 }
 
 const NO_NETNS = 'needs network namespaces, which this machine forbids';
+/** Debian has no package of it, so CI cannot install it. */
+const NO_CONDA = 'needs micromamba, to download programs from conda-forge';
 const NOT_ASKED = 'runs when asked to, by';
 
 /** Pure part of `requires`: the first need that a machine does not meet, in words. */
@@ -87,7 +88,7 @@ export function missing(needs: Needs, here: Machine): string | undefined {
   if (asked !== undefined && !here.isAsked(asked)) return `${NOT_ASKED} ${asked}=1`;
   if (needs.root && !here.isRoot) return 'needs root';
   const absent = needs.binaries?.find((binary) => !here.has(binary));
-  if (absent === 'micromamba') return 'needs micromamba, to download programs from conda-forge';
+  if (absent === 'micromamba') return NO_CONDA;
   if (absent !== undefined) return `needs ${absent} (Debian: ${packageOf(absent)})`;
   const { release } = needs;
   if (release !== undefined && here.hasCommit?.(release) !== true) return noHistory(release);

@@ -29,7 +29,9 @@ it('the reference page is current', async () => {
 });
 
 it('the alert rules are current', async () => {
-  await expect(alertRules()).toMatchFileSnapshot(`${root}docs/monitoring/alerts.yaml`);
+  // A chart can read only its own files.
+  for (const folder of ['docs/monitoring', 'deploy/helm/files'])
+    await expect(alertRules()).toMatchFileSnapshot(`${root}${folder}/alerts.yaml`);
 });
 
 it('every code names a runbook that exists', () => {

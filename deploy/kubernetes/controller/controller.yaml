@@ -1,37 +1,9 @@
-# Two pods, of which one acts. It reads Nodes, and orders through the agent of its own node what an operator would type there.
+# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
 apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: hedgerow-controller
 automountServiceAccountToken: false
----
-# Who holds it acts, and keeps there what the next one must know.
-apiVersion: coordination.k8s.io/v1
-kind: Lease
-metadata:
-  name: hedgerow-controller
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRole
-metadata:
-  name: hedgerow-controller
-rules:
-  - apiGroups: [""]
-    resources: [nodes]
-    verbs: [get, list, watch]
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: ClusterRoleBinding
-metadata:
-  name: hedgerow-controller
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: ClusterRole
-  name: hedgerow-controller
-subjects:
-  - kind: ServiceAccount
-    name: hedgerow-controller
-    namespace: hedgerow
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -42,7 +14,7 @@ rules:
     resources: [leases]
     resourceNames: [hedgerow-controller]
     verbs: [get, update]
-  # Its orders are signed with the key of the authority.
+  # It signs its orders with the authority key.
   - apiGroups: [""]
     resources: [secrets]
     resourceNames: [hedgerow-authority]
@@ -60,6 +32,7 @@ subjects:
   - kind: ServiceAccount
     name: hedgerow-controller
 ---
+# One pod is active. It watches the Nodes, and acts through the agent of its own node.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -67,6 +40,8 @@ metadata:
   labels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: controller }
 spec:
   replicas: 2
+  strategy:
+    rollingUpdate: { maxSurge: 0, maxUnavailable: 1 }
   selector:
     matchLabels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: controller }
   template:
@@ -76,40 +51,57 @@ spec:
       serviceAccountName: hedgerow-controller
       automountServiceAccountToken: true
       enableServiceLinks: false
-      # It needs no pod network, which is what it looks after.
+      # It must run before the pod network and the cluster's DNS do.
       hostNetwork: true
       dnsPolicy: Default
+      nodeSelector:
+        kubernetes.io/os: linux
       priorityClassName: system-cluster-critical
-      nodeSelector: { kubernetes.io/os: linux }
+      # Two pods on one node would share the port of their probes.
       affinity:
         podAntiAffinity:
-          preferredDuringSchedulingIgnoredDuringExecution:
-            - weight: 1
-              podAffinityTerm:
-                topologyKey: kubernetes.io/hostname
-                labelSelector:
-                  matchLabels: { app.kubernetes.io/component: controller }
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: { app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: controller }
       securityContext:
         seccompProfile: { type: RuntimeDefault }
-        # Into the socket of the agent.
+        # To open the agent's socket.
         seLinuxOptions: { type: spc_t }
       containers:
         - name: controller
           image: localhost/hedgerow
           imagePullPolicy: IfNotPresent
-          args: [controller]
+          args: [controller, --health=127.0.0.1:9471, --after=1d]
           resources:
-            requests: { cpu: 5m, memory: 80Mi }
+            requests:
+              cpu: 5m
+              memory: 80Mi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL] }
+          livenessProbe:
+            httpGet: { host: 127.0.0.1, port: 9471, path: /healthz }
+            periodSeconds: 20
+            timeoutSeconds: 10
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: { host: 127.0.0.1, port: 9471, path: /readyz }
+            periodSeconds: 5
+            timeoutSeconds: 5
           volumeMounts:
             - { name: run, mountPath: /run/hedgerow, readOnly: true }
             - { name: memory, mountPath: /tmp }
       volumes:
         - name: run
           hostPath: { path: /run/hedgerow, type: DirectoryOrCreate }
-        # The key passes through a file there.
+        # The key passes through a file here.
         - name: memory
           emptyDir: { medium: Memory, sizeLimit: 1Mi }
+---
+# Its holder is the active controller, which also stores its state here.
+apiVersion: coordination.k8s.io/v1
+kind: Lease
+metadata:
+  name: hedgerow-controller

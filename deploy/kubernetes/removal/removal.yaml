@@ -1,3 +1,4 @@
+# Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -20,17 +21,19 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
+      # It must run before the pod network and the cluster's DNS do.
       hostNetwork: true
       dnsPolicy: Default
+      nodeSelector:
+        kubernetes.io/os: linux
       terminationGracePeriodSeconds: 1
-      nodeSelector: { kubernetes.io/os: linux }
       tolerations:
         - operator: Exists
       securityContext:
         seccompProfile: { type: RuntimeDefault }
         seLinuxOptions: { type: spc_t }
       initContainers:
-        # The network's file first, then the node's membership. The plugins stay: runtimes call them when pods of before end.
+        # The network goes first, then the node's membership. The plugins stay, because runtimes call them when the remaining pods end.
         - name: remove
           image: localhost/hedgerow
           imagePullPolicy: IfNotPresent
@@ -41,7 +44,7 @@ spec:
             - |
               fs.rmSync('/host/etc/cni/net.d/05-hedgerow.conflist', { force: true });
               for (const name of fs.readdirSync('/host/var/lib/hedgerow'))
-                fs.rmSync(`/host/var/lib/hedgerow/${name}`, { recursive: true });
+                fs.rmSync('/host/var/lib/hedgerow/' + name, { recursive: true });
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -50,11 +53,13 @@ spec:
             - { name: cni-conf, mountPath: /host/etc/cni/net.d }
             - { name: state, mountPath: /host/var/lib/hedgerow }
       containers:
-        # Does nothing, for as long as the DaemonSet is there: a shell that stops itself.
+        # Only waits, so that the pod becomes ready.
         - name: done
           image: localhost/hedgerow
           imagePullPolicy: IfNotPresent
-          command: [/bin/sh, -c, kill -STOP $$]
+          command: [/usr/lib/hedgerow/node, -e, "setInterval(() => {}, 1e9)"]
+          env:
+            - { name: LD_LIBRARY_PATH, value: /usr/lib/hedgerow/libraries }
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -1,6 +1,7 @@
 /**
  * What commands sign for an authority. Its key is read here and nowhere else: the agent, which talks to others, never has it.
  */
+import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import { type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import type { SignedEntry } from '@hedgerow/core/entries';
@@ -31,7 +32,10 @@ export async function authorityOf(
     import('../agent/index.ts'),
     import('../keys/index.ts'),
   ]);
-  const path = authorityKey ?? authorityKeyPath(context.config.state);
+  const named = authorityKey ?? authorityKeyPath(context.config.state);
+  // Kubernetes mounts the files of a Secret as links. The owner and mode of the target are checked as usual.
+  const isLink = existsSync(named) && lstatSync(named).isSymbolicLink();
+  const path = isLink ? realpathSync(named) : named;
   const passphrase = await passphraseOf(context, path);
   if (!passphrase.ok) return passphrase;
   const key = loadAuthorityKey(path, passphrase.value);

@@ -17,7 +17,7 @@ const groups: Readonly<Record<string, string>> = {
   import: 'take over from another allocator; running containers keep their addresses',
   migration: 'fence the addresses of another allocator while a pool moves to Hedgerow',
   'run-dir': 'recover the run directory, which the agent and the plugin share',
-  kubernetes: 'run the one-time jobs of deploy/kubernetes',
+  kubernetes: 'set up and maintain the cluster from a Kubernetes pod',
 };
 
 /** What a program needs of the process to show help. */

@@ -34,7 +34,8 @@ export async function renewedToken(
   return made.ok ? ok(made.value.token) : made;
 }
 
-async function promoteAll(
+/** Makes every plain member an operator. Codes: those of the key file and of the agent. */
+export async function promoteAll(
   config: CommandContext['config'],
   network: string,
   authorityKey: string,

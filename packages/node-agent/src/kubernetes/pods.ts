@@ -21,7 +21,8 @@ interface PodList {
   readonly items: readonly Pod[];
 }
 
-interface PodAddress {
+/** One address of a pod. */
+export interface PodAddress {
   readonly address: Address;
   /** `namespace/name`. */
   readonly holder: string;

@@ -4,7 +4,11 @@ import type { KubernetesClient } from './client.ts';
 
 /** A Secret as it was read. */
 export interface Secret {
-  readonly metadata: { readonly name: string; readonly resourceVersion: string };
+  readonly metadata: {
+    readonly name: string;
+    readonly resourceVersion: string;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
   /** Base64, by key. */
   readonly data?: Readonly<Record<string, string>>;
 }
@@ -31,6 +35,19 @@ export async function writeValue(
   const path = pathOf(client, secret.metadata.name);
   const written = await client.ask('PUT', path, { ...secret, data });
   return written.ok ? ok(undefined) : written;
+}
+
+/** Sets one annotation. Refused as `conflict` if the Secret changed since it was read. */
+export function annotate(
+  client: KubernetesClient,
+  secret: Secret,
+  key: string,
+  value: string,
+): Promise<Result<Secret>> {
+  const { metadata } = secret;
+  const annotations = { ...metadata.annotations, [key]: value };
+  const next = { ...secret, metadata: { ...metadata, annotations } };
+  return client.ask('PUT', pathOf(client, metadata.name), next);
 }
 
 function pathOf({ namespace }: KubernetesClient, name: string): string {

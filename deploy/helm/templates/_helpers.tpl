@@ -1,0 +1,112 @@
+{{/* The labels of a component's pods. */}}
+{{- define "hedgerow.labels" -}}
+{ app.kubernetes.io/name: hedgerow, app.kubernetes.io/component: {{ . }} }
+{{- end }}
+
+{{- define "hedgerow.image" -}}
+image: {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
+imagePullPolicy: {{ .Values.image.pullPolicy }}
+{{- end }}
+
+{{/* What all pods have in common. */}}
+{{- define "hedgerow.pod" -}}
+enableServiceLinks: false
+# It must run before the pod network and the cluster's DNS do.
+hostNetwork: true
+dnsPolicy: Default
+nodeSelector: {{- toYaml .Values.nodeSelector | nindent 2 }}
+{{- with .Values.image.pullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end }}
+
+{{/* A container's rights. The argument is the list of its capabilities. */}}
+{{- define "hedgerow.rights" -}}
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities: { drop: [ALL]{{ with . }}, add: [{{ join ", " . }}]{{ end }} }
+{{- end }}
+
+{{/* The agents' configuration file. */}}
+{{- define "hedgerow.config" -}}
+{{- $primary := eq .Values.mode "primary" -}}
+{{- $more := omit .Values.config "routes" "preserve-source" -}}
+{{- range $key, $value := dict "pool" "pools" "state" "paths.state" "http" "podMonitor.enabled" }}
+{{- if hasKey $more $key }}{{ fail (printf "config.%s is set by the chart: use the value %s instead" $key $value) }}{{ end }}
+{{- end }}
+{{- range list "run" "rejoin" }}
+{{- if hasKey $more . }}{{ fail (printf "config.%s cannot change, because the pods' mounts depend on it" .) }}{{ end }}
+{{- end -}}
+# The options of every agent; docs/reference/cli.md lists them all.
+
+# The pools, each as NAME=CIDR[,KEY=VALUE...]. Applying this file again adds new pools and changes properties.
+# A pool cannot be removed, and its name, prefix, block and subnet cannot change.
+pool:
+{{- range .Values.pools }}
+  - {{ toYaml . }}
+{{- end }}
+
+# host-gw routes to the pods of every other node, and needs all nodes on one link. With none, you provide the routes.
+routes: {{ dig "routes" ($primary | ternary "host-gw" "none") .Values.config }}
+
+# Health probes and metrics.
+http: {{ .Values.podMonitor.enabled | ternary "0.0.0.0" "127.0.0.1" }}:9470
+
+# A node that was forgotten while it was off rejoins with this token.
+rejoin: /etc/hedgerow-join/token
+{{- with $more }}
+
+{{ toYaml . }}
+{{- end }}
+{{- end }}
+
+{{/* The pod network. containerd 1.6 and 1.7 read only cniVersion, and fail with 1.1.0. */}}
+{{- define "hedgerow.network" -}}
+{{- $names := list -}}
+{{- range .Values.pools }}{{ $names = splitList "=" . | first | trim | append $names }}{{ end -}}
+{{- $ipam := .Values.network.ipam -}}
+{{- range $ipam.pools }}
+{{- if not (has . $names) }}{{ fail (printf "network.ipam.pools names the pool %q, but pools has only: %s" . (join ", " $names)) }}{{ end }}
+{{- end -}}
+{
+  "cniVersion": "1.0.0",
+  "cniVersions": ["1.0.0", "1.1.0"],
+  "name": "pods",
+  "plugins": [
+    {
+      "type": "ptp",
+      "ipMasq": {{ .Values.network.masquerade }},
+      {{- with .Values.network.mtu }}
+      "mtu": {{ . }},
+      {{- end }}
+      {{- if $ipam.allowedPools }}
+      "capabilities": { "io.kubernetes.cri.pod-annotations": true },
+      {{- end }}
+      "ipam": {
+        "type": "hedgerow-ipam"
+        {{- range $key, $value := omit $ipam "type" "poolsByNamespace" }},
+        {{ quote $key }}: {{ toJson $value }}
+        {{- end }}
+        {{- with $ipam.poolsByNamespace }},
+        "poolsByNamespace": { {{- include "hedgerow.namespaces" . }}
+        }
+        {{- end }}
+      }
+    },
+    { "type": "portmap", "capabilities": { "portMappings": true } }
+  ]
+}
+{{- end }}
+
+{{/* The plugin takes the first match, but Helm keeps no order in a map. So names come first, then patterns from long to short. */}}
+{{- define "hedgerow.namespaces" -}}
+{{- $lines := dict -}}
+{{- range $name, $pools := . }}
+{{- $rank := contains "*" $name | ternary (sub 999 (len $name)) 100 }}
+{{- $_ := set $lines (printf "%d %s" $rank $name) (printf "%q: %s" $name (toJson $pools)) }}
+{{- end }}
+{{- range $at, $key := keys $lines | sortAlpha }}{{ if $at }},{{ end }}
+          {{ get $lines $key }}
+{{- end }}
+{{- end }}

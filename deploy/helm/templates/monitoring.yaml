@@ -1,0 +1,26 @@
+{{- if and .Values.podMonitor.enabled (ne .Values.mode "removal") }}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: hedgerow
+  labels: {{ toJson .Values.podMonitor.labels }}
+spec:
+  # The alert rules expect the job "hedgerow".
+  jobLabel: app.kubernetes.io/name
+  selector:
+    matchLabels: {{ include "hedgerow.labels" "agent" }}
+  podMetricsEndpoints:
+    - port: metrics
+      interval: {{ .Values.podMonitor.interval }}
+      relabelings:
+        - { sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance, action: replace }
+{{- end }}
+{{- if and .Values.prometheusRule.enabled (ne .Values.mode "removal") }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: hedgerow
+  labels: {{ toJson .Values.prometheusRule.labels }}
+spec: {{- .Files.Get "files/alerts.yaml" | fromYaml | toYaml | nindent 2 }}
+{{- end }}

@@ -1,0 +1,78 @@
+# See docs/how-to/kubernetes.md. Install one release per cluster.
+
+# primary: Hedgerow is the pod network.
+# secondary: it allocates addresses for Multus networks beside another pod network, and installs no network and no routes.
+# removal: for the last step of an uninstallation; it deletes Hedgerow's state from every node.
+mode: primary
+
+# Each is NAME=CIDR[,KEY=VALUE...], as in docs/how-to/pools.md. An upgrade adds new pools and applies changed properties.
+# A pool cannot be removed, and its name, prefix, block and subnet cannot change.
+pools:
+  - default=10.244.0.0/16
+
+image:
+  repository: localhost/hedgerow
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  # Such as [{name: registry-login}].
+  pullSecrets: []
+
+# The pod network of the primary mode.
+network:
+  # Gives traffic that leaves the pools the address of its node.
+  masquerade: true
+  # 0 is the plugin's default, 1500.
+  mtu: 0
+  # Any keys of docs/reference/cni.md. For dual stack, name an IPv4 and an IPv6 pool.
+  ipam:
+    pools: [default]
+    routes: [{ dst: 0.0.0.0/0 }, { dst: "::/0" }]
+
+# More options of the agents, by their keys in docs/reference/cli.md, such as `routes: none` or `hold-down: 12h`.
+config: {}
+
+# Directories on the nodes. The defaults fit kubeadm, RKE2, Talos, and k3s with --flannel-backend=none.
+# With its own flannel, k3s uses /var/lib/rancher/k3s/data/cni and /var/lib/rancher/k3s/agent/etc/cni/net.d.
+paths:
+  cniBin: /opt/cni/bin
+  cniConf: /etc/cni/net.d
+  state: /var/lib/hedgerow
+  netns: /run/netns
+
+# Skips the checks that no pod or container already has an address of the pools.
+ignoreLiveAddresses: false
+
+# The nodes that run Hedgerow. The manager and the controller need an agent on their node, so they use it too.
+nodeSelector:
+  kubernetes.io/os: linux
+
+agent:
+  resources:
+    requests: { cpu: 50m, memory: 160Mi }
+
+manager:
+  resources:
+    requests: { cpu: 5m, memory: 100Mi }
+  # More taints to tolerate, if all nodes have one. Never tolerate every taint: the pod could stay on a dead node.
+  tolerations: []
+
+# Forgets the members of deleted Nodes, and reports alarms as Events.
+controller:
+  enabled: false
+  # Each needs a node of its own.
+  replicas: 2
+  # How long a Node must be absent before its member is forgotten.
+  after: 1d
+  resources:
+    requests: { cpu: 5m, memory: 80Mi }
+  tolerations: []
+
+# Both need the Prometheus Operator. With the PodMonitor, agents serve their metrics on all addresses of their nodes.
+podMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+prometheusRule:
+  enabled: false
+  labels: {}

@@ -1,0 +1,16 @@
+# The options of every agent; docs/reference/cli.md lists them all.
+
+# The pools, each as NAME=CIDR[,KEY=VALUE...]. Applying this file again adds new pools and changes properties.
+# A pool cannot be removed, and its name, prefix, block and subnet cannot change.
+pool:
+  - lan=192.0.2.0/24,block=28,gateway=192.0.2.254,exclude=192.0.2.0/25,routes=none
+  - storage=10.250.0.0/20,gateway=none,routes=none
+
+# host-gw routes to the pods of every other node, and needs all nodes on one link. With none, you provide the routes.
+routes: none
+
+# Health probes and metrics.
+http: 127.0.0.1:9470
+
+# A node that was forgotten while it was off rejoins with this token.
+rejoin: /etc/hedgerow-join/token

@@ -1,0 +1,23 @@
+# The agents install the plugins, but no network, and leave the firewall alone.
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: hedgerow
+spec:
+  template:
+    spec:
+      initContainers:
+        # Listed so that it stays first.
+        - name: join
+        - name: install
+          args: [install, --standard, --bin-dir=/host/opt/cni/bin, --host-root=/proc/1/root]
+          volumeMounts:
+            - { mountPath: /etc/hedgerow-network, $patch: delete }
+            - { mountPath: /host/etc/cni/net.d, $patch: delete }
+      containers:
+        - name: agent
+          env:
+            - { name: HEDGEROW_PRESERVE_SOURCE, $patch: delete }
+      volumes:
+        - { name: network, $patch: delete }
+        - { name: cni-conf, $patch: delete }

@@ -1,0 +1,109 @@
+/** Adds and changes pools until the cluster has those of the configuration. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Signer } from '@hedgerow/core/crypto';
+import { signAddition, signProperties } from '@hedgerow/core/entries';
+import { poolWarnings } from '@hedgerow/core/pool';
+import { callAgent } from '../../../api/index.ts';
+import {
+  annotate,
+  type PoolStep,
+  planPools,
+  readPodAddresses,
+  readSecret,
+  type Secret,
+} from '../../../kubernetes/index.ts';
+import { publish } from '../../authority.ts';
+import { ignoresLive } from '../../earlierCluster.ts';
+import { hostWarnings } from '../../hostWarnings.ts';
+import { waitFor } from '../../waitFor.ts';
+import { checkUnused } from './founding.ts';
+import type { Manager } from './setting.ts';
+
+/** On the join Secret: the last applied declaration of each pool, one per line. */
+const appliedKey = 'hedgerow.dev/applied-pools';
+/** An addition takes milliseconds, unless the node that adds pools is unreachable. */
+const additionMs = 5_000;
+
+/** `signer` is undefined while the authority key is not in its Secret. */
+export async function applyPools(
+  manager: Manager,
+  signer: Signer | undefined,
+): Promise<Result<void>> {
+  const { client, joinSecret, context } = manager;
+  let secret = await readSecret(client, joinSecret);
+  if (!secret.ok) return secret;
+  const existing = await callAgent(context.config.run, 'GET /v1/pools');
+  if (!existing.ok) return existing;
+  const applied = appliedIn(secret.value);
+  const steps = planPools(context.config.newCluster.pools, applied, existing.value);
+  if (!steps.ok) return steps;
+  for (const step of steps.value) {
+    const done = await (step.changes === undefined ? add : change)(manager, step, signer);
+    if (!done.ok && done.error.code !== 'same') return done;
+    applied.set(step.pool.name, step.spec);
+    secret = await annotate(client, secret.value, appliedKey, [...applied.values()].join('\n'));
+    if (!secret.ok) return secret;
+  }
+  return ok(undefined);
+}
+
+function appliedIn({ metadata }: Secret): Map<string, string> {
+  const specs = metadata.annotations?.[appliedKey]?.split('\n') ?? [];
+  return new Map(specs.map((spec) => [spec.replace(/=.*/, '').trim(), spec]));
+}
+
+async function change(
+  manager: Manager,
+  { pool, changes = [] }: PoolStep,
+  signer: Signer | undefined,
+): Promise<Result<unknown>> {
+  if (changes.length === 0) return ok(undefined);
+  const { config } = manager.context;
+  // Planning needs only an authority's name, and tells whether anything differs.
+  const known = await callAgent(config.run, 'GET /v1/authorities');
+  if (!known.ok) return known;
+  const writer = signer?.member ?? known.value.authorities[0]?.key ?? '';
+  const query = { pool: pool.name, set: changes.join('\n'), writer };
+  const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
+  if (!plan.ok) return plan;
+  if (signer === undefined) return needsKey(manager, `change pool ${pool.name}`);
+  const published = await publish(config, [signProperties(signer, plan.value.change)]);
+  if (!published.ok) return published;
+  manager.log.info({}, `changed pool ${pool.name}: ${changes.join(', ')}`);
+  for (const warning of plan.value.warnings) manager.log.warn({}, warning);
+  return published;
+}
+
+async function add(
+  manager: Manager,
+  { spec, pool }: PoolStep,
+  signer: Signer | undefined,
+): Promise<Result<unknown>> {
+  if (signer === undefined) return needsKey(manager, `add pool ${pool.name}`);
+  const { context, client, log } = manager;
+  const query = { pool: spec, writer: signer.member };
+  const ask = () => callAgent(context.config.run, 'GET /v1/pools/addition', query);
+  const plan = await ask();
+  if (!plan.ok) return plan;
+  if (!plan.value.isAsked) {
+    const pods = ignoresLive(context.command) ? ok([]) : await readPodAddresses(client);
+    const unused = pods.ok ? await checkUnused(pods.value, [pool]) : pods;
+    if (!unused.ok) return unused;
+    for (const warning of [...poolWarnings([pool]), ...(await hostWarnings([pool], false))])
+      log.warn({}, warning);
+    const published = await publish(context.config, [signAddition(signer, plan.value.addition)]);
+    if (!published.ok) return published;
+  }
+  const last = await waitFor(ask, () => false, additionMs);
+  if (last.ok)
+    return refuse('timeout', `Pool ${pool.name} is not added yet: it waits ${last.value.waits}.`);
+  if (last.error.code === 'same') log.info({}, `added pool ${spec}`);
+  return last;
+}
+
+function needsKey({ authoritySecret }: Manager, action: string): Result<never> {
+  return refuse(
+    'key-missing',
+    `Cannot ${action} without the authority key. Put the key back into the Secret ${authoritySecret}; see docs/how-to/kubernetes.md.`,
+  );
+}

@@ -1,0 +1,139 @@
+/**
+ * Creates the cluster of agents from a pod. Several pods may try at once, and each may be killed at any moment: only the cluster
+ * whose token reaches the Secret counts.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { NetworkId } from '@hedgerow/core/crypto';
+import type { Pool } from '@hedgerow/core/pool';
+import {
+  type KubernetesClient,
+  type PodAddress,
+  readPodAddresses,
+  readSecret,
+  valueIn,
+  writeValue,
+} from '../../../kubernetes/index.ts';
+import { ensureKey, withKey } from '../../keySecret.ts';
+import { parsePools } from '../init.ts';
+import { memberHere } from '../join.ts';
+import type { CommandContext } from '../types.ts';
+import { type Setting, tokenKey } from './setting.ts';
+
+/** The cluster that the Secret's token belongs to. */
+interface Settled {
+  readonly network: NetworkId;
+  /** This node has just become its first member. */
+  readonly isFirst: boolean;
+}
+
+/**
+ * Creates a cluster unless the Secret has a token. Undefined after a reinstallation: the Secret is empty, but this node is still a
+ * member, so the caller stores a token of that cluster.
+ */
+export async function ensureCluster(
+  context: CommandContext,
+  setting: Setting,
+): Promise<Result<Settled | undefined>> {
+  const { client, joinSecret } = setting;
+  const secret = await readSecret(client, joinSecret);
+  if (!secret.ok) return secret;
+  const token = valueIn(secret.value, tokenKey);
+  if (token !== undefined) return settle(context, `${token}`);
+  const pools = parsePools(context.config.newCluster.pools);
+  if (!pools.ok) return pools;
+  const here = await memberHere(context);
+  if (!here.ok) return here;
+  if (here.value !== undefined) return ok(undefined);
+  const clear = await checkNoPods(context, client, pools.value);
+  if (!clear.ok) return clear;
+  const made = await found(context, setting, pools.value);
+  if (!made.ok) return made;
+  const written = await writeValue(client, secret.value, tokenKey, made.value);
+  if (written.ok) return settle(context, made.value);
+  return written.error.code === 'conflict' ? ensureCluster(context, setting) : written;
+}
+
+/**
+ * Refuses pools in which pods have addresses. It asks the API, because this pod sees one node only, and the others allocate as soon
+ * as they have joined. Code: `live-addresses`.
+ */
+async function checkNoPods(
+  context: CommandContext,
+  client: KubernetesClient,
+  pools: readonly Pool[],
+): Promise<Result<void>> {
+  const { checkBeforeInit, earlierCluster, ignoresLive } = await import('../../earlierCluster.ts');
+  const here = checkBeforeInit(context, pools);
+  if (!here.ok || ignoresLive(context.command)) return here;
+  const pods = await readPodAddresses(client);
+  if (!pods.ok) {
+    const blind = `Cannot list the pods to check that none has an address of the pools: ${pods.error.message}`;
+    // Manifests of earlier versions do not grant this right, and a first installation with them must still work.
+    if (earlierCluster(context.config.run) === undefined) {
+      context.io.err(`warning: ${blind}`);
+      return ok(undefined);
+    }
+    return refuse(
+      'live-addresses',
+      `${blind} An earlier cluster ran on this node, and its pods may still run on others. Apply the current ` +
+        'manifests, or check the pods yourself and add --ignore-live-addresses. Nothing was changed.',
+    );
+  }
+  return checkUnused(pods.value, pools);
+}
+
+/** Refuses pools that contain the address of one of these pods. Code: `live-addresses`. */
+export async function checkUnused(
+  pods: readonly PodAddress[],
+  pools: readonly Pool[],
+): Promise<Result<void>> {
+  const { insidePools, liveText } = await import('../../earlierCluster.ts');
+  const inside = insidePools(pods, pools);
+  if (inside.length === 0) return ok(undefined);
+  return refuse(
+    'live-addresses',
+    `Pods already have addresses of the pools: ${liveText(inside)}. Hedgerow would allocate them again. Delete these pods, or ` +
+      'choose a pool that does not overlap. To take them over from another allocator, see docs/how-to/migrate.md. Nothing was changed.',
+  );
+}
+
+/** Makes a cluster that counts for nothing yet, and gives its token: whoever joins by it may admit others. */
+async function found(
+  { config }: CommandContext,
+  { client, authoritySecret, ttlMs }: Setting,
+  pools: readonly Pool[],
+): Promise<Result<string>> {
+  const kept = await ensureKey(client, authoritySecret);
+  if (!kept.ok) return kept;
+  const [{ foundAside, foundingPath }, { firstToken }] = await Promise.all([
+    import('../../../agent/index.ts'),
+    import('../../firstToken.ts'),
+  ]);
+  const { cluster, authorities } = config.newCluster;
+  return withKey(client, authoritySecret, async (authorityKey) => {
+    if (authorityKey === undefined) {
+      return refuse(
+        'kubernetes',
+        `The Secret ${authoritySecret} no longer contains the authority key. Run the command again.`,
+      );
+    }
+    const { state: stateDir } = config;
+    const made = foundAside({ stateDir, cluster, pools, authorities, authorityKey });
+    if (!made.ok) return made;
+    const state = foundingPath(stateDir);
+    return firstToken({ ...config, state }, pools, Date.now(), { ttlMs, role: 'operator' });
+  });
+}
+
+/** If the token's cluster was founded on this node, the node becomes its first member. Any other attempt here is discarded. */
+async function settle({ config }: CommandContext, text: string): Promise<Result<Settled>> {
+  const [{ settleFounding }, { decodeToken }] = await Promise.all([
+    import('../../../agent/index.ts'),
+    import('../../../token/index.ts'),
+  ]);
+  const token = decodeToken(text);
+  if (!token.ok) return token;
+  const { network } = token.value.invitation;
+  const first = settleFounding(config.state, network);
+  return first.ok ? ok({ network, isFirst: first.value !== undefined }) : first;
+}

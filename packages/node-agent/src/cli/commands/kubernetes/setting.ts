@@ -1,0 +1,55 @@
+/** What the `hedgerow kubernetes` commands share: the flags that name their Secrets, and the API client. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Command } from 'commander';
+import type { Log } from '../../../agent/index.ts';
+import { parseDuration } from '../../../config/index.ts';
+import { type KubernetesClient, openKubernetes } from '../../../kubernetes/index.ts';
+import type { CommandContext } from '../types.ts';
+
+/** The key of the join token in its Secret, and the name of the file that pods see. */
+export const tokenKey = 'token';
+
+interface Flags {
+  readonly joinSecret: string;
+  readonly authoritySecret: string;
+  readonly ttl: string;
+}
+
+/** The parsed flags, and the client. */
+export interface Setting extends Flags {
+  readonly client: KubernetesClient;
+  readonly ttlMs: number;
+}
+
+/** What the manager's duties work with. */
+export interface Manager extends Setting {
+  readonly context: CommandContext;
+  readonly log: Log;
+}
+
+/** Adds the flags. */
+export function secretOptions(command: Command): void {
+  command
+    .option(
+      '--join-secret <name>',
+      'the Secret that stores the join token, under the key "token"',
+      'hedgerow-join',
+    )
+    .option(
+      '--authority-secret <name>',
+      'the Secret that stores the authority key',
+      'hedgerow-authority',
+    )
+    .option('--ttl <time>', 'how long the token is valid', '30d');
+}
+
+/** Codes: `usage`, `no-pod`. */
+export function settingOf({ command, io }: CommandContext): Result<Setting> {
+  const flags = command.opts<Flags>();
+  const ttlMs = parseDuration(flags.ttl);
+  if (ttlMs === undefined) {
+    return refuse('usage', `--ttl must be a duration, such as 24h or 1h30m, not "${flags.ttl}".`);
+  }
+  const client = openKubernetes(io.env);
+  return client.ok ? ok({ ...flags, ttlMs, client: client.value }) : client;
+}

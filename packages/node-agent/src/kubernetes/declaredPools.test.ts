@@ -1,0 +1,55 @@
+import { must } from '@hedgerow/core';
+import { parsePoolSpec, parseProperties, withProperties } from '@hedgerow/core/pool';
+import { expect, test } from 'vitest';
+import { planPools } from './declaredPools.ts';
+
+const lan = 'lan=192.0.2.0/24';
+const existing = (spec: string) => ({ exclude: [], ...must(parsePoolSpec(spec)) });
+const applied = (spec?: string) => new Map(spec === undefined ? [] : [['lan', spec]]);
+
+test.each<[string, string | undefined, string, string]>([
+  // declared, last applied, in the cluster, afterwards
+  [',sticky=10m', '', '', ',sticky=10m'],
+  ['', ',sticky=10m', ',sticky=10m', ''],
+  [',quota=50%', '', ',sticky=10m', ',quota=50%,sticky=10m'],
+  [',quota=50%', undefined, ',quota=60%,gateway=192.0.2.9', ',quota=50%,gateway=192.0.2.9'],
+  ['', ',exclude=192.0.2.8/30', ',exclude=192.0.2.8/30', ''],
+  ['', ',exclude=192.0.2.8/30', ',exclude=192.0.2.8/29', ',exclude=192.0.2.12/30'],
+  [',exclude=192.0.2.8', undefined, ',exclude=192.0.2.20', ',exclude=192.0.2.8,exclude=192.0.2.20'],
+  ...[
+    ',gateway=none,routes=none,cooldown=1h30m,sticky=7d,quota=5,low-free=2,high-free=9,reserve-blocks=0',
+  ].flatMap((all): [string, string, string, string][] => [
+    [all, '', '', all],
+    ['', all, all, ''],
+  ]),
+])('declaring "%s" after "%s" turns "%s" into "%s"', (declared, last, now, after) => {
+  const pool = must(parsePoolSpec(lan + now));
+  const before = applied(last === undefined ? undefined : lan + last);
+  const [step] = must(planPools([lan + declared], before, [existing(lan + now)]));
+  const properties = must(parseProperties(pool, step?.changes ?? []));
+  expect(withProperties(pool, properties)).toEqual(must(parsePoolSpec(lan + after)));
+});
+
+test('adds new pools, and leaves alone those that are unedited or were added by hand', () => {
+  const now = [existing(`${lan},quota=60%`), existing('byhand=10.9.0.0/16')];
+  const specs = [`${lan},quota=50%`, 'green=10.8.0.0/16'];
+  expect(must(planPools(specs, applied(specs[0]), now))).toEqual([
+    { spec: specs[1], pool: must(parsePoolSpec('green=10.8.0.0/16')) },
+  ]);
+});
+
+test.each([
+  [['lan=192.0.2.0/23'], /prefix of pool lan cannot change from 192.0.2.0\/24 to 192.0.2.0\/23/],
+  [[`${lan},block=28`], /block size of pool lan cannot change from \/26 to \/28/],
+  [[`${lan},subnet=block`], /subnet of pool lan cannot change from pool to block/],
+  [['wan=192.0.2.0/24'], /cannot be removed or renamed. List it again as "lan=192.0.2.0\/24"/],
+  [[], /Pool lan is no longer listed/],
+  [[lan, 'green=192.0.2.128/25'], /overlap/],
+  [[lan, 'green=10.9.1.0/24'], /overlap/],
+  [[`${lan},stiky=1m`], /unknown setting "stiky"/],
+])('refuses %j', (specs, message) => {
+  expect(planPools(specs, applied(lan), [existing(lan), existing('byhand=10.9.0.0/16')])).toEqual({
+    ok: false,
+    error: expect.objectContaining({ message: expect.stringMatching(message) }),
+  });
+});

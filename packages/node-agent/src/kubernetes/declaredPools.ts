@@ -1,0 +1,94 @@
+/**
+ * Compares the pools that a configuration declares with those of the cluster. Like `kubectl apply`, it also knows the previous
+ * declaration, so it resets only what was declared before. A property that was only ever set by `hedgerow pool set` stays.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
+import { poolProperties } from '@hedgerow/core/internal/pool';
+import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import type { PoolReport } from '../report/index.ts';
+
+/** What to do for one declaration that is new or edited. */
+export interface PoolStep {
+  /** The declaration as written. */
+  readonly spec: string;
+  readonly pool: Pool;
+  /** Arguments for `pool set`, which may all hold already. Absent if the pool must be added. */
+  readonly changes?: readonly string[];
+}
+
+type Existing = Pick<PoolReport, 'name' | 'prefix' | 'blockLength' | 'subnet' | 'exclude'>;
+
+/**
+ * The steps that make the cluster match `specs`. `applied` has the last applied declaration of each pool, by name. Refuses all of it
+ * if one pool is invalid, or differs in a way that cannot change. Codes: `pool-fixed`, and those of `parsePoolSpec` and `checkPools`.
+ */
+export function planPools(
+  specs: readonly string[],
+  applied: ReadonlyMap<string, string>,
+  existing: readonly Existing[],
+): Result<readonly PoolStep[]> {
+  const declared: PoolStep[] = [];
+  for (const spec of specs) {
+    const pool = parsePoolSpec(spec);
+    if (!pool.ok) return pool;
+    declared.push({ spec, pool: pool.value });
+  }
+  const problem = existing
+    .map((now) => fixedProblem(now, declared, applied.get(now.name)))
+    .find((text) => text !== undefined);
+  if (problem !== undefined) return refuse('pool-fixed', `${problem} No pool was changed.`);
+  const undeclared = existing
+    .filter(({ name }) => !declared.some(({ pool }) => pool.name === name))
+    .map(({ name, prefix, blockLength, subnet }) => ({ name, prefix, blockLength, subnet }));
+  const sound = checkPools([...undeclared, ...declared.map(({ pool }) => pool)]);
+  if (!sound.ok) return sound;
+  return ok(
+    declared.flatMap((step) => {
+      const now = existing.find(({ name }) => name === step.pool.name);
+      const last = applied.get(step.pool.name);
+      if (now === undefined) return step;
+      if (last === step.spec) return [];
+      const before = parsePoolSpec(last ?? '');
+      return { ...step, changes: changesOf(step.pool, before.ok ? before.value : {}, now) };
+    }),
+  );
+}
+
+function fixedProblem(
+  now: Existing,
+  declared: readonly PoolStep[],
+  last: string | undefined,
+): string | undefined {
+  const { pool } = declared.find((step) => step.pool.name === now.name) ?? {};
+  if (pool === undefined) {
+    if (last === undefined) return undefined;
+    return (
+      `Pool ${now.name} is no longer listed, but a pool cannot be removed or renamed. List it again as "${last}". ` +
+      'To stop using it, remove it from your networks.'
+    );
+  }
+  const fixed = [
+    ['prefix', now.prefix, pool.prefix],
+    ['block size', `/${now.blockLength}`, `/${pool.blockLength}`],
+    ['subnet', now.subnet, pool.subnet],
+  ];
+  const [what, from, to] = fixed.find(([, one, other]) => one !== other) ?? [];
+  if (what === undefined) return undefined;
+  return (
+    `The ${what} of pool ${now.name} cannot change from ${from} to ${to}, because allocated blocks and running pods depend on it. ` +
+    'Restore it, and add a pool with another name instead.'
+  );
+}
+
+function changesOf(pool: Pool, before: Partial<Pool>, now: Existing): readonly string[] {
+  const dropped = (before.exclude ?? []).map(prefixOf);
+  const kept = now.exclude.flatMap((prefix) => subtract(prefixOf(prefix), dropped));
+  const exclude = mergePrefixes([...kept, ...(pool.exclude ?? []).map(prefixOf)]).map(formatPrefix);
+  const wanted = { ...pool, exclude: exclude.length === 0 ? undefined : exclude };
+  return poolProperties.flatMap(({ key, field, format }) => {
+    const value = wanted[field];
+    if (value !== undefined) return format(value).map((text) => `${key}=${text}`);
+    return before[field] === undefined ? [] : [`${key}=default`];
+  });
+}

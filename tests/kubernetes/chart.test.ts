@@ -1,0 +1,101 @@
+// The Helm chart: its values take effect, bad ones are refused, and the folders for `kubectl apply -k` have the same objects.
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { requires } from '../support/requires.ts';
+import { generatedFiles, renderChart, template } from './chart.ts';
+import { containersOf, deploy, find, type Manifest, podOf, render } from './manifests.ts';
+
+const fileOf = (all: readonly Manifest[], map: string, name: string) =>
+  parse(find(all, 'ConfigMap', map).data?.[name] ?? '');
+
+describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
+  it('is the source of the generated files in deploy/kubernetes', async () => {
+    for (const [path, text] of Object.entries(await generatedFiles()))
+      await expect(text).toMatchFileSnapshot(join(deploy, path));
+  });
+
+  it('has the same objects in secondary mode as deploy/kubernetes-secondary', async () => {
+    const comparable = (all: readonly Manifest[]) =>
+      all
+        .filter(({ kind, metadata }) => kind !== 'Namespace' && !/controller/.test(metadata.name))
+        .map((each) => {
+          const facts = [each.kind, each.metadata.name, podOf(each) ?? each.data ?? each.rules];
+          return JSON.parse(JSON.stringify(facts).replace(/(?<=hedgerow-config)-\w+/g, ''));
+        })
+        .sort((one, other) => `${one}`.localeCompare(`${other}`));
+    const chart = await renderChart({}, `--values=${deploy}-secondary/examples/values.yaml`);
+    expect(comparable(await render(`${deploy}-secondary`))).toEqual(comparable(chart));
+  });
+
+  it('gives every pod the image, the paths and the resources of its values', async () => {
+    const resources = { limits: { memory: '1Gi' } };
+    const values = {
+      image: {
+        repository: 'images.example/hedgerow',
+        tag: 'next',
+        pullSecrets: [{ name: 'login' }],
+      },
+      paths: { cniBin: '/x/bin', cniConf: '/x/conf', state: '/x/state', netns: '/x/netns' },
+      agent: { resources },
+      manager: { resources, tolerations: [{ key: 'gpu' }] },
+      controller: { resources, tolerations: [{ key: 'gpu' }], enabled: true },
+    };
+    const running = (await renderChart(values)).flatMap((each) => podOf(each) ?? []);
+    expect(running).toMatchObject(Array(3).fill({ containers: [{ resources }] }));
+    expect(JSON.stringify(running).match(/"gpu"/g)).toHaveLength(2);
+    const removal = await renderChart({ ...values, mode: 'removal' });
+    expect(removal.map(({ metadata }) => metadata.name)).toEqual(['hedgerow-removal']);
+    for (const pod of [...running, ...removal.flatMap((each) => podOf(each) ?? [])]) {
+      expect(pod).toMatchObject({ imagePullSecrets: [{ name: 'login' }] });
+      for (const { image } of containersOf(pod)) expect(image).toBe('images.example/hedgerow:next');
+      for (const path of pod.volumes.flatMap(({ hostPath }) => hostPath?.path ?? []))
+        expect(path).toMatch(/^\/x\/|^\/run\/hedgerow$|^\/etc\/machine-id$/);
+    }
+  });
+
+  it('writes the network and the configuration, with specific namespaces before patterns', async () => {
+    const pools = ['a=10.1.0.0/16,exclude=10.1.0.0/24', 'b=fd00::/64'];
+    const poolsByNamespace = { '*': ['a'], 'lab-*': ['b'], 'lab-1': ['a'], 'l*': ['a'] };
+    const ipam = { pools: ['a', 'b'], allowedPools: ['b'], waitMs: 120_000, poolsByNamespace };
+    const config = { routes: 'none', 'hold-down': '12h' };
+    const all = await renderChart({
+      pools,
+      config,
+      network: { ipam, mtu: 1400, masquerade: false },
+    });
+    expect(fileOf(all, 'hedgerow-config', 'config.yaml')).toMatchObject({ pool: pools, ...config });
+    const text = find(all, 'ConfigMap', 'hedgerow-network').data?.['05-hedgerow.conflist'];
+    const [main] = JSON.parse(text ?? '').plugins;
+    const capabilities = { 'io.kubernetes.cri.pod-annotations': true };
+    expect(main).toMatchObject({ ipam, mtu: 1400, ipMasq: false, capabilities });
+    expect(Object.keys(main.ipam.poolsByNamespace)).toEqual(['lab-1', 'lab-*', 'l*', '*']);
+  });
+
+  it('exposes the metrics to its PodMonitor, and has the documented alert rules', async () => {
+    const all = await renderChart({
+      podMonitor: { enabled: true },
+      prometheusRule: { enabled: true },
+    });
+    expect(fileOf(all, 'hedgerow-config', 'config.yaml').http).toBe('0.0.0.0:9470');
+    const [agent] = podOf(find(all, 'DaemonSet', 'hedgerow'))?.containers ?? [];
+    expect(agent).toMatchObject({ ports: [{ name: 'metrics', containerPort: 9470 }] });
+    const podMetricsEndpoints = [{ port: 'metrics' }];
+    expect(find(all, 'PodMonitor', 'hedgerow').spec).toMatchObject({ podMetricsEndpoints });
+    const rules = readFileSync(join(deploy, '../../docs/monitoring/alerts.yaml'), 'utf8');
+    expect(find(all, 'PrometheusRule', 'hedgerow').spec).toEqual(parse(rules));
+  });
+
+  it.each([
+    [{ mode: 'multus' }, /mode.*primary/s],
+    [{ pool: ['a=10.0.0.0/16'] }, /'pool' not allowed/],
+    [{ pools: ['lan=192.0.2.0/24', 'block=28'] }, /pools\/1/],
+    [{ pools: ['lan=192.0.2.0/24'] }, /names the pool "default", but pools has only: lan/],
+    [{ config: { pool: ['a=10.0.0.0/16'] } }, /use the value pools/],
+    [{ config: { run: '/x' } }, /config.run cannot change/],
+  ])('refuses %j', async (values, message) => {
+    await expect(template(values)).rejects.toThrow(message);
+  });
+});

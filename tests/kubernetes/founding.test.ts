@@ -1,0 +1,167 @@
+// `hedgerow kubernetes init` and `renew` against a stand-in for the API. Unlike a real one, it can hold a write while the founder is
+// killed. The commands run with the mounts and rights of the manager's pod.
+
+import { existsSync } from 'node:fs';
+import { must } from '@hedgerow/core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { MemberReport } from '../../packages/node-agent/src/report/index.ts';
+import { decodeToken } from '../../packages/node-agent/src/token/index.ts';
+import { type Cleanup, createCleanup } from '../support/cleanup.ts';
+import { debianPluginDir } from '../support/cni.ts';
+import { createLan, type Lan } from '../support/namespaces.ts';
+import { requires } from '../support/requires.ts';
+import { mustRun, type Ran, run } from '../support/run.ts';
+import { createHome, hedgerow } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+import { type FakeApi, startFakeApi } from './fakeApi.ts';
+import { createKubelet, type Kubelet, type Started } from './kubelet.ts';
+import {
+  type Container,
+  containersOf,
+  find,
+  type Manifest,
+  type PodSpec,
+  podOf,
+  render,
+} from './manifests.ts';
+
+const programs = ['micromamba', 'openssl', 'ip', 'ptp', 'setpriv'];
+const binaries = [...programs, hedgerow];
+
+/** A busy machine may take minutes for what a quiet one does in seconds. */
+const patienceMs = 600_000;
+
+/** Ends when the address that it is given answers 200. */
+const PROBE = `
+(async () => {
+  const isWell = () => fetch(process.argv[1]).then(({ status }) => status === 200, () => false);
+  while (!(await isWell())) await new Promise((next) => setTimeout(next, 300));
+})();
+`;
+
+describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kubernetes', () => {
+  let cleanup: Cleanup;
+  let lan: Lan;
+  let api: FakeApi;
+  let manifests: readonly Manifest[];
+  let nodes: readonly [Kubelet, Kubelet, Kubelet];
+
+  beforeAll(async () => {
+    cleanup = createCleanup();
+    const home = createHome(cleanup);
+    manifests = await render();
+    lan = await createLan(cleanup);
+    api = await startFakeApi(cleanup, home, await lan.addHost('api', '192.0.2.100'), manifests);
+    const setting = { home, api, manifests };
+    const add = async (name: string, at: number): Promise<Kubelet> => {
+      const host = await lan.addHost(name, `192.0.2.${at}`);
+      return createKubelet(cleanup, setting, host, name, debianPluginDir);
+    };
+    nodes = [await add('alder', 1), await add('birch', 2), await add('cedar', 3)];
+  });
+  afterAll(() => cleanup.run());
+
+  const podFor = (kind: string, name: string): PodSpec => {
+    const pod = podOf(find(manifests, kind, name));
+    if (pod === undefined) throw new Error(`${kind} ${name} makes no pod`);
+    return pod;
+  };
+  const start = (node: Kubelet, kind: string, name: string, wanted: string): Started => {
+    const pod = podFor(kind, name);
+    const container = containersOf(pod).find((each) => each.name === wanted);
+    if (container === undefined) throw new Error(`${name} has no container ${wanted}`);
+    return node.start(pod, container);
+  };
+  const command = (node: Kubelet, name: 'init' | 'renew'): Started => {
+    const pod = podFor('Deployment', 'hedgerow-manager');
+    return node.start(pod, { ...(pod.containers[0] as Container), args: ['kubernetes', name] });
+  };
+  const bootstrap = (node: Kubelet): Promise<Ran> => command(node, 'init').ended;
+  const cli = (node: Kubelet, ...words: readonly string[]): Promise<Ran> =>
+    run(hedgerow, [...words, '--json', '--run', node.path('run/hedgerow')]);
+
+  /** What the kubelet does with the pod of the DaemonSet. */
+  async function startAgent(node: Kubelet): Promise<void> {
+    await until(`${node.name} has joined`, async () => {
+      const { code, stderr } = await start(node, 'DaemonSet', 'hedgerow', 'join').ended;
+      if (code !== 0) throw new Error(stderr);
+      return true;
+    });
+    start(node, 'DaemonSet', 'hedgerow', 'agent');
+    await untilReady(node);
+  }
+  /** By the probe of the manifest, which one process asks on the node until it is well. */
+  async function untilReady({ host }: Kubelet): Promise<void> {
+    const [agent] = podFor('DaemonSet', 'hedgerow').containers;
+    const { port, path } = agent?.readinessProbe?.httpGet ?? {};
+    const [program = '', ...args] = [...host.enter, process.execPath, '-e', PROBE];
+    await mustRun(program, [...args, `http://127.0.0.1:${port}${path}`], {
+      timeoutMs: patienceMs,
+    });
+  }
+
+  it('makes no cluster while pods on other nodes have addresses of its pool', async () => {
+    const pod = (name: string, ip: string, phase = 'Running') => ({
+      metadata: { namespace: 'shop', name },
+      status: { phase, podIPs: [{ ip }] },
+    });
+    const annotations = { 'k8s.v1.cni.cncf.io/network-status': '[{"ips":["10.244.9.9"]}]' };
+    const harmless = [pod('done', '10.244.7.3', 'Succeeded'), pod('other', '10.9.0.2')];
+    const second = { metadata: { namespace: 'shop', name: 'db', annotations } };
+    api.setPods([pod('web', '10.244.7.2'), second, ...harmless]);
+    const { code, stderr } = await bootstrap(nodes[0]);
+    expect(stderr).toContain(': 10.244.7.2 (shop/web), 10.244.9.9 (shop/db). ');
+    expect(code).toBe(1);
+    expect(api.value('hedgerow-join', 'token')).toBeUndefined();
+    api.setPods(harmless);
+  });
+
+  it('makes one cluster, wherever its maker is killed', { timeout: patienceMs }, async () => {
+    const [alder, birch, cedar] = nodes;
+    for (const [node, when] of [
+      [birch, 'before'],
+      [alder, 'after'],
+    ] as const) {
+      api.hold(when);
+      const { child, ended } = command(node, 'init');
+      await Promise.race([
+        api.untilHeld(),
+        ended.then(({ stderr }) => Promise.reject(new Error(stderr))),
+      ]);
+      child.kill('SIGKILL');
+      await ended;
+      expect(existsSync(node.path('var/lib/hedgerow/founding/hedgerow.db'))).toBe(true);
+    }
+    expect(await bootstrap(cedar)).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('already exists'),
+    });
+    expect(api.value('hedgerow-authority', 'authority.key')).toHaveLength(68);
+    for (const node of nodes.slice(0, 2)) await startAgent(node);
+    for (const node of [alder, birch])
+      expect(existsSync(node.path('var/lib/hedgerow/founding'))).toBe(false);
+    const { stdout } = await cli(birch, 'member', 'ls');
+    expect(JSON.parse(stdout)).toMatchObject([{ role: 'operator' }, { role: 'operator' }]);
+  });
+
+  it('has any node let in others, and gives them the same rights', {
+    timeout: patienceMs,
+  }, async () => {
+    const [, birch, cedar] = nodes;
+    const renew = (): Promise<Ran> => command(birch, 'renew').ended;
+    expect(await renew()).toMatchObject({ code: 0 });
+    const token = must(decodeToken(`${api.value('hedgerow-join', 'token')}`));
+    expect(token.dial.map((place) => place.split('/')[2])).toEqual(['192.0.2.2', '192.0.2.1']);
+    await startAgent(cedar);
+    const roleOfCedar = async (): Promise<string> => {
+      const members: readonly MemberReport[] = JSON.parse(
+        (await cli(birch, 'member', 'ls')).stdout,
+      );
+      const { role, byName } = members.find(({ name }) => name === 'cedar') ?? {};
+      return `${role} by ${byName}`;
+    };
+    expect(await roleOfCedar()).toBe('member by birch');
+    expect(await renew()).toMatchObject({ code: 0 });
+    expect(await roleOfCedar()).toBe('operator by an authority');
+  });
+});

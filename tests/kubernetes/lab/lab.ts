@@ -1,0 +1,118 @@
+// A real Kubernetes cluster on one machine: a control machine and three nodes, each with another containerd, on a network that has
+// no way out. It has no pod network and no cluster DNS.
+
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { root } from '../../../scripts/setup/paths.mjs';
+import type { Cleanup } from '../../support/cleanup.ts';
+import { mustRun } from '../../support/run.ts';
+import { until } from '../../support/until.ts';
+import { controlAddress, kubeconfigOf, slowly, startControlPlane } from './controlPlane.ts';
+import { busyboxArchive } from './images.ts';
+import { boot, type Machine, patienceMs } from './machine.ts';
+import { fetchTools } from './tools.ts';
+import { startKubelet, startRuntime } from './worker.ts';
+
+/** The nodes at the start. They run containerd 2, 1.7 and this machine's own. */
+export const nodeNames = ['worker-1', 'worker-2', 'worker-3'] as const;
+/** `worker-4` exists once it is powered on. */
+export type NodeName = (typeof nodeNames)[number] | 'worker-4';
+
+/** A running lab. */
+export interface Lab {
+  /** Has a copy of `deploy/`, the kubeconfigs, and each machine's disk with its logs. */
+  readonly home: string;
+  /** Has kubectl and Helm, as the cluster's administrator. */
+  readonly control: Machine;
+  /** The output of a script that runs on the control machine, in `home`. Rejects if a command fails. */
+  sh(script: string): Promise<string>;
+  /** Runs such a script once a second until it succeeds. */
+  eventually(script: string): Promise<string>;
+  /** A node that is on. */
+  node(name: NodeName): Machine;
+  /** Runs a script on every node that is on, now and whenever one gets a new disk. */
+  provision(script: string): Promise<void>;
+  powerOff(name: NodeName): Promise<void>;
+  powerOn(name: NodeName): Promise<void>;
+}
+
+/** The address of a node. */
+export function addressOf(name: NodeName): string {
+  return `192.0.2.${name.at(-1)}`;
+}
+
+/** The script that imports an image archive on a node. */
+export function importing(archive: string): string {
+  return `ctr --namespace k8s.io images import ${archive}`;
+}
+
+/** Starts the lab, and resolves when the three Nodes exist. `cleanup` takes it down. */
+export async function startLab(cleanup: Cleanup): Promise<Lab> {
+  const tools = await fetchTools();
+  const home = mkdtempSync(join(tmpdir(), 'hedgerow-lab-'));
+  cleanup.add('folder of the lab', () => rmSync(home, { recursive: true, force: true }));
+  cpSync(join(root, 'deploy'), join(home, 'deploy'), { recursive: true });
+  const env = { KUBECONFIG: kubeconfigOf(home, 'admin') };
+  const control = await boot({ name: 'control', disk: join(home, 'control'), ...tools, env });
+  cleanup.add('control machine', control.powerOff);
+  await control.sh(`ip link add lan up address 02:00:00:00:00:fe type bridge
+    ip address add ${controlAddress}/24 dev lan
+    echo 0 >/proc/sys/net/ipv4/ip_forward`);
+  const plane = startControlPlane(control, home, [...nodeNames, 'worker-4']);
+  const runtimes = { 'worker-1': [tools.containerd2], 'worker-2': [tools.containerd17] };
+  const nodes = new Map<NodeName, Machine>();
+  const provisions = [importing(await busyboxArchive(join(home, 'busybox')))];
+  const installed = new Set<NodeName>();
+  const sh = (script: string): Promise<string> => control.sh(`cd ${home}\n${script}`);
+  const lab: Lab = {
+    home,
+    control,
+    sh,
+    eventually: (script) => until(script, () => slowly(() => sh(script)), patienceMs),
+    node: (name) => nodes.get(name) ?? isOff(name),
+    async provision(script) {
+      provisions.push(script);
+      await Promise.all([...nodes.values()].map((node) => node.sh(script)));
+    },
+    async powerOff(name) {
+      await lab.node(name).powerOff();
+      nodes.delete(name);
+    },
+    async powerOn(name) {
+      const path = [...(runtimes[name as keyof typeof runtimes] ?? []), tools.kubernetes];
+      const node = await boot({ name, disk: join(home, name), path });
+      cleanup.add(name, node.powerOff);
+      nodes.set(name, node);
+      await plugIn(control, node, addressOf(name));
+      await startRuntime(node, home);
+      if (!installed.has(name)) await node.sh(provisions.join('\n'));
+      installed.add(name);
+      const crash = startKubelet(node, home, addressOf(name), await plane);
+      await Promise.race([
+        crash,
+        lab.eventually(`kubectl get node/${name} serviceaccount/default`),
+      ]);
+    },
+  };
+  await Promise.all([plane, ...nodeNames.map(lab.powerOn)]);
+  return lab;
+}
+
+/** Connects a node to the control machine's bridge. */
+async function plugIn(control: Machine, node: Machine, address: string): Promise<void> {
+  const port = `port${node.pid}`;
+  const peer = `peer name eth0 address 02:00:00:00:00:0${address.at(-1)} netns ${node.pid}`;
+  // Only the real machine knows both process ids, so this command enters nothing but the network namespace.
+  const link = `link add ${port} up master lan type veth ${peer}`.split(' ');
+  await mustRun('nsenter', [`--target=${control.pid}`, '--net', 'ip', ...link]);
+  await node.sh(`
+    ip address add ${address}/24 dev eth0
+    ip link set eth0 up
+    ip route add default via ${controlAddress}
+    echo 1 >/proc/sys/net/ipv4/ip_forward`);
+}
+
+function isOff(name: NodeName): never {
+  throw new Error(`${name} is off.`);
+}

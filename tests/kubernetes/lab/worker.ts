@@ -1,0 +1,64 @@
+// The services of a lab node: containerd, kubelet and kube-proxy.
+
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { until } from '../../support/until.ts';
+import { type ControlPlane, flags, kubeconfigOf } from './controlPlane.ts';
+import { busyboxImage } from './images.ts';
+import { type Machine, patienceMs } from './machine.ts';
+
+/** containerd 1.6 to 2.1 all read version 2. Root in a container may lack the right to lower OOM scores, and Debian's builds look for
+ * plugins in /usr/lib/cni. */
+const containerdConfig = `version = 2
+[plugins."io.containerd.grpc.v1.cri"]
+sandbox_image = "${busyboxImage}"
+restrict_oom_score_adj = true
+disable_apparmor = true
+cni.bin_dir = "/opt/cni/bin"
+`;
+
+/** Starts containerd, and waits until it answers. */
+export async function startRuntime(node: Machine, home: string): Promise<void> {
+  const config = join(home, `${node.name}.containerd.toml`);
+  writeFileSync(config, containerdConfig);
+  const crash = node.start('containerd', ['--config', config, '--log-level', 'warn']);
+  const answers = (): Promise<string> => node.sh('ctr version');
+  await Promise.race([crash, until(`containerd answers on ${node.name}`, answers, patienceMs)]);
+}
+
+/** Starts the kubelet and kube-proxy. The kubelet registers the Node. Rejects when one of them exits. */
+export function startKubelet(
+  node: Machine,
+  home: string,
+  address: string,
+  { certificate }: ControlPlane,
+): Promise<never> {
+  const config = join(home, `${node.name}.kubelet.json`);
+  const settings = {
+    apiVersion: 'kubelet.config.k8s.io/v1beta1',
+    kind: 'KubeletConfiguration',
+    authentication: { x509: { clientCAFile: certificate } },
+    authorization: { mode: 'AlwaysAllow' },
+    failSwapOn: false,
+    oomScoreAdj: 0,
+    // The disk and the memory are the real machine's: the kubelet must neither measure them nor evict pods or images for them.
+    localStorageCapacityIsolation: false,
+    evictionHard: { 'memory.available': '0%' },
+    imageGCHighThresholdPercent: 100,
+  };
+  writeFileSync(config, JSON.stringify(settings));
+  const kubeconfig = kubeconfigOf(home, node.name);
+  const kubelet = node.start('kubelet', flags({ config, kubeconfig, 'node-ip': address }));
+  const proxy = node.start(
+    'kube-proxy',
+    flags({
+      kubeconfig: kubeconfigOf(home, 'proxy'),
+      // Covers the pools that the pages use.
+      'cluster-cidr': '10.244.0.0/14',
+      // The size of the connection table is the real machine's too.
+      'conntrack-max-per-core': 0,
+      'oom-score-adj': 0,
+    }),
+  );
+  return Promise.race([kubelet, proxy]);
+}

@@ -1,0 +1,195 @@
+// The life of an installation on a real cluster, by the commands of the Kubernetes page: an upgrade from the last release, the loss of
+// nodes, the controller, uninstallation and reinstallation. Each test continues where the last one ended.
+
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import type { MemberReport } from '../../packages/node-agent/src/report/index.ts';
+import { openPage } from '../callers/docPage.ts';
+import { releaseBuild } from '../support/releases.ts';
+import { requires } from '../support/requires.ts';
+import { mustRun } from '../support/run.ts';
+import { until } from '../support/until.ts';
+import { slowly } from './lab/controlPlane.ts';
+import { hedgerowArchive } from './lab/images.ts';
+import { importing, type NodeName, nodeNames } from './lab/lab.ts';
+import { patienceMs } from './lab/machine.ts';
+import { labNeeds } from './lab/tools.ts';
+import { sharedLab, timeout } from './sharedLab.ts';
+import {
+  expectConnected,
+  hedgerowInManager,
+  hedgerowOn,
+  kubectlHedgerow,
+  managerSays,
+  type Pod,
+  podsOf,
+  startPods,
+} from './workload.ts';
+
+const release = '45f18412';
+const page = openPage('how-to/kubernetes.md');
+const commands = {
+  apply: page.after('Then apply the folder:'),
+  wait: page.after('wait for the agents and the manager:'),
+  delete: page.after('the manager and the controller:'),
+};
+
+describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { timeout }, () => {
+  const lab = sharedLab();
+  let old: readonly Pod[];
+
+  const untilMember = (name: NodeName, wanted: Partial<MemberReport>): Promise<MemberReport> => {
+    const look = async (): Promise<MemberReport | undefined> => {
+      const all: MemberReport[] = JSON.parse(
+        await lab().sh(`${hedgerowInManager} member ls --json`),
+      );
+      const facts = Object.entries({ name, ...wanted }) as [keyof MemberReport, unknown][];
+      return all.find((member) => facts.every(([key, value]) => member[key] === value));
+    };
+    return until(`${name} has ${JSON.stringify(wanted)}`, () => slowly(look), patienceMs);
+  };
+  const clusterId = async (): Promise<string> =>
+    JSON.parse(await lab().eventually(`${hedgerowOn('worker-1')} status --json`)).network;
+
+  it(`runs release ${release}, founded on worker-3`, async () => {
+    const { tree } = await releaseBuild(release);
+    const options = ['--only=oci', `--arch=${process.arch}`, '--compression=0'];
+    const build = [
+      '--conditions=hedgerow-source',
+      join(tree, 'scripts/package/main.ts'),
+      ...options,
+    ];
+    const archive = join(tree, `dist/packages/hedgerow-0.1.0-linux-${process.arch}.oci.tar`);
+    // That release cannot download Debian's libc6 if apt sees a newer one installed.
+    const env = { APT_CONFIG: join(lab().home, 'apt.conf') };
+    writeFileSync(env.APT_CONFIG, 'Dir::State::status "/dev/null";\n');
+    if (!existsSync(archive))
+      await mustRun(process.execPath, build, { env, timeoutMs: patienceMs });
+    const tags = `localhost/hedgerow:0.1.0 localhost/hedgerow:${release}`;
+    await lab().provision(`${importing(archive)}\nctr --namespace k8s.io images tag ${tags}`);
+    await lab().provision(importing(await hedgerowArchive(join(lab().home, 'images'))));
+    await lab().sh(`cp -r ${tree}/deploy/kubernetes old
+      sed -i 's/newTag: .*/newTag: ${release}/' old/kustomization.yaml
+      sed -i 's/restartPolicy: OnFailure/&\\n      nodeName: worker-3/' old/bootstrap.yaml
+      kubectl apply -k old
+      ${kubectlHedgerow} rollout status daemonset/hedgerow`);
+    // That release's network starts no pod on containerd 1.x.
+    old = await startPods(lab(), 'old', ['worker-1', 'worker-1']);
+  });
+
+  it('upgrades while its pods keep their addresses and new ones start', async () => {
+    const before = await clusterId();
+    await lab().sh(commands.apply);
+    const during = await startPods(lab(), 'during', ['worker-1']);
+    await lab().sh(commands.wait);
+    await lab().sh(page.after('After the upgrade, delete both:'));
+    expect(await clusterId()).toBe(before);
+    expect(await podsOf(lab(), 'old')).toEqual(old);
+    const after = await startPods(lab(), 'after', ['worker-2', 'worker-3']);
+    await expectConnected(lab(), [...old, ...during, ...after]);
+    await lab().sh(page.after('It is deleted with the namespace:'));
+  });
+
+  it('moves the manager off a dead node, and admits a new node while the founder is off', async () => {
+    const manager = `${kubectlHedgerow} get pods -l app.kubernetes.io/component=manager --output wide`;
+    await lab().sh(`kubectl cordon worker-1 worker-2
+      ${kubectlHedgerow} delete pods -l app.kubernetes.io/component=manager
+      ${commands.wait}
+      kubectl uncordon worker-1 worker-2`);
+    expect(await lab().sh(manager)).toContain('worker-3');
+    await lab().powerOff('worker-3');
+    await lab().powerOn('worker-4');
+    await lab().eventually(`${manager} | grep -E '1/1 +Running .* worker-[124]'`);
+    const late = await untilMember('worker-4', { role: 'operator' });
+    expect(late.byName).toBe('an authority');
+    // Applying works with a pod stuck on the dead node.
+    await lab().sh(commands.apply);
+  });
+
+  it('forgets the dead node, also from the new one', async () => {
+    await lab().eventually(`${hedgerowOn('worker-4')} forget worker-3 --yes`);
+    await lab().sh(page.after('**Power the machine off first**, then run:'));
+    await untilMember('worker-3', { isGone: true });
+    await expectConnected(lab(), [...old, ...(await startPods(lab(), 'late', ['worker-4']))]);
+  });
+
+  it('takes the forgotten machine back as a new member', async () => {
+    await lab().powerOn('worker-3');
+    await untilMember('worker-3', { isGone: false, role: 'operator' });
+    await expectConnected(lab(), [...old, ...(await startPods(lab(), 'back', ['worker-3']))]);
+  });
+
+  it('reports an alarm and its end as Events, through the controller', async () => {
+    await lab().sh(page.after('and reports alarms as Events:'));
+    await lab().node('worker-1').sh('rm -r /run/hedgerow/*/pools/default/blocks/*');
+    const events = page.after('such as `HedgerowWiped`:').trim();
+    await lab().eventually(`${events} | grep -E 'Warning +HedgerowWiped'`);
+    await lab().sh(`kubectl delete pods -l 'app in (old, during)'`);
+    await lab().eventually(`${hedgerowOn('worker-1')} run-dir accept-loss --yes`);
+    await lab().eventually(`${events} | grep -E 'Normal +HedgerowAlarmCleared'`);
+  });
+
+  it('has the controller forget a Node that is out of service, and retire one that asks to leave', async () => {
+    await lab().powerOff('worker-2');
+    await lab().sh(page.after('that the machine is off:'));
+    await untilMember('worker-2', { isGone: true });
+    await lab().sh(
+      'kubectl delete node worker-2; kubectl drain worker-4 --force --ignore-daemonsets --delete-emptydir-data',
+    );
+    await lab().eventually(
+      page.after('when its agent has stopped:').replace('=true', '=true --overwrite'),
+    );
+    await untilMember('worker-4', { isGone: true });
+    await lab().powerOff('worker-4');
+    await lab().sh('kubectl delete node worker-4');
+  });
+
+  it('leaves no object behind, and asks for the key after a reinstallation', async () => {
+    const before = await clusterId();
+    await lab().sh(commands.delete);
+    const all = 'kubectl get namespaces,clusterroles,clusterrolebindings --output name';
+    expect(await lab().sh(all)).not.toContain('hedgerow');
+    await lab().sh(commands.apply);
+    await managerSays(lab(), 'hedgerow-authority has no authority key');
+    await lab().sh(
+      `${kubectlHedgerow} annotate secret hedgerow-authority hedgerow.dev/key=offline`,
+    );
+    await lab().sh(commands.wait);
+    await lab().sh(`${kubectlHedgerow} annotate secret hedgerow-authority hedgerow.dev/key-`);
+    await lab().sh(
+      `${kubectlHedgerow} wait --for condition=Ready=false pods -l app.kubernetes.io/component=manager --timeout 9m`,
+    );
+    await lab().sh(page.after('until you restore the key:'));
+    await lab().sh(commands.wait);
+    expect(await clusterId()).toBe(before);
+  });
+
+  it('removes everything but the plugins, and founds no cluster over the remaining pods', async () => {
+    const before = await clusterId();
+    await lab().sh(commands.delete);
+    await lab().sh(page.after('until it has been on:'));
+    for (const name of nodeNames.filter((each) => each !== 'worker-2')) {
+      const left = 'find /var/lib/hedgerow /etc/cni/net.d -mindepth 1; ls /opt/cni/bin/hedgerow*';
+      expect(await lab().node(name).sh(left)).toBe('/opt/cni/bin/hedgerow-ipam');
+    }
+    await lab().sh(page.after('a privileged namespace:'));
+    await managerSays(lab(), 'Pods already have addresses.*default/back-0');
+    await lab().sh('kubectl delete pods --all');
+    await lab().sh(commands.wait);
+    expect(await clusterId()).not.toBe(before);
+    await expectConnected(lab(), await startPods(lab(), 'anew', ['worker-1', 'worker-3']));
+  });
+
+  it('adds a pool by a Helm upgrade, but not while a pod has an address in it', async () => {
+    const before = await clusterId();
+    const annotate = 'kubectl annotate pod anew-0 k8s.v1.cni.cncf.io/network-status';
+    await lab().sh(`${annotate}='[{"ips":["10.246.0.5"]}]'`);
+    await lab().sh(page.after('a privileged namespace:').replace('}', ',green=10.246.0.0/20}'));
+    await managerSays(lab(), 'Pods already have addresses.*10.246.0.5');
+    await lab().sh(`${annotate}-`);
+    await managerSays(lab(), 'added pool green');
+    await lab().sh(commands.wait);
+    expect(await clusterId()).toBe(before);
+  });
+});
