@@ -5,6 +5,7 @@ import {
   alarms,
   type Catalogue,
   grantRefusals,
+  recoveryActions,
   refusals,
   waits,
 } from '@hedgerow/core/internal/diagnostics';
@@ -91,6 +92,23 @@ function entryText({ code, title, severity, impact, steps, runbook, samples }: R
   ].join('\n\n');
 }
 
+const recoveryIntro = `## Recovery steps
+
+When a node needs an operator, \`hedgerow status\` and \`hedgerow doctor\` print numbered steps. With \`--json\` they are the list \`recovery\`, whose entries
+have \`action\`, \`members\` (ids), \`summary\`, \`commands\` and \`risk\`. Do not run the commands from a script: no node can tell whether an
+unreachable machine is off. A member is proposed for removal after the reclaim delay, or after three heartbeats if this node waits for it.`;
+
+function recoveryTable(): string {
+  const rows = Object.entries(recoveryActions).map(([action, word]) => {
+    const { summary, commands, risk = 'None.' } = word(['birch', 'cedar'], true);
+    const quoted = commands.map((command) => `\`${command}\``).join(', ');
+    return `| \`${action}\` | ${summary} | ${quoted} | ${risk} |`;
+  });
+  return ['| action | summary | commands | risk |', '| --- | --- | --- | --- |', ...rows].join(
+    '\n',
+  );
+}
+
 /** The text of the page. */
 export function diagnosticsPage(): string {
   const parts = sections.flatMap(({ heading, intro, entries }) => [
@@ -98,5 +116,5 @@ export function diagnosticsPage(): string {
     intro,
     ...entries.map(entryText),
   ]);
-  return `${[head, ...parts].join('\n\n')}\n`;
+  return `${[head, ...parts, recoveryIntro, recoveryTable()].join('\n\n')}\n`;
 }

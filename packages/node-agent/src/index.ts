@@ -66,6 +66,7 @@ export type {
   PoolReport,
   PoolStatus,
   PoolUse,
+  RecoveryStatus,
   ReleaseReport,
   RevocationPlan,
   RulingPlan,

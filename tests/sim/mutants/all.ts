@@ -1,4 +1,5 @@
 import { accepting } from './accepting.ts';
+import { advising } from './advising.ts';
 import { believing } from './believing.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
@@ -22,4 +23,5 @@ export const mutants: readonly Mutant[] = [
   ...recovering,
   ...believing,
   ...fencing,
+  ...advising,
 ];

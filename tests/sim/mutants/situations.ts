@@ -1,6 +1,7 @@
 // Situations for mutants that random runs do not tell from the original: a liar beside an honest process of the
 // same member, an operator who is wrong, two disks that went back. Each says what is wrong, or nothing.
 import type { SimNode } from '@hedgerow/core/testing';
+import { deadEnds } from './deadEnds.ts';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
@@ -165,6 +166,7 @@ export const situations = {
   wantedApart,
   gaveWay,
   ...migrating,
+  ...deadEnds,
 };
 
 /** Name of a situation. */

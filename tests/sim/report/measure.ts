@@ -1,4 +1,4 @@
-// The runs behind the report: seeds of all four mixes, until every kind of fault has occurred.
+// The runs behind the report: seeds of all five mixes, until every kind of fault has occurred.
 import {
   Coverage,
   type FaultName,
@@ -8,6 +8,7 @@ import {
   type Violation,
 } from '@hedgerow/core/testing';
 import { meshFrom } from './meshMix.ts';
+import { outageFrom } from './outageMix.ts';
 import { migrationFrom, nightlyRun } from './nightlyMix.ts';
 import { smallFrom } from './smallMix.ts';
 
@@ -29,7 +30,7 @@ export interface Swarm {
 }
 
 /** The first seed of each mix, in the order of their turns. The general mix has the most kinds of faults. */
-const turns = [0, smallFrom, 0, migrationFrom, 0, smallFrom, 0, migrationFrom, meshFrom];
+const turns = [0, smallFrom, 0, migrationFrom, 0, smallFrom, 0, migrationFrom, meshFrom, outageFrom];
 
 /** How many seeds are examined for missing faults before the search gives up. */
 const mostSearched = 2_000;

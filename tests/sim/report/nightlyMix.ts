@@ -13,6 +13,7 @@ import {
 
 import { migrationRun } from '../migrationMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
+import { outageFrom, outageRun } from './outageMix.ts';
 import { smallFrom, smallRun } from './smallMix.ts';
 
 /** Seeds from this one on run a migration from another allocator. */
@@ -107,6 +108,7 @@ export function nightlyRun(seed: number): {
     return { script: { ...script, seed }, options };
   }
   if (seed >= meshFrom) return meshRun(seed);
+  if (seed >= outageFrom) return outageRun(seed);
   if (seed >= smallFrom) return smallRun(seed);
   const random = new Random(seed, 9);
   const faults: Partial<Record<FaultName, number>> = { ...mixFaults(random) };

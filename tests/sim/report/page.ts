@@ -6,6 +6,7 @@ import { crashSection } from './crashes.ts';
 import { type Lies, liesSection } from './liesSection.ts';
 import { missingFaults, type Swarm } from './measure.ts';
 import { meshFrom } from './meshMix.ts';
+import { outageFrom } from './outageMix.ts';
 import { migrationFrom } from './nightlyMix.ts';
 import { conditionNames, timeText } from './picture.ts';
 import { type MutantResult, mutantsSection } from './protocolMutants.ts';
@@ -32,7 +33,7 @@ export function pageOf(measured: Measured): string {
     '# Simulation results',
     '',
     'The [simulator](../how-to/simulator.md) runs the real protocol code in virtual time and checks the',
-    '[invariants](../explanation/guarantees.md#invariants) S1 to L4. `npm run sim:report` writes this page; see',
+    '[invariants](../explanation/guarantees.md#invariants) S1 to L5. `npm run sim:report` writes this page; see',
     '[Contributing](../../CONTRIBUTING.md#the-simulator) for its options.',
     '',
     ...runSection(swarm),
@@ -58,7 +59,7 @@ function runSection(swarm: Swarm): readonly string[] {
       ({ seed, violation }) => `- seed ${seed}: ${violation.invariant}: ${violation.message}`,
     ),
     '',
-    'The seeds come from four mixes in turn. When the time is up, only seeds that enable a missing fault run, until every fault has occurred.',
+    'The seeds come from five mixes in turn. When the time is up, only seeds that enable a missing fault run, until every fault has occurred.',
     '`npm run sim -- --night --seed N` repeats one.',
     '',
     table(
@@ -81,6 +82,7 @@ const mixes = [
     smallFrom,
     '3 to 8 nodes for 30 min, with pools of 8 to 32 blocks, and three zones in half of the seeds. Nodes leave, die, return, and are forgotten rightly, wrongly or by force',
   ],
+  ['outage', outageFrom, 'the small mix for 10 min, with power failures that kill any number of nodes. An operator then follows the advice of `status`'],
   ['partial mesh', meshFrom, '14 nodes for 30 min, with refused dials and connection limits'],
   ['migration', migrationFrom, '2 to 6 nodes for 10 min, beside another allocator'],
 ] as const;

@@ -110,7 +110,15 @@ export function smallRun(seed: number): {
   const more = seed % adding.every === adding.at ? { spare: adding.spare } : {};
   return {
     script,
-    options: { faultEvents: survivableFaultEvents, pools, founders: 1, zones, tuning, ...more },
+    options: {
+      faultEvents: survivableFaultEvents,
+      pools,
+      founders: 1,
+      zones,
+      tuning,
+      operator: 'late',
+      ...more,
+    },
   };
 }
 

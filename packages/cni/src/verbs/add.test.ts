@@ -142,6 +142,19 @@ describe('ADD', () => {
     expect(log).toContain(reason);
   });
 
+  test.each([
+    ['is not ready', { ready: false, reasons: ['no quorum'] }],
+    ['is cut off', { pools: { default: { reason: 'no quorum', isBlocked: true } } }],
+  ])('does not blame the pool on a node that %s', (_, agent) => {
+    const node = createTestNode();
+    node.writeAgent(agent);
+    expect(add(node, 'c1', { waitMs: 10 }).answer).toMatchObject({
+      code: 11,
+      msg: 'this node cannot open a block of pool default',
+      details: 'no quorum',
+    });
+  });
+
   test('names the exclusion where the network takes no address of the pool', () => {
     const node = createTestNode(ipv4Block);
     node.writeAgent({ pools: { default: { reason: 'no other member is reachable' } } });

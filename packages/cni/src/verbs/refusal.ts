@@ -11,6 +11,7 @@ import {
   rebootAdvice,
   whyNoSpace,
 } from '@hedgerow/core/claims';
+import { noSpaceMessage } from '@hedgerow/core/internal/noSpace';
 import { type CniError, cniError } from '../contract/errors.ts';
 import type { Port } from '../port.ts';
 
@@ -46,8 +47,9 @@ export function refusalOf(
 ): Refused {
   switch (refused.code) {
     case 'no-space': {
-      const why = whyNoSpace(port, place, refused.pool ?? '', excluded);
-      return cniError('tryAgain', refused.message, why);
+      const { pool = '', message } = refused;
+      const why = whyNoSpace(port, place, pool, excluded);
+      return cniError('tryAgain', noSpaceMessage(port, place, pool, message), why);
     }
     case 'cancelled':
       return cniError('tryAgain', refused.message, 'nothing was allocated; repeat the ADD');

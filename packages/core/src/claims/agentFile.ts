@@ -36,7 +36,14 @@ export interface AgentFile {
    */
   readonly forgetRestMs: number;
   /** By pool name. `reason`: why there is no free block now, such as who was asked and has how much. */
-  readonly pools: Readonly<Record<string, { readonly reason?: string }>>;
+  readonly pools: Readonly<Record<string, PoolNote>>;
+}
+
+/** What the agent says about one pool. */
+interface PoolNote {
+  readonly reason?: string;
+  /** True if the node cannot open a block even though the pool may have space, for example without a quorum. */
+  readonly isBlocked?: boolean;
 }
 
 /** At most so many bytes are read. What is written stays far below, however much there is to say. */
@@ -72,11 +79,11 @@ function shortPools(pools: AgentFile['pools']): AgentFile['pools'] {
   const all = Object.entries(pools);
   const each = Math.max(maxReasonChars, Math.floor(maxPoolChars / Math.max(1, all.length)));
   let left = maxPoolChars;
-  const short: Record<string, { readonly reason?: string }> = {};
-  for (const [name, { reason }] of all) {
+  const short: Record<string, PoolNote> = {};
+  for (const [name, { reason, ...flags }] of all) {
     const text = reason === undefined ? '' : cut(reason, each);
     left -= text.length;
-    short[name] = text === '' || left < 0 ? {} : { reason: text };
+    short[name] = text === '' || left < 0 ? flags : { reason: text, ...flags };
   }
   return short;
 }
@@ -158,11 +165,13 @@ function reasonsOf(value: unknown, count: number): readonly string[] {
 }
 
 function poolsOf(value: unknown): AgentFile['pools'] {
-  const pools: Record<string, { readonly reason?: string }> = {};
+  const pools: Record<string, PoolNote> = {};
   if (typeof value !== 'object' || value === null) return pools;
   for (const [name, pool] of Object.entries(value)) {
-    const reason = textOf((pool as { reason?: unknown } | null)?.reason);
-    pools[name] = reason === '' ? {} : { reason };
+    const note = pool as { reason?: unknown; isBlocked?: unknown } | null;
+    const reason = textOf(note?.reason);
+    const flags = note?.isBlocked === true ? { isBlocked: true } : {};
+    pools[name] = reason === '' ? flags : { reason, ...flags };
   }
   return pools;
 }

@@ -38,6 +38,17 @@ export function whyNoSpace(
   return reasons.join('; ') || 'the agent was asked for another block; try again';
 }
 
+/**
+ * The first line of the refusal of an ADD that found no address. It replaces `message`, which suggests a full pool, if the agent is
+ * not ready or cannot open blocks.
+ */
+export function noSpaceMessage(host: Host, place: RunPlace, pool: string, message: string): string {
+  const agent = readAgent(host, place);
+  const file = agent.ok ? agent.value : undefined;
+  const isBlocked = file !== undefined && (!file.ready || file.pools[pool]?.isBlocked === true);
+  return isBlocked ? `this node cannot open a block of pool ${pool}` : message;
+}
+
 /** Addresses of a block that no container has: network, gateway, broadcast. */
 const mostReserved = 3n;
 

@@ -5,6 +5,14 @@
  */
 export { type AlarmArguments, alarms } from './alarms.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
+export {
+  type RecoveryAction,
+  type RecoveryContext,
+  type RecoveryStep,
+  type Remedy,
+  recoveryActions,
+  recoveryStep,
+} from './recoverySteps.ts';
 export { type RefusalArguments, refusals } from './refusals.ts';
 export {
   adviceFor,

@@ -33,6 +33,7 @@ export interface RefusalArguments {
     'no-guardians': Peer;
     'not-signed': None;
     'census-running': None;
+    'census-begun': Peer;
     'quorum-reachable': Peer;
     'census-incomplete': Members;
   };
@@ -69,7 +70,7 @@ export const refusals: Catalogue<RefusalArguments> = {
       ended: () =>
         'this node has left its cluster or was forgotten, so it cannot take over space: run the command on another member',
       starting: () =>
-        'this node has not read its own register yet: try again later. If it waits for members that are permanently off, name all of them in one command with `unsafe`',
+        'this node has not read its own register yet: try again later. If it waits for members that are permanently off, name all of them in one command with `unsafe`; `hedgerow doctor` prints it',
       quarantined: () => 'this node is in quarantine: run the command on another member',
       connected: ({ member }) =>
         `${member} is connected right now: run \`hedgerow leave\` on it, or power it off first`,
@@ -87,6 +88,8 @@ export const refusals: Catalogue<RefusalArguments> = {
       'not-signed': () =>
         "no authority of this cluster signed the order for this node as the heir: pass an authority's key with `authorityKey`",
       'census-running': () => 'another census is running on this node: wait until it ends',
+      'census-begun': ({ member }) =>
+        `a force-forget has already excluded ${member}, so only \`unsafe\` can reclaim its space: \`hedgerow doctor\` prints the command if any is left`,
       'quorum-reachable': ({ member }) =>
         `a quorum of the guardians of ${member} is reachable: forget it without \`unsafe\` first`,
       'census-incomplete': ({ members }) =>

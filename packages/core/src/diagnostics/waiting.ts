@@ -1,5 +1,5 @@
 /** Waiting codes: what a node cannot do yet, and why. Most clear without an operator. */
-import { counted, forceForget, joinAnew, names, stillRunning } from './phrases.ts';
+import { counted, forceForget, names, stillRunning } from './phrases.ts';
 import type { Catalogue, None } from './types.ts';
 
 type Peer = { readonly member: string };
@@ -48,7 +48,7 @@ export interface WaitingArguments {
     'all-moved': None;
   };
   words: { 'no-announcement': Members };
-  space: { requesting: Request; storage: Shortage; migration: Shortage };
+  space: { requesting: Request; 'no-quorum': Shortage; storage: Shortage; migration: Shortage };
   pieces: { fragmented: { readonly pool: string; readonly fragments: number } };
   acknowledgement: {
     grant: Peer & Block & { readonly counter: number; readonly isConnected: boolean };
@@ -150,7 +150,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'write-refused': () =>
         "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this node's key, stop the copy",
       'guardians-lost': ({ members, quorum, guardians }) =>
-        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and its register is no longer kept by ${names(members)} (disk rollback or census). On another member run ${forceForget} for this node; then ${joinAnew}`,
+        `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and its register is no longer kept by ${names(members)} (disk rollback or census). Run \`hedgerow doctor\` for the recovery steps`,
       doubted: ({ members }) =>
         `the agent cannot finish starting: more grants are known to ${names(members)} than to this node, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
       confirmation: () =>
@@ -245,6 +245,8 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
       requesting: request,
+      'no-quorum': ({ free }) =>
+        `the open blocks of this node are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. Run \`hedgerow doctor\` for the recovery steps`,
       migration: (args) =>
         `${shortage(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run \`hedgerow migration status\``,
       storage: (args) =>
@@ -294,7 +296,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'no-quorum': ({ member, quorum, guardians, reachable }) =>
         `cannot forget ${member} yet: this node reaches ${reachable} of that member's ${guardians} guardians and needs ${quorum}. In a partition, run the command on the other side. If the guardians are permanently off too, forget all of them at once with \`unsafe\``,
       'no-own-quorum': ({ member, quorum, guardians, reachable }) =>
-        `${member} is forgotten, but this node cannot take over its space yet: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Bring back the guardians that \`hedgerow status\` lists as not connected`,
+        `${member} is forgotten, but this node cannot take over its space yet: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Run \`hedgerow doctor\` for the recovery steps`,
       'still-running': ({ member, seenBy }) => stillRunning(member, seenBy),
       'contact-unknown': ({ member }) =>
         `forgetting ${member}: a guardian that has just connected is still checking whether it can reach that member, which takes about 30 s`,

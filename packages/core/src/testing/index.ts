@@ -69,6 +69,7 @@ export {
   check,
   type Deed,
   type DeedScript,
+  followAdvice,
   type Outcome,
   type ShrinkLimits,
   type Shrunk,

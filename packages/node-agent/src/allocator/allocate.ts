@@ -27,6 +27,7 @@ import {
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
+import { noSpaceMessage } from '@hedgerow/core/internal/noSpace';
 import {
   allocationOf,
   attachmentOf,
@@ -205,8 +206,10 @@ function whyNot(
 ): Refused {
   const { code, message, pool = '' } = refused;
   switch (code) {
-    case 'no-space':
-      return refuse(code, `${message}: ${whyNoSpace(host, place, pool, excluded)}`);
+    case 'no-space': {
+      const why = whyNoSpace(host, place, pool, excluded);
+      return refuse(code, `${noSpaceMessage(host, place, pool, message)}: ${why}`);
+    }
     case 'tidied':
       return refuse(code, `${message}: ${rebootAdvice}`);
     case 'held':

@@ -2,6 +2,7 @@
 import { plural, timeText } from '../report/index.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, fine, problem, skipped, warning } from './findings.ts';
+import { serviceFindings } from './serviceChecks.ts';
 
 /** Less room than this and a busy node stops within hours. */
 const leastBytes = 100 * 1024 * 1024;
@@ -28,6 +29,7 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
     return [problem(run.isThere ? why + still : why)];
   }
   const troubles = [
+    ...serviceFindings(status, agent),
     ...status.alarms.map(({ message }) => problem(message)),
     ...status.waiting
       .filter(({ code }) => !elsewhere.has(code))

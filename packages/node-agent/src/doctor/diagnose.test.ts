@@ -1,3 +1,4 @@
+import { recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, test } from 'vitest';
 import type { NodeReport, Status } from '../report/index.ts';
@@ -86,6 +87,24 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^problem a copy runs/,
   ],
   ['agent', { agent: waiting('quorum') }, /^warning waiting: for a route/],
+  [
+    'agent',
+    { agent: { status: { ...waiting('quorum').status, hasOpenBlock: false } } },
+    /^problem no container can start on this node: it has no open block/,
+  ],
+  ['agent', { agent: { status, unconfirmed: true } }, /^problem no container can start/],
+  [
+    'agent',
+    {
+      agent: {
+        status: {
+          ...status,
+          waiting: [waitingFor('space', 'no-quorum', { pool: 'six', free: 0 })],
+        },
+      },
+    },
+    /^problem no container can get an address of pool six/,
+  ],
   ['agent', { version: '1.1.0' }, /^warning the agent has version 1\.0\.0, .* do: restart/],
   ['directories', { state: { isThere: true, problem: 'mode 0755' } }, /^problem mode 0755/],
   [
@@ -245,4 +264,37 @@ test('a diagnosis begins with what is wrong', () => {
   );
   expect(text).toMatch(/\n {2}ok +networks {5}\/etc\/cni\/net\.d\/10-pods\.conflist$/);
   expect(doctorText(diagnose(well), { colour: false })).toMatch(/^no problems found\n/);
+});
+
+test('a node without a quorum that still has addresses is only a warning', () => {
+  const low = waitingFor('space', 'no-quorum', { pool: 'default', free: 3 });
+  const { status: cutOff } = waiting('quorum');
+  const agent = { status: { ...cutOff, hasOpenBlock: true, waiting: [...cutOff.waiting, low] } };
+  expect(diagnose({ ...well, agent })).toMatchObject({ problems: 0, warnings: 2 });
+});
+
+test('a diagnosis counts the space of dead members, and ends with each command after its risk', () => {
+  const context = { nameOf: (member: string) => member, isOperator: false };
+  const recovery = [
+    recoveryStep({ action: 'forget', members: ['cedar', 'elm'] }, context),
+    recoveryStep({ action: 'force-forget', members: ['fir', 'oak'] }, context),
+  ];
+  const dead = ['cedar', 'elm', 'oak'].map((name) => node(name, 'silent', 0));
+  const agent = { status: { ...status, recovery }, nodes: [...nodes, ...dead] };
+  const text = doctorText(diagnose({ ...well, agent }), { colour: false });
+  expect(text).toMatch(/warning +agent .* 3 unreachable members: 192 of pool default\n/);
+  expect(
+    text
+      .split('recovery steps\n')[1]
+      ?.split('\n')
+      .map((line) => line.trim()),
+  ).toEqual([
+    `1. ${recovery[0]?.summary}`,
+    `Risk: ${recovery[0]?.risk}`,
+    'hedgerow forget cedar --authority-key FILE',
+    'hedgerow forget elm --authority-key FILE',
+    `2. ${recovery[1]?.summary}`,
+    `Risk: ${recovery[1]?.risk}`,
+    'hedgerow forget fir oak --unsafe --authority-key FILE',
+  ]);
 });

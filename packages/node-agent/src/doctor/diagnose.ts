@@ -1,4 +1,5 @@
 /** Everything that is looked at, in one table. Pure: what is known of the host comes in as facts. */
+import type { RecoveryStatus } from '../report/index.ts';
 import {
   checkAgent,
   checkClocks,
@@ -38,6 +39,8 @@ export interface Diagnosis {
   readonly problems: number;
   readonly warnings: number;
   readonly findings: readonly Diagnosed[];
+  /** The agent's recovery plan. Absent if there is none. */
+  readonly recovery?: readonly RecoveryStatus[];
 }
 
 const order: readonly Finding['level'][] = ['problem', 'warning', 'skipped', 'ok'];
@@ -49,9 +52,11 @@ export function diagnose(facts: Facts): Diagnosis {
   );
   const count = (level: Finding['level']): number =>
     found.filter((finding) => finding.level === level).length;
+  const recovery = facts.agent.status?.recovery;
   return {
     problems: count('problem'),
     warnings: count('warning'),
     findings: found.toSorted((a, b) => order.indexOf(a.level) - order.indexOf(b.level)),
+    ...(recovery === undefined ? {} : { recovery }),
   };
 }

@@ -1,5 +1,5 @@
 /** A diagnosis for people. */
-import { plural, type Screen, type Tone, tint } from '../report/index.ts';
+import { plural, recoveryLines, type Screen, type Tone, tint } from '../report/index.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Diagnosed } from './findings.ts';
 
@@ -10,9 +10,9 @@ const signs: Readonly<Record<Diagnosed['level'], readonly [string, Tone]>> = {
   ok: ['ok', 'good'],
 };
 
-/** A line for each finding, and one below it that says what to do. */
+/** A line for each finding, and one below it that says what to do; then the recovery plan. */
 export function doctorText(
-  { problems, warnings, findings }: Diagnosis,
+  { problems, warnings, findings, recovery }: Diagnosis,
   { colour }: Screen,
 ): string {
   const width = Math.max(...findings.map(({ check }) => check.length));
@@ -25,5 +25,8 @@ export function doctorText(
     ...(problems > 0 ? [plural(problems, 'problem')] : []),
     ...(warnings > 0 ? [plural(warnings, 'warning')] : []),
   ];
-  return [found.length === 0 ? 'no problems found' : found.join(', '), ...lines].join('\n');
+  const plan = recovery === undefined ? [] : ['', 'recovery steps', ...recoveryLines(recovery)];
+  return [found.length === 0 ? 'no problems found' : found.join(', '), ...lines, ...plan].join(
+    '\n',
+  );
 }

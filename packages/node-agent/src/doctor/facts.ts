@@ -32,6 +32,8 @@ export interface Facts {
 export interface AgentFacts {
   readonly status?: Status;
   readonly nodes?: readonly NodeReport[];
+  /** True if the plugin refuses to allocate, because the running agent has not confirmed its blocks for too long. */
+  readonly unconfirmed?: boolean;
   readonly problem?: string;
 }
 

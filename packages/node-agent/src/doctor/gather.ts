@@ -9,6 +9,7 @@ import { gatherFirewall } from './firewall/gather.ts';
 import { type CniPlaces, gatherCni } from './gatherCni.ts';
 import {
   aboutDirectory,
+  isUnconfirmed,
   overlapsOf,
   poolsIn,
   readSwitches,
@@ -65,7 +66,8 @@ async function askAll(run: string): Promise<AgentFacts> {
   const status = await callAgent(run, 'GET /v1/status');
   if (!status.ok) return { problem: status.error.message };
   const nodes = await callAgent(run, 'GET /v1/nodes');
-  return { status: status.value, ...(nodes.ok ? { nodes: nodes.value } : {}) };
+  const unconfirmed = isUnconfirmed(run) ? { unconfirmed: true } : {};
+  return { status: status.value, ...unconfirmed, ...(nodes.ok ? { nodes: nodes.value } : {}) };
 }
 
 function tryPorts(listen: readonly string[]): Promise<readonly PortFacts[]> {

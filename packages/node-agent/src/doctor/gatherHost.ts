@@ -2,10 +2,12 @@
 import { existsSync, readFileSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import {
+  checkHeard,
   listPools,
   maxPoolFileBytes,
   parsePoolFile,
   poolFilePath,
+  readAgentFile,
   runPlace,
   tryWriting,
   unwritableText,
@@ -20,7 +22,7 @@ import {
   strayWarnings,
   tableOf,
 } from '../routes/index.ts';
-import { nodeFiles, readBootId, rootProblem } from '../rundir/index.ts';
+import { nodeFiles, readBootId, readUptimeSeconds, rootProblem } from '../rundir/index.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 
 /** A directory of the agent, as the user sees it who asks. `look`: what else may be wrong with it. */
@@ -63,6 +65,13 @@ export function poolsIn(run: string): readonly FencedPool[] {
     if (typeof read === 'string' || !parsePoolFile(read.text).ok) return [];
     return [JSON.parse(read.text) as FencedPool];
   });
+}
+
+/** True if the plugin would refuse an ADD because the agent has not confirmed its blocks. */
+export function isUnconfirmed(run: string): boolean {
+  const agent = readAgentFile(nodeFiles, run);
+  if (typeof agent === 'string' || !agent.ok) return false;
+  return !checkHeard({ bootId: readBootId, uptimeSeconds: readUptimeSeconds }, agent.value).ok;
 }
 
 /** Where pools meet networks of this host; nothing where nobody can tell. */

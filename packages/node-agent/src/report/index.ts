@@ -44,6 +44,7 @@ export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse, UseTold } from
 export { changedPoolText, poolsText } from './poolText.ts';
 export type { AdditionPlan, PoolPlan, PoolReport } from './poolTypes.ts';
 export { printable, printableText } from './printable.ts';
+export { recoveryLines } from './recoveryText.ts';
 export { statusText } from './statusText.ts';
 export {
   plural,
@@ -66,6 +67,7 @@ export type {
   PeerStatus,
   PoolMap,
   PoolStatus,
+  RecoveryStatus,
   Status,
   StatusAdvice,
   StatusAlarm,

@@ -3,6 +3,7 @@
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import type { NodeReport } from './nodeTypes.ts';
+import { recoveryLines } from './recoveryText.ts';
 import { scatteredText } from './scattered.ts';
 import {
   amount,
@@ -48,10 +49,12 @@ export function statusText(
 }
 
 /** Each as a paragraph; none when all is well. */
-function troubles({ alarms, waiting, warnings = [] }: Status, colour: boolean): readonly string[] {
+function troubles(status: Status, colour: boolean): readonly string[] {
+  const { alarms, waiting, warnings = [], recovery = [] } = status;
   const said: readonly (readonly [string, Tone, readonly string[]])[] = [
     ['ALARMS', 'bad', alarmLines(alarms)],
     ['waiting', 'doubtful', waitingLines(waiting)],
+    ['recovery steps', 'doubtful', recoveryLines(recovery)],
     ['warnings', 'doubtful', warnings.map((warning) => `  - ${warning}`)],
   ];
   return said

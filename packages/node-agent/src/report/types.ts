@@ -43,6 +43,24 @@ export interface Status {
   readonly membershipWarnings?: readonly string[];
   /** Migrations from other allocators that still fence addresses. Missing when there are none. */
   readonly migrations?: readonly MigrationReport[];
+  /** False if the node has no block from which containers may get addresses. Absent in events, and from agents of earlier releases. */
+  readonly hasOpenBlock?: boolean;
+  /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
+  readonly recovery?: readonly RecoveryStatus[];
+}
+
+/** One step of a recovery plan. */
+export interface RecoveryStatus {
+  /** One of the actions in docs/reference/diagnostics.md, such as `forget`. Later releases may add actions. */
+  readonly action: string;
+  /** The other members that the step concerns. */
+  readonly members: readonly MemberId[];
+  /** What to do, and under which condition. */
+  readonly summary: string;
+  /** To run on this node, in order. The operator supplies the words in capitals. */
+  readonly commands: readonly string[];
+  /** What can go wrong. Absent if the step is harmless. */
+  readonly risk?: string;
 }
 
 /** This node's part of one pool. */

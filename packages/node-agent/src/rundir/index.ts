@@ -4,5 +4,5 @@ export { ordinaryReasons, type Readiness } from './heartbeat.ts';
 export type { AddressPlace } from './holder.ts';
 export { createLoss, type Loss } from './loss.ts';
 export { nodeFiles } from './nodeFiles.ts';
-export { prepareRoot, readBootId, rootProblem } from './prepareRoot.ts';
+export { prepareRoot, readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
 export { createRunDirectory, type RunDirectory } from './runDirectory.ts';

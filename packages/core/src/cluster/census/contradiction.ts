@@ -11,14 +11,14 @@ import type { CensusAnswer, Piece } from '../contract/index.ts';
 export function contradiction(
   stuck: readonly Stuck[],
   answers: ReadonlyMap<MemberId, CensusAnswer>,
-): string | undefined {
+): { readonly member: MemberId; readonly problem: string } | undefined {
   for (const { member } of stuck) {
     const own = answers.get(member);
     if (own === undefined) continue;
     for (const [other, answer] of answers) {
       if (other === member) continue;
       const problem = between(member, own, other, answer);
-      if (problem !== undefined) return problem;
+      if (problem !== undefined) return { member, problem };
     }
   }
   return undefined;

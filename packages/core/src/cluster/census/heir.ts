@@ -27,7 +27,7 @@ import { isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
 import { publishAdditions } from './additions.ts';
 import { contradiction } from './contradiction.ts';
 import { inheritFrom } from './inheritance.ts';
-import { countedMembers, isLast, unsafeProblem } from './mayTake.ts';
+import { countedMembers, hasLeftovers, isLast, unsafeProblem } from './mayTake.ts';
 import { orderFor } from './orders.ts';
 import { patienceMs } from './patience.ts';
 import { onCensus, ownedHash } from './witness.ts';
@@ -51,9 +51,11 @@ export function onGiveUp(turn: Turn, { orders, now }: GiveUp): void {
   }
   if (isLast(turn, named)) trustAlone(turn);
   // A member that is gone already has its heir. Naming it helps living members whose guardian it was: they get their
-  // registers back.
+  // registers back. The census takes only what has not reached that heir.
   const { registers } = turn.env.replica;
-  const owners = named.filter((each) => !registers.isGone(each) || registers.isOverridden(each));
+  const owners = named.filter(
+    (each) => !registers.isGone(each) || registers.isOverridden(each) || hasLeftovers(turn, each),
+  );
   startCensus(turn, { named, owners, orders, now });
 }
 
@@ -181,8 +183,9 @@ function giveBack(turn: Turn, census: Census): void {
   const overrides = missing.flatMap((each) => consentOf(turn, census, each) ?? []);
   // One that has moved to other guardians meanwhile is stuck no more, and consents to nothing: what it decides there would be lost.
   if (overrides.length < missing.length) return startRound(census, []);
-  const problem = contradiction(census.stuck, census.answers);
-  if (problem !== undefined) return fail(turn, census, problem);
+  const found = contradiction(census.stuck, census.answers);
+  writable(state).censuses.contradicted = found?.member;
+  if (found !== undefined) return fail(turn, census, found.problem);
   for (const override of overrides) {
     if (isPublishing(state, override.owner)) continue;
     publishProof(turn, override.owner, encodeOverride(override));

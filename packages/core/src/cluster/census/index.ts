@@ -6,5 +6,7 @@
  */
 export { answerOwn, censusDue, censusWakeMs, onCensusAnswer, onGiveUp } from './heir.ts';
 export { takeLeftovers } from './leftovers.ts';
+export { canBeForgotten, isStranded } from './mayTake.ts';
 export { overruledDue } from './overruled.ts';
+export { isCensusRunning } from './patience.ts';
 export { countDue, onCensus } from './witness.ts';

@@ -3,12 +3,21 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten } from '../../diagnostics/index.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
-import { isShut } from '../../estate/index.ts';
 import { quorumOf } from '../../register/index.ts';
-import { latestKept } from '../guarding/index.ts';
-import { isInReach, isOwnSealed, isReachable, knownMembers, seemsAlive } from '../members/index.ts';
+import { isGivenUp, latestKept } from '../guarding/index.ts';
+import {
+  isInReach,
+  isOwnSealed,
+  isReachable,
+  type Knowledge,
+  knownMembers,
+  type Moment,
+  mayLive,
+  seemsAlive,
+} from '../members/index.ts';
+import { longestPauseMs } from '../recovery/index.ts';
 import { isStuck } from '../register/index.ts';
-import type { Turn } from '../state/index.ts';
+import type { NodeState, Turn } from '../state/index.ts';
 import { estateOf } from '../state/index.ts';
 import { areOrdered } from './orders.ts';
 
@@ -35,7 +44,7 @@ export function unsafeProblem(
     if (!env.replica.registers.isGone(owner) && isReachable(state, owner)) {
       return notForgotten('connected', { member: owner });
     }
-    if (canBeForgotten(turn, owner)) {
+    if (mustForgetFirst(turn, owner, owners)) {
       return notForgotten('quorum-reachable', { member: owner });
     }
   }
@@ -50,16 +59,57 @@ export function isLast(turn: Turn, owners: readonly MemberId[]): boolean {
 }
 
 /**
+ * True if a plain `forget` is the way to remove this owner. It is not on a node that has not started, which refuses that command,
+ * or on one that needs the census for its own register anyway. The second still waits for an owner that went silent a moment ago.
+ */
+function mustForgetFirst(turn: Turn, owner: MemberId, owners: readonly MemberId[]): boolean {
+  if (!turn.state.booted || !canBeForgotten(turn, owner)) return false;
+  return !isStuck(turn, owners) || mayLive(turn, owner);
+}
+
+/**
  * True while a quorum of the owner's guardians seems to be left, so that an ordinary forget can seal its register.
  * Some of them may abstain, or may never have been seeded: that shows only when the ordinary way was tried.
  */
-function canBeForgotten(turn: Turn, owner: MemberId): boolean {
+export function canBeForgotten(turn: Knowledge & Moment, owner: MemberId): boolean {
+  if (isTried(turn.state, owner) || turn.env.replica.registers.isGone(owner)) return false;
+  return seemsToHaveQuorum(turn, owner);
+}
+
+/**
+ * True for a member that has left or was forgotten, while space is still its own in the view or on its way to it from this node.
+ * A census that names it treats it like a member that was never sealed.
+ */
+export function hasLeftovers({ state, env }: Knowledge, member: MemberId): boolean {
+  const { registers, view } = env.replica;
+  if (!registers.isGone(member) || isReachable(state, member)) return false;
+  const isOwed = estateOf(state).outbox.some(({ to }) => to === member);
+  return isOwed || [...view.ownedBy(member)].some(({ disputed }) => !disputed);
+}
+
+/** True if such leftovers will not move without a census. */
+export function isStranded(turn: Knowledge & Moment, member: MemberId): boolean {
+  if (!hasLeftovers(turn, member)) return false;
   const { state, env } = turn;
+  const { registers } = env.replica;
+  // The heir of a census takes leftovers by itself, as long as it lives.
+  const heir = registers.overridden.get(member)?.heir;
+  if (heir !== undefined) return registers.isGone(heir) || !seemsAlive(turn, heir);
+  const { pauseMs = 0 } = state.recoveries.get(member) ?? state.errands.get(member) ?? {};
+  const isStalled = pauseMs >= longestPauseMs(turn) || isTried(state, member);
+  return isStalled || !seemsToHaveQuorum(turn, member);
+}
+
+/** True once recovery through the member's guardians has failed here, or a census has ended it. */
+function isTried(state: NodeState, member: MemberId): boolean {
   // A long pause means that guardians were asked many times: they are connected, and do not answer as guardians.
-  const pauseMs = state.recoveries.get(owner)?.proposing.pauseMs ?? 0;
-  const hasFailed = state.failedForgets.has(owner) || pauseMs >= state.tuning.registerMaxMs;
-  const isTried = hasFailed || isShut(estateOf(state), owner);
-  if (isTried || env.replica.registers.isGone(owner)) return false;
+  const pauseMs = state.recoveries.get(member)?.proposing.pauseMs ?? 0;
+  const hasFailed = state.failedForgets.has(member) || pauseMs >= state.tuning.registerMaxMs;
+  return hasFailed || isGivenUp(state, member);
+}
+
+function seemsToHaveQuorum(turn: Knowledge & Moment, owner: MemberId): boolean {
+  const { state, env } = turn;
   const set = env.replica.registers.latest(owner) ?? latestKept(state, owner)?.record.set;
   if (set === undefined) return false;
   return set.members.filter(({ member }) => seemsAlive(turn, member)).length >= quorumOf(set);

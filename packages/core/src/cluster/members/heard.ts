@@ -132,7 +132,7 @@ function hearsMost({ state, env }: Turn, but: MemberId): boolean {
 }
 
 /** True when this node's own register is sealed: it takes nothing any more, and only keeps registers of others. */
-export function isOwnSealed({ state }: Turn): boolean {
+export function isOwnSealed({ state }: Pick<Turn, 'state'>): boolean {
   return estateOf(state).sealed === true;
 }
 
@@ -144,7 +144,7 @@ export function livingMembers({ state, env }: Knowledge): readonly MemberId[] {
 }
 
 /** All that live or own something in the view: of some members the announcement may not have come yet. */
-export function knownMembers(turn: Turn): readonly MemberId[] {
+export function knownMembers(turn: Knowledge): readonly MemberId[] {
   const { view, registers } = turn.env.replica;
   const owners = view.pools.flatMap((pool) => ownersOf(turn, pool));
   const all = new Set([...livingMembers(turn), ...owners]);
@@ -152,7 +152,7 @@ export function knownMembers(turn: Turn): readonly MemberId[] {
 }
 
 /** Members, or former ones, that own something of a pool. A member may give of its own to names that it made up. */
-export function ownersOf({ env }: Turn, pool: string): readonly MemberId[] {
+export function ownersOf({ env }: Knowledge, pool: string): readonly MemberId[] {
   const { view, admissions } = env.replica;
   return [...view.shares(pool).keys()].filter((member) => admissions.wasAdmitted(member));
 }

@@ -14,6 +14,7 @@ export {
   type Knowledge,
   knownMembers,
   livingMembers,
+  type Moment,
   mayCome,
   mayLive,
   missedMs,

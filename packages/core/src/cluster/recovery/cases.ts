@@ -159,6 +159,6 @@ const longestPause = 8;
 /**
  * What a case waits for may never come, and each read costs a round of all guardians: so the pauses grow up to this.
  */
-export function longestPauseMs({ state: { tuning } }: Turn): number {
+export function longestPauseMs({ state: { tuning } }: Pick<Turn, 'state'>): number {
   return Math.max(tuning.registerMaxMs, longestPause * tuning.heartbeatMs);
 }

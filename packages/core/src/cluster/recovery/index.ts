@@ -4,7 +4,7 @@
  * Tells by: the event `forgotten`.
  * Never: take what its guardians have not decided.
  */
-export { dropRecovery } from './cases.ts';
+export { dropRecovery, longestPauseMs } from './cases.ts';
 export { errandsDue, onErrandDone } from './errands.ts';
 export { hearers } from './forgetProblems.ts';
 export { onErrand, reportEnd } from './serving.ts';

@@ -12,7 +12,7 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { Estate } from '../../estate/index.ts';
 import { certify, encodeCertificate, silentHeartbeats } from '../../register/index.ts';
 import type { Input } from '../contract/index.ts';
-import { keptNow } from '../guarding/index.ts';
+import { isGivenUp, keptNow } from '../guarding/index.ts';
 import {
   isInReach,
   isOwnSealed,
@@ -188,7 +188,8 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
   tellForgotten(turn, member, problem ?? unguardedReason(turn, member));
 }
 
-function unguardedReason({ env }: Turn, member: MemberId): string {
+function unguardedReason({ state, env }: Turn, member: MemberId): string {
+  if (isGivenUp(state, member)) return notForgotten('census-begun', { member });
   const cause = env.replica.members.has(member) ? 'no-guardians' : 'never-started';
   return notForgotten(cause, { member });
 }

@@ -9,7 +9,7 @@ import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { isReachable, type Knowledge } from '../members/index.ts';
 import { hearers } from '../recovery/index.ts';
-import { guardiansOf, isConfirmed, missingGuardians } from '../register/index.ts';
+import { canTake, guardiansOf, isConfirmed, missingGuardians } from '../register/index.ts';
 import type { BlockPhase, Demand, Peer, ReadOnly, RecoveryCase } from '../state/index.ts';
 import { estateOf, mayOpen, type NodeState, watermarksOf, withLiveCount } from '../state/index.ts';
 import { isCrumbled } from '../supply/index.ts';
@@ -184,6 +184,7 @@ function waitingForSpace(
   if (!isShort) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
     return [waiting('space', 'storage', { pool: name, free })];
+  if (!canTake(state)) return [waiting('space', 'no-quorum', { pool: name, free })];
   if (state.fences?.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
   const connected = [...state.peers.values()].some((peer) => peer.connected);

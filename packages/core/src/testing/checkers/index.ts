@@ -5,4 +5,5 @@
  * Never: change a machine.
  */
 export { allCheckers } from './all.ts';
+export { outOfService } from './inService.ts';
 export { liveOnce } from './liveOnce.ts';

@@ -53,6 +53,11 @@ export interface ClusterOptions {
   readonly encoding?: Encoding;
   /** Default: a model of the run directory. */
   readonly runDir?: (parts: RunDirParts) => RunDir;
+  /**
+   * Adds an operator who follows the recovery steps of `status`, and checks that they restore service (L5). The operator arrives
+   * when the faults end (`early`), or after the other invariants have been checked (`late`). Default: none.
+   */
+  readonly operator?: 'early' | 'late';
   /** Records a readable trace of all events. */
   readonly isTraced?: boolean;
   /** Invariants whose violation does not end the run, for scenarios that show a known limit. */

@@ -6,6 +6,7 @@
  */
 export { type Checked, type CheckOptions, check } from './check.ts';
 export { allDeeds, type Deed, type DeedScript, survivableDeeds } from './deprecated.ts';
+export { followAdvice } from './operator.ts';
 export { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
 export { type Outcome, simulate } from './simulate.ts';
 export { ViolationError } from './violationError.ts';

@@ -37,6 +37,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   isGossipPaced: undefined,
   encoding: undefined,
   runDir: undefined,
+  operator: undefined,
   isTraced: undefined,
   tolerated: undefined,
   maxSteps: ['whole number', 1],
@@ -49,7 +50,7 @@ export const optionNames: readonly string[] = Object.keys(optionKinds);
 const hooks = Object.keys(byHook([]));
 
 /** Promises that the simulator looks after by itself, whichever checkers there are. */
-const alwaysWatched = ['S5', 'S8', 'L4', 'linearizable', 'own'];
+const alwaysWatched = ['S5', 'S8', 'L4', 'L5', 'linearizable', 'own'];
 
 const messageFaults = faultNames.filter(
   (name) => faultTable[name].unit === 'share' && name !== 'writeError',
@@ -70,6 +71,7 @@ export function checkClusterOptions(
     if (kind === undefined || value === undefined || value === Number.POSITIVE_INFINITY) continue;
     mustBe(kind[0], name, value, kind[1]);
   }
+  mustKnow('operator', options.operator === undefined ? [] : [options.operator], ['early', 'late']);
   const { pools, spare, tuning = {}, tolerated = [] } = options;
   must(checkPools(spare === undefined ? pools : [...pools, spare]));
   mustKnow('tuning', Object.keys(tuning), [...Object.keys(defaultTuning), 'restMs']);

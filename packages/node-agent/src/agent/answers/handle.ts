@@ -29,6 +29,7 @@ import {
   migrationsOf,
   nodesOf,
   readinessOf,
+  recoveryOf,
   statusOf,
 } from '../status/index.ts';
 import { releaseAddress, showAddress } from './addressDetail.ts';
@@ -48,7 +49,7 @@ export function agentHandle(parts: Parts, outlet: Outlet, stop: () => Promise<vo
     if (ending.signal.aborted) return { ...now, state: 'stopped' };
     // Who reads here that this node is ready may start a container at once: plugins know it by then.
     runDirectory.setReadiness(readinessOf(parts, now));
-    return now;
+    return { ...now, ...recoveryOf(parts) };
   };
   const end = (): Promise<void> => {
     ending.abort();

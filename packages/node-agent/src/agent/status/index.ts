@@ -9,5 +9,6 @@ export { alarmsToTell, askAlarms } from './alarms.ts';
 export { givesAddresses } from './givesAddresses.ts';
 export { migrationOf, migrationsOf } from './migrations.ts';
 export { askNode, nodesOf } from './nodes.ts';
+export { recoveryOf } from './recovery.ts';
 export { countsOf, readinessOf, statusOf, withNames } from './reports.ts';
 export { silentFor } from './silence.ts';

@@ -181,6 +181,12 @@ describe('what plugins are told', () => {
     });
   });
 
+  it('tells plugins when a missing quorum, and not the pool, is the reason', () => {
+    const cutOff = waiting('space', 'no-quorum', { pool: 'six', free: 0 });
+    const { pools } = readinessOf(node(), { ...status, state: 'isolated', waiting: [cutOff] });
+    expect(pools.six).toEqual({ reason: cutOff.message, isBlocked: true });
+  });
+
   it('names the state of a node that does not serve; one that is cut off serves', () => {
     expect(readinessOf(node(), { ...status, state: 'leaving' })).toMatchObject({
       ready: false,

@@ -219,14 +219,15 @@ export function readinessOf({ pools: all, shell }: Parts, status: Status): Readi
   const reasons = status.waiting
     .filter((each) => each.code !== 'space')
     .map((each) => each.message);
-  const pools: Record<string, { reason?: string }> = {};
+  const pools: Record<string, Readiness['pools'][string]> = {};
   const alarms = status.alarms.map(({ message }) => message);
   // A node in quarantine gets no more space: why it is there is what whoever starts a container must know.
   const stop = shell.state.quarantined ? alarms.join('; ') : '';
   for (const { name } of all) {
     const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);
     const reason = stop || space?.message;
-    pools[name] = reason === undefined ? {} : { reason };
+    const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
+    pools[name] = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
   }
   const ready = givesAddresses(status.state);
   const confirmed = areBlocksConfirmed(shell.state);

@@ -1,0 +1,139 @@
+/**
+ * What an operator must do to bring this node, and the space of dead members, back into service. `status`, `doctor` and the
+ * simulated operator all read this. It changes nothing.
+ *
+ * Guarantees: a member is proposed for removal only after three heartbeats without contact, and a force-forget only where a
+ * plain `forget` cannot help. No node can tell a dead member from a partitioned one, so the operator must still confirm it.
+ */
+import type { MemberId } from '../../crypto/types.ts';
+import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
+import { quorumOf, silentHeartbeats } from '../../register/index.ts';
+import { canBeForgotten, isCensusRunning, isStranded } from '../census/index.ts';
+import type { Env } from '../contract/index.ts';
+import { isOwnSealed, knownMembers, missedMs, seemsAlive } from '../members/index.ts';
+import { abstainingOf, missingGuardians } from '../register/index.ts';
+import { estateOf, type NodeState } from '../state/index.ts';
+
+/** A node between two steps. */
+interface Node {
+  readonly state: NodeState;
+  readonly env: Pick<Env, 'replica' | 'nowMs'>;
+}
+
+/** The steps in order. Empty if nothing needs an operator, or if the node cannot tell yet. */
+export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[] {
+  const node = { state, env };
+  const own = quarantineRemedy(node);
+  if (own !== undefined) return [{ action: own, members: [] }];
+  // A node that has left owns nothing and can inherit nothing: the members that stay have the plan.
+  return isOwnSealed(node) || isCensusRunning(node) ? [] : clusterRemedies(node);
+}
+
+function quarantineRemedy({ state, env }: Node): RecoveryAction | undefined {
+  if (!state.quarantined || state.hasLeft) return undefined;
+  if (!state.isInDoubt) return 'accept-loss';
+  const causes = [...state.alarms.values()].filter(({ countsLive }) => countsLive === true);
+  const has = (code: string): boolean => causes.some((each) => each.code === code);
+  if (has('revoked')) return 'replace';
+  if (has('forgotten') || env.replica.registers.isGone(state.member)) return 'rejoin';
+  if (has('rolled-back') || has('frozen')) return 'replace';
+  return causes.some(({ cause }) => cause === 'machine-changed') ? 'adopt' : 'stop-copy';
+}
+
+function clusterRemedies(node: Node): readonly Remedy[] {
+  const { state, env } = node;
+  const { heartbeatMs, reclaimMs } = state.tuning;
+  const absent = unreachableMembers(node);
+  const missedFor = (ms: number) => absent.filter((member) => missedMs(node, member) >= ms);
+  const silent = missedFor(silentHeartbeats * heartbeatMs);
+  const lost = lostGuardians(node);
+  const isBlocked = lost.length > 0 || needsAnyMember(node, absent);
+  const isWaiting = isBlocked || state.isLeaving || missingGuardians(node).length > 0;
+  const due = isWaiting ? silent : missedFor(reclaimMs);
+  const reconnect = step('reconnect', isBlocked ? absent : due);
+  if (!state.booted && !isBlocked) return reconnect;
+
+  const fenced = fencedMembers(node);
+  const stranded = strandedMembers(node);
+  const plain = isBlocked ? [] : due.filter((member) => canBeForgotten(node, member));
+  const needsCensus = isBlocked || plain.length < due.length || fenced.length + stranded.length > 0;
+  // A census must name every unreachable member, including one that has only just stopped answering.
+  if (!needsCensus || silent.length < absent.length)
+    return [...reconnect, ...step('forget', plain)];
+
+  const first = isBlocked ? [] : absent.filter((member) => canBeForgotten(node, member));
+  const departed = lost.filter((member) => env.replica.registers.isGone(member));
+  const named = new Set([...absent, ...fenced, ...stranded, ...departed]);
+  // A census needs an order, which must name another member.
+  if (named.size === 0 || named.has(state.member)) return [{ action: 'replace', members: [] }];
+  return [
+    ...step('reconnect', absent),
+    ...step('power-off', fenced),
+    ...step('forget', first),
+    ...step('force-forget', [...named].sort()),
+  ];
+}
+
+function step(action: RecoveryAction, members: readonly MemberId[]): readonly Remedy[] {
+  return members.length === 0 ? [] : [{ action, members }];
+}
+
+/**
+ * Members that are neither reachable nor forgotten. Recipients of grants and guardians count even if they own nothing and were
+ * revoked or never announced themselves: a member that misses such a guardian answers no census that does not name it.
+ */
+function unreachableMembers(node: Node): readonly MemberId[] {
+  const { registers, admissions } = node.env.replica;
+  const recipients = estateOf(node.state).outbox.map(({ to }) => to);
+  const known = knownMembers(node);
+  const sets = [
+    node.state.register.proposing?.proposer.set,
+    ...known.map((each) => registers.latest(each)),
+  ];
+  const guardians = sets.flatMap((set) => set?.members.map(({ member }) => member) ?? []);
+  const all = new Set(
+    [...known, ...recipients, ...guardians].filter((each) => admissions.wasAdmitted(each)),
+  );
+  return [...all].filter((member) => !registers.isGone(member) && !seemsAlive(node, member)).sort();
+}
+
+/** This node's guardians that are unreachable or have stopped voting, if the others are no quorum. Otherwise empty. */
+function lostGuardians(node: Node): readonly MemberId[] {
+  const { state, env } = node;
+  const set = state.register.proposing?.proposer.set;
+  if (set === undefined) return [];
+  const abstaining = abstainingOf(state, set, env.nowMs);
+  const lost = set.members.filter(
+    (each) => abstaining.includes(each) || !seemsAlive(node, each.member),
+  );
+  return set.members.length - lost.length < quorumOf(set) ? lost.map(({ member }) => member) : [];
+}
+
+/** True while this node waits for any other member to confirm its state, and none is reachable. */
+function needsAnyMember(node: Node, absent: readonly MemberId[]): boolean {
+  const { booted, needsConfirmation, register, member } = node.state;
+  const isUnconfirmed = (!booted && needsConfirmation) || register.doubt !== undefined;
+  if (!isUnconfirmed || absent.length === 0) return false;
+  return knownMembers(node).every((each) => each === member || absent.includes(each));
+}
+
+/** Running members that an unfinished census has shut out, or whose register it cannot give back. */
+function fencedMembers(node: Node): readonly MemberId[] {
+  const { registers } = node.env.replica;
+  const { shut = [] } = estateOf(node.state);
+  const { contradicted } = node.state.censuses;
+  const all = new Set(contradicted === undefined ? shut : [...shut, contradicted]);
+  return [...all].filter((member) => !registers.isGone(member) && seemsAlive(node, member));
+}
+
+/** Departed members whose remaining space only a census can reclaim. */
+function strandedMembers(node: Node): readonly MemberId[] {
+  const { view, registers } = node.env.replica;
+  const owners = view.pools.flatMap((pool) => [...view.shares(pool).keys()]);
+  const recipients = estateOf(node.state).outbox.map(({ to }) => to);
+  const stranded = [...new Set([...owners, ...recipients])].filter((each) =>
+    isStranded(node, each),
+  );
+  // The register of an earlier heir may still hold the same space, so the census must shut that heir out too.
+  return [...stranded, ...stranded.flatMap((each) => registers.overridden.get(each)?.heir ?? [])];
+}

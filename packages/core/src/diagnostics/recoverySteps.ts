@@ -1,0 +1,104 @@
+/** The steps of a recovery plan: what an operator does, the exact commands, and what can go wrong. */
+import { names } from './phrases.ts';
+
+/** One action of an operator. Programs read this; `recoveryStep` words it for people. */
+export interface Remedy {
+  readonly action: RecoveryAction;
+  /** The other members that the action concerns. */
+  readonly members: readonly string[];
+}
+
+/** Later releases may add actions. */
+export type RecoveryAction =
+  | 'reconnect'
+  | 'power-off'
+  | 'forget'
+  | 'force-forget'
+  | 'accept-loss'
+  | 'adopt'
+  | 'stop-copy'
+  | 'rejoin'
+  | 'replace';
+
+/** A remedy with its wording. */
+export interface RecoveryStep extends Remedy {
+  /** What to do, and under which condition. */
+  readonly summary: string;
+  /** To run on this node, in order. The operator supplies the words in capitals. */
+  readonly commands: readonly string[];
+  /** What can go wrong. Absent if the step is harmless. */
+  readonly risk?: string;
+}
+
+/** What the wording of a step depends on. */
+export interface RecoveryContext {
+  /** A word that identifies the member on the command line, and is safe in a shell. */
+  readonly nameOf: (member: string) => string;
+  /** True if this node may forget members without an authority key. */
+  readonly isOperator: boolean;
+}
+
+type Wording = (
+  members: readonly string[],
+  isOperator: boolean,
+) => Omit<RecoveryStep, keyof Remedy>;
+
+const withKey = '--authority-key FILE';
+
+/** The wording of each action. */
+export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
+  reconnect: (members) => ({
+    summary: `Start ${names(members)} or repair the network, if you can. Then check \`hedgerow status\` again before you take any other step.`,
+    commands: [],
+  }),
+  'power-off': (members) => ({
+    summary: `Power off ${names(members)}: they run, but cannot stay members after a force-forget that did not finish.`,
+    commands: [],
+    risk: 'Their containers stop. The machines can return only as new members.',
+  }),
+  forget: (members, isOperator) => ({
+    summary: `Forget each of these members that is permanently off, to reclaim its address space: ${names(members)}.`,
+    commands: members.map((each) => `hedgerow forget ${each}${isOperator ? '' : ` ${withKey}`}`),
+    risk: 'If the member still runs containers, their addresses are allocated again after the hold-down. Power it off first.',
+  }),
+  'force-forget': (members) => ({
+    summary: `Only if all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it.`,
+    commands: [`hedgerow forget ${members.join(' ')} --unsafe ${withKey}`],
+    risk: 'This cannot be undone. If one of them still runs, for example beyond a network partition, addresses are duplicated. Power them off first.',
+  }),
+  'accept-loss': () => ({
+    summary: 'Stop all containers on this node, then release the blocks whose records were lost.',
+    commands: ['hedgerow run-dir accept-loss'],
+    risk: 'If a container still runs, its address is allocated again.',
+  }),
+  adopt: () => ({
+    summary:
+      'Only if this state directory was moved here and the original machine is permanently off, stop the agent and start it once as follows. If this machine is a copy, follow the steps of the alarm.',
+    commands: ['hedgerow agent --adopt'],
+    risk: 'If the original still runs, both machines allocate the same addresses.',
+  }),
+  'stop-copy': () => ({
+    summary:
+      "Find the other machine with this node's state directory. Stop the containers and the agent of the copy, then restart the agent of the original.",
+    commands: [],
+    risk: 'While both run, they can allocate the same addresses.',
+  }),
+  rejoin: () => ({
+    summary:
+      'Stop the containers and the agent of this node, and get a token from `hedgerow token create` on another member. Rejoin, then start the agent.',
+    commands: ['hedgerow rejoin TOKEN'],
+    risk: 'Other nodes own the addresses of containers that still run here.',
+  }),
+  replace: () => ({
+    summary:
+      'Stop the containers and the agent of this node, and move its state directory away. Join as a new member and start the agent. Then follow `hedgerow doctor` on another member to forget the old one.',
+    commands: ['hedgerow join TOKEN'],
+    risk: 'Never start the old state directory again. The addresses of containers that still run here are allocated again.',
+  }),
+};
+
+/** Words a remedy. `members` keeps the ids; the texts and commands have names. */
+export function recoveryStep(remedy: Remedy, context: RecoveryContext): RecoveryStep {
+  const named = remedy.members.map(context.nameOf);
+  return { ...remedy, ...recoveryActions[remedy.action](named, context.isOperator) };
+}

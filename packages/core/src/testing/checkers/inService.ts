@@ -1,0 +1,59 @@
+/** L5: an operator who follows the recovery steps of `status` restores service. This file defines service; run/operator.ts is the operator. */
+import { mayAccept } from '../../cluster/register/index.ts';
+import type { Machine, World } from '../contract/index.ts';
+import { hasNoQuorum } from '../truth/index.ts';
+
+/**
+ * The first thing that keeps the cluster from full service, or undefined. In full service every running member can write its
+ * register and accept space, and no space is left with a member whose machines are off. The limits that excuse other liveness
+ * checkers do not apply, because they all wait for an operator.
+ */
+export function outOfService(cluster: World): string | undefined {
+  for (const node of cluster.nodes) {
+    const problem = problemOf(node) ?? strandedSpace(node);
+    if (problem !== undefined) return `${node.name} ${problem}`;
+  }
+  return undefined;
+}
+
+function problemOf({ cluster, member, state, replica }: Machine): string | undefined {
+  if (state === undefined || replica === undefined || state.hasLeft) return undefined;
+  if (state.quarantined) return 'is in quarantine';
+  if (replica.registers.isGone(member)) return undefined;
+  if (!state.booted) return 'has not finished starting';
+  if (state.register.doubt !== undefined) return 'has not confirmed its blocks';
+  if (hasNoQuorum(cluster, member)) return 'has no quorum';
+  if (!state.isLeaving && !mayAccept({ state, env: { replica } })) return 'accepts no space';
+  return undefined;
+}
+
+/** Space that, as this node sees it, belongs to a member that is off or is on its way to one. */
+function strandedSpace({ cluster, member, state, replica }: Machine): string | undefined {
+  if (state === undefined || replica === undefined || replica.registers.isGone(member))
+    return undefined;
+  const isOff = (other: string): boolean => {
+    const machines = cluster.nodesOf(other);
+    return machines.length > 0 && machines.every(({ isGone }) => isGone);
+  };
+  for (const pool of replica.view.pools) {
+    for (const { owner, prefix, disputed } of replica.view.pieces(pool)) {
+      if (
+        isOff(owner) &&
+        !disputed &&
+        !cluster.isTainted(pool, prefix) &&
+        !isBehindLie(cluster, owner)
+      )
+        return `sees ${prefix} with ${owner}, which is off`;
+    }
+  }
+  const pending = state.register.value.estate.outbox.find(
+    ({ to, record: { body } }) => isOff(to) && !cluster.isTainted(body.pool, body.prefix),
+  );
+  return pending && `still grants ${pending.record.body.prefix} to ${pending.to}, which is off`;
+}
+
+/** True if the member's outbox has addresses that a Byzantine member granted twice. Later grants wait behind those: a known limit. */
+function isBehindLie(cluster: World, member: string): boolean {
+  const outbox = cluster.registers.of(member).flatMap((estate) => estate.outbox);
+  return outbox.some(({ record: { body } }) => cluster.isTainted(body.pool, body.prefix));
+}

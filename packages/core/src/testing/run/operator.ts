@@ -1,0 +1,137 @@
+/**
+ * An operator who knows only the recovery steps that nodes report, and which machines are really off. The operator never confirms
+ * that a running machine is off, so the safety invariants must hold throughout.
+ */
+import { remediesOf } from '../../cluster/reducer/index.ts';
+import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
+import { Random } from '../chance/index.ts';
+import { outOfService } from '../checkers/index.ts';
+import type { World } from '../contract/index.ts';
+import { tellForget, tellGiveUp } from '../events/index.ts';
+import { bury, type SimNode } from '../machine/index.ts';
+
+/** Plans that the operator follows before giving up, beyond one for each machine. */
+const sparePlans = 8;
+
+/** The time between two looks at the cluster, in milliseconds. */
+const lookMs = 30_000;
+
+/** The longest wait for a command, in milliseconds. */
+const commandMs = 300_000;
+
+/** Reclaim delays without any advice after which the operator gives up. */
+const idleDelays = 3;
+
+/** Lets virtual milliseconds pass. False once the run has ended. */
+type Wait = (ms: number) => boolean;
+
+/**
+ * Follows the recovery steps of randomly chosen nodes until the cluster is in service and no node has any. If that does not happen,
+ * the run violates L5. Call it once faults have stopped. It returns early after `maxSteps` steps of the cluster.
+ */
+export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
+  const random = new Random(cluster.seed, 12);
+  const wait: Wait = (ms) => cluster.runUntil(cluster.nowMs + ms, maxSteps);
+  const reclaimMs = Math.max(0, ...cluster.nodes.map(({ state }) => state?.tuning.reclaimMs ?? 0));
+  let plans = cluster.nodes.length + sparePlans;
+  let actedMs = cluster.nowMs;
+  while (wait(lookMs)) {
+    const advising = cluster.nodes.filter((node) => planOf(node).length > 0);
+    const problem = outOfService(cluster);
+    if (problem === undefined && advising.length === 0) return;
+    const useful = advising.filter((node) => planOf(node).some((step) => canTake(node, step)));
+    const node = useful[random.below(Math.max(1, useful.length))];
+    if (plans === 0 || cluster.nowMs - actedMs > idleDelays * reclaimMs + commandMs) {
+      const advice = advising.map((each) => `${each.name}: ${planText(planOf(each))}`).join('; ');
+      const what = problem ?? 'the advice does not end';
+      cluster.violated('L5', `${what}, and the advice is: ${advice || 'none'}`);
+      return;
+    }
+    if (node === undefined) continue;
+    plans -= 1;
+    followPlan(node, wait);
+    actedMs = cluster.nowMs;
+  }
+}
+
+function planOf({ state, replica, clock, cluster }: SimNode): readonly Remedy[] {
+  if (state === undefined || replica === undefined) return [];
+  return remediesOf(state, { replica, nowMs: clock.localMs(cluster.nowMs) });
+}
+
+function planText(plan: readonly Remedy[]): string {
+  return plan.map(({ action, members }) => [action, ...members].join(' ')).join(', ');
+}
+
+/** Takes the steps in order, as `doctor` printed them, without looking at the node in between. */
+function followPlan(node: SimNode, wait: Wait): void {
+  const plan = planOf(node);
+  node.cluster.say(() => `— the operator reads on ${node.name}: ${planText(plan)}`);
+  for (const step of plan) {
+    if (canTake(node, step)) actions[step.action](node, step.members, wait);
+  }
+}
+
+/** False where the condition of the step is not met. Every machine that can be started is already running. */
+function canTake({ cluster }: SimNode, { action, members }: Remedy): boolean {
+  if (action === 'forget') return members.some((member) => isOff(cluster, member));
+  if (action === 'force-forget') return members.every((member) => isOff(cluster, member));
+  return action !== 'reconnect';
+}
+
+function isOff(cluster: World, member: string): boolean {
+  return cluster.nodesOf(member).every(({ isDead }) => isDead);
+}
+
+type Action = (node: SimNode, members: readonly string[], wait: Wait) => void;
+
+const actions: Readonly<Record<RecoveryAction, Action>> = {
+  reconnect: () => undefined,
+  'power-off': ({ cluster }, members, wait) => {
+    for (const node of members.flatMap((member) => cluster.nodesOf(member))) bury(node, 'advice');
+    wait(lookMs);
+  },
+  forget: (node, members, wait) => {
+    node.cluster.tried.add('forget');
+    for (const member of members.filter((each) => isOff(node.cluster, each)))
+      runCommand(node, wait, () => tellForget(node, member, false));
+  },
+  'force-forget': (node, members, wait) => {
+    node.cluster.tried.add('forgetUnsafe');
+    runCommand(node, wait, () => tellGiveUp(node, members));
+    wait(60_000);
+  },
+  // A reboot ends the containers, and has the same effect as the command.
+  'accept-loss': (node) => {
+    node.crash('advice', false);
+    node.containers.reboot();
+    node.start();
+  },
+  adopt: restartOriginal,
+  'stop-copy': restartOriginal,
+  rejoin: replaceMember,
+  replace: replaceMember,
+};
+
+/** Runs a command, and waits until it reports its result or times out. */
+function runCommand(node: SimNode, wait: Wait, command: () => void): void {
+  const { cluster, forgotten } = node;
+  const [before, untilMs] = [forgotten.length, cluster.nowMs + commandMs];
+  command();
+  while (forgotten.length === before && cluster.nowMs < untilMs) if (!wait(1_000)) return;
+  cluster.say(() => `— the command says: ${forgotten[before]?.message ?? 'nothing yet'}`);
+}
+
+function restartOriginal({ cluster, member }: SimNode, _members: unknown, wait: Wait): void {
+  const [original, ...copies] = cluster.nodesOf(member).filter(({ isGone }) => !isGone);
+  for (const copy of copies) bury(copy, 'advice');
+  original?.crash('advice', false);
+  wait(lookMs);
+  original?.start();
+}
+
+function replaceMember(node: SimNode): void {
+  const { cluster } = node;
+  bury(node, 'advice');
+  if (cluster.nodes.some(({ isUp }) => isUp)) cluster.addNode().start();
+}

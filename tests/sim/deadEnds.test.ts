@@ -1,0 +1,69 @@
+// No dead ends (L5): an operator who follows the recovery steps of `status` restores service.
+import { remediesOf } from '@hedgerow/core/internal/recovery';
+import * as testing from '@hedgerow/core/testing';
+import { describe, expect, it } from 'vitest';
+import { sample } from '../support/sample.ts';
+import { deadEnds } from './mutants/deadEnds.ts';
+import { at, clusterOf, die, minute, reclaimMs } from './playedCluster.ts';
+import { outageFrom, outageRun } from './report/outageMix.ts';
+
+/** The plan of a node, as `action member...` for each step. */
+function planOf({ state, replica, clock, cluster }: testing.SimNode): readonly string[] {
+  if (state === undefined || replica === undefined) throw new Error('the node is down');
+  const plan = remediesOf(state, { replica, nowMs: clock.localMs(cluster.nowMs) });
+  return plan.map(({ action, members }) => [action, ...members].join(' '));
+}
+
+describe('the recovery steps', () => {
+  it('propose to forget a dead member only after the reclaim delay', () => {
+    const cluster = clusterOf(1, 5);
+    expect(cluster.nodes.flatMap(planOf)).toEqual([]);
+    die(at(cluster, 4));
+    cluster.runUntil(cluster.nowMs + reclaimMs - minute);
+    expect(planOf(at(cluster, 0))).toEqual([]);
+    cluster.runUntil(cluster.nowMs + 2 * minute);
+    expect(planOf(at(cluster, 0))).toEqual(['reconnect node-4', 'forget node-4']);
+  });
+
+  it('propose a force-forget only after three heartbeats without a quorum', () => {
+    const cluster = clusterOf(2, 5);
+    for (const node of cluster.nodes.slice(3)) die(node);
+    cluster.runUntil(cluster.nowMs + 15_000);
+    expect(planOf(at(cluster, 0))).toEqual(['reconnect node-3 node-4']);
+    cluster.runUntil(cluster.nowMs + minute);
+    expect(planOf(at(cluster, 0))).toEqual([
+      'reconnect node-3 node-4',
+      'force-forget node-3 node-4',
+    ]);
+  });
+
+  it('remove no member in a partition, where the operator cannot confirm that it is off', () => {
+    const cluster = clusterOf(3, 5);
+    cluster.links.divide(new Set(cluster.nodes.slice(3)));
+    testing.followAdvice(cluster);
+    expect(cluster.violation?.invariant).toBe('L5');
+    const estates = cluster.registers.all();
+    expect(estates.filter(({ sealed, shut }) => sealed || shut !== undefined)).toEqual([]);
+  });
+});
+
+describe('following the advice restores service', () => {
+  it.each(Object.entries(deadEnds))('in the situation %s', (_, play) => {
+    expect(play(testing)).toBe(undefined);
+  });
+
+  const found = [
+    [1, 'a node that had answered a failed census advised a plain forget, which it refused'],
+    [47, 'a census needed a contradicted member to be named too, and no advice said so'],
+    [164, 'a revoked guardian that owned nothing was not named, so its owner answered no census'],
+  ] as const;
+  const fresh = Array.from({ length: 30 }, (_, at) => [300 + at, 'a mass outage'] as const);
+  it.each([...sample(found, 3), ...sample(fresh, 15)])(
+    'with outage seed %i: %s',
+    (offset) => {
+      const { script, options } = outageRun(outageFrom + offset);
+      expect(testing.simulate(script, options).violation).toBe(undefined);
+    },
+    300_000,
+  );
+});

@@ -1,0 +1,57 @@
+// Breakages of the recovery steps, and of the commands that they name. The simulated operator finds them (L5).
+import { type Mutant, mutant, shownIn } from './types.ts';
+
+const remedies = 'cluster/reducer/remedies.ts';
+
+export const advising: readonly Mutant[] = [
+  shownIn(
+    'threeOfFive',
+    mutant(
+      'eachNamesTheOther',
+      'a node that cannot run a plain forget refuses the force-forget too',
+      'cluster/census/mayTake.ts',
+      'if (mustForgetFirst(turn, owner, owners)) {',
+      'if (canBeForgotten(turn, owner)) {',
+    ),
+  ),
+  shownIn(
+    'threeOfFive',
+    mutant(
+      'noAdviceWithoutQuorum',
+      'a node without a quorum does not advise a force-forget',
+      remedies,
+      'const isBlocked = lost.length > 0 || needsAnyMember(node, absent);',
+      'const isBlocked = needsAnyMember(node, absent);',
+    ),
+  ),
+  shownIn(
+    'oneDies',
+    mutant(
+      'neverAdviseForget',
+      'no node advises forgetting a dead member that it does not wait for',
+      remedies,
+      'const due = isWaiting ? silent : missedFor(reclaimMs);',
+      'const due = isWaiting ? silent : [];',
+    ),
+  ),
+  shownIn(
+    'sealedAndLost',
+    mutant(
+      'censusSkipsSealed',
+      'a census leaves the space in a sealed register that has lost its quorum',
+      'cluster/census/heir.ts',
+      ' || hasLeftovers(turn, each)',
+      '',
+    ),
+  ),
+  shownIn(
+    'sealedAndLost',
+    mutant(
+      'adviceSkipsSealed',
+      'the advised force-forget omits departed members that still own space',
+      remedies,
+      'const stranded = strandedMembers(node);',
+      'const stranded: MemberId[] = [];',
+    ),
+  ),
+];
