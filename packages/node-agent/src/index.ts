@@ -59,6 +59,7 @@ export type {
   NodeAlarm,
   NodeReport,
   NodeTold,
+  OfflineStatus,
   PeerStatus,
   PodUse,
   PoolMap,

@@ -5,6 +5,7 @@ import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
 import { giving } from './giving.ts';
 import { guardians } from './guardians.ts';
+import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
 import { recovering } from './recovering.ts';
 import { registers } from './registers.ts';
@@ -24,4 +25,5 @@ export const mutants: readonly Mutant[] = [
   ...believing,
   ...fencing,
   ...advising,
+  ...offline,
 ];

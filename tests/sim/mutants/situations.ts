@@ -2,6 +2,7 @@
 // same member, an operator who is wrong, two disks that went back. Each says what is wrong, or nothing.
 import type { SimNode } from '@hedgerow/core/testing';
 import { deadEnds } from './deadEnds.ts';
+import { edgeSites } from './edgeSites.ts';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
@@ -167,6 +168,7 @@ export const situations = {
   gaveWay,
   ...migrating,
   ...deadEnds,
+  ...edgeSites,
 };
 
 /** Name of a situation. */

@@ -20,7 +20,7 @@ export function clusterOf(
   { allCheckers, Cluster }: Testing,
   seed: number,
   size: number,
-  more: Pick<ClusterOptions, 'spare'> = {},
+  more: Pick<ClusterOptions, 'spare' | 'offlineBlocks' | 'pools' | 'tuning' | 'runDir'> = {},
 ): Cluster {
   const options = { checkers: allCheckers, tuning, tolerated: ['L1'], ...more };
   const cluster = new Cluster(seed, size, options);

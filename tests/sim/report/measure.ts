@@ -1,4 +1,4 @@
-// The runs behind the report: seeds of all five mixes, until every kind of fault has occurred.
+// The runs behind the report: seeds of all mixes, until every kind of fault has occurred.
 import {
   Coverage,
   type FaultName,
@@ -10,6 +10,7 @@ import {
 import { meshFrom } from './meshMix.ts';
 import { outageFrom } from './outageMix.ts';
 import { migrationFrom, nightlyRun } from './nightlyMix.ts';
+import { offlineFrom } from './offlineMix.ts';
 import { smallFrom } from './smallMix.ts';
 
 /** A seed that violated an invariant. */
@@ -30,7 +31,19 @@ export interface Swarm {
 }
 
 /** The first seed of each mix, in the order of their turns. The general mix has the most kinds of faults. */
-const turns = [0, smallFrom, 0, migrationFrom, 0, smallFrom, 0, migrationFrom, meshFrom, outageFrom];
+const turns = [
+  0,
+  smallFrom,
+  0,
+  migrationFrom,
+  0,
+  smallFrom,
+  0,
+  migrationFrom,
+  meshFrom,
+  outageFrom,
+  offlineFrom,
+];
 
 /** How many seeds are examined for missing faults before the search gives up. */
 const mostSearched = 2_000;

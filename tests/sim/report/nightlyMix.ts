@@ -14,6 +14,7 @@ import {
 import { migrationRun } from '../migrationMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
 import { outageFrom, outageRun } from './outageMix.ts';
+import { offlineFrom, withOffline } from './offlineMix.ts';
 import { smallFrom, smallRun } from './smallMix.ts';
 
 /** Seeds from this one on run a migration from another allocator. */
@@ -103,6 +104,11 @@ export function nightlyRun(seed: number): {
   readonly script: Script;
   readonly options: ClusterOptions;
 } {
+  if (seed >= offlineFrom) {
+    const at = seed - offlineFrom;
+    const from = [smallFrom, 0, smallFrom, migrationFrom, smallFrom][at % 5] as number;
+    return withOffline(seed, nightlyRun(from + at));
+  }
   if (seed >= migrationFrom) {
     const [script, options] = migrationRun(testing, seed - migrationFrom);
     return { script: { ...script, seed }, options };

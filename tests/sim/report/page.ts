@@ -8,6 +8,7 @@ import { missingFaults, type Swarm } from './measure.ts';
 import { meshFrom } from './meshMix.ts';
 import { outageFrom } from './outageMix.ts';
 import { migrationFrom } from './nightlyMix.ts';
+import { offlineFrom } from './offlineMix.ts';
 import { conditionNames, timeText } from './picture.ts';
 import { type MutantResult, mutantsSection } from './protocolMutants.ts';
 import { withSection } from './section.ts';
@@ -59,7 +60,7 @@ function runSection(swarm: Swarm): readonly string[] {
       ({ seed, violation }) => `- seed ${seed}: ${violation.invariant}: ${violation.message}`,
     ),
     '',
-    'The seeds come from five mixes in turn. When the time is up, only seeds that enable a missing fault run, until every fault has occurred.',
+    'The seeds come from six mixes in turn. When the time is up, only seeds that enable a missing fault run, until every fault has occurred.',
     '`npm run sim -- --night --seed N` repeats one.',
     '',
     table(
@@ -85,6 +86,11 @@ const mixes = [
   ['outage', outageFrom, 'the small mix for 10 min, with power failures that kill any number of nodes. An operator then follows the advice of `status`'],
   ['partial mesh', meshFrom, '14 nodes for 30 min, with refused dials and connection limits'],
   ['migration', migrationFrom, '2 to 6 nodes for 10 min, beside another allocator'],
+  [
+    'offline',
+    offlineFrom,
+    'a general, small or migration run of at most 30 min, with offline blocks and reboots while cut off',
+  ],
 ] as const;
 
 function limitLines({ excused }: Swarm): readonly string[] {

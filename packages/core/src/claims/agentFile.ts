@@ -35,6 +35,11 @@ export interface AgentFile {
    * its blocks for half of that a plugin gives no new addresses.
    */
   readonly forgetRestMs: number;
+  /**
+   * Set while offline blocks serve unconfirmed. `confirmedSeconds` and `forgetRestMs` then encode when they expire, so that plugins of
+   * every version stop in time.
+   */
+  readonly isOffline?: boolean;
   /** By pool name. `reason`: why there is no free block now, such as who was asked and has how much. */
   readonly pools: Readonly<Record<string, PoolNote>>;
 }
@@ -154,6 +159,7 @@ function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
     wasReady: wasReady === true,
     reasons: reasonsOf(reasons, numberOf(object.value.reasonCount)),
     forgetRestMs: numberOf(forgetRestMs),
+    ...(object.value.isOffline === true ? { isOffline: true } : {}),
     pools: poolsOf(pools),
   });
 }

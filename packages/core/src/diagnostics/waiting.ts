@@ -39,6 +39,8 @@ export interface WaitingArguments {
     confirmation: None;
     'no-hello': None;
     suspended: None;
+    'offline-expired': { readonly time: string };
+    'offline-clock': { readonly time: string };
   };
   storage: { retrying: None };
   quorum: { unreachable: Quorum & { readonly allocation: Allocation } };
@@ -157,6 +159,10 @@ export const waits: Catalogue<WaitingArguments> = {
         `the agent cannot finish starting until another member confirms that its state is current. Start another member or repair the network. ${aloneIfLast}`,
       'no-hello': () =>
         "the agent cannot finish starting: a connected member does not confirm its state, probably because another agent uses this node's key. Stop the copy. Do not start this agent with `alone`: that would duplicate addresses",
+      'offline-expired': ({ time }) =>
+        `the offline blocks expired at ${time}, half the hold-down after this node last confirmed them. Restore the connection to its guardians`,
+      'offline-clock': ({ time }) =>
+        `the offline blocks stay closed, because the clock is unset or was set back: it has already shown ${time}. Set the clock, or restore the connection to the guardians`,
       suspended: () =>
         `this node was suspended and may have been forgotten. It allocates no new addresses until other members confirm its blocks. ${aloneIfLast}`,
     },

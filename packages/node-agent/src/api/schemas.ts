@@ -97,6 +97,14 @@ export const statusSchema: z.ZodType<Status> = z.object({
   routes: z.enum(['none', 'host-gw']),
   state: phase,
   pools: z.array(poolStatus),
+  offline: z
+    .object({
+      wanted: count,
+      blocks: z.array(z.object({ pool: z.string(), prefix: z.string() })),
+      state: z.enum(['standby', 'in-use', 'expired', 'clock-behind', 'unconfirmed']),
+      until: z.string().exactOptional(),
+    })
+    .exactOptional(),
   guardians: z.object({
     epoch: count,
     members: z.array(z.string()),

@@ -20,6 +20,7 @@ export function agentOptions(config: Config, log: Log): AgentOptions {
     leakCollection,
     ...(config.forgetAfterMs === undefined ? {} : { forgetAfterMs: config.forgetAfterMs }),
     tuning,
+    ...(config.offlineBlocks === undefined ? {} : { offlineBlocks: config.offlineBlocks }),
     log: flagged(log),
     reword: inFlags,
   };

@@ -200,6 +200,7 @@ describe('a mistake is named with its place', () => {
     ['too low a mark', { 'high-free': 10, 'low-free': 50 }, {}, /--low-free: .*below 50.*above 10/],
     ['a mark alone', { 'low-free': 500 }, {}, /--low-free: .*above 160/],
     ['a hoard', { 'reserve-blocks': 99999 }, {}, /--reserve-blocks: must be 256 or less/],
+    ['offline blocks', {}, { HEDGEROW_OFFLINE_BLOCKS: '257' }, /_BLOCKS: must be 256 or less/],
     ['time', { heartbeat: '1y' }, {}, /--heartbeat: must be a duration/],
     ['short time', {}, { HEDGEROW_REST: '0s' }, /HEDGEROW_REST: must be .* at least 1s/],
     ['hasty delay', { 'reclaim-delay': '2m' }, {}, /--reclaim-delay: .*120s.*3 heartbeats of 60s/],

@@ -157,6 +157,13 @@ export const daemonOptions: readonly OptionSpec[] = [
     help: 'spare blocks of each pool to keep in reserve; overrides the pool property',
   },
   {
+    key: 'offline-blocks',
+    kind: 'count',
+    value: 'n',
+    help: 'blocks of each pool to keep open and to use after a reboot without reaching any member, for half the hold-down. Can duplicate addresses if this node is forgotten or cloned, or its disk is restored from before a leave or from before n was lowered',
+    otherwise: '0',
+  },
+  {
     key: 'rejoin',
     kind: 'text',
     value: 'file',

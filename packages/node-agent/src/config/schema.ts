@@ -3,6 +3,7 @@
 import { isAbsolute } from 'node:path';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
+import { maxOfflineBlocks } from '@hedgerow/core/internal/offline';
 import { highestWatermarks, parseDuration } from '@hedgerow/core/pool';
 import * as z from 'zod';
 import { defaultListen, parseAgentAddress } from '../transport/agentAddress.ts';
@@ -49,6 +50,8 @@ export interface Config {
   readonly rejoin: string | undefined;
   /** The time after which an operator node forgets an unreachable member. Absent: never. */
   readonly forgetAfterMs?: number;
+  /** Absent means none. */
+  readonly offlineBlocks?: number;
   readonly tuning: TuningConfig;
 }
 
@@ -166,6 +169,7 @@ const options = z.strictObject({
   'low-free': z.int().min(1).max(highestWatermarks.lowFree).optional(),
   'high-free': z.int().min(0).max(highestWatermarks.highFree).optional(),
   'reserve-blocks': z.int().min(0).max(highestWatermarks.reserveBlocks).optional(),
+  'offline-blocks': z.int().min(0).max(maxOfflineBlocks).optional(),
   heartbeat: duration.optional(),
   'reclaim-delay': duration.optional(),
   'forget-after': duration.optional(),
@@ -208,6 +212,7 @@ interface FileConfig extends Related {
   readonly ui?: string | undefined;
   readonly rejoin?: string | undefined;
   readonly 'reserve-blocks'?: number | undefined;
+  readonly 'offline-blocks'?: number | undefined;
   /** Milliseconds. */
   readonly rest?: number | undefined;
 }
@@ -239,6 +244,7 @@ export function toConfig(file: FileConfig): Config {
     ui: file.ui,
     rejoin: file.rejoin,
     ...(file['forget-after'] === undefined ? {} : { forgetAfterMs: file['forget-after'] }),
+    ...(file['offline-blocks'] === undefined ? {} : { offlineBlocks: file['offline-blocks'] }),
     tuning: {
       ...(file['low-free'] === undefined ? {} : { lowFree: file['low-free'] }),
       ...(file['high-free'] === undefined ? {} : { highFree: file['high-free'] }),

@@ -64,6 +64,7 @@ export type {
   MapPiece,
   MapReport,
   MapShare,
+  OfflineStatus,
   PeerStatus,
   PoolMap,
   PoolStatus,

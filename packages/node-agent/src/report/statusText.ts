@@ -4,6 +4,7 @@ import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import type { NodeReport } from './nodeTypes.ts';
 import { recoveryLines } from './recoveryText.ts';
+import { offlineText } from './offlineText.ts';
 import { scatteredText } from './scattered.ts';
 import {
   amount,
@@ -42,6 +43,7 @@ export function statusText(
     ...troubles(status, colour),
     selfText(status),
     ...status.pools.map((pool) => poolText(pool, status.nodes)),
+    ...offlineText(status),
     ...(status.migrations ?? []).map(migrationText),
     guardianText(status, colour),
     nodesText(status, status.nodes, screen),

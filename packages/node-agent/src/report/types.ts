@@ -43,6 +43,8 @@ export interface Status {
   readonly membershipWarnings?: readonly string[];
   /** Migrations from other allocators that still fence addresses. Missing when there are none. */
   readonly migrations?: readonly MigrationReport[];
+  /** Absent unless the agent runs with `offline-blocks`. */
+  readonly offline?: OfflineStatus;
   /** False if the node has no block from which containers may get addresses. Absent in events, and from agents of earlier releases. */
   readonly hasOpenBlock?: boolean;
   /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
@@ -61,6 +63,21 @@ export interface RecoveryStatus {
   readonly commands: readonly string[];
   /** What can go wrong. Absent if the step is harmless. */
   readonly risk?: string;
+}
+
+/** The blocks that this node may use after a reboot without reaching any member. */
+export interface OfflineStatus {
+  /** How many blocks of each pool the node is configured to keep. */
+  readonly wanted: number;
+  /** Those that it has. */
+  readonly blocks: readonly { readonly pool: string; readonly prefix: Cidr }[];
+  /**
+   * `standby`: a start could use them until `until`. `in-use`: this start is using them. `expired`: `until` has passed.
+   * `clock-behind`: the clock shows an earlier time than before. `unconfirmed`: the node must first reach its guardians.
+   */
+  readonly state: 'standby' | 'in-use' | 'expired' | 'clock-behind' | 'unconfirmed';
+  /** An ISO 8601 time. It moves forward while the agent runs with its ownership confirmed. */
+  readonly until?: string;
 }
 
 /** This node's part of one pool. */

@@ -1,4 +1,4 @@
-import { createMemoryFiles, readAgentFile } from '@hedgerow/core/claims';
+import { checkHeard, createMemoryFiles, readAgentFile } from '@hedgerow/core/claims';
 import { expect, test } from 'vitest';
 import { createHeartbeat, type HeartbeatIdentity } from './heartbeat.ts';
 
@@ -105,4 +105,25 @@ test('confirms nothing after it stood still for half of the rest, until it is to
   expect([confirmed(), stood]).toEqual([119, 1]);
   heartbeat.set(ready);
   expect(confirmed()).toBe(146);
+});
+
+test('plugins stop when offline blocks expire, also after the agent has restarted', () => {
+  const files = createMemoryFiles({ nowMs: () => 0 });
+  files.mkdir('/run');
+  const day = { ...identity, forgetRestMs: 24 * 3_600_000 };
+  const allocatesAt = (uptime: number): boolean => {
+    const read = readAgentFile(files, '/run');
+    const clock = { bootId: () => day.bootId, uptimeSeconds: () => uptime };
+    return typeof read !== 'string' && read.ok && checkHeard(clock, read.value).ok;
+  };
+  const heartbeat = createHeartbeat(files, '/run', day, () => 20);
+  heartbeat.set(ready);
+  heartbeat.set({ ...ready, confirmed: false, offlineUntilMs: 0 });
+  expect(allocatesAt(20)).toBe(false);
+  heartbeat.set({ ...ready, confirmed: false, offlineUntilMs: Date.now() + 3_600_000 });
+  expect([3_000, 3_621].map(allocatesAt)).toEqual([true, false]);
+  const restarted = createHeartbeat(files, '/run', day, () => 100);
+  expect([3_000, 3_621].map(allocatesAt)).toEqual([true, false]);
+  restarted.set(ready);
+  expect(allocatesAt(40_000)).toBe(true);
 });

@@ -21,6 +21,8 @@ export interface Readiness {
   readonly ready: boolean;
   /** True while the agent knows that every open block is this node's, or that none is open. */
   readonly confirmed: boolean;
+  /** While offline blocks serve unconfirmed: the wall-clock time, in milliseconds, at which plugins must stop. */
+  readonly offlineUntilMs?: number;
   /** Why not, or what it waits for. */
   readonly reasons: readonly string[];
   /** By pool: why no block is free, for instance who was asked and has how much. */
@@ -69,7 +71,7 @@ export function createHeartbeat(
     reasons: [startingReason],
     pools: {},
   };
-  let { wasReady, confirmedSeconds } = before(files, root, identity);
+  let { wasReady, ...limit } = before(files, root, identity);
   let writtenAt = Number.NEGATIVE_INFINITY;
   /** The same where the file could not be written: this process was awake all the same. */
   let triedAt = Number.NEGATIVE_INFINITY;
@@ -89,9 +91,11 @@ export function createHeartbeat(
       readiness = { ...readiness, confirmed: false };
     }
     const { ready, confirmed, reasons, pools } = readiness;
-    if (confirmed) confirmedSeconds = now;
+    if (confirmed) limit = { confirmedSeconds: now };
+    else if (readiness.offlineUntilMs !== undefined)
+      limit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
     const state = { ready, wasReady, reasons, pools };
-    const seconds = { uptimeSeconds: now, confirmedSeconds };
+    const seconds = { uptimeSeconds: now, ...limit };
     const written = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
     if (written === undefined) writtenAt = now;
     failure = written ?? (place && tryWriting(files, place));
@@ -117,6 +121,16 @@ export function createHeartbeat(
   };
 }
 
+/** The fields from which plugins work out how long they may allocate. */
+type Limit = Pick<AgentFile, 'confirmedSeconds'> &
+  Partial<Pick<AgentFile, 'forgetRestMs' | 'isOffline'>>;
+
+/** Lets plugins allocate for `leftMs` more. A `forgetRestMs` of 0 would mean no limit. */
+function offlineLimit(leftMs: number, nowSeconds: number): Limit {
+  if (leftMs < 1) return { confirmedSeconds: 0, forgetRestMs: 1, isOffline: true };
+  return { confirmedSeconds: nowSeconds, forgetRestMs: 2 * Math.floor(leftMs), isOffline: true };
+}
+
 /**
  * What the agent before this one left on the same boot: a restart does not make a node that served unready again, nor
  * blocks certain that were not, whoever they are of.
@@ -125,10 +139,11 @@ function before(
   files: Files,
   root: string,
   { member, bootId }: HeartbeatIdentity,
-): Pick<AgentFile, 'wasReady' | 'confirmedSeconds'> {
+): Pick<AgentFile, 'wasReady'> & Limit {
   const read = readAgentFile(files, root);
   if (typeof read === 'string' || !read.ok || read.value.bootId !== bootId)
     return { wasReady: false, confirmedSeconds: 0 };
-  const { wasReady, confirmedSeconds } = read.value;
-  return { wasReady: wasReady && read.value.member === member, confirmedSeconds };
+  const { wasReady, confirmedSeconds, forgetRestMs, isOffline } = read.value;
+  const offline = isOffline === true ? { forgetRestMs, isOffline } : {};
+  return { wasReady: wasReady && read.value.member === member, confirmedSeconds, ...offline };
 }

@@ -2,19 +2,21 @@
  * Owns: this node's blocks in the run directory, their rests, what a dispute closes, and what a ruling opens or takes.
  * May call: writes.
  * Tells by: nothing.
- * Never: open a block without the proof of a durable write.
+ * Never: open a block without the proof of a durable write, or its offline mark.
  */
-export { grantable, usableEstate, watchDisputes } from './disputes.ts';
+export { certain, grantable, usableEstate, watchDisputes } from './disputes.ts';
 export { recount, withoutExcluded } from './excluded.ts';
 export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
 export {
   freeCommitted,
   hasOpen,
+  openAgain,
   openAll,
   openBlock,
   openingDue,
   openingMs,
   openMissing,
+  openUnconfirmed,
 } from './open.ts';
 export { endWiped, quarantine } from './quarantine.ts';
 export { leastRestMs, postpone, restsDue, valueChanged } from './rests.ts';

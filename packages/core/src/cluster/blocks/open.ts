@@ -4,6 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
+import type { Piece } from '../contract/index.ts';
 import type { Durable, Turn } from '../state/index.ts';
 import { blockKey, estateOf, fencedIn, type NodeState } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
@@ -27,7 +28,8 @@ export function hasOpen({ blocks }: NodeState, { name }: Pool): boolean {
 export function freeCommitted(state: NodeState, pool: Pool): number {
   let free = 0;
   for (const block of state.blocks.values()) {
-    if (block.phase !== 'open' && block.phase !== 'opening') continue;
+    const isOffline = block.phase === 'found' && (state.offline?.untilMs ?? 0) > 0;
+    if (block.phase !== 'open' && block.phase !== 'opening' && !isOffline) continue;
     if (block.pool === pool.name) free += Math.max(0, block.usable - block.used);
   }
   return free;
@@ -39,6 +41,37 @@ export function freeCommitted(state: NodeState, pool: Pool): number {
  * either may have begun while the write was under way.
  */
 export function openBlock(turn: Turn, _: Durable, pool: Pool, prefix: Cidr, isNew: boolean): void {
+  open(turn, pool, prefix, isNew);
+}
+
+/** Opens an offline block that was withdrawn empty, and is still committed. */
+export function openAgain(turn: Turn, { pool: name, prefix }: Piece): void {
+  const pool = turn.state.pools.get(name);
+  if (pool !== undefined) open(turn, pool, prefix, true);
+}
+
+/** Opens an offline block before this start has booted. Like a block that was found, it serves until the register says whose it is. */
+export function openUnconfirmed(
+  { state, env, effects }: Turn,
+  { pool: name, prefix }: Piece,
+): void {
+  const pool = state.pools.get(name);
+  if (pool === undefined) return;
+  const { blocks } = writable(state);
+  const key = blockKey(name, prefix);
+  const usable = usableCount(bookPool(pool), prefixOf(prefix), fencedIn(state, name));
+  const found = blocks.get(key);
+  if (found !== undefined) {
+    found.usable = usable;
+    return;
+  }
+  const empty = { used: 0, isCounted: true, emptySinceMs: env.nowMs };
+  const opening = { openedAtMs: env.nowMs, isAwaited: true, isPublishing: true };
+  blocks.set(key, { pool: name, prefix, phase: 'found', usable, ...empty, ...opening });
+  effects.push({ type: 'publishBlock', pool: name, prefix, isNew: false });
+}
+
+function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
   const { state, env } = turn;
   if (state.isInDoubt || isYielding(state, pool.name, prefix)) return;
   const key = blockKey(pool.name, prefix);
@@ -60,6 +93,8 @@ export function openBlock(turn: Turn, _: Durable, pool: Pool, prefix: Cidr, isNe
     isCounted: isNew || found !== undefined,
     emptySinceMs: found === undefined ? env.nowMs : found.emptySinceMs,
   });
+  // The answer that is under way may be `withdrawn`. A second request would reopen a block that is then released.
+  if (found?.phase === 'found' && found.isPublishing === true) return;
   turn.effects.push({ type: 'publishBlock', pool: pool.name, prefix, isNew });
 }
 

@@ -9,7 +9,7 @@ import { signRuling } from '../../entries/index.ts';
 import { recordId } from '../../entries/names.ts';
 import type { RulingBody } from '../../entries/types.ts';
 import type { Piece } from '../contract/index.ts';
-import { blockKey, estateOf, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, markedOffline, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay, isOnItsWay, isYielding } from '../writes/index.ts';
 import { certain } from './disputes.ts';
 import { watchStrays } from './letGo.ts';
@@ -76,6 +76,10 @@ function giveUp(turn: Turn, pieces: readonly Piece[]): void {
     );
     for (const block of inUse) shut(turn, 'foreign', pool, block.prefix);
     if (inUse.length > 0 || isYielding(turn.state, pool, prefix)) continue;
+    const isMarked = markedOffline(turn.state).some(
+      (block) => block.pool === pool && overlaps(prefixOf(block.prefix), prefixOf(prefix)),
+    );
+    if (isMarked) continue;
     intend(turn, { kind: 'change', change: { kind: 'yield', pool, prefix } });
   }
   watchStrays(turn);

@@ -11,7 +11,13 @@
  * Closed comes before withdrawn: a block in use is not withdrawn, and would go on giving addresses out.
  */
 import type { Cidr } from '../../address/types.ts';
-import { type BlockPhase, blockKey, type NodeState, type Turn } from '../state/index.ts';
+import {
+  type BlockPhase,
+  blockKey,
+  isMarkedOffline,
+  type NodeState,
+  type Turn,
+} from '../state/index.ts';
 import { writable } from './writable.ts';
 
 /** Why a block is shut. */
@@ -78,11 +84,12 @@ function countOpen({ state }: Turn, pool: string): number {
   return count;
 }
 
-/** Open blocks that no container uses. */
+/** Open blocks that no container uses, except offline blocks. */
 function emptyOf({ state, env }: Turn, pool: string, openMs: number) {
   return [...state.blocks.values()].flatMap((block) => {
     const { prefix, openedAtMs, isAwaited, isCounted, emptySinceMs } = block;
     const isOpen = block.pool === pool && block.phase === 'open';
+    if (isOpen && isMarkedOffline(state, pool, prefix)) return [];
     const isOld = !isAwaited || env.nowMs - openedAtMs >= openMs;
     return isOpen && isCounted && isOld && emptySinceMs !== undefined
       ? [{ prefix, emptySinceMs }]

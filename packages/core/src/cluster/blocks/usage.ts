@@ -29,6 +29,7 @@ export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<
 /** A block is open in the run directory. True the first time; false when it came into use again and stays open. */
 export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = writable(state).blocks.get(blockKey(pool, prefix));
+  if (block?.isPublishing) block.isPublishing = false;
   if (block?.phase === 'withdrawing') block.phase = 'open';
   if (block?.phase !== 'opening' && block?.phase !== 'late') return false;
   block.phase = 'open';
@@ -42,6 +43,7 @@ export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): bo
  */
 export function noteWiped({ state }: Turn, pool: string, prefix: Cidr): void {
   const block = writable(state).blocks.get(blockKey(pool, prefix));
+  if (block?.isPublishing) block.isPublishing = false;
   if (block !== undefined && offering.has(block.phase)) block.phase = 'withdrawing';
 }
 

@@ -26,6 +26,7 @@ export type {
   FreeHint,
   Input,
   Message,
+  OfflineMarks,
   Phase,
   RefusalReason,
   Waiting,

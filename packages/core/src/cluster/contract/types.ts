@@ -12,7 +12,7 @@ import type { Pool } from '../../pool/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Replica, Update } from '../../replica/types.ts';
-import type { Message } from './messages.ts';
+import type { Message, Piece } from './messages.ts';
 
 export type { FreeHint, Message, RefusalReason } from './messages.ts';
 
@@ -20,6 +20,8 @@ export type { FreeHint, Message, RefusalReason } from './messages.ts';
 export interface Env {
   /** Monotonic milliseconds. Timeouts and pacing only: safety never depends on it. */
   readonly nowMs: number;
+  /** The wall clock, in milliseconds since the epoch. Only offline blocks need it: without it, they never open unconfirmed. */
+  readonly wallMs?: number;
   /** Uniform in [0, 1). */
   readonly random: () => number;
   readonly signer: Signer;
@@ -33,6 +35,17 @@ export interface BlockUsage {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly used: number;
+}
+
+/** The stored record of a node's offline blocks. Times are wall-clock milliseconds. */
+export interface OfflineMarks {
+  readonly blocks: readonly Piece[];
+  /** The boot nonce of the start that confirmed them last. */
+  readonly start: string;
+  /** When it did so. Absent once the node has had a reason to doubt what it owns. */
+  readonly confirmedAtMs?: number;
+  /** The latest time that the clock has shown since. */
+  readonly seenAtMs: number;
 }
 
 /** What happens to a node. */
@@ -57,7 +70,13 @@ export type Input =
       readonly isLeaving?: boolean;
       /** Blocks that lie in the run directory, whoever put them there. Default: none. */
       readonly found?: readonly BlockUsage[];
+      /** How many blocks of each pool to keep open for use after a reboot without a quorum. Default: 0. */
+      readonly offlineBlocks?: number;
+      /** What the last `persistOffline` stored. It must be passed even if `offlineBlocks` is 0 now. */
+      readonly offlineMarks?: OfflineMarks;
     }
+  /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */
+  | { readonly type: 'offlineStored'; readonly failure?: string }
   /** A `persistAcceptor` effect is durable. Exactly one of these two follows each. */
   | { readonly type: 'acceptorPersisted'; readonly owner: MemberId; readonly epoch: number }
   | { readonly type: 'acceptorPersistFailed'; readonly owner: MemberId; readonly epoch: number }
@@ -176,6 +195,8 @@ export type Effect =
    * register stays there. Not answered.
    */
   | { readonly type: 'dropAcceptor'; readonly owner: MemberId; readonly epoch: number }
+  /** Durably replaces the record of the offline blocks. Answered by `offlineStored`. Occurs only on a node that has or had some. */
+  | { readonly type: 'persistOffline'; readonly marks: OfflineMarks }
   /** Entries received from others: store when convenient; losing them costs one anti-entropy round. */
   | { readonly type: 'storeLater'; readonly update: Update }
   | { readonly type: 'send'; readonly to: MemberId; readonly message: Message }

@@ -36,7 +36,7 @@ export function nextWakeMs(state: NodeState, env: Env): number {
 
 /** When a block has been empty, or on its way to be open, for long enough. */
 function blocksWakeMs(state: NodeState, env: Env): number {
-  let atMs = Number.POSITIVE_INFINITY;
+  let atMs = state.offline?.retryAtMs ?? Number.POSITIVE_INFINITY;
   const { withdrawAfterMs } = state.tuning;
   for (const { phase, emptySinceMs, openedAtMs } of state.blocks.values()) {
     if (phase === 'opening') atMs = Math.min(atMs, openedAtMs + openingMs);

@@ -11,14 +11,22 @@ import { isReachable, type Knowledge } from '../members/index.ts';
 import { hearers } from '../recovery/index.ts';
 import { canTake, guardiansOf, isConfirmed, missingGuardians } from '../register/index.ts';
 import type { BlockPhase, Demand, Peer, ReadOnly, RecoveryCase } from '../state/index.ts';
-import { estateOf, mayOpen, type NodeState, watermarksOf, withLiveCount } from '../state/index.ts';
-import { isCrumbled } from '../supply/index.ts';
+import {
+  estateOf,
+  isMarkedOffline,
+  mayOpen,
+  type NodeState,
+  watermarksOf,
+  withLiveCount,
+} from '../state/index.ts';
+import { isCrumbled, isServingOffline } from '../supply/index.ts';
 import { isPassedOver, waitingForStart } from './starting.ts';
 
 /** Where the node stands. */
 export function phaseOf(state: NodeState, knownMembers: number): Phase {
   if (state.quarantined && !servesOn(state)) return 'quarantined';
   if (state.isLeaving) return 'leaving';
+  if (isServingOffline(state)) return 'isolated';
   if (!state.booted || ![...state.blocks.values()].some(isOurs)) return 'joining';
   const isAlone = ![...state.peers.values()].some((peer) => peer.connected);
   return isAlone && knownMembers > 1 ? 'isolated' : 'ready';
@@ -42,10 +50,13 @@ export function areBlocksConfirmed(state: NodeState): boolean {
 
 /**
  * What the node may be said to own. Nothing until this start has its register confirmed: after a long stop, or on a
- * disk that was restored, what the disk says may belong to others by now.
+ * disk that was restored, what the disk says may belong to others by now. The exception is offline blocks that are in use.
  */
 export function shownHoldings(state: NodeState, nowMs: number): readonly Holding[] {
-  return state.booted || isConfirmed(state, nowMs) ? estateOf(state).holdings : [];
+  const { holdings } = estateOf(state);
+  if (isServingOffline(state))
+    return holdings.filter(({ pool, prefix }) => isMarkedOffline(state, pool, prefix));
+  return state.booted || isConfirmed(state, nowMs) ? holdings : [];
 }
 
 /**

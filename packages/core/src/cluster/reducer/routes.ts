@@ -44,11 +44,13 @@ import {
 } from '../replication/index.ts';
 import type { Local, Turn } from '../state/index.ts';
 import {
+  onOfflineStored,
   onPublished,
   onUsage,
   onWanted,
   onWiped,
   onWithdrawn,
+  startOffline,
   withdrawDue,
 } from '../supply/index.ts';
 import { introduce, onConnected, onDisconnected, onHello } from './connections.ts';
@@ -59,8 +61,9 @@ import { registersDue } from './timetable.ts';
 export function route(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'start':
-      if (input.isLeaving === true) beginLeaving(turn);
-      return start(turn, input);
+      return onStart(turn, input);
+    case 'offlineStored':
+      return onOfflineStored(turn, input.failure);
     case 'persisted':
       return persisted(turn, input);
     case 'persistFailed':
@@ -92,9 +95,8 @@ export function route(turn: Turn, input: Input): void {
     case 'lossAccepted':
       return endWiped(turn);
     case 'acceptorPersisted':
-      return feed(turn, keptKey(input.owner, input.epoch), { type: 'persisted' });
     case 'acceptorPersistFailed':
-      return feed(turn, keptKey(input.owner, input.epoch), { type: 'persistFailed' });
+      return onAcceptorWritten(turn, input);
     case 'forget':
       return onForget(turn, input);
     case 'giveUp':
@@ -108,6 +110,17 @@ export function route(turn: Turn, input: Input): void {
     case 'tick':
       return onTick(turn);
   }
+}
+
+function onStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
+  if (input.isLeaving === true) beginLeaving(turn);
+  startOffline(turn, input);
+  start(turn, input);
+}
+
+function onAcceptorWritten(turn: Turn, input: Extract<Input, { epoch: number }>): void {
+  const type = input.type === 'acceptorPersisted' ? 'persisted' : 'persistFailed';
+  feed(turn, keptKey(input.owner, input.epoch), { type });
 }
 
 /**

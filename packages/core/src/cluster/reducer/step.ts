@@ -29,7 +29,7 @@ import {
   takeBackGiven,
 } from '../register/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
-import { ensureAll } from '../supply/index.ts';
+import { ensureAll, offlineMarksDue, offlineUseDue } from '../supply/index.ts';
 import { nextWakeMs } from './deadlines.ts';
 import { hear } from './happenings.ts';
 import { revokedDue } from './revoked.ts';
@@ -91,6 +91,14 @@ const stages: readonly Stage[] = [
     does: rulingsDue,
     because:
       "blocks that are this node's again are counted by the stages that open and ask for others",
+  },
+  {
+    does: offlineMarksDue,
+    because: 'the stages above decide what is in doubt, excluded, fenced or yielded',
+  },
+  {
+    does: offlineUseDue,
+    because: 'offline blocks open only after this step has found no reason to doubt them',
   },
   {
     does: addWanted,

@@ -5,7 +5,7 @@ import type { SignedEntry } from '../../entries/types.ts';
 import type { Change, Estate, Guardian } from '../../estate/index.ts';
 import type { DecidedCell, SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import type { Message } from '../contract/index.ts';
+import type { Message, OfflineMarks, Piece } from '../contract/index.ts';
 import type { Proposing } from './cases.ts';
 
 /** Something that wants to be written. Grants are worked out against the estate of that moment. */
@@ -128,6 +128,27 @@ export interface BlockState {
   isCounted: boolean;
   /** Since when it is empty; undefined while it is not. */
   emptySinceMs: number | undefined;
+  /** An offline block that this start is opening before it has booted. The run directory has not answered yet. */
+  isPublishing?: boolean;
+}
+
+/** This node's offline blocks. */
+export interface Offline {
+  /** How many of each pool are wanted. */
+  readonly count: number;
+  stored: OfflineMarks | undefined;
+  /** On its way to the disk. */
+  writing?: OfflineMarks | undefined;
+  /** After a failed write: when to try again. */
+  retryAtMs?: number | undefined;
+  /** Marked blocks that have left the run directory, by `pool prefix`. */
+  readonly withdrawn: Map<string, Piece>;
+  /** Set if the wall clock was behind the marks at the start: it is trusted once it dates the start to this time or later. */
+  readonly earliestStartMs?: number;
+  /** Since when this start has reached no member that could confirm it. */
+  cutOffSinceMs?: number | undefined;
+  /** Set from when this start uses the blocks until it has booted: the wall-clock time until which plugins may allocate, or 0. */
+  untilMs?: number | undefined;
 }
 
 /** One round of asking donors for space in a pool. */

@@ -23,6 +23,7 @@ import type {
   Demand,
   InFlight,
   Intent,
+  Offline,
   OwnRegister,
   Pace,
   Partner,
@@ -162,6 +163,8 @@ export interface Slices {
     readonly scarceUntilMs: Map<string, number>;
   };
   readonly supply: {
+    /** Absent on a node that neither wants nor has offline blocks. */
+    offline?: Offline;
     /** Pools in which somebody found nothing free, and no block was opened since. */
     readonly wanted: Set<string>;
     /** What the last of them cannot use, by pool. */

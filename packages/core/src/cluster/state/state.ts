@@ -11,7 +11,7 @@ import type { PoolsByName } from '../../membership/pools.ts';
 import type { Genesis } from '../../membership/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
-import type { Tuning } from '../contract/index.ts';
+import type { Piece, Tuning } from '../contract/index.ts';
 import { completeTuning } from '../contract/index.ts';
 import { noCensuses } from './cases.ts';
 import type { Demand, OwnRegister } from './parts.ts';
@@ -251,6 +251,16 @@ export function estateOf(state: NodeState): Estate {
 /** The addresses of a pool that a migration keeps this node from allocating. */
 export function fencedIn(state: Pick<NodeState, 'fences'>, pool: string): readonly Prefix[] {
   return state.fences?.get(pool)?.fenced ?? [];
+}
+
+/** The blocks that the disk has, or may have in a moment, as offline blocks. */
+export function markedOffline({ offline }: Pick<NodeState, 'offline'>): readonly Piece[] {
+  return [...(offline?.stored?.blocks ?? []), ...(offline?.writing?.blocks ?? [])];
+}
+
+/** True for one of those blocks. It must stay among the register's open blocks. */
+export function isMarkedOffline(state: NodeState, pool: string, prefix: Cidr): boolean {
+  return markedOffline(state).some((each) => each.pool === pool && each.prefix === prefix);
 }
 
 /** Key of a block in `state.blocks`. */

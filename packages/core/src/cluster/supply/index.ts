@@ -1,9 +1,16 @@
 /**
- * Owns: how much this node keeps at hand.
- * May call: blocks, exchange, writes.
- * Tells by: nothing.
+ * Owns: how much this node keeps at hand, and its offline blocks.
+ * May call: blocks, exchange, register, writes.
+ * Tells by: the effect `persistOffline`.
  * Never: ask for what is at hand.
  */
+export {
+  maxOfflineBlocks,
+  offlineMarksDue,
+  onOfflineStored,
+  startOffline,
+} from './offlineMarks.ts';
+export { isServingOffline, offlineBlocksOf, offlineTerm, offlineUseDue } from './offlineUse.ts';
 export { usageEveryMs } from './pace.ts';
 export { isCrumbled } from './sought.ts';
 export {

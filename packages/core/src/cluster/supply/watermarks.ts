@@ -31,11 +31,13 @@ import {
   estateOf,
   fencedIn,
   idlePace,
+  isMarkedOffline,
   mayOpen,
   type NodeState,
   watermarksOf,
 } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
+import { lacksOffline, release } from './offlineMarks.ts';
 import { leadMs, lowMark, quicken } from './pace.ts';
 import { seek, soughtDue } from './sought.ts';
 import { seekConfined, seekUnfenced } from './unfenced.ts';
@@ -92,7 +94,9 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   const isShort = isNeedy || (free < marks.lowFree && !isScarce);
   const isBrisk = free < lowMark(paceOf(state, pool.name), marks, env.nowMs) && !isScarce;
   const isFree = excluded.length > 0 && free < marks.lowFree;
-  const block = nextBlock(state, usable, pool, { excluded, isDue: isShort || isBrisk, isFree });
+  const needsOffline = !isScarce && lacksOffline(state, pool);
+  const isDue = isShort || isBrisk || needsOffline;
+  const block = nextBlock(state, usable, pool, { excluded, isDue, isFree });
   const left = reserveBlocks(usable.holdings, pool.name, pool.blockLength);
   if (block !== undefined) {
     intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
@@ -107,7 +111,9 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   const needed = isLacking && !isFenced && (excluded.length === 0 || !hasPlenty(usable, pool));
   const isLow = (block === undefined ? left : left - 1) < marks.reserveBlocks && !isScarce;
   const isChoosy = needed && excluded.length > 0;
-  if (needed || isLow) askForSpace(turn, pool, { needed, isChoosy });
+  // Under a fence, what arrives may be fenced too.
+  const isOut = needsOffline && left === 0 && fencedIn(state, pool.name).length === 0;
+  if (needed || isLow || isOut) askForSpace(turn, pool, { needed, isChoosy });
   else forgetAnswers(turn, pool.name);
 }
 
@@ -186,6 +192,7 @@ export function withdrawDue(turn: Turn): void {
     for (const block of state.blocks.values()) {
       if (block.pool !== pool.name || block.phase !== 'open') continue;
       if (block.emptySinceMs === undefined) continue;
+      if (isMarkedOffline(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const rest = free - block.usable;
       if (rest < least) continue;
@@ -198,8 +205,7 @@ export function withdrawDue(turn: Turn): void {
 /** A withdrawn block is gone from the run directory: it goes back to reserve, if it is this node's. */
 export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn' }>): void {
   if (!noteWithdrawn(turn, input.pool, input.prefix)) return;
-  const change = { kind: 'release' as const, pool: input.pool, block: input.prefix };
-  intend(turn, { kind: 'change', change });
+  release(turn, { pool: input.pool, prefix: input.prefix });
 }
 
 /** Somebody wiped the run directory, or links in it, while containers may live: that block stops, and the alarm says so. */

@@ -133,6 +133,13 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
       'the first pool migrates from another allocator: its containers start and stop, nodes import and undo, an operator begins and ends the migration',
     ),
   ),
+  rebootCutOff: special(
+    hourly(
+      10,
+      'a machine is cut off from all others and reboots, sometimes with a wrong wall clock',
+    ),
+  ),
+  setOffline: special(hourly(10, 'an agent restarts with another number of offline blocks')),
 };
 
 /** The names of all faults. */

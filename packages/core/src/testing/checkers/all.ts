@@ -10,6 +10,8 @@ import { noFalseAlarm } from './noFalseAlarm.ts';
 import { noStorm } from './noStorm.ts';
 import { notExcluded } from './notExcluded.ts';
 import { notFenced } from './notFenced.ts';
+import { offlineBounded, offlineKept } from './offlineSafe.ts';
+import { offlineServed } from './offlineServed.ts';
 import { ownedOnce } from './ownedOnce.ts';
 import { quiet } from './quiet.ts';
 import { reclaimed } from './reclaimed.ts';
@@ -27,6 +29,8 @@ export function allCheckers(): readonly Checker[] {
     ownedOnce(),
     givenByOwner(),
     liveCommitted(),
+    offlineKept(),
+    offlineBounded(),
     keptAnswers(),
     unionLaws(),
     sameViews(),
@@ -35,6 +39,7 @@ export function allCheckers(): readonly Checker[] {
     noFalseAlarm(),
     convergence(),
     served(),
+    offlineServed(),
     reclaimed(),
     quiet(),
     noStorm(),

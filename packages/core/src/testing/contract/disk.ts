@@ -1,5 +1,5 @@
 /** The database of one node, which faults can take back to any earlier state. */
-import type { Input } from '../../cluster/contract/index.ts';
+import type { Input, OfflineMarks } from '../../cluster/contract/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
@@ -18,6 +18,8 @@ export interface Snapshot {
   readonly attempted: readonly string[];
   /** The block journal. */
   readonly notes: ReadonlyMap<string, string>;
+  /** The record of the offline blocks. */
+  readonly offline?: OfflineMarks | undefined;
 }
 
 /** A node's durable state: its register and the updates of the replicated set. */
@@ -36,6 +38,8 @@ export interface Disk {
   readonly attempted: readonly string[];
   /** The block journal, by entry name. Each change creates a new map. */
   readonly notes: ReadonlyMap<string, string>;
+  /** The record of the offline blocks, if there is one. */
+  offline?: OfflineMarks | undefined;
   /** Every write fails while this is set. */
   isFull: boolean;
   /** One state for each register write, oldest first. */

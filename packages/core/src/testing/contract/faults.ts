@@ -64,7 +64,9 @@ export type FaultName =
   | 'seek'
   | 'refuseDials'
   | 'connectionLimit'
-  | 'migrate';
+  | 'migrate'
+  | 'rebootCutOff'
+  | 'setOffline';
 
 /** The events of the normal workload. */
 export type DailyEvent = 'add' | 'del' | 'addAgain' | 'delAgain' | 'retry' | 'announce';

@@ -29,6 +29,8 @@ export interface ClusterOptions {
   readonly counts?: (parcel: Parcel) => void;
   /** Overrides of the nodes' default tuning. By default `simulate` draws them from the seed. */
   readonly tuning?: Partial<Tuning>;
+  /** How many offline blocks of each pool every node keeps at first. Default: none. */
+  readonly offlineBlocks?: number;
   /** The initial state of each member. Together, the estates must own every address exactly once. Default: a new cluster. */
   readonly past?: (member: MemberId, genesis: Genesis) => Past;
   /** Default: all of `allCheckers`. */

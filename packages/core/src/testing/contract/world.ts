@@ -69,6 +69,10 @@ export interface Machine {
   armed: Armed | undefined;
   /** Share of writes that fail, from 0 to 1. */
   writeErrors: number;
+  /** How many offline blocks of each pool its agent keeps, from the next start. Default: none. */
+  offlineBlocks?: number;
+  /** How far its wall clock is ahead of virtual time, in milliseconds. Default: 0. */
+  wallErrorMs?: number;
   /** The last number of the host's address. */
   host: number;
   /** Starts the agent from its disk, with any confirmations from the operator or signals from the machine. */

@@ -19,6 +19,7 @@ import { equivocate, forge, greedy, oversize, replayRecord } from './malice.ts';
 import { join, revoke } from './membership.ts';
 import { migrate } from './migration.ts';
 import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
+import { rebootCutOff, setOffline } from './offline.ts';
 import { announce, tidyRun, wipeRun } from './operators.ts';
 import { addPool, exclude } from './pools.ts';
 import { rule } from './rulings.ts';
@@ -91,4 +92,6 @@ export const allFaultEvents: readonly FaultEvent[] = [
   refuseDials,
   connectionLimit,
   migrate,
+  rebootCutOff,
+  setOffline,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

@@ -144,6 +144,13 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     arg('owner', 0, 1023, 'whose block its address lies in'),
     arg('holding', 0, 1023, 'which of them'),
   ],
+  rebootCutOff: [
+    node,
+    down(hour),
+    lasts(10_000, hour),
+    arg('clock', 0, 7, '6: the wall clock is unset; 7: it is a day ahead; otherwise it is right'),
+  ],
+  setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), down()],
   refuseDials: [node, lasts(1_000, hour)],
   connectionLimit: [node, lasts(1_000, hour), arg('most', 0, 15, 'the connection limit')],
   migrate: [

@@ -5,7 +5,7 @@ import type { Random } from '../chance/index.ts';
 import type { InnerMachine } from './inner.ts';
 import { publishPools } from './publishPools.ts';
 import { respond } from './response.ts';
-import { persist, persistAcceptor } from './writing.ts';
+import { persist, persistAcceptor, persistOffline } from './writing.ts';
 
 const goals = {
   withdrawBlock: 'withdraw',
@@ -21,6 +21,8 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
       return persist(node, effect, random);
     case 'persistAcceptor':
       return persistAcceptor(node, effect, random);
+    case 'persistOffline':
+      return persistOffline(node, effect.marks, random);
     case 'dropAcceptor':
       return node.disk.dropAcceptor(effect.owner, effect.epoch);
     case 'storeLater':

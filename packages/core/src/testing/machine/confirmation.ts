@@ -5,16 +5,31 @@
 import { areBlocksConfirmed } from '../../cluster/index.ts';
 import type { Machine } from '../contract/index.ts';
 
+/** The wall clock at the start of a run: far enough from the epoch for a clock to be unset. */
+const firstWallMs = 1e12;
+
+/** What the wall clock of a machine shows. */
+export function wallMsOf({ cluster, wallErrorMs = 0 }: Machine): number {
+  return firstWallMs + cluster.nowMs + wallErrorMs;
+}
+
 /** Of one machine. It outlives the agent's process, and ends with the boot. */
 export class Confirmation {
   private atMs = Number.NEGATIVE_INFINITY;
   private restMs = 0;
 
   /** To be called while the agent runs, and when it ends: until then it writes heartbeats. */
-  note({ state, cluster, pausedUntilMs }: Machine): void {
-    if (state === undefined || pausedUntilMs > cluster.nowMs || !areBlocksConfirmed(state)) return;
-    this.atMs = cluster.nowMs;
-    this.restMs = state.tuning.forgetRestMs;
+  note(machine: Machine, isStep: boolean = false): void {
+    const { state, cluster, pausedUntilMs } = machine;
+    if (state === undefined) return;
+    if (areBlocksConfirmed(state)) {
+      if (pausedUntilMs > cluster.nowMs) return;
+      this.atMs = cluster.nowMs;
+      this.restMs = state.tuning.forgetRestMs;
+    } else if (isStep && state.offline?.untilMs !== undefined) {
+      this.atMs = cluster.nowMs;
+      this.restMs = 2 * (state.offline.untilMs - wallMsOf(machine));
+    }
   }
 
   /** True while a plugin gives out addresses. */

@@ -2,7 +2,7 @@
  * The database of one node: transactions that are whole or absent, with their history, so that faults
  * can take it back to any earlier state.
  */
-import type { Input } from '../../cluster/contract/index.ts';
+import type { Input, OfflineMarks } from '../../cluster/contract/index.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Versioned } from '../../register/types.ts';
@@ -27,6 +27,7 @@ export class SimDisk implements Disk {
   acceptors: ReadonlyMap<string, AcceptorRecord<Estate>> = new Map();
   attempted: readonly string[] = [];
   notes: ReadonlyMap<string, string> = new Map();
+  offline: OfflineMarks | undefined;
   isFull = false;
   readonly history: Snapshot[] = [];
   /** When the first of those came that wait for the platter. */
@@ -50,7 +51,8 @@ export class SimDisk implements Disk {
   startInput(bootNonce: string): Extract<Input, { type: 'start' }> {
     const nonces = this.attempt(bootNonce);
     const acceptors = [...this.acceptors.values()];
-    return { type: 'start', register: this.register, bootNonce, nonces, acceptors };
+    const marks = this.offline === undefined ? {} : { offlineMarks: this.offline };
+    return { type: 'start', register: this.register, bootNonce, nonces, acceptors, ...marks };
   }
 
   commitAcceptor(record: AcceptorRecord<Estate>): void {
@@ -74,8 +76,8 @@ export class SimDisk implements Disk {
   }
 
   private remember(): void {
-    const { register, updates, acceptors, attempted, notes } = this;
-    this.history.push({ register, updates: updates.length, acceptors, attempted, notes });
+    const { register, updates, acceptors, attempted, notes, offline } = this;
+    this.history.push({ register, updates: updates.length, acceptors, attempted, notes, offline });
   }
 
   commit(register: Versioned | undefined, update: Update | undefined): void {
@@ -137,6 +139,7 @@ export class SimDisk implements Disk {
     this.acceptors = acceptors;
     this.attempted = attempted;
     this.notes = notes;
+    this.offline = this.history[at]?.offline;
     this.history.length = at + 1;
     this.register = register;
     this.updates.length = Math.min(updates, this.updates.length);
@@ -153,6 +156,7 @@ export class SimDisk implements Disk {
     this.acceptors = new Map();
     this.attempted = [];
     this.notes = new Map();
+    this.offline = undefined;
     this.remember();
   }
 
@@ -161,6 +165,7 @@ export class SimDisk implements Disk {
     copy.acceptors = this.acceptors;
     copy.attempted = this.attempted;
     copy.notes = this.notes;
+    copy.offline = this.offline;
     return copy;
   }
 }

@@ -27,7 +27,7 @@ import type {
 } from '../contract/index.ts';
 import { Clock } from '../time/index.ts';
 import { carryOut } from './carryOut.ts';
-import { Confirmation } from './confirmation.ts';
+import { Confirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { Forgotten, Handover } from './inner.ts';
 import { publishPools } from './publishPools.ts';
@@ -71,6 +71,8 @@ export class SimNode implements Machine {
   /** Counts pauses that ended before their time. */ private resumed = 0;
   armed: Armed | undefined;
   writeErrors = 0;
+  offlineBlocks = 0;
+  wallErrorMs = 0;
   /** Overrides of the default tuning, which apply from the next start. */ tuning: Partial<Tuning>;
   host: number;
   /** The zone that it announces. */ readonly zone: string;
@@ -129,7 +131,8 @@ export class SimNode implements Machine {
     const found = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
     const input = disk.startInput(`${this.name}-${this.life}`);
-    this.take({ ...input, ...words, found, isLeaving: this.isLeaving });
+    const { isLeaving, offlineBlocks } = this;
+    this.take({ ...input, ...words, found, isLeaving, offlineBlocks });
     this.take({ type: 'announce', body: this.announcement() });
     cluster.links.started(this);
     this.pollSoon(10);
@@ -215,6 +218,7 @@ export class SimNode implements Machine {
     const { cluster } = this;
     const stoodMs = this.clock.localMs(cluster.nowMs) - running.env.nowMs;
     running.env.nowMs += stoodMs;
+    running.env.wallMs = wallMsOf(this);
     const isLong = stoodMs > running.state.tuning.forgetRestMs / 2;
     if (isLong && input.type !== 'start') this.step(running, { type: 'stoodStill' });
     const what = input.type === 'message' ? input.message.type : input.type;
@@ -227,7 +231,7 @@ export class SimNode implements Machine {
       return;
     }
     cluster.stepped(this, input);
-    this.confirmation.note(this);
+    this.confirmation.note(this, true);
     const kills = input.type === 'persisted' && isArmedAfterSend(this);
     for (const effect of effects) {
       if (effect.type === 'persist') this.cause = what;

@@ -1,5 +1,5 @@
 /** Writes of a simulated node: they take time, fail, or end with the agent killed at a chosen point. */
-import type { Effect } from '../../cluster/contract/index.ts';
+import type { Effect, OfflineMarks } from '../../cluster/contract/index.ts';
 import type { Random } from '../chance/index.ts';
 import type { Armed } from '../contract/index.ts';
 import type { InnerMachine } from './inner.ts';
@@ -52,6 +52,20 @@ export function persistAcceptor(node: InnerMachine, { record }: Keep, random: Ra
     const { accepted } = record;
     if (accepted !== undefined && accepted !== before) cluster.registers.accepted(record, accepted);
     node.take({ type: 'acceptorPersisted', owner, epoch });
+  });
+}
+
+/** Stores the record of the offline blocks. It is slower than a register write, so that the two may overtake each other. */
+export function persistOffline(node: InnerMachine, marks: OfflineMarks, random: Random): void {
+  const { life, cluster, disk } = node;
+  cluster.after(0.1 + random.next() * 50, () => {
+    if (life !== node.life || !node.isUp) return;
+    if (disk.isFull || (node.writeErrors > 0 && random.chance(node.writeErrors))) {
+      if (!disk.isFull) cluster.injected('writeError');
+      return node.take({ type: 'offlineStored', failure: 'simulated' });
+    }
+    disk.offline = marks;
+    node.take({ type: 'offlineStored' });
   });
 }
 

@@ -142,12 +142,15 @@ export function isKeptByLeavers(cluster: World, member: string): boolean {
 
 /**
  * True for a member that an operator gave up while it lived, from when its register is sealed, and for one that was given up by a
- * census and is switched on again all the same: before it meets anybody it cannot know.
+ * census and is switched on again all the same: before it meets anybody it cannot know. With offline blocks, the same holds
+ * for one that was forgotten.
  */
 export function wasGivenUp(world: World, member: string): boolean {
   const { wronglyForgotten, registers, returned, givenUp } = world;
   if (returned.has(member) && givenUp.members.has(member)) return true;
-  return wronglyForgotten.has(member) && registers.of(member).some(({ sealed }) => sealed === true);
+  const isBack = returned.has(member) && world.nodesOf(member).some(({ disk }) => disk.offline);
+  if (!isBack && !wronglyForgotten.has(member)) return false;
+  return registers.of(member).some(({ sealed }) => sealed === true);
 }
 
 const shutOut = 'a member that returned after others had fenced it for a census';

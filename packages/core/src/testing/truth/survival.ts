@@ -69,7 +69,7 @@ const survivesOne = 4;
  */
 export function allowGoBack(cluster: World, victim: Machine, writes: number): boolean {
   const { disk } = victim;
-  if (!seesLoss(victim, writes)) return false;
+  if (!seesLoss(victim, writes) || revivesMark(disk, writes)) return false;
   const store = guardianKey(keeperOf(victim));
   const kept = [...disk.acceptors.values()];
   const isOne = (each: Kept): boolean =>
@@ -88,12 +88,21 @@ function seesLoss({ containers, disk }: Machine, writes: number): boolean {
   return !containers.isWiped || disk.keepsNotes(writes);
 }
 
+/** True if the rollback would bring back the mark of an offline block that the node has given up since. */
+function revivesMark({ history, offline }: Disk, writes: number): boolean {
+  const before = history[Math.max(0, history.length - 1 - writes)]?.offline?.blocks ?? [];
+  return before.some(
+    ({ pool, prefix }) =>
+      offline?.blocks.some((each) => each.pool === pool && each.prefix === prefix) !== true,
+  );
+}
+
 /**
  * As `allowGoBack`, but as often as it is survived, and not by one guardian only: another one may have gone back before if it
  * has caught up since, or if the two keep no register together by now.
  */
 export function allowGoBackAgain(cluster: World, victim: Machine, writes: number): boolean {
-  if (!seesLoss(victim, writes)) return false;
+  if (!seesLoss(victim, writes) || revivesMark(victim.disk, writes)) return false;
   const forgotten = victim.disk.forgottenBy(writes).filter((each) => !isOwnBirth(victim, each));
   return allowContradiction(cluster, victim, forgotten, false);
 }

@@ -28,6 +28,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   linkMs: ['number of milliseconds', 0],
   counts: undefined,
   tuning: undefined,
+  offlineBlocks: ['whole number', 0],
   past: undefined,
   checkers: undefined,
   faultEvents: undefined,

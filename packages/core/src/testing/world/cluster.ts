@@ -117,6 +117,7 @@ export class Cluster implements World<SimNode> {
       rules: this.replicas.rules(signer),
       zone: zoneOf(this.nodes.length, options),
     });
+    node.offlineBlocks = options.offlineBlocks ?? 0;
     this.nodes.push(node);
     this.byMember.set(signer.member, [...this.nodesOf(signer.member), node]);
     this.registers.stored(node, disk.register, true);
@@ -155,6 +156,7 @@ export class Cluster implements World<SimNode> {
       node.writeErrors = 0;
       node.armed = undefined;
       node.changeClock(1, 0);
+      node.wallErrorMs = 0;
       node.resume();
       node.start();
     }

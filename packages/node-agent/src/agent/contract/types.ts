@@ -65,6 +65,12 @@ export interface AgentOptions {
   readonly tuning?: Partial<Tuning>;
   /** The cooldown: the time before a released address is allocated again. Default: 30 s. */
   readonly restMs?: number;
+  /**
+   * How many blocks of each pool to keep open, 0 to 256. After a reboot, the node allocates from them without reaching any member, for
+   * half the hold-down. That can duplicate addresses if the node was forgotten, was cloned, or runs on a disk restored from before it
+   * gave such a block up: see docs/how-to/edge-sites.md. Default: 0.
+   */
+  readonly offlineBlocks?: number;
   /** `off`: do not release addresses whose network namespace is gone. Default: `on`. */
   readonly leakCollection?: 'on' | 'off';
   /**

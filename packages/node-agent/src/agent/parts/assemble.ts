@@ -183,6 +183,9 @@ function createEnv({ key }: State, replica: Replica): Env {
     get nowMs() {
       return performance.now();
     },
+    get wallMs() {
+      return Date.now();
+    },
     random: Math.random,
     signer: signerOf(key),
     verify,

@@ -32,6 +32,7 @@ function shellWith(
   beforeConnecting(shell);
   shell.connect({
     persist: () => ok(undefined),
+    persistOffline: () => ok(undefined),
     persistAcceptor: ({ owner }) => {
       done.push(`acceptor ${owner}`);
       // What arrives while the disk is busy waits for its turn.

@@ -5,7 +5,15 @@
  * durable is answered before anything else happens; a broken invariant stops the node for good.
  */
 import type { Result } from '@hedgerow/core';
-import type { ClusterEvent, Effect, Env, Input, Message, NodeState } from '@hedgerow/core/cluster';
+import type {
+  ClusterEvent,
+  Effect,
+  Env,
+  Input,
+  Message,
+  NodeState,
+  OfflineMarks,
+} from '@hedgerow/core/cluster';
 import { step } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Estate } from '@hedgerow/core/estate';
@@ -19,6 +27,8 @@ export interface ShellPorts {
   persist(write: { readonly register?: Versioned; readonly update?: Update }): Result<void>;
   /** One register that is kept for its owner, durable when this returns. A refusal changed nothing. */
   persistAcceptor(record: AcceptorRecord<Estate>): Result<void>;
+  /** The record of the offline blocks, durable when this returns. A refusal changed nothing. */
+  persistOffline(marks: OfflineMarks): Result<void>;
   /** A register that is kept here no more, once all that was to be stored later is durable. */
   dropAcceptor(owner: MemberId, epoch: number): void;
   /** Store when convenient. */
@@ -115,6 +125,9 @@ export class Shell {
       case 'persistAcceptor':
         this.#answers.push(persistAcceptor(effect.record, ports));
         return;
+      case 'persistOffline':
+        this.#answers.push(persistOffline(effect.marks, ports));
+        return;
       case 'dropAcceptor':
         return ports.dropAcceptor(effect.owner, effect.epoch);
       case 'storeLater':
@@ -158,4 +171,9 @@ function persistAcceptor(record: AcceptorRecord<Estate>, ports: ShellPorts): Inp
   const { owner, set } = record;
   const type = stored.ok ? 'acceptorPersisted' : 'acceptorPersistFailed';
   return { type, owner, epoch: set.epoch };
+}
+
+function persistOffline(marks: OfflineMarks, ports: ShellPorts): Input {
+  const stored = ports.persistOffline(marks);
+  return { type: 'offlineStored', ...(stored.ok ? {} : { failure: stored.error.message }) };
 }

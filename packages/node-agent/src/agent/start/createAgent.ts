@@ -28,6 +28,7 @@ import type { ShellPorts } from '../shell/index.ts';
 import { aboutOf, alarmsToTell, withNames } from '../status/index.ts';
 import { startAnnouncing } from './announcing.ts';
 import { greet, learnPeers, startOf } from './greet.ts';
+import { checkOfflineBlocks, storeOfflineMarks } from './offline.ts';
 import { createOwnerHints } from './ownerHints.ts';
 import { createTelling, type Telling } from './telling.ts';
 import { tellPools, watchHost } from './watchHost.ts';
@@ -44,6 +45,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   routes: 'a text?',
   tuning: 'an object?',
   restMs: 'a number?',
+  offlineBlocks: 'a number?',
   leakCollection: 'a text?',
   forgetAfterMs: 'a number?',
   adopt: 'true or false?',
@@ -113,6 +115,8 @@ function checkAgentOptions(options: AgentOptions): Result<unknown> {
   if (!given.ok) return given;
   const forgetAfter = checkForgetAfter(options);
   if (!forgetAfter.ok) return forgetAfter;
+  const offline = checkOfflineBlocks(options);
+  if (!offline.ok) return offline;
   const { stateDir, runDir } = options;
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
@@ -148,6 +152,7 @@ function portsOf(parts: Parts, telling: Telling): ShellPorts {
       if (!stored.ok) log.warn({ owner: record.owner }, stored.error.message);
       return stored;
     },
+    persistOffline: (marks) => storeOfflineMarks(state.store, marks),
     dropAcceptor: (owner, epoch) => {
       // What says that the epoch is over may be among what waits. Where any of that was lost, the register stays until the next start.
       const dropped = lateStore.flush() && state.store.dropAcceptor(owner, epoch);
@@ -163,6 +168,8 @@ function portsOf(parts: Parts, telling: Telling): ShellPorts {
     peers: () => learnPeers(parts),
     block: (effect) => {
       if (!parts.areAllHostsTold) tellPools(parts);
+      // Plugins must know when offline blocks expire before they can find one.
+      if (parts.shell.state.offline?.untilMs !== undefined) telling.now();
       runBlock(runDirectory, effect);
     },
     event: (event) => {

@@ -8,6 +8,7 @@ import { tellRevoked } from '../entrance/index.ts';
 import { readMachine } from '../machine/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { noteStart } from './lastStart.ts';
+import { loadOfflineMarks } from './offline.ts';
 
 /** How long somebody who was taken out stays connected, to hear of that. */
 const partingMs = 1000;
@@ -44,6 +45,8 @@ export function startOf({ options, register, state }: Parts): Result<Start> {
   const { adopt = false, alone = false, machine = readMachine() } = options;
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
+  const marks = loadOfflineMarks(state.store);
+  if (!marks.ok) return marks;
   const bootNonce = randomBytes(16).toString('hex');
   const registered = register.estate.bootNonce;
   const noted = noteStart(state.store, { registered, next: bootNonce, machine, adopt });
@@ -54,6 +57,8 @@ export function startOf({ options, register, state }: Parts): Result<Start> {
     bootNonce,
     acceptors: acceptors.value,
     ...noted.value,
+    offlineBlocks: options.offlineBlocks ?? 0,
+    ...(marks.value === undefined ? {} : { offlineMarks: marks.value }),
     ...(alone ? { isAlone: true } : {}),
   });
 }

@@ -35,6 +35,7 @@ import { dialsOf } from './dials.ts';
 import { givesAddresses } from './givesAddresses.ts';
 import { membershipWarnings } from './membershipWarnings.ts';
 import { migrationsInForce } from './migrations.ts';
+import { offlineStatus, waitingForOffline } from './offline.ts';
 import { silentFor } from './silence.ts';
 
 /** What `hedgerow status` shows. `among`: of its peers only these are wanted. */
@@ -44,6 +45,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const node = shell.state;
   const others = present.size - (present.has(node.member) ? 1 : 0);
   const pending = [
+    ...waitingForOffline(parts),
     ...waitingOf(node, env),
     ...dialsOf(parts.transport.dials(), isLast(parts)),
     ...parts.runDirectory.problems(),
@@ -71,6 +73,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     ),
     ...warningsOf(parts, among === undefined),
     ...migrationsInForce(parts),
+    ...offlineStatus(parts),
   };
 }
 
@@ -231,9 +234,11 @@ export function readinessOf({ pools: all, shell }: Parts, status: Status): Readi
   }
   const ready = givesAddresses(status.state);
   const confirmed = areBlocksConfirmed(shell.state);
+  const offlineUntilMs = shell.state.offline?.untilMs;
   return {
     ready,
     confirmed,
+    ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
     reasons: [...alarms, ...(ready ? [] : [status.state]), ...reasons],
     pools,
   };

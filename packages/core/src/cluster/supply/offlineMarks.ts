@@ -1,0 +1,156 @@
+/**
+ * Which blocks are offline blocks, and the record of them on disk.
+ *
+ * Guarantee: a block is marked only while it is open, and leaves the register's open blocks only after its mark is durably gone. So
+ * every marked block is still this node's after any crash, unless an operator moved it. A mark is dropped only as a result of what an
+ * operator or a Byzantine member did, because a restored disk brings dropped marks back.
+ */
+import { alarm } from '../../diagnostics/index.ts';
+import type { Estate } from '../../estate/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import { certain, openAgain } from '../blocks/index.ts';
+import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
+import {
+  blockKey,
+  estateOf,
+  isMarkedOffline,
+  lower,
+  mayOpen,
+  type NodeState,
+  type Offline,
+  raise,
+  type Turn,
+} from '../state/index.ts';
+import { intend } from '../writes/index.ts';
+import { writable } from './writable.ts';
+
+/** Of each pool. Every open block is one holding of the register. */
+export const maxOfflineBlocks = 256;
+
+/** How often the times on disk are renewed: every 5 minutes, or 20 times per hold-down. Milliseconds. */
+function renewMs({ tuning }: NodeState): number {
+  return Math.min(300_000, Math.max(1_000, tuning.forgetRestMs / 20));
+}
+
+/** Takes the option and the stored marks. Without either, a node has no offline state. */
+export function startOffline({ state, env }: Turn, input: Extract<Input, { type: 'start' }>): void {
+  const { offlineBlocks: count = 0, offlineMarks: stored } = input;
+  if (count === 0 && (stored?.blocks.length ?? 0) === 0) return;
+  // A hardware clock may lag a little behind the system clock of the last boot.
+  const earliestMs = (stored?.seenAtMs ?? 0) - renewMs(state);
+  const behind = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
+  writable(state).offline = { count, stored, withdrawn: new Map(), ...behind };
+}
+
+/** Stores the marks if they changed, and reopens or releases marked blocks that have left the run directory. */
+export function offlineMarksDue(turn: Turn): void {
+  const { state, env } = turn;
+  const { offline } = writable(state);
+  if (offline === undefined) return;
+  const next = nextMarks(turn, offline);
+  settleWithdrawn(turn, offline, next?.blocks ?? []);
+  if (offline.writing !== undefined || env.nowMs < (offline.retryAtMs ?? 0)) return;
+  offline.retryAtMs = undefined;
+  if (next === undefined || !isNews(state, offline.stored, next))
+    return lower(turn, 'storage', 'offline');
+  offline.writing = next;
+  turn.effects.push({ type: 'persistOffline', marks: next });
+}
+
+/** The write of the marks has ended. */
+export function onOfflineStored(turn: Turn, failure: string | undefined): void {
+  const { state, env } = turn;
+  const { offline } = writable(state);
+  if (offline?.writing === undefined) return;
+  if (failure === undefined) offline.stored = offline.writing;
+  else {
+    offline.retryAtMs = env.nowMs + state.tuning.persistRetryMs;
+    raise(turn, 'offline', alarm('storage', 'write-failed', { detail: failure }));
+  }
+  offline.writing = undefined;
+}
+
+/** Returns a withdrawn block to the reserve, once it has no mark. */
+export function release(turn: Turn, block: Piece): void {
+  const { pool, prefix } = block;
+  if (isMarkedOffline(turn.state, pool, prefix))
+    writable(turn.state).offline?.withdrawn.set(blockKey(pool, prefix), block);
+  else intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
+}
+
+/** An offline block leaves the run directory after an accepted loss, or if an earlier start had closed it. It opens again, empty. */
+function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piece[]): void {
+  const { state } = turn;
+  if (!mayOpen(state) || state.quarantined) return;
+  for (const [key, block] of [...withdrawn]) {
+    withdrawn.delete(key);
+    if (state.blocks.get(key)?.phase !== 'withdrawn') continue;
+    if (kept.some((each) => isSame(each, block))) openAgain(turn, block);
+    else release(turn, block);
+  }
+}
+
+/** What the disk should have now. */
+function nextMarks(turn: Turn, { count, stored }: Offline): OfflineMarks | undefined {
+  const { state, env } = turn;
+  const { wallMs = 0 } = env;
+  if (state.isInDoubt || state.register.doubt !== undefined)
+    return stored && { blocks: stored.blocks, start: stored.start, seenAtMs: stored.seenAtMs };
+  if (!state.booted) return stored && { ...stored, seenAtMs: Math.max(stored.seenAtMs, wallMs) };
+  const blocks = state.isLeaving ? [] : choose(turn, count, stored?.blocks ?? []);
+  const confirmed = env.wallMs === undefined ? {} : { confirmedAtMs: wallMs };
+  return { blocks, start: state.bootNonce, seenAtMs: wallMs, ...confirmed };
+}
+
+function isNews(state: NodeState, stored: OfflineMarks | undefined, next: OfflineMarks): boolean {
+  const before = stored?.blocks ?? [];
+  if (before.length !== next.blocks.length) return true;
+  if (stored === undefined || before.length === 0) return false;
+  if (!next.blocks.every((block, at) => isSame(block, before[at]))) return true;
+  if (stored.start !== next.start) return true;
+  if ((stored.confirmedAtMs === undefined) !== (next.confirmedAtMs === undefined)) return true;
+  return next.seenAtMs < stored.seenAtMs || next.seenAtMs - stored.seenAtMs >= renewMs(state);
+}
+
+/** Of each pool, the marked blocks that may stay marked, then other open ones. */
+function choose(turn: Turn, count: number, marked: readonly Piece[]): readonly Piece[] {
+  const { state } = turn;
+  const owned = certain(state, turn.env.replica.view, estateOf(state));
+  const kept = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
+  return [...state.pools.keys()].flatMap((name) => {
+    const ofPool = kept.filter(({ pool }) => pool === name);
+    if (ofPool.length >= count) return ofPool.slice(0, count);
+    const others = [...state.blocks.values()]
+      .filter(({ pool, phase, usable }) => pool === name && phase === 'open' && usable > 0)
+      .filter((block) => isOpenIn(owned, block) && !ofPool.some((each) => isSame(each, block)))
+      .map(({ pool, prefix }) => ({ pool, prefix }));
+    return [...ofPool, ...others].slice(0, count);
+  });
+}
+
+/** True if all its addresses are excluded or fenced, or if a dispute resolution has taken it out of the run directory. */
+function isUnwanted({ state, env }: Turn, { pool, prefix }: Piece): boolean {
+  const block = state.blocks.get(blockKey(pool, prefix));
+  if (block !== undefined) return block.usable === 0;
+  return env.replica.rulings.waiting.some(({ missing }) => missing.includes(state.member));
+}
+
+/** True if the estate lists this block as open. */
+export function isOpenIn({ holdings }: Estate, block: Piece): boolean {
+  return holdings.some((each) => each.use === 'committed' && isSame(each, block));
+}
+
+/** True while the pool has too few blocks that are, or can become, offline blocks. */
+export function lacksOffline(state: NodeState, { name }: Pool): boolean {
+  if (state.offline === undefined || state.quarantined) return false;
+  let count = 0;
+  for (const { pool, prefix, phase, usable } of state.blocks.values()) {
+    if (pool !== name || usable === 0) continue;
+    if (phase === 'open' || isMarkedOffline(state, pool, prefix)) count += 1;
+  }
+  return count < state.offline.count;
+}
+
+function isSame(one: Piece, other: Piece | undefined): boolean {
+  return one.pool === other?.pool && one.prefix === other.prefix;
+}

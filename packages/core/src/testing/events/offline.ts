@@ -1,0 +1,61 @@
+/** What happens at an edge site: machines reboot while they are cut off, and operators change `--offline-blocks`. */
+import type { FaultEvent } from '../contract/index.ts';
+import { nodeAt, rateOf } from './pick.ts';
+
+/** The error of the wall clock after the reboot, by the last argument. A clock that is behind by less than the downtime is a known limit. */
+const clockErrorsMs: Readonly<Record<number, number>> = { 6: -1e12, 7: 86_400_000 };
+
+/** Containers start after each of these times since the agent's start. Milliseconds. */
+const addsAtMs = [1_000, 8_000, 40_000, 300_000];
+
+/** A machine loses its uplink and its power. The uplink returns `lastsMs` after the agent has started again. */
+export const rebootCutOff: FaultEvent = {
+  name: 'rebootCutOff',
+  hourly: rateOf('rebootCutOff'),
+  draw: (random) => [
+    random.below(1024),
+    Math.round(random.scaled(10, 3_600_000)),
+    Math.round(random.scaled(10_000, 3_600_000)),
+    random.below(8),
+  ],
+  play(cluster, [pick, downMs = 0, lastsMs = 0, clock = 0]) {
+    const { links } = cluster;
+    const node = nodeAt(cluster, pick);
+    if (node.isGone) return undefined;
+    const others = cluster.nodes.filter((each) => each !== node);
+    for (const other of others) {
+      links.cut(node, other);
+      links.cut(other, node);
+    }
+    node.crash('reboot', true);
+    node.containers.reboot();
+    node.wallErrorMs = clockErrorsMs[clock] ?? 0;
+    const whileFaulty = (delayMs: number, happens: () => void): void =>
+      cluster.after(downMs + delayMs, () => cluster.healedAtMs === undefined && happens());
+    whileFaulty(0, () => node.start());
+    for (const atMs of addsAtMs) whileFaulty(atMs, () => node.containers.add());
+    whileFaulty(lastsMs, () => {
+      node.wallErrorMs = 0;
+      for (const other of others) {
+        links.mend(node, other);
+        links.mend(other, node);
+      }
+    });
+    return `${node.name} reboots for ${downMs} ms, and is cut off for ${lastsMs} ms more`;
+  },
+};
+
+/** An agent is killed, and starts with another number of offline blocks. */
+export const setOffline: FaultEvent = {
+  name: 'setOffline',
+  hourly: rateOf('setOffline'),
+  draw: (random) => [random.below(1024), random.below(4), Math.round(random.scaled(10, 120_000))],
+  play(cluster, [pick, blocks = 0, downMs = 0]) {
+    const node = nodeAt(cluster, pick);
+    if (!node.isUp) return undefined;
+    node.crash('crash', false);
+    node.offlineBlocks = blocks;
+    cluster.after(downMs, () => node.start());
+    return `the agent of ${node.name} restarts with ${blocks} offline blocks`;
+  },
+};

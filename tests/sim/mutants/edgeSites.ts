@@ -1,0 +1,253 @@
+// Situations for offline blocks. Each says what is wrong, or nothing.
+import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
+import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
+
+const holdDownMs = 60 * minute;
+/** Without the option, a node would keep one block open. */
+const tuning = {
+  heartbeatMs: 10_000,
+  reclaimMs: 10 * minute,
+  forgetRestMs: holdDownMs,
+  withdrawAfterMs: 10_000,
+  lowFree: 1,
+  highFree: 2,
+};
+const pools = [
+  { name: 'default', prefix: '10.32.0.0/22', blockLength: 28, subnet: 'pool' as const },
+];
+
+type More = Pick<ClusterOptions, 'runDir' | 'spare'>;
+
+/** Five nodes with two offline blocks each. */
+function stage(all: Testing, more: More = {}): { cluster: Cluster; edge: SimNode } {
+  const cluster = clusterOf(all, 7, 5, { offlineBlocks: 2, pools, tuning, ...more });
+  return { cluster, edge: at(cluster, 2) };
+}
+
+function isolate(node: SimNode): void {
+  for (const other of node.cluster.nodes) if (other !== node) separate(node.cluster, node, other);
+}
+
+/** Cuts the machine off and reboots it. Returns when its agent has run for 20 s. */
+function reboot(node: SimNode, downMs: number, words: Parameters<SimNode['start']>[0] = {}): void {
+  isolate(node);
+  node.crash('reboot', true);
+  node.containers.reboot();
+  wait(node.cluster, downMs);
+  node.start(words);
+  wait(node.cluster, 20_000);
+}
+
+function restart(node: SimNode): void {
+  node.crash('crash', false);
+  node.start();
+  wait(node.cluster, 20_000);
+}
+
+/** How many of so many new containers get an address. */
+function started({ containers, cluster }: SimNode, count: number = 1): number {
+  const before = containers.running.length;
+  for (let each = 0; each < count; each += 1) containers.add();
+  wait(cluster, 6_000);
+  return containers.running.length - before;
+}
+
+const marksOf = ({ disk }: SimNode): string[] =>
+  (disk.offline?.blocks ?? []).map(({ prefix }) => prefix);
+
+/** What the checkers found, or else the first complaint whose condition holds. */
+function verdict(cluster: Cluster, ...checks: (readonly [boolean, string])[]): string | undefined {
+  return cluster.violation?.message ?? checks.find(([isWrong]) => isWrong)?.[1];
+}
+
+/** Both blocks serve after a reboot, although the reserve was reclaimed, and the node rejoins with its containers. */
+function rebootedAlone(all: Testing, more?: More): string | undefined {
+  const { cluster, edge } = stage(all, more);
+  reboot(edge, 15 * minute);
+  const offline = started(edge, 40);
+  cluster.links.mendAll();
+  wait(cluster, 2 * minute);
+  const later = cluster.nodes.map((node) => started(node, 5));
+  return verdict(
+    cluster,
+    [offline < 28 || offline > 32, `${offline} containers start in two blocks of 16`],
+    [later.some((count) => count < 5), 'containers do not start after the node has reconnected'],
+  );
+}
+
+/** Reboots and restarts do not extend the time, and neither does a stopped agent. */
+function rebootedOften(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  const counts = [1, 2, 3, 4].map(() => {
+    reboot(edge, 6 * minute);
+    restart(edge);
+    return started(edge);
+  });
+  edge.crash('down', false);
+  wait(cluster, 5 * minute);
+  counts.push(started(edge));
+  reboot(edge, 1_000);
+  counts.push(started(edge));
+  return verdict(cluster, [counts.join() !== '1,1,1,1,0,0', `containers started: ${counts}`]);
+}
+
+/** A clock that is behind opens nothing, however long it runs, until it is set. */
+function clockBehind(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  edge.crash('reboot', true);
+  edge.wallErrorMs = -10 * minute;
+  reboot(edge, 1_000);
+  wait(cluster, 12 * minute);
+  const behind = started(edge);
+  edge.wallErrorMs = 0;
+  wait(cluster, 2_000);
+  const set = started(edge);
+  reboot(edge, 1_000);
+  wait(cluster, 25 * minute);
+  edge.wallErrorMs = -20 * minute;
+  wait(cluster, 2_000);
+  const counts = [behind, set, started(edge)];
+  return verdict(cluster, [counts.join() !== '0,1,0', `containers started: ${counts}`]);
+}
+
+/** While the marks cannot be written, a node whose number was lowered keeps the blocks. */
+function loweredUnstored(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  edge.offlineBlocks = 0;
+  edge.writeErrors = 0.8;
+  restart(edge);
+  wait(cluster, 5 * minute);
+  const open = edge.disk.register.estate.holdings.filter(({ use }) => use === 'committed');
+  return verdict(cluster, [marksOf(edge).length > 0 || open.length > 1, 'the blocks stay']);
+}
+
+/** A leaving node keeps its blocks while it cannot drop their marks, and does not use them after a reboot. */
+function leftUnstored(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  edge.writeErrors = 1;
+  edge.isLeaving = true;
+  edge.neglect.keepsContainers = true;
+  edge.take({ type: 'leave' });
+  wait(cluster, 2 * minute);
+  edge.writeErrors = 0;
+  reboot(edge, 1_000);
+  const count = started(edge);
+  cluster.links.mendAll();
+  wait(cluster, 5 * minute);
+  return verdict(
+    cluster,
+    [count > 0, 'a leaving node opens its offline blocks'],
+    [edge.buriedBy !== 'left', 'a node with offline blocks cannot leave'],
+  );
+}
+
+/** Containers wait on another node, and the pool has nothing left but offline blocks. */
+function keptThoughScarce(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  const before = marksOf(edge).join();
+  const withdrawing = new Set<string>();
+  for (let round = 0; round < 30; round += 1) {
+    started(at(cluster, 0), 60);
+    for (const { phase, prefix } of edge.state?.blocks.values() ?? [])
+      if (phase !== 'open' && before.includes(prefix)) withdrawing.add(prefix);
+  }
+  const openedMs = [...(edge.state?.blocks.values() ?? [])].map(({ openedAtMs }) => openedAtMs);
+  return verdict(
+    cluster,
+    [at(cluster, 0).containers.failures === 0, 'the situation does not come about: space is left'],
+    [marksOf(edge).join() !== before, 'a node gave up an offline block'],
+    [withdrawing.size > 0 || openedMs.some((ms) => ms > minute), 'an offline block was withdrawn'],
+  );
+}
+
+/** A node that had a reason to doubt its blocks does not open them at the next boot, when the reason is no longer visible. */
+function doubtedOnce(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  cluster.tried.add('suspect');
+  reboot(edge, 1_000, { suspicion: 'the machine is another one' });
+  const suspected = started(edge);
+  reboot(edge, 1_000);
+  return verdict(cluster, [suspected + started(edge) > 0, 'a suspected copy allocates']);
+}
+
+/** A forgotten node returns within the time, and is cut off. It has learned of its seal in between. */
+function forgottenAndTold(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  cluster.wronglyForgotten.add(edge.member);
+  edge.neglect.isLeftOn = true;
+  edge.crash('reboot', true);
+  edge.containers.reboot();
+  wait(cluster, minute);
+  forget(cluster, edge, true);
+  wait(cluster, minute);
+  edge.start();
+  const connected = started(edge);
+  wait(cluster, minute);
+  reboot(edge, 1_000);
+  return verdict(cluster, [connected + started(edge) > 0, 'a forgotten node allocates']);
+}
+
+/** A copy of a running machine reaches the guardians, which refuse its start. */
+function copyWithMarks(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  cluster.tried.add('clone');
+  const copy = cluster.place(edge.signer, edge.disk.copy());
+  copy.start();
+  const counts = [started(copy), started(copy), started(copy)];
+  return verdict(cluster, [counts.some((count) => count > 0), 'a connected clone allocates']);
+}
+
+/** An older version, which knows no marks, has run in between. */
+function downgraded(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  const marks = edge.disk.offline;
+  restart(edge);
+  edge.crash('crash', false);
+  edge.disk.offline = marks;
+  reboot(edge, 1_000);
+  return verdict(cluster, [started(edge) > 0, 'marks count that a later start has not kept']);
+}
+
+/** The run directory is wiped under containers that started offline. */
+function wipedOffline(all: Testing, more?: More): string | undefined {
+  const { cluster, edge } = stage(all, more);
+  reboot(edge, 1_000);
+  const before = started(edge, 3);
+  cluster.tried.add('wipeRun');
+  edge.crash('crash', false);
+  edge.run.wipe();
+  edge.containers.isWiped = true;
+  restart(edge);
+  const counts = [before, started(edge, 3)];
+  return verdict(cluster, [counts.join() !== '3,0', `containers started: ${counts}`]);
+}
+
+/** A start closes all blocks, and the next one of the same boot is trusted: the offline blocks stay the same. */
+function closedAndReopened(all: Testing, more?: More): string | undefined {
+  const { cluster, edge } = stage(all, more);
+  const before = marksOf(edge);
+  edge.crash('crash', false);
+  for (const prefix of before) edge.run.aim('close', 'default', prefix);
+  restart(edge);
+  wait(cluster, minute);
+  const isOpen = before.every(
+    (each) => edge.state?.blocks.get(`default ${each}`)?.phase === 'open',
+  );
+  const isSame = marksOf(edge).join() === before.join();
+  return verdict(cluster, [!isOpen || !isSame, 'closed offline blocks do not open again']);
+}
+
+export const edgeSites = {
+  rebootedAlone,
+  rebootedOften,
+  clockBehind,
+  loweredUnstored,
+  leftUnstored,
+  keptThoughScarce,
+  doubtedOnce,
+  forgottenAndTold,
+  copyWithMarks,
+  downgraded,
+  wipedOffline,
+  closedAndReopened,
+};

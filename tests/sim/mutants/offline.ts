@@ -1,0 +1,132 @@
+// Mutants of offline blocks.
+import type { Situation } from './situations.ts';
+import { type Mutant, mutant, shownIn } from './types.ts';
+
+const marks = 'cluster/supply/offlineMarks.ts';
+const use = 'cluster/supply/offlineUse.ts';
+
+const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
+  shownIn(situation, mutant(...parts));
+
+export const offline: readonly Mutant[] = [
+  one(
+    'rebootedAlone',
+    'offlineNotFilled',
+    'a node opens no block just to have its offline blocks',
+    marks,
+    'return count < state.offline.count;',
+    'return false;',
+  ),
+  one(
+    'rebootedAlone',
+    'offlineNotOpened',
+    'a start without a quorum does not open its offline blocks',
+    use,
+    'if (!state.quarantined) for (const block of blocks) openUnconfirmed(turn, block);',
+    '',
+  ),
+  one(
+    'rebootedOften',
+    'offlineRenewedUnconfirmed',
+    'a start without a quorum renews the confirmation',
+    marks,
+    '{ ...stored, seenAtMs:',
+    '{ ...stored, confirmedAtMs: wallMs, seenAtMs:',
+  ),
+  one(
+    'rebootedOften',
+    'offlineWholeHoldDown',
+    'offline blocks serve for the whole hold-down',
+    use,
+    'state.tuning.forgetRestMs / 2',
+    'state.tuning.forgetRestMs',
+  ),
+  one(
+    'clockBehind',
+    'offlineClockSetBack',
+    'a clock that is set back extends the time',
+    use,
+    'wallMs < seenAtMs || isUnset',
+    'isUnset',
+  ),
+  one(
+    'clockBehind',
+    'offlineClockCatchesUp',
+    'an unset clock counts once it has run long enough',
+    use,
+    'wallMs < seenAtMs || isUnset',
+    'wallMs < seenAtMs',
+  ),
+  one(
+    'leftUnstored',
+    'offlineReleasedMarked',
+    'a block returns to the reserve before its mark is gone',
+    marks,
+    'if (isMarkedOffline(turn.state, pool, prefix))',
+    'if (false)',
+  ),
+  one(
+    'leftUnstored',
+    'offlineFailureIgnored',
+    'a failed write of the marks counts as stored',
+    marks,
+    'if (failure === undefined) offline.stored',
+    'if (true) offline.stored',
+  ),
+  one(
+    'leftUnstored',
+    'offlineKeptOnLeave',
+    'a leaving node keeps its marks',
+    marks,
+    'state.isLeaving ? [] : choose(',
+    'choose(',
+  ),
+  one(
+    'keptThoughScarce',
+    'offlineClosedForOthers',
+    'an empty offline block is closed for a starved node',
+    'cluster/blocks/shut.ts',
+    'if (isOpen && isMarkedOffline(state, pool, prefix)) return [];',
+    '',
+  ),
+  one(
+    'keptThoughScarce',
+    'offlineWithdrawn',
+    'an offline block is withdrawn when it stays empty',
+    'cluster/supply/watermarks.ts',
+    'if (isMarkedOffline(state, pool.name, block.prefix)) continue;',
+    '',
+  ),
+  one(
+    'doubtedOnce',
+    'offlineDoubtForgotten',
+    'a quarantine leaves the confirmation on disk',
+    marks,
+    '{ blocks: stored.blocks, start: stored.start, seenAtMs: stored.seenAtMs }',
+    'stored',
+  ),
+  one(
+    'copyWithMarks',
+    'offlineBesideQuorum',
+    'a start that its guardians refuse uses its offline blocks',
+    use,
+    'return reachable < quorum;',
+    'return true;',
+  ),
+  one(
+    'downgraded',
+    'offlineStaleMarks',
+    'marks count although a later start has not kept them',
+    use,
+    'bootNonce === start || bootNonce === state.bootNonce',
+    'true',
+  ),
+  one(
+    'closedAndReopened',
+    'offlineNotReopened',
+    'an offline block that was closed stays out of use',
+    marks,
+    'if (kept.some((each) => isSame(each, block))) openAgain(turn, block);',
+    'if (false);',
+  ),
+];

@@ -1,0 +1,94 @@
+// A node with offline blocks reboots while the other members are off.
+
+import { randomUUID } from 'node:crypto';
+import { must } from '@hedgerow/core';
+import { type Agent, type AgentOptions, createAgent } from '@hedgerow/node-agent';
+import { afterEach, expect, it, vi } from 'vitest';
+import { statusText } from '../../packages/node-agent/src/report/index.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { enter, found, quickOptions, start } from '../support/embedded.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await cleanup.run();
+});
+
+const hourMs = 3_600_000;
+const realNow = Date.now;
+
+function setClock(aheadMs: number): void {
+  vi.spyOn(Date, 'now').mockImplementation(() => realNow() + aheadMs);
+}
+
+const allocate = (agent: Agent, attachment: string) =>
+  agent.allocate({ pool: 'default', attachment, waitMs: 0 });
+
+const untilOffline = (agent: Agent, state: string) =>
+  until(`the offline blocks are ${state}`, () => agent.status().offline?.state === state);
+
+it('allocates from them within the time, by a sound clock and on the same machine', async () => {
+  const home = createHome(cleanup);
+  const hubOptions = quickOptions(home, 'hub');
+  const hub = await found(cleanup, hubOptions, 'default=10.83.0.0/24,block=29');
+  const machine = { machine: `${'a'.repeat(31)}1` };
+  const options = { ...quickOptions(home, 'edge'), offlineBlocks: 2, machine };
+  let edge = await enter(cleanup, options, must(hub.createToken()));
+  const reboot = async (more: Partial<AgentOptions> = {}): Promise<void> => {
+    await edge.stop();
+    edge = await start(cleanup, { ...options, bootId: randomUUID(), ...more });
+  };
+  await until('it has two offline blocks', () => edge.status().offline?.blocks.length === 2);
+  const { blocks } = edge.status().offline ?? {};
+  await hub.stop();
+
+  await edge.stop();
+  setClock(-hourMs);
+  await reboot();
+  await untilOffline(edge, 'clock-behind');
+  expect(edge.status().waiting).toContainEqual(expect.objectContaining({ cause: 'offline-clock' }));
+  expect((await allocate(edge, 'early')).ok).toBe(false);
+
+  setClock(11 * hourMs);
+  must(await edge.untilReady());
+  await until('a container starts', async () => (await allocate(edge, 'first')).ok);
+  const status = edge.status();
+  expect(status).toMatchObject({ state: 'isolated', offline: { state: 'in-use', blocks } });
+  expect(statusText(status, { colour: false })).toMatch(
+    /offline blocks {2}in use without a quorum until \d{4}-.*Z\n +default +2 of 2 +10\.83\./,
+  );
+
+  setClock(13 * hourMs);
+  await untilOffline(edge, 'expired');
+  await until('plugins are told', () => edge.status().state === 'joining');
+  let count = 0;
+  await until('plugins stop', async () => {
+    const attachment = `late-${count++}`;
+    const given = await allocate(edge, attachment);
+    must(edge.release({ attachment }));
+    return !given.ok && given.error.code === 'silent';
+  });
+
+  const back = await start(cleanup, { ...hubOptions, peers: edge.listening });
+  await untilOffline(edge, 'standby');
+  await until('a container starts again', async () => (await allocate(edge, 'again')).ok);
+  expect(edge.status().offline?.blocks).toEqual(blocks);
+  await back.stop();
+
+  await reboot({ machine: { machine: `${'b'.repeat(31)}1` } });
+  expect(edge.status()).toMatchObject({ state: 'quarantined', offline: { state: 'unconfirmed' } });
+  await reboot();
+  expect(edge.status().offline).toMatchObject({ state: 'unconfirmed', blocks });
+});
+
+it.each([
+  [{ offlineBlocks: 1.5 }, /whole number from 0 to 256/],
+  [{ offlineBlocks: -1 }, /whole number from 0 to 256/],
+  [{ offlineBlocks: 1, tuning: { forgetRestMs: 0 } }, /needs a hold-down/],
+])('refuses %j', async (options, message) => {
+  expect(await createAgent({ stateDir: '/nowhere', ...options })).toMatchObject({
+    error: { code: 'bad-option', message: expect.stringMatching(message) },
+  });
+});
