@@ -66,6 +66,8 @@ export const waitingExamples: Examples<WaitingArguments> = {
     confirmation: [{}],
     'no-hello': [{}],
     suspended: [{}],
+    'offline-expired': [{ time: '2026-03-02T21:15:07Z' }],
+    'offline-clock': [{ time: '2026-03-02T09:15:07Z' }],
   },
   storage: { retrying: [{}] },
   quorum: {
