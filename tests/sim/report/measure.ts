@@ -8,9 +8,9 @@ import {
   type Violation,
 } from '@hedgerow/core/testing';
 import { meshFrom } from './meshMix.ts';
-import { outageFrom } from './outageMix.ts';
 import { migrationFrom, nightlyRun } from './nightlyMix.ts';
 import { offlineFrom } from './offlineMix.ts';
+import { outageFrom } from './outageMix.ts';
 import { smallFrom } from './smallMix.ts';
 
 /** A seed that violated an invariant. */

@@ -13,8 +13,8 @@ import {
 
 import { migrationRun } from '../migrationMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
-import { outageFrom, outageRun } from './outageMix.ts';
 import { offlineFrom, withOffline } from './offlineMix.ts';
+import { outageFrom, outageRun } from './outageMix.ts';
 import { smallFrom, smallRun } from './smallMix.ts';
 
 /** Seeds from this one on run a migration from another allocator. */

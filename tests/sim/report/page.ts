@@ -6,9 +6,9 @@ import { crashSection } from './crashes.ts';
 import { type Lies, liesSection } from './liesSection.ts';
 import { missingFaults, type Swarm } from './measure.ts';
 import { meshFrom } from './meshMix.ts';
-import { outageFrom } from './outageMix.ts';
 import { migrationFrom } from './nightlyMix.ts';
 import { offlineFrom } from './offlineMix.ts';
+import { outageFrom } from './outageMix.ts';
 import { conditionNames, timeText } from './picture.ts';
 import { type MutantResult, mutantsSection } from './protocolMutants.ts';
 import { withSection } from './section.ts';
@@ -83,7 +83,11 @@ const mixes = [
     smallFrom,
     '3 to 8 nodes for 30 min, with pools of 8 to 32 blocks, and three zones in half of the seeds. Nodes leave, die, return, and are forgotten rightly, wrongly or by force',
   ],
-  ['outage', outageFrom, 'the small mix for 10 min, with power failures that kill any number of nodes. An operator then follows the advice of `status`'],
+  [
+    'outage',
+    outageFrom,
+    'the small mix for 10 min, with power failures that kill any number of nodes. An operator then follows the advice of `status`',
+  ],
   ['partial mesh', meshFrom, '14 nodes for 30 min, with refused dials and connection limits'],
   ['migration', migrationFrom, '2 to 6 nodes for 10 min, beside another allocator'],
   [

@@ -3,8 +3,8 @@
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import type { NodeReport } from './nodeTypes.ts';
-import { recoveryLines } from './recoveryText.ts';
 import { offlineText } from './offlineText.ts';
+import { recoveryLines } from './recoveryText.ts';
 import { scatteredText } from './scattered.ts';
 import {
   amount,
