@@ -120,10 +120,10 @@ export interface Censuses {
   /** Hash of what was left of members given up when this node took the last one by itself. */
   leftovers: string;
   /** The member whose register the last census could not give back, because another member contradicted its state. */
-  contradicted: MemberId | undefined;
+  contradicted?: MemberId | undefined;
 }
 
 /** None yet. */
 export function noCensuses(): Censuses {
-  return { taken: undefined, answered: undefined, leftovers: '', contradicted: undefined };
+  return { taken: undefined, answered: undefined, leftovers: '' };
 }
