@@ -38,6 +38,12 @@ const parts: Readonly<Record<string, Part>> = {
     what: 'a month in which half of the simulated nodes are replaced each day: a quarter of an hour',
     flags: ['--max-old-space-size=12000', '--max-semi-space-size=64'],
   },
+  unattended: {
+    file: 'unattended.ts',
+    what: 'a simulated week of deaths and joins without an operator: minutes',
+    flags: ['--max-old-space-size=8000', '--max-semi-space-size=64'],
+  },
+  sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
   pods: { file: 'pods.ts', what: 'sixty pods on three nodes, beside host-local: five minutes' },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
@@ -57,6 +63,7 @@ Options of members: --nodes 50,1000,5000, --idle 60
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
 Options of thousands: --nodes 1000
 Options of churn: --nodes 100, --days 30
+Options of unattended: --days 7, --seed 1
 Options of docker: --runs 300
 Options of pods: --rounds 5
 Options of page: --nodes 5, --seconds 20`;

@@ -156,7 +156,7 @@ describe('a dead member', () => {
   it('leaves its reserve to a node that can write its own register, not to one that cannot', () => {
     const cluster = clusterOf(4, 10);
     const stuck = at(cluster, 1);
-    const lost = stuck.state?.register.proposing?.proposer.set.members.slice(0, 2) ?? [];
+    const lost = stuck.state?.register.proposing?.proposer.set.members.slice(0, 3) ?? [];
     const dead = cluster.nodes.filter(({ member }) => lost.some((each) => each.member === member));
     for (const node of dead) die(node);
     cluster.runUntil(cluster.nowMs + 3 * reclaimMs);
@@ -220,7 +220,7 @@ it('thirty nodes lose ten at once: all reserve is back within three reclaim dela
   // An heir must have guardians of its own left that can decide.
   const canDecide = dead.filter(({ member }) => {
     const alive = aliveOf(member);
-    return alive.length >= 3 && alive.some((each) => aliveOf(each).length >= 3);
+    return alive.length >= 4 && alive.some((each) => aliveOf(each).length >= 4);
   });
   for (const node of dead) die(node);
   cluster.runUntil(cluster.nowMs + 3 * reclaimMs);

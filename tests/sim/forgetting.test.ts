@@ -111,25 +111,24 @@ describe('a member that only the operator does not hear', () => {
   });
 });
 
-it('what a member had goes to a guardian that can take it, not to the operator, who has lost two guardians', () => {
+it('what a member had goes to a guardian that can take it, not to the operator, who has lost three of six guardians', () => {
   const cluster = clusterOf(1, 12);
-  const keepersOf = (node: SimNode): readonly string[] =>
-    (node.state?.register.proposing?.proposer.set.members ?? []).map(({ member }) => member);
-  const triples = cluster.nodes.flatMap((operator) => {
-    const own = cluster.nodes.filter((node) => keepersOf(operator).includes(node.member));
-    const pairs = own.flatMap((victim) => own.map((other) => [operator, victim, other] as const));
-    return pairs.filter(
-      ([, victim, other]) =>
-        victim !== other &&
-        victim !== operator &&
-        other !== operator &&
-        keepersOf(victim).includes(operator.member) &&
-        !keepersOf(victim).includes(other.member),
+  const keepersOf = ({ state }: SimNode): readonly SimNode[] =>
+    (state?.register.proposing?.proposer.set.members ?? []).flatMap(({ member }) =>
+      cluster.nodesOf(member),
     );
-  });
-  const [operator, victim, other] = triples[0] as readonly [SimNode, SimNode, SimNode];
-  die(victim);
-  die(other);
+  const cases = cluster.nodes.flatMap((operator) =>
+    keepersOf(operator).flatMap((victim) => {
+      const theirs = keepersOf(victim);
+      const others = keepersOf(operator).filter(
+        (each) => each !== victim && !theirs.includes(each),
+      );
+      const isFit = theirs.includes(operator) && others.length >= 2;
+      return isFit ? [[operator, victim, ...others.slice(0, 2)]] : [];
+    }),
+  );
+  const [operator, victim, ...others] = cases[0] as [SimNode, SimNode, ...SimNode[]];
+  for (const node of [victim, ...others]) die(node);
   cluster.runUntil(cluster.nowMs + minute);
   forget(operator, victim, false);
   cluster.runUntil(cluster.nowMs + minute);

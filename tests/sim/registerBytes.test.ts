@@ -41,12 +41,12 @@ function opening(size: number): { readonly types: readonly string[]; readonly by
 }
 
 it('a write says as much in a large cluster as in a small one', () => {
-  const [small, large] = [opening(5), opening(10)];
-  const [asks, answers] = [Array(4).fill('register'), Array(4).fill('registerAnswer')];
+  const [small, large] = [opening(9), opening(12)];
+  const [asks, answers] = [Array(6).fill('register'), Array(6).fill('registerAnswer')];
   expect(small.types).toEqual([...asks, ...answers]);
   expect(large.types).toEqual(small.types);
   // Numbers that are larger take a byte more here and there.
-  expect(large.bytes - small.bytes).toBeLessThan(8 * 8);
+  expect(large.bytes - small.bytes).toBeLessThan(12 * 8);
 });
 
 it('a register tells of members that its owner dealt with, and of no other', () => {

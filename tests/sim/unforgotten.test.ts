@@ -43,13 +43,13 @@ interface Played {
 }
 
 /**
- * Of fourteen, five are dead. A sixth dies with a grant on its way to a taker, which leaves without having had it; then
+ * Of sixteen, five are dead. A sixth dies with a grant on its way to a taker, which leaves without having had it; then
  * all leave that keep the register of the sixth. Three are left.
  */
 function play(seed: number): Played {
-  const cluster = new Cluster(seed, 14, { checkers: allCheckers, tuning });
+  const cluster = new Cluster(seed, 16, { checkers: allCheckers, tuning });
   cluster.runUntil(2 * minute);
-  const taker = cluster.nodes[13] as SimNode;
+  const taker = cluster.nodes[15] as SimNode;
   for (const node of cluster.nodes.slice(1, 6)) {
     die(node);
     cluster.runUntil(cluster.nowMs + 2 * reclaimMs);

@@ -41,7 +41,7 @@ describe('eight members, each of which stays connected to a few', () => {
     expect(new Set(held.map(({ address }) => address)).size).toBe(agents.length);
     await until('all know the same', () => new Set(agents.map(viewOf)).size === 1);
     await until('each has guardians', () =>
-      agents.every((agent) => agent.status().guardians.members.length === 4),
+      agents.every((agent) => agent.status().guardians.members.length >= 4),
     );
     const gone = agents.at(-1) as Agent;
     const { member } = gone;

@@ -99,4 +99,74 @@ export const guardians: readonly Mutant[] = [
       'ready.length < quorumOf(next)',
     ),
   ),
+  shownIn(
+    'guardianDies',
+    mutant(
+      'replaceLate',
+      'an owner replaces a dead guardian only after the reclaim delay',
+      'cluster/register/lost.ts',
+      'return members.filter((member) => isUnreachable(turn, member));',
+      'return [];',
+    ),
+  ),
+  shownIn(
+    'guardianOfDeadDies',
+    mutant(
+      'deadOwnerWaits',
+      "a dead owner's guardians replace one of their own only after the reclaim delay",
+      'cluster/recovery/watchKept.ts',
+      '  substituteSoon(turn, owner);',
+      '',
+    ),
+  ),
+  shownIn(
+    'guardianOfDeadDies',
+    mutant(
+      'noVoteForSubstitute',
+      'guardians vote for a replacement only after the reclaim delay',
+      'cluster/guarding/othersChanges.ts',
+      ' && !isSubstitution(turn, kept.record.set, next)',
+      '',
+    ),
+  ),
+  shownIn(
+    'twoDieAtOnce',
+    mutant(
+      'fourForAll',
+      'nine members have sets of four guardians',
+      'register/guardians.ts',
+      'largeSetFrom = 9;',
+      'largeSetFrom = 10;',
+    ),
+  ),
+  shownIn(
+    'oneFlaps',
+    mutant(
+      'drawFlapping',
+      'a member whose link flaps becomes a guardian again each time',
+      'cluster/register/lost.ts',
+      'isRepeated: replaced.has(member)',
+      'isRepeated: false',
+    ),
+  ),
+  shownIn(
+    'halves',
+    mutant(
+      'moveWithoutQuorum',
+      'an owner without a quorum starts to replace the guardians that it cannot reach',
+      'cluster/register/lost.ts',
+      'if (steady.length < quorumOf(set)) return [];',
+      '',
+    ),
+  ),
+  shownIn(
+    'oneOfFourIsDown',
+    mutant(
+      'shrinkEarly',
+      'a set shrinks to three guardians before the reclaim delay',
+      'cluster/register/guardians.ts',
+      'others.length >= Math.min(smallSet, inOffice.length)',
+      'others.length >= guardedFrom',
+    ),
+  ),
 ];

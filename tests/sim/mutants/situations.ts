@@ -8,6 +8,7 @@ import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { migrating } from './migrating.ts';
 import { wantedApart } from './pooling.ts';
+import { replacing } from './replacing.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
 import { gaveWay } from './ruled.ts';
 import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
@@ -90,7 +91,7 @@ function versionAt({ disk, cluster }: SimNode, owner: SimNode): number {
 
 /** Two of four guardians went back in time and notice: they do not vote any more. */
 function twoWentBack(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 3, 9);
+  const cluster = clusterOf(all, 3, 8);
   const owner = at(cluster, 0);
   const [set] = cluster.registers.setsOf(owner.member);
   const guardians = (set?.members ?? []).flatMap(({ member }) => cluster.nodesOf(member));
@@ -101,7 +102,8 @@ function twoWentBack(all: Testing): string | undefined {
     node.start();
     wait(cluster, minute);
   }
-  separate(cluster, owner, late);
+  // The owner does not notice, or it would replace this guardian.
+  cluster.links.cut(owner, late);
   owner.take({ type: 'wanted', pool: 'default' });
   wait(cluster, 10_000);
   if (versionAt(gone, owner) <= versionAt(late, owner)) {
@@ -169,6 +171,7 @@ export const situations = {
   ...migrating,
   ...deadEnds,
   ...edgeSites,
+  ...replacing,
 };
 
 /** Name of a situation. */

@@ -13,7 +13,8 @@ export function meshRun(seed: number): {
   readonly options: ClusterOptions;
 } {
   const mixed = mixFaults(new Random(seed, 9), seed % 2 === 0 ? ['leave'] : []);
-  const faults = { ...mixed, refuseDials: 2, connectionLimit: 4 };
+  const turnover = seed % 3 === 1 ? { churn: 1, flap: 0.5 } : {};
+  const faults = { ...mixed, ...turnover, refuseDials: 2, connectionLimit: 4 };
   const zones = seed % 5 === 0 ? { zones: 3 } : {};
   return {
     script: { seed, nodes: 14, lastsMs: 1_800_000, events: { faults } },

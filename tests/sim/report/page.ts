@@ -34,7 +34,7 @@ export function pageOf(measured: Measured): string {
     '# Simulation results',
     '',
     'The [simulator](../how-to/simulator.md) runs the real protocol code in virtual time and checks the',
-    '[invariants](../explanation/guarantees.md#invariants) S1 to L5. `npm run sim:report` writes this page; see',
+    '[invariants](../explanation/guarantees.md#invariants) S1 to L7. `npm run sim:report` writes this page; see',
     '[Contributing](../../CONTRIBUTING.md#the-simulator) for its options.',
     '',
     ...runSection(swarm),

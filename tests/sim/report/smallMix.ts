@@ -73,6 +73,9 @@ const adding = {
   spare: { name: 'spare', prefix: '10.96.0.0/24', blockLength: 28, subnet: 'pool' },
 } as const;
 
+/** In one of so many machines are replaced without `forget`, and links flap. */
+const churning = { every: 13, at: 2, faults: { churn: 3, flap: 1 } } as const;
+
 /** The run of one seed. */
 export function smallRun(seed: number): {
   readonly script: Script;
@@ -89,6 +92,7 @@ export function smallRun(seed: number): {
     seed % excluding.every === excluding.at ? excluding.faults : {},
     seed % ruling.every === ruling.at ? ruling.faults : {},
     seed % adding.every === adding.at ? adding.faults : {},
+    seed % churning.every === churning.at ? churning.faults : {},
   );
   const isZoned = random.chance(0.5);
   const nodes = isZoned ? 7 + random.below(2) : 3 + random.below(5);

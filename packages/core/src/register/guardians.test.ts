@@ -32,6 +32,29 @@ describe('those in office', () => {
     expect(chooseGuardians(members, 'a', 'other', first)).toEqual(first);
   });
 
+  it('stay six while there are six others', () => {
+    const six = chooseGuardians(cluster(9), 'm0');
+    const members = cluster(9).filter(
+      (each) => each.member === 'm0' || six.some(({ member }) => member === each.member),
+    );
+    expect(chooseGuardians(members, 'm0', 'm0', six)).toEqual(six);
+    expect(chooseGuardians(members.slice(0, 6), 'm0', 'm0', six)).toHaveLength(4);
+  });
+
+  it('are chosen again, whatever the zones', () => {
+    const zones = fc.array(fc.constantFrom('', 'a', 'b', 'c', 'd'), {
+      minLength: 5,
+      maxLength: 14,
+    });
+    fc.assert(
+      fc.property(zones, (all) => {
+        const members = all.map((zone, at) => ({ member: `m${at}`, store: 's', zone }));
+        const first = chooseGuardians(members, 'm0');
+        expect(chooseGuardians(members, 'm0', 'm0', first)).toEqual(first);
+      }),
+    );
+  });
+
   it('count once where guardians are spread over zones', () => {
     const members = cluster(9, 3);
     for (const one of chooseGuardians(members, 'm0')) {
@@ -49,7 +72,9 @@ describe('guardians by cluster size', () => {
     [4, 4, 3],
     [5, 4, 3],
     [6, 4, 3],
-    [50, 4, 3],
+    [8, 4, 3],
+    [9, 6, 4],
+    [50, 6, 4],
   ])('%i members: %i guardians, quorum %i', (size, count, needed) => {
     const members = cluster(size);
     expect(names(members)).toHaveLength(count);
@@ -63,13 +88,15 @@ describe('guardians by cluster size', () => {
     expect(zones.sort()).toEqual([0, 0, 1, 1, 2, 2]);
     expect(quorum(members)).toBe(4);
     expect(names(cluster(6, 3))).toHaveLength(4);
-    expect(names(cluster(9, 2))).toHaveLength(4);
-    expect(new Set(names(cluster(9, 9)).map((name) => name)).size).toBe(4);
+    expect(names(cluster(8, 2))).toHaveLength(4);
+    expect(new Set(names(cluster(8, 8))).size).toBe(4);
   });
 
-  it('spreads four over zones as far as there are any', () => {
+  it('spreads guardians over zones as far as there are any', () => {
     const zones = names(cluster(20, 2)).map((name) => Number(name.slice(1)) % 2);
-    expect(zones.sort()).toEqual([0, 0, 1, 1]);
+    expect(zones.sort()).toEqual([0, 0, 0, 1, 1, 1]);
+    const few = names(cluster(8, 2)).map((name) => Number(name.slice(1)) % 2);
+    expect(few.sort()).toEqual([0, 0, 1, 1]);
   });
 
   it('depends on no order, and one member that comes or goes changes at most one guardian', () => {
@@ -80,13 +107,13 @@ describe('guardians by cluster size', () => {
         const before = names(members, me);
         expect(names([...members].reverse(), me)).toEqual(before);
         const left = `m${gone % size}`;
-        if (left === me || size === 6) return;
+        if (left === me || size === 6 || size === 9) return;
         const after = names(
           members.filter(({ member }) => member !== left),
           me,
         );
         const kept = before.filter((each) => after.includes(each)).length;
-        expect(kept).toBe(before.includes(left) ? 3 : 4);
+        expect(kept).toBe(before.length - (before.includes(left) ? 1 : 0));
       }),
     );
   });
@@ -111,7 +138,7 @@ describe('guardians by cluster size', () => {
     expect(six).toEqual(['m1', 'm2', 'm3', 'm4', 'm5', 'm6']);
     expect(names(zoned(['a', 'a', 'a', 'b', 'b', 'c', 'c']))).toHaveLength(6);
     expect(names(zoned(['a', 'a', 'b', 'b', 'c', 'c', 'c']))).toHaveLength(4);
-    expect(names(zoned(['a', '', '', 'b', 'b', 'c', 'c', '', '']))).toHaveLength(4);
+    expect(names(zoned(['a', '', '', 'b', 'b', 'c', 'c', '']))).toHaveLength(4);
     expect(names(zoned([...'abcd', ...'abcd', 'a']))).toHaveLength(6);
     const unnamed = names(zoned(['a', '', '', '', 'b', 'b', 'b', 'b']));
     expect(unnamed.filter((name) => ['m4', 'm5', 'm6', 'm7'].includes(name)).length).toBeLessThan(
@@ -120,7 +147,7 @@ describe('guardians by cluster size', () => {
   });
 
   it('takes one of each zone first, and who names none as if it had one of its own', () => {
-    const large = [...'aaaabbbb'].map((zone, at) => ({ member: `${zone}${at}`, store: 's', zone }));
+    const large = [...'aabbb'].map((zone, at) => ({ member: `${zone}${at}`, store: 's', zone }));
     const of = (...zones: readonly string[]): readonly string[] => {
       const small = zones.map((zone, at) => ({ member: `${zone}_${at}`, store: 's', zone }));
       const self = { member: 'self', store: 's', zone: 'a' };
@@ -136,7 +163,7 @@ describe('guardians by cluster size', () => {
     for (const { member } of members) {
       for (const each of names(members, member)) duties.set(each, (duties.get(each) ?? 0) + 1);
     }
-    expect(Math.max(...duties.values())).toBeLessThan(13);
+    expect(Math.max(...duties.values())).toBeLessThan(16);
   });
 });
 

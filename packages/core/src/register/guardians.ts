@@ -8,6 +8,7 @@ import { sha256Hex, utf8 } from '../crypto/bytes.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian } from '../estate/types.ts';
 import { once } from './once.ts';
+import { guardianKey } from './quorum.ts';
 
 /** A member that may become a guardian. */
 export interface Candidate extends Guardian {
@@ -18,11 +19,20 @@ export interface Candidate extends Guardian {
 /** Zones from which registers are spread over them. */
 export const manyZones = 3;
 
+/** The smallest set that survives a rolled-back disk or a Byzantine guardian: any two of its quorums share two guardians. */
+export const smallSet = 4;
+
+/** The size of a set that also survives two deaths at once. */
+export const largeSet = 6;
+
+/** Members from which every register has a large set. */
+export const largeSetFrom = 9;
+
 /**
  * The guardians that `self` should have. `members` are all that count: admitted, not left, not forgotten,
  * `self` among them. 1 or 2: itself. 3 and 4: all. From 5: four others, at most two of one zone where the
- * others allow it. From 7 in 3 zones: six others, two a zone. Those `inOffice` come before others; `seed` draws the rest, and
- * must be known to nobody who chooses a member id.
+ * others allow it. From 7 in 3 zones: six others, two a zone. From 9: six others in any case, and six stay six while there
+ * are six others. Those `inOffice` come before others; `seed` draws the rest, and must be known to nobody who chooses a member id.
  */
 export function chooseGuardians(
   members: readonly Candidate[],
@@ -39,7 +49,19 @@ export function chooseGuardians(
   if (members.length < 3) return named(members.filter(({ member }) => member === self));
   if (members.length < 5) return named(members);
   const zoned = others.filter(({ zone }) => zone !== '');
-  return named(spreadOver(zoned) ?? pickFour(others));
+  const isLarge =
+    members.length >= largeSetFrom || new Set(inOffice.map(guardianKey)).size >= largeSet;
+  const size = isLarge && others.length >= largeSet ? largeSet : smallSet;
+  return named(spreadOver(zoned) ?? fill([], others, size));
+}
+
+/** `staying` and enough of `others` for a set of `size`, if there are enough. Zones with the fewest guardians come first, then the given order. */
+export function fillGuardians(
+  staying: readonly Candidate[],
+  others: readonly Candidate[],
+  size: number,
+): readonly Guardian[] {
+  return named(fill(staying, others, size));
 }
 
 /** Six, two in each of the three zones that weigh most; undefined where there are no such zones. */
@@ -51,12 +73,16 @@ function spreadOver(others: readonly Candidate[]): readonly Candidate[] | undefi
   return large.flatMap((zone) => zone.slice(0, 2));
 }
 
-/** Four of highest weight, one a zone first, then two, then as it comes. */
-function pickFour(others: readonly Candidate[]): readonly Candidate[] {
-  const picked: Candidate[] = [];
-  for (const most of [1, 2, others.length]) {
+/** One a zone first, then two, and so on. A member without a zone counts as a zone of its own. */
+function fill(
+  staying: readonly Candidate[],
+  others: readonly Candidate[],
+  size: number,
+): readonly Candidate[] {
+  const picked = [...staying];
+  for (let most = 1; most <= size; most += 1) {
     for (const each of others) {
-      if (picked.length === 4) return picked;
+      if (picked.length >= size) return picked;
       const inZone = picked.filter(({ zone }) => zone === each.zone && zone !== '').length;
       if (!picked.includes(each) && inZone < most) picked.push(each);
     }

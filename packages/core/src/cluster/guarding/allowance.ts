@@ -1,5 +1,5 @@
 /**
- * How often the register of one owner may come to this store anew. Each time leaves a row here for ever, of up to a megabyte, and
+ * How often the register of one owner may come to this store anew. Each time may leave a row here for ever, of up to a megabyte, and
  * an owner that lies changes its guardians as often as it likes.
  */
 import type { MemberId } from '../../crypto/types.ts';
@@ -20,6 +20,16 @@ export function takeAllowance(
   if (now < 1) return false;
   begun.set(owner, { left: now - 1, atMs: env.nowMs });
   return true;
+}
+
+/** What an epoch no longer costs once its row is deleted. The rest limits the proofs that an owner makes its guardians publish. */
+const refund = 7 / 8;
+
+/** The row of an epoch was deleted. Without the refund, an owner in a cluster with much churn could not replace its guardians. */
+export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
+  const { begun } = writable(state);
+  const count = begun.get(owner);
+  if (count !== undefined) begun.set(owner, { ...count, left: count.left + refund });
 }
 
 /** Drops the counts of owners that have their whole allowance again. */

@@ -15,12 +15,16 @@ const tuning = { heartbeatMs: 10_000, reclaimMs: 5 * minute };
 /** Whether `b` votes for a step that `c` proposes in the register of `a`, after this time without `a`. */
 function isRefused(
   step: Partial<Step<Change>>,
-  { silentMs = 0, gone = '' }: { readonly silentMs?: number; readonly gone?: string } = {},
+  {
+    silentMs = 0,
+    gone = '',
+    down = '',
+  }: Partial<{ silentMs: number; gone: string; down: string }> = {},
 ): boolean {
   const cluster = new TestCluster(['a', 'b', 'c', 'd', 'e'], tuning);
   const node = cluster.of('b');
   if (gone !== '') node.learns(ended(gone));
-  cluster.down('a');
+  for (const member of `a${down}`) cluster.down(member);
   cluster.pass(silentMs);
   const turn = node.turn();
   const kept = latestKept(turn.state, 'a');
@@ -80,6 +84,23 @@ describe('a guardian that lies gets no vote of another one', () => {
       ),
     );
     expect(refused).toEqual([false, true]);
+  });
+
+  it.each([
+    ['bcex', 'd', 25_000, false],
+    ['bcex', 'd', 15_000, true],
+    ['bcex', '', 25_000, true],
+    ['bcdx', 'd', 25_000, true],
+    ['bce', 'd', 25_000, true],
+    ['bcec', 'd', 25_000, true],
+    ['bcexyz', 'd', 25_000, true],
+    ['bcxy', 'de', 25_000, true],
+  ])('for the set %s while "%s" is down for %i ms: %s', (members, down, silentMs, expected) => {
+    const next = {
+      epoch: 9,
+      members: [...members].map((member) => ({ member, store: `s${member}` })),
+    };
+    expect(isRefused({ next }, { down, silentMs })).toBe(expected);
   });
 
   it('to carry the register off to others while all its guardians are there', () => {

@@ -9,14 +9,19 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { isOrdered } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
-import type { Change, Estate } from '../../estate/index.ts';
-import type { AcceptorState, Ask } from '../../register/index.ts';
-import { isSilent, missedMs } from '../members/index.ts';
+import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
+import { smallSet } from '../../register/guardians.ts';
+import {
+  type AcceptorState,
+  type Ask,
+  isGuardian,
+  quorumOf,
+  silentHeartbeats,
+} from '../../register/index.ts';
+import { isMissedFor, isSilent, missedMs } from '../members/index.ts';
 import { isSigned } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
 import { changesOf } from './endsHeard.ts';
-
-type Accept = Extract<Ask<Estate, Change>, { type: 'accept' }>;
 
 /** True for what nobody but the owner may propose now. */
 export function isOutOfPlace(
@@ -26,7 +31,8 @@ export function isOutOfPlace(
   kept: AcceptorState<Estate, Change>,
 ): boolean {
   if (ask.type !== 'accept' || from === ask.owner) return false;
-  if (isMoved(ask) && !isAnyLost(turn, kept)) return true;
+  const next = ask.body.kind === 'keep' ? undefined : ask.body.step?.next;
+  if (next && !isAnyLost(turn, kept) && !isSubstitution(turn, kept.record.set, next)) return true;
   // A record that no set takes would be lost, and with it what it hands on.
   const isLost = (record: SignedRecord): boolean => !isSigned(turn, record);
   return changesOf(ask.body).some(
@@ -62,11 +68,21 @@ function isInPlace(turn: Turn, owner: MemberId, change: Change): boolean {
   }
 }
 
-function isMoved({ body }: Accept): boolean {
-  return body.kind !== 'keep' && body.step?.next !== undefined;
+/**
+ * True for a set that only takes the seats of a minority that is unreachable from here too, and still survives a rollback. The proposer
+ * waits one heartbeat longer, so its voters have noticed by then.
+ */
+function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolean {
+  const { length } = set.members;
+  const dropped = set.members.filter((each) => !isGuardian(next, each));
+  const seats = new Set(next.members.map(({ member }) => member)).size;
+  if (seats !== next.members.length || (seats !== length && seats !== smallSet)) return false;
+  if (seats > length || dropped.length === 0 || length - dropped.length < quorumOf(set))
+    return false;
+  return dropped.every(({ member }) => isMissedFor(turn, member, silentHeartbeats - 1));
 }
 
-/** Others change guardians only where one is lost: else a register could be carried off to where nobody answers. */
+/** Others choose guardians freely only where one has departed or is long lost: else a register could be carried off to where nobody answers. */
 function isAnyLost(turn: Turn, { record }: AcceptorState<Estate, Change>): boolean {
   const { state, env } = turn;
   const { registers, admissions } = env.replica;

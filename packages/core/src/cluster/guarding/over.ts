@@ -9,7 +9,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { RegisterBook } from '../../register/index.ts';
 import type { Turn } from '../state/index.ts';
 import { keptNow } from './acceptors.ts';
-import { dropRefilled } from './allowance.ts';
+import { dropRefilled, refundAllowance } from './allowance.ts';
 import { writable } from './writable.ts';
 
 /** So many go at a time, as each is a write of its own. */
@@ -32,6 +32,7 @@ export function dropOver(turn: Turn): void {
     if (owner === state.member || flight !== undefined) continue;
     if (!past.has(owner) && !isOver(env.replica.registers, owner, set.epoch)) continue;
     acceptors.delete(key);
+    refundAllowance(turn, owner);
     const epochs = (keptEpochs.get(owner) ?? []).filter((epoch) => epoch !== set.epoch);
     if (epochs.length > 0) keptEpochs.set(owner, epochs);
     else keptEpochs.delete(owner);

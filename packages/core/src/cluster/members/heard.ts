@@ -40,6 +40,13 @@ export function missedMs(turn: Moment, member: MemberId): number {
   return turn.env.nowMs - Math.max(sinceMs, lastMs);
 }
 
+/** True for a member that is not connected, and that this node has tried to reach for so many heartbeats. */
+export function isMissedFor(turn: Moment, member: MemberId, heartbeats: number): boolean {
+  const { state } = turn;
+  if (isReachable(state, member)) return false;
+  return missedMs(turn, member) >= heartbeats * state.tuning.heartbeatMs;
+}
+
 /** Whoever lives is connected by then, if it can be at all. Milliseconds. */
 const dialMs = 15_000;
 

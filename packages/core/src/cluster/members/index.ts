@@ -7,6 +7,7 @@
 export { announce, onAnnounce } from './announce.ts';
 export {
   isInReach,
+  isMissedFor,
   isOwnSealed,
   isReachable,
   isSilent,

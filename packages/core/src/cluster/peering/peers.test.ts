@@ -49,7 +49,7 @@ describe('a node stays connected', () => {
     node.learns(...announced('a', ...many));
     node.waits(1_200);
     const called = [...node.turn().state.called.keys()];
-    expect(called).toHaveLength(4);
+    expect(called).toHaveLength(6);
     node.meets(...called);
     node.waits(3_000);
     const { proposer } = node.turn().state.register.proposing ?? {};

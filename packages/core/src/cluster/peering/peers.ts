@@ -5,7 +5,7 @@
  *  2. while blocks of forgotten members rest here, the guardians of those: one of them may still hear its owner;
  *  3. a few others, drawn at random. Over all these connections together gossip reaches everybody.
  *
- * With four guardians and three others each, a node has some fourteen connections, whatever the size of the cluster. A
+ * With six guardians and three others each, a node has some eighteen connections, whatever the size of the cluster. A
  * random graph of that degree stays whole when a third of its nodes die at once. Everybody else is connected to when
  * there is something to say (see `send`).
  *

@@ -32,6 +32,8 @@ export function startRecovery(
     known.now &&= options.now ?? false;
     known.order ??= options.order;
   }
+  // A case that was opened to replace a guardian may still be waiting for something when the reclaim delay ends.
+  if (kind === 'reclaim' && known?.kind === 'settle') known.kind = kind;
   if (known !== undefined && (kind !== 'forget' || known.kind === 'forget')) return true;
   const set =
     keptNow(turn, owner)?.record.set ??

@@ -16,7 +16,7 @@ import type { SignedRecord } from '../../entries/types.ts';
 import { type Change, type Estate, reclaimBodies } from '../../estate/index.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
 import { isOwnSealed, isSilent } from '../members/index.ts';
-import { canTake, replacement } from '../register/index.ts';
+import { canTake, replacement, substitution } from '../register/index.ts';
 import type { RecoveryCase, Turn } from '../state/index.ts';
 import { longestPauseMs, type NextStep } from './cases.ts';
 import { endGrants } from './endGrants.ts';
@@ -41,6 +41,10 @@ export function nextStep(
   const withVotes = (record: SignedRecord): SignedRecord => certified(read, record);
   const others = (): NextStep | undefined => {
     const ending = endGrants(turn, value, withVotes);
+    if (ending?.kind === 'write') return ending;
+    // The register could lose its quorum while a grant is waited for.
+    const move = own === undefined ? substitute(turn, recovery, value) : undefined;
+    if (move !== undefined) return move;
     // Perhaps nobody can tell any more how far others had accepted. Guardians that want to leave do not wait for that.
     const isHopeless = ending?.kind === 'wait' && recovery.pauseMs >= longestPauseMs(turn);
     return ending !== undefined && !isHopeless ? ending : (replace(turn, recovery) ?? ending);
@@ -113,6 +117,17 @@ function publishFirst(turn: Turn, estate: Estate): NextStep | undefined {
     kind: 'wait',
     reason: 'the records that its owner had not published must be stored first',
   };
+}
+
+/**
+ * Case 6, for guardians that are only unreachable. No `forget` waits for this: guardians of release 45f18412 vote for it only after the
+ * reclaim delay.
+ */
+function substitute(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep | undefined {
+  const { kind, owner, proposing } = recovery;
+  if (kind === 'forget' || (estate.sealed && estate.outbox.length === 0)) return undefined;
+  const members = substitution(turn, owner, proposing.proposer.set);
+  return members === undefined ? undefined : { kind: 'move', members };
 }
 
 /** Case 6. Possible while a quorum of the present guardians is left to decide it. */

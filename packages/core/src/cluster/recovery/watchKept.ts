@@ -9,7 +9,7 @@ import { notForgotten } from '../../diagnostics/index.ts';
 import { recordId } from '../../entries/names.ts';
 import { type Order, signOrder } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
-import type { Estate } from '../../estate/index.ts';
+import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { certify, encodeCertificate, silentHeartbeats } from '../../register/index.ts';
 import type { Input } from '../contract/index.ts';
 import { isGivenUp, keptNow } from '../guarding/index.ts';
@@ -21,7 +21,7 @@ import {
   missedMs,
   silentMs,
 } from '../members/index.ts';
-import { readOwn, replacement } from '../register/index.ts';
+import { readOwn, replacement, substitution } from '../register/index.ts';
 import { isWhole } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
@@ -65,6 +65,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
     // Looked up while the guardians of `to` are still there: they may leave as soon as nothing is on its way from it.
     if (registers.isGone(to) && !state.endedRegisters.has(to)) startRecovery(turn, to, 'lookUp');
   }
+  substituteSoon(turn, owner);
   if (!isLost) return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
   const hasReserve = estate.holdings.some(({ use }) => use === 'reserve');
@@ -74,7 +75,9 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   const isBehind = isGone && estate.sealed !== true && isDueAgain(turn, owner);
   const hasGrantsToEnd =
     isBehind || estate.outbox.some((entry) => canEndGrant(turn, estate, entry));
-  const mayReclaim = !isGone && isSilent(turn, owner) && !isOwnSealed(turn);
+  // A guardian that took its seat after the owner fell silent may never have heard it.
+  const hasWaited = isReachable(state, owner) || mayBeDead(turn, missedMs(turn, owner));
+  const mayReclaim = !isGone && isSilent(turn, owner) && hasWaited && !isOwnSealed(turn);
   if (mayReclaim && hasReserve) startRecovery(turn, owner, 'reclaim', { delayMs });
   else if (hasGrantsToEnd || hasLostGuardian(turn, owner))
     startRecovery(turn, owner, 'settle', { delayMs });
@@ -93,12 +96,28 @@ function callGuardians(turn: Turn, owner: MemberId): void {
   }
 }
 
+/** Opens a case to replace unreachable guardians, or ends the pause of the case that is open. */
+function substituteSoon(turn: Turn, owner: MemberId): void {
+  const { state, env } = turn;
+  const set = setInUse(turn, owner);
+  if (set === undefined || substitution(turn, owner, set) === undefined) return;
+  const delayMs = env.random() * state.tuning.heartbeatMs;
+  startRecovery(turn, owner, 'settle', { delayMs });
+  const recovery = writable(state).recoveries.get(owner);
+  if (recovery?.nextAtMs !== undefined)
+    recovery.nextAtMs = Math.min(recovery.nextAtMs, env.nowMs + delayMs);
+}
+
 function hasLostGuardian(turn: Turn, owner: MemberId): boolean {
-  const { registers } = turn.env.replica;
+  const set = setInUse(turn, owner);
+  return set !== undefined && replacement(turn, owner, set) !== undefined;
+}
+
+/** The guardians of a register that is kept here, unless it has ended and has nothing left to deliver. */
+function setInUse(turn: Turn, owner: MemberId): GuardianSet | undefined {
   const kept = keptNow(turn, owner)?.record;
-  const set = kept?.set;
-  const isEnded = registers.isGone(owner) && kept?.accepted?.cell.value.outbox.length === 0;
-  return set !== undefined && !isEnded && replacement(turn, owner, set) !== undefined;
+  const isGone = turn.env.replica.registers.isGone(owner);
+  return isGone && kept?.accepted?.cell.value.outbox.length === 0 ? undefined : kept?.set;
 }
 
 /** What this node was giving to members that are silent or gone. */

@@ -35,16 +35,25 @@ describe('the guardians of a register', () => {
     expect(guardiansOf(new TestCluster(members.split(' ')))).toBe(expected);
   });
 
-  it('stay while one of them is away for less than the reclaim delay, and change after it', () => {
+  it('stay while one of them is away for less than three heartbeats, and change after that', () => {
     const cluster = new TestCluster(['a', 'b', 'c', 'd', 'e', 'f'], tuning);
     const before = guardiansOf(cluster);
     const [away = ''] = cluster.of('a').estate.guardians.members.map(({ member }) => member);
     cluster.down(away);
-    cluster.pass(4 * minute);
+    cluster.pass(29_000);
     expect(guardiansOf(cluster)).toBe(before);
-    cluster.pass(2 * minute);
+    cluster.pass(15_000);
     expect(guardiansOf(cluster)).not.toBe(before);
     expect(guardiansOf(cluster)).not.toContain(away);
+  });
+
+  it('shrink to three, which survive no rollback, only after the reclaim delay', () => {
+    const cluster = new TestCluster([...'abcd'], tuning);
+    cluster.down('d');
+    cluster.pass(4 * minute);
+    expect(guardiansOf(cluster)).toBe('3: a b c d');
+    cluster.pass(2 * minute);
+    expect(guardiansOf(cluster)).toBe('4: a b c');
   });
 
   it('stay when one is gone and there is nobody in its place: fewer than three would be none', () => {
@@ -65,7 +74,7 @@ describe('the guardians of a register', () => {
     const cluster = new TestCluster(['a', 'b', 'c'], tuning);
     cluster.down('c');
     cluster.join('d');
-    expect(cluster.pass(minute).filter((text) => text.endsWith('enlist'))).toEqual([]);
+    expect(cluster.pass(20_000).filter((text) => text.endsWith('enlist'))).toEqual([]);
     expect(guardiansOf(cluster)).toBe('2: a b c');
     cluster.up('c');
     cluster.pass(minute);

@@ -10,19 +10,18 @@ export { learnGiven, learnPublished } from './doubts.ts';
 export { isStuck, ownStuck, takeBackGiven } from './givenBack.ts';
 export {
   ensureGuardians,
-  guardedFrom,
   isLookDue,
   mayAccept,
   memberBack,
   membersChanged,
   missingGuardians,
-  replacement,
 } from './guardians.ts';
 export { beatWhenDue, lastHeartbeat, onHeartbeatReply } from './heartbeat.ts';
 export { canTake, type Guardians, guardiansOf, isKeptAlone } from './inReach.ts';
 export { endOwn } from './overruled.ts';
 export { mayWriteOwn, onOwnAnswer, openBorn, ownDue, proposeOwn, readOwn, seedAll } from './own.ts';
 export { relieve } from './relieve.ts';
+export { replacement, substitution } from './replacement.ts';
 export {
   awaitsConfirmation,
   boot,
@@ -36,3 +35,4 @@ export {
 } from './start.ts';
 export { doubtDue, stoodStill } from './stoodStill.ts';
 export { notStored, openUnknown, proposeToSelf, stored, takeDecided } from './storing.ts';
+export { guardedFrom } from './wanted.ts';

@@ -1,6 +1,5 @@
 /** Among whom guardians are looked for. */
 import type { MemberId } from '../../crypto/types.ts';
-import type { Guardian } from '../../estate/index.ts';
 import { livingMembers } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
 
@@ -8,10 +7,10 @@ import type { Turn } from '../state/index.ts';
 const draws = 64;
 
 /** Who may keep this node's register: all that live, or those that are preferred and some by chance where there are very many. */
-export function lookedAt(turn: Turn, preferred: readonly Guardian[]): Iterable<MemberId> {
+export function lookedAt(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId> {
   const living = livingMembers(turn);
   if (living.length <= draws) return living;
-  const looked = new Set(preferred.map(({ member }) => member));
+  const looked = new Set(preferred);
   for (const member of looked) if (!living.includes(member)) looked.delete(member);
   looked.add(turn.state.member);
   for (let draw = 0; draw < draws; draw += 1)

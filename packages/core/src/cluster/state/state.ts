@@ -198,6 +198,7 @@ function ownRegister(value: Versioned): OwnRegister {
     abstaining: new Map(),
     relieved: undefined,
     declined: new Map(),
+    replaced: new Map(),
     proven: undefined,
     isGivenUp: false,
   };

@@ -127,6 +127,13 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
       'a node has a low connection limit for a while, above which it accepts only its permanent peers',
     ),
   ),
+  churn: special(
+    hourly(
+      6,
+      'a machine fails permanently and a new member joins; every register keeps its quorum',
+    ),
+  ),
+  flap: special(hourly(4, 'a node loses all its links several times in a row')),
   migrate: special(
     hourly(
       600,

@@ -3,6 +3,7 @@ import type { Checker } from '../contract/index.ts';
 import { afterTheEnd } from './afterTheEnd.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
+import { guarded } from './guarded.ts';
 import { keptAnswers } from './keptAnswers.ts';
 import { liveCommitted } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
@@ -43,5 +44,6 @@ export function allCheckers(): readonly Checker[] {
     reclaimed(),
     quiet(),
     noStorm(),
+    guarded(),
   ];
 }

@@ -66,7 +66,9 @@ export type FaultName =
   | 'connectionLimit'
   | 'migrate'
   | 'rebootCutOff'
-  | 'setOffline';
+  | 'setOffline'
+  | 'churn'
+  | 'flap';
 
 /** The events of the normal workload. */
 export type DailyEvent = 'add' | 'del' | 'addAgain' | 'delAgain' | 'retry' | 'announce';

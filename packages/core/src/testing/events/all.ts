@@ -2,6 +2,7 @@
 import type { EventName, FaultEvent } from '../contract/index.ts';
 import { linger, revive } from './afterTheEnd.ts';
 import { argumentsOf } from './arguments.ts';
+import { churn, flap } from './churn.ts';
 import { add, addAgain, del, delAgain, retry, seek, surge } from './containers.ts';
 import {
   crash,
@@ -94,4 +95,6 @@ export const allFaultEvents: readonly FaultEvent[] = [
   migrate,
   rebootCutOff,
   setOffline,
+  churn,
+  flap,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

@@ -153,6 +153,12 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), down()],
   refuseDials: [node, lasts(1_000, hour)],
   connectionLimit: [node, lasts(1_000, hour), arg('most', 0, 15, 'the connection limit')],
+  churn: [node],
+  flap: [
+    node,
+    arg('downMs', 10_000, 5 * minute, 'how long each outage lasts'),
+    arg('times', 2, 8, 'how many outages'),
+  ],
   migrate: [
     node,
     arg(

@@ -1,0 +1,70 @@
+/**
+ * Which guardians count as lost. Pacing only: a reconfiguration is safe at any time, and takes space from no member.
+ *
+ * Guarantees: a node without a quorum finds no guardian unreachable, so a minority starts no reconfiguration; a member whose link
+ * flaps causes only a few in each reclaim delay.
+ */
+import type { MemberId } from '../../crypto/types.ts';
+import type { Guardian, GuardianSet } from '../../estate/index.ts';
+import { quorumOf, silentHeartbeats } from '../../register/index.ts';
+import { isMissedFor, missedMs, redialMs } from '../members/index.ts';
+import type { Turn } from '../state/index.ts';
+import { writable } from './writable.ts';
+
+/** True for a member that this node has failed to reach for three heartbeats. */
+export function isUnreachable(turn: Turn, member: MemberId): boolean {
+  return isMissedFor(turn, member, silentHeartbeats);
+}
+
+/** True for a member that is connected no more, or never was, for the reclaim delay. */
+export function isLongMissed(turn: Turn, member: MemberId): boolean {
+  return missedMs(turn, member) >= turn.state.tuning.reclaimMs;
+}
+
+/** True for a member that has departed, is revoked, or was missed for the reclaim delay: it is replaced even by a smaller set. */
+export function isLongLost(turn: Turn, member: MemberId): boolean {
+  const { registers, admissions } = turn.env.replica;
+  return registers.isGone(member) || !admissions.isAdmitted(member) || isLongMissed(turn, member);
+}
+
+/** The unreachable guardians of this node. None until a quorum has been connected for a while: after a partition they return one by one. */
+export function unreachableGuardians(turn: Turn, set: GuardianSet): readonly MemberId[] {
+  const { state, env } = turn;
+  const members = set.members.map(({ member }) => member);
+  const sinceMs = env.nowMs - Math.min(redialMs, state.tuning.heartbeatMs);
+  const steady = members.filter((member) => {
+    const { connected = false, connectedAtMs = 0 } = state.peers.get(member) ?? {};
+    return member === state.member || (connected && connectedAtMs <= sinceMs);
+  });
+  if (steady.length < quorumOf(set)) return [];
+  return members.filter((member) => isUnreachable(turn, member));
+}
+
+/** Remembers for two reclaim delays which of the `lost` guardians have no seat in the `next` set. */
+export function noteReplaced(
+  { state, env }: Turn,
+  lost: readonly MemberId[],
+  next: readonly Guardian[],
+): void {
+  const { replaced } = writable(state).register;
+  for (const [member, { atMs }] of replaced) {
+    if (env.nowMs - atMs >= 2 * state.tuning.reclaimMs) replaced.delete(member);
+  }
+  for (const member of lost) {
+    if (next.some((each) => each.member === member)) continue;
+    replaced.set(member, { atMs: env.nowMs, isRepeated: replaced.has(member) });
+  }
+}
+
+/** Leaves out members that were replaced repeatedly, for one reclaim delay, unless fewer than `least` candidates would remain. */
+export function notFlapping<G extends Guardian>(
+  { state, env }: Turn,
+  candidates: readonly G[],
+  least: number,
+): readonly G[] {
+  const steady = candidates.filter(({ member }) => {
+    const last = state.register.replaced.get(member);
+    return last?.isRepeated !== true || env.nowMs - last.atMs >= state.tuning.reclaimMs;
+  });
+  return steady.length >= least ? steady : candidates;
+}

@@ -1,0 +1,67 @@
+/** L6: dead guardians are replaced within a few heartbeats while a quorum remains, whether the register's owner runs or is dead too. */
+import { isShut } from '../../estate/index.ts';
+import type { Checker, Machine, World } from '../contract/index.ts';
+import { hasNoQuorum } from '../truth/index.ts';
+
+/** The limit for a dead owner, whose guardians must first notice its silence and then dial each other. */
+const mostHeartbeats = 12;
+/** Added for reconnections and retries, whose pauses do not follow the heartbeat. Milliseconds. */
+const slackMs = 120_000;
+
+/** Looks once per heartbeat after faults have stopped. */
+export function guarded(): Checker {
+  let since = new Map<string, number>();
+  let nextMs = 0;
+  return {
+    invariant: 'L6',
+    says: 'a dead guardian is replaced while a quorum remains',
+    stepped({ cluster, state }) {
+      const { nowMs, healedAtMs } = cluster;
+      if (healedAtMs === undefined || nowMs < nextMs || state === undefined) return undefined;
+      const { heartbeatMs } = state.tuning;
+      nextMs = nowMs + heartbeatMs;
+      const before = since;
+      since = new Map();
+      const fit = cluster.nodes.filter(isFit);
+      for (const owner of cluster.nodes) {
+        for (const dead of replaceable(cluster, owner, fit)) {
+          const what = `${dead} is dead and still a guardian of ${owner.name}`;
+          const sinceMs = before.get(what) ?? nowMs;
+          since.set(what, sinceMs);
+          const isLate = nowMs - sinceMs > mostHeartbeats * heartbeatMs + slackMs;
+          if (isLate && !hasNoQuorum(cluster, owner.member))
+            return `${what} after ${Math.round((nowMs - sinceMs) / 1000)} seconds`;
+        }
+      }
+      return undefined;
+    },
+  };
+}
+
+/** The dead guardians of a register, if all its other guardians work and enough members can take the seats. */
+function replaceable(cluster: World, owner: Machine, fit: readonly Machine[]): readonly string[] {
+  const { member } = owner;
+  const { registers } = cluster;
+  if (!fit.includes(owner) && !isDead(cluster, member)) return [];
+  if (registers.of(member).some(({ sealed }) => sealed) || cluster.givenUp.members.has(member))
+    return [];
+  const guardians =
+    registers
+      .setsOf(member)
+      .at(-1)
+      ?.members.map((each) => each.member) ?? [];
+  const dead = guardians.filter((each) => isDead(cluster, each));
+  if (dead.length === 0) return [];
+  const staying = fit.filter((node) => guardians.includes(node.member));
+  if (staying.length + dead.length < guardians.length || fit.length < guardians.length) return [];
+  return registers.all().some((estate) => isShut(estate, member)) ? [] : dead;
+}
+
+function isFit({ state, isGone, isLeaving, replica, member }: Machine): boolean {
+  if (state === undefined || isGone || isLeaving) return false;
+  return state.booted && !state.quarantined && replica?.registers.isGone(member) === false;
+}
+
+function isDead(cluster: World, member: string): boolean {
+  return cluster.nodesOf(member).every(({ isGone, isUp }) => isGone && !isUp);
+}

@@ -1,0 +1,19 @@
+// The first hours of `npm run bench -- --only unattended`, which runs a week.
+import { expect, it } from 'vitest';
+import { sample } from '../support/sample.ts';
+import { poolBlocks, runUnattended, type Sample } from './unattendedRun.ts';
+
+it.each(sample([2, 8], 2))(
+  'thirty nodes with a death and a join every 10 minutes serve for %i hours',
+  { timeout: 900_000 },
+  (hours) => {
+    const samples: Sample[] = [];
+    runUnattended(hours, hours, (each) => samples.push(each));
+    expect(samples).toHaveLength(hours);
+    for (const { unforgotten, usable, heldDown } of samples) {
+      expect(unforgotten).toBeLessThanOrEqual(6);
+      expect(usable + heldDown).toBeGreaterThan(poolBlocks / 2);
+    }
+    expect(samples.at(-1)?.heldDown).toBeGreaterThan(0);
+  },
+);

@@ -1,0 +1,176 @@
+// A cluster that no human watches: 30 nodes with the default timers, of which one dies and one joins every 10 minutes.
+// Two of them run the policy of `--forget-after`. They die like the others, and the next newcomer takes their role.
+import {
+  allCheckers,
+  bury,
+  Cluster,
+  Random,
+  type SimNode,
+  tellForget,
+} from '@hedgerow/core/testing';
+import { isApart } from '../../packages/node-agent/src/agent/status/apart.ts';
+import { silentFor } from '../../packages/node-agent/src/agent/status/silence.ts';
+import {
+  observeEveryMs,
+  unattendedOrders,
+  type Watch,
+} from '../../packages/node-agent/src/forgetting/index.ts';
+import type { PeerStatus } from '../../packages/node-agent/src/report/index.ts';
+
+const minute = 60_000;
+const roundMs = 10 * minute;
+const afterMs = 30 * minute;
+const size = 30;
+const operatorCount = 2;
+const containersEach = 10;
+const pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' } as const;
+/** The blocks of the pool. */
+export const poolBlocks = 1024;
+
+/** The state of the cluster after some hours. */
+export interface Sample {
+  readonly hours: number;
+  /** Dead members that are not forgotten yet. */
+  readonly unforgotten: number;
+  /** Blocks that running nodes have open or in reserve. */
+  readonly usable: number;
+  /** Blocks in hold-down. */
+  readonly heldDown: number;
+  /** Entries of the replicated set. */
+  readonly entries: number;
+  readonly steps: number;
+}
+
+/** Runs for so many hours, and reports after each. Throws when an invariant breaks or a running node cannot open a block. */
+export function runUnattended(seed: number, hours: number, report: (sample: Sample) => void): void {
+  const options = { checkers: allCheckers, pools: [pool], areReplicasShared: true };
+  const cluster = new Cluster(seed, size, options);
+  const random = new Random(seed, 77);
+  const living = (): readonly SimNode[] => cluster.nodes.filter(({ isUp }) => isUp);
+  pass(cluster, 2 * minute);
+  // There are no other faults, so L6 watches throughout.
+  cluster.heal();
+  for (const fault of ['die', 'forget']) cluster.tried.add(fault);
+  for (const node of cluster.nodes) startContainers(node);
+  const operators = new Set(cluster.nodes.slice(0, operatorCount));
+  for (const node of operators) forgetAfter(node);
+  for (let round = 1; round <= hours * 6; round += 1) {
+    const untilMs = cluster.nowMs + roundMs;
+    const victim = living()[random.below(size)] as SimNode;
+    bury(victim, 'die');
+    const newcomer = cluster.addNode();
+    newcomer.start();
+    pass(cluster, 15_000);
+    // While the victim still counts as a guardian.
+    probe(cluster, living());
+    startContainers(newcomer);
+    if (operators.delete(victim)) {
+      operators.add(newcomer);
+      forgetAfter(newcomer);
+    }
+    pass(cluster, untilMs - cluster.nowMs);
+    // It never starts again, and a thousand disks would fill the memory.
+    victim.disk.updates.length = 0;
+    victim.disk.history.length = 0;
+    if (round % 6 === 0) report(sampleOf(cluster, round / 6));
+  }
+}
+
+function pass(cluster: Cluster, ms: number): void {
+  cluster.runUntil(cluster.nowMs + ms);
+  const { violation } = cluster;
+  if (violation !== undefined)
+    throw new Error(`${violation.invariant} at ${violation.atMs} ms: ${violation.message}`);
+}
+
+function startContainers({ containers }: SimNode): void {
+  for (let count = 0; count < containersEach; count += 1) containers.add();
+}
+
+/** Every node must open one more block within 15 s. It withdraws the block later, as it stays empty. */
+function probe(cluster: Cluster, nodes: readonly SimNode[]): void {
+  const openOf = ({ disk }: SimNode): readonly string[] =>
+    disk.register.estate.holdings.flatMap(({ use, prefix }) =>
+      use === 'committed' ? [prefix] : [],
+    );
+  const waiting = new Map(nodes.map((node) => [node, openOf(node)]));
+  for (const node of nodes) node.take({ type: 'wanted', pool: pool.name });
+  for (let tries = 0; tries < 150 && waiting.size > 0; tries += 1) {
+    pass(cluster, 100);
+    for (const [node, before] of waiting) {
+      if (openOf(node).some((prefix) => !before.includes(prefix))) waiting.delete(node);
+    }
+  }
+  const failed = nodes.filter((node) => waiting.has(node) || node.containers.failures > 0);
+  if (failed.length === 0) return;
+  throw new Error(
+    `${failed.map(({ name }) => name).join(', ')} opened no block at ${cluster.nowMs} ms`,
+  );
+}
+
+/** What an agent with `--forget-after` does, for as long as this one runs. */
+function forgetAfter(node: SimNode): void {
+  const { cluster } = node;
+  const everyMs = observeEveryMs(afterMs);
+  const ordered = new Set<string>();
+  let watch: Watch = { gone: {}, forgotten: {} };
+  const observe = (passedMs: number): void => {
+    const { replica } = node;
+    if (replica === undefined) return;
+    const outcomes = node.forgotten.splice(0);
+    for (const { member } of outcomes) ordered.delete(member);
+    const refused = outcomes.flatMap(({ member, outcome }) =>
+      outcome === 'refused' ? [member] : [],
+    );
+    const orders = unattendedOrders(watch, { peers: peersOf(node), passedMs, afterMs, refused });
+    watch = orders.watch;
+    for (const member of orders.dial)
+      cluster.links.send(node, member, { type: 'syncHash', hash: replica.mark() });
+    for (const member of orders.forget.filter((each) => !ordered.has(each))) {
+      if (cluster.nodesOf(member).some(({ isUp }) => isUp))
+        throw new Error(`${node.name} forgets ${member}, which runs`);
+      ordered.add(member);
+      tellForget(node, member, false);
+    }
+    cluster.after(everyMs, () => observe(everyMs));
+  };
+  observe(0);
+}
+
+/** The other members, as `status` lists them. */
+function peersOf({ state, replica, cluster, member: self }: SimNode): readonly PeerStatus[] {
+  const parts = { shell: { state }, env: { nowMs: cluster.nowMs } } as Parameters<
+    typeof isApart
+  >[0];
+  const others = [...(replica?.present.keys() ?? [])].filter((member) => member !== self);
+  return others.map((member) => {
+    const connected = state?.peers.get(member)?.connected === true;
+    const apart = !connected && isApart(parts, member);
+    return {
+      member,
+      name: member,
+      connected,
+      apart,
+      lastHeardMs: silentFor(parts, member),
+    } as PeerStatus;
+  });
+}
+
+function sampleOf(cluster: Cluster, hours: number): Sample {
+  const living = cluster.nodes.filter(({ isUp }) => isUp);
+  const holdings = living.flatMap(({ disk }) => disk.register.estate.holdings);
+  const blocksOf = (isCounted: (use: string) => boolean): number =>
+    holdings
+      .filter(({ use }) => isCounted(use))
+      .map(({ prefix }) => cluster.space.range(pool.name, prefix))
+      .reduce((sum, { from, to }) => sum + to - from, 0);
+  const { replica } = living[0] as SimNode;
+  return {
+    hours,
+    unforgotten: (replica?.present.size ?? 0) - living.length,
+    usable: blocksOf((use) => use !== 'resting'),
+    heldDown: blocksOf((use) => use === 'resting'),
+    entries: replica?.size ?? 0,
+    steps: cluster.steps,
+  };
+}
