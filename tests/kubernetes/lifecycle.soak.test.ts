@@ -12,7 +12,7 @@ import { mustRun } from '../support/run.ts';
 import { until } from '../support/until.ts';
 import { slowly } from './lab/controlPlane.ts';
 import { hedgerowArchive } from './lab/images.ts';
-import { importing, type NodeName, nodeNames } from './lab/lab.ts';
+import { importing, type NodeName } from './lab/lab.ts';
 import { patienceMs } from './lab/machine.ts';
 import { labNeeds } from './lab/tools.ts';
 import { sharedLab, timeout } from './sharedLab.ts';
@@ -130,19 +130,21 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     await lab().eventually(`${events} | grep -E 'Normal +HedgerowAlarmCleared'`);
   });
 
-  it('has the controller forget a Node that is out of service, and retire one that asks to leave', async () => {
+  // The other nodes have inherited blocks, and could leave only after their hold-down.
+  it('has the controller retire a Node that asks to leave', async () => {
+    const { member } = await untilMember('worker-3', { isGone: false });
+    await lab().sh('kubectl drain worker-3 --force --ignore-daemonsets --delete-emptydir-data');
+    await lab().eventually(page.after('when its agent has stopped:'));
+    await untilMember('worker-3', { member, isGone: true });
+    await lab().powerOff('worker-3');
+    await lab().sh('kubectl delete node worker-3');
+  });
+
+  it('has the controller forget a Node that is out of service', async () => {
     await lab().powerOff('worker-2');
     await lab().sh(page.after('that the machine is off:'));
     await untilMember('worker-2', { isGone: true });
-    await lab().sh(
-      'kubectl delete node worker-2; kubectl drain worker-4 --force --ignore-daemonsets --delete-emptydir-data',
-    );
-    await lab().eventually(
-      page.after('when its agent has stopped:').replace('=true', '=true --overwrite'),
-    );
-    await untilMember('worker-4', { isGone: true });
-    await lab().powerOff('worker-4');
-    await lab().sh('kubectl delete node worker-4');
+    await lab().sh('kubectl delete node worker-2');
   });
 
   it('leaves no object behind, and asks for the key after a reinstallation', async () => {
@@ -169,16 +171,16 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     const before = await clusterId();
     await lab().sh(commands.delete);
     await lab().sh(page.after('until it has been on:'));
-    for (const name of nodeNames.filter((each) => each !== 'worker-2')) {
+    for (const name of ['worker-1', 'worker-4'] as const) {
       const left = 'find /var/lib/hedgerow /etc/cni/net.d -mindepth 1; ls /opt/cni/bin/hedgerow*';
       expect(await lab().node(name).sh(left)).toBe('/opt/cni/bin/hedgerow-ipam');
     }
     await lab().sh(page.after('a privileged namespace:'));
-    await managerSays(lab(), 'Pods already have addresses.*default/back-0');
+    await managerSays(lab(), 'live-addresses.*late-0');
     await lab().sh('kubectl delete pods --all');
     await lab().sh(commands.wait);
     expect(await clusterId()).not.toBe(before);
-    await expectConnected(lab(), await startPods(lab(), 'anew', ['worker-1', 'worker-3']));
+    await expectConnected(lab(), await startPods(lab(), 'anew', ['worker-1', 'worker-4']));
   });
 
   it('adds a pool by a Helm upgrade, but not while a pod has an address in it', async () => {
