@@ -57,6 +57,11 @@ function sealedAndLost(all: Testing): string | undefined {
   if (!witness.replica?.registers.isGone(sealed.member) || !ownsInView(witness, sealed))
     return 'the situation does not come about: no space waits in a sealed register';
   kill(all, [heir]);
+  wait(cluster, minute);
+  // This restores every quorum, so afterwards only the sealed member's space calls for advice.
+  cluster.tried.add('forgetUnsafe');
+  all.tellGiveUp(witness, [heir.member, at(cluster, 4).member]);
+  wait(cluster, 3 * minute);
   return afterAdvice(all, cluster);
 }
 
