@@ -177,7 +177,10 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     }
     await lab().sh(page.after('a privileged namespace:'));
     await managerSays(lab(), 'live-addresses.*late-0');
-    await lab().sh('kubectl delete pods --all');
+    // Without a network, containerd cannot end a pod.
+    await lab().powerOff('worker-4');
+    await lab().sh('kubectl delete pods --all --force --grace-period 0');
+    await lab().powerOn('worker-4');
     await lab().sh(commands.wait);
     expect(await clusterId()).not.toBe(before);
     await expectConnected(lab(), await startPods(lab(), 'anew', ['worker-1', 'worker-4']));
