@@ -66,7 +66,7 @@ export function enterServed(
     const entered = enter(request);
     if (!entered.ok) return entered;
     if (entered.value === 'absent') {
-      const details = `${root.value} does not exist; start it with \`hedgerow agent\``;
+      const details = `${root.value} does not exist; start it with \`hedgerow agent\`, or set ipam.runDir to the agent's --run`;
       return cniError(never, 'the agent has not been started', details);
     }
     const { agent } = entered.value;

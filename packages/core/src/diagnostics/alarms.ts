@@ -184,7 +184,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       'Other nodes own its address space and may allocate addresses that its containers still use. It allocates no new addresses.',
     steps: [
       'Stop the containers of this node, then its agent. `hedgerow addr ls` lists them.',
-      'On another member, run `hedgerow token create`.',
+      'On an operator node, run `hedgerow token create`.',
       'On this machine, run `hedgerow rejoin TOKEN` and start the agent.',
     ],
     runbook: 'docs/runbooks/returning-node.md',

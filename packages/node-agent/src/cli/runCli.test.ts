@@ -93,7 +93,7 @@ describe('join is refused', () => {
     for (const [text, code, expected] of [
       ['hello', 2, /not a join token/],
       [token.slice(0, -9), 2, /cut off or mistyped/],
-      [token, 1, /nothing listens at/],
+      [token, 1, /nothing listens at .* create a new token/],
     ] as const) {
       expect(await hedgerow(`join ${text}`, 'b')).toMatchObject({
         code,

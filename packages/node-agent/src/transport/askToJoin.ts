@@ -103,7 +103,10 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
   const messages = messagesOf(told);
   if (words.length > 0 || !isSentOn) {
     const code = told.at(-1)?.code ?? 'bad-address';
-    return { code, message: `Cannot join: ${messages || 'there is no address to connect to.'}` };
+    const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
+    if (words.length > 0 || code !== 'no-sponsor') return { code, message };
+    const advice = 'If the nodes in the token are gone, create a new token on a running operator.';
+    return { code, message: `${message.replace(/\.?$/, '.')} ${advice}` };
   }
   return {
     code: 'no-sponsor',

@@ -49,7 +49,7 @@ const dialFaults: readonly Known<DialFault>[] = [
   {
     fault: 'refused',
     shows: /ECONNREFUSED/,
-    message: (where) => `nothing listens at ${where}: is the agent there running, on that port?`,
+    message: (where) => `nothing listens at ${where}: check that an agent runs there on that port`,
   },
   {
     fault: 'unreachable',

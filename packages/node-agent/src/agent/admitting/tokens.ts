@@ -103,7 +103,9 @@ function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
   return `This node may not admit a node as ${role}. ${advice}.`;
 }
 
-const newcomer = 'the new node with `member` and the id that "hedgerow key" prints there';
+const newcomer =
+  'the new node with `member` and the id that "hedgerow key" prints there. To let this node admit others, give its own id ' +
+  '(from "hedgerow status --json") and the role operator';
 
 /** Why nobody could join by what an authority signed. Whom it names it has let in itself. */
 function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
