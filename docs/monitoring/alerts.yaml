@@ -104,7 +104,7 @@ groups:
           description: |-
             Other nodes own its address space and may allocate addresses that its containers still use. It allocates no new addresses.
             1. Stop the containers of this node, then its agent. `hedgerow addr ls` lists them.
-            2. On another member, run `hedgerow token create`.
+            2. On an operator node, run `hedgerow token create`.
             3. On this machine, run `hedgerow rejoin TOKEN` and start the agent.
           runbook: docs/runbooks/returning-node.md
       - alert: HedgerowAlarm
