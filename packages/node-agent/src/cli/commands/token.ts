@@ -207,7 +207,9 @@ async function prepared(context: CommandContext, wish: TokenWish): Promise<Resul
   const issuer = { network, signer: signer.value, counter, nowMs: Date.now() };
   const signed = Buffer.from(invite(issuer, key.member, wish)).toString('base64');
   if (member === undefined) {
-    const usable = await checkSponsorAnswers(config.run, counter, role);
+    // No member answers a revoked node. Its agent refuses the token, and says why.
+    const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
+    const usable = isRevoked ? ok(undefined) : await checkSponsorAnswers(config.run, counter, role);
     if (!usable.ok) return usable;
     const bearer = Buffer.from(seedOf(key)).toString('base64');
     return ok({ body: { prepared: { signed, bearer } }, admissions: [] });
