@@ -40,7 +40,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   unattended: {
     file: 'unattended.ts',
-    what: 'a simulated week of deaths and joins without an operator: minutes',
+    what: 'a simulated week of deaths and joins without an operator: a quarter of an hour or more',
     flags: ['--max-old-space-size=8000', '--max-semi-space-size=64'],
   },
   sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
