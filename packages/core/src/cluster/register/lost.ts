@@ -46,7 +46,9 @@ export function noteReplaced(
   lost: readonly MemberId[],
   next: readonly Guardian[],
 ): void {
-  const { replaced } = writable(state).register;
+  const { register } = writable(state);
+  register.replaced ??= new Map();
+  const { replaced } = register;
   for (const [member, { atMs }] of replaced) {
     if (env.nowMs - atMs >= 2 * state.tuning.reclaimMs) replaced.delete(member);
   }
@@ -63,7 +65,7 @@ export function notFlapping<G extends Guardian>(
   least: number,
 ): readonly G[] {
   const steady = candidates.filter(({ member }) => {
-    const last = state.register.replaced.get(member);
+    const last = state.register.replaced?.get(member);
     return last?.isRepeated !== true || env.nowMs - last.atMs >= state.tuning.reclaimMs;
   });
   return steady.length >= least ? steady : candidates;

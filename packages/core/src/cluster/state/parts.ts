@@ -87,7 +87,7 @@ export interface OwnRegister {
   /** Guardians that will not keep this register in the next epoch, or did not answer when they were asked: until when others are drawn. */
   readonly declined: Map<string, number>;
   /** Members that were replaced recently as unreachable guardians: when last, and whether that was not the first time. */
-  readonly replaced: Map<MemberId, { readonly atMs: number; readonly isRepeated: boolean }>;
+  replaced?: Map<MemberId, { readonly atMs: number; readonly isRepeated: boolean }>;
   /** The last value that was read with its votes, and the epoch of those who voted: what this member can prove to others. */
   proven: { readonly epoch: number; readonly decided: DecidedCell<Estate> } | undefined;
   /** This member was given up: nothing is written any more. */

@@ -198,7 +198,6 @@ function ownRegister(value: Versioned): OwnRegister {
     abstaining: new Map(),
     relieved: undefined,
     declined: new Map(),
-    replaced: new Map(),
     proven: undefined,
     isGivenUp: false,
   };
