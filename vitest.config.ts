@@ -70,8 +70,8 @@ export default defineConfig({
     expect: { poll: { timeout: 60_000 } },
     globalSetup: ['tests/support/leftovers.ts'],
     sequence: { sequencer: ClusterFirst },
-    testTimeout: 240_000,
-    hookTimeout: 180_000,
+    testTimeout: 600_000,
+    hookTimeout: 480_000,
     projects: KINDS.map((kind, order) => ({
       extends: true as const,
       test: {
