@@ -127,7 +127,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     const rejoin = () => victim.cli('rejoin', token);
     expect(await rejoin()).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('is a member'),
+      stdout: expect.stringContaining('is still a member'),
     });
     await forgetAndRestart();
     const running = expect.stringMatching(/agent .* still runs.*forgotten/);
@@ -151,7 +151,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     });
     expect(await rejoin()).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('is a member'),
+      stdout: expect.stringContaining('is still a member'),
     });
     agent = victim.start(...timing);
     expect((await agent.untilReady()).member).not.toBe(member);

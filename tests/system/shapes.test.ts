@@ -55,6 +55,9 @@ it('answers status and map in the shapes that programs rely on', async () => {
     peers: [{ member: text, name: 'b', connected: true, lastHeardMs: count }],
     waiting: [],
     alarms: [],
+    // One operator, and one authority key.
+    warnings: [text, text],
+    membershipWarnings: [text, text],
     nodes: [node('a', 'here'), node('b', 'connected')],
   });
   const holdings = status.pools[0]?.holdings ?? [];
