@@ -55,6 +55,7 @@ it('answers status and map in the shapes that programs rely on', async () => {
     peers: [{ member: text, name: 'b', connected: true, lastHeardMs: count }],
     waiting: [],
     alarms: [],
+    hasOpenBlock: true,
     // One operator, and one authority key.
     warnings: [text, text],
     membershipWarnings: [text, text],
