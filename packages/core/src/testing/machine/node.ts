@@ -71,8 +71,8 @@ export class SimNode implements Machine {
   /** Counts pauses that ended before their time. */ private resumed = 0;
   armed: Armed | undefined;
   writeErrors = 0;
-  offlineBlocks = 0;
-  wallErrorMs = 0;
+  offlineBlocks?: number = 0;
+  wallErrorMs?: number = 0;
   /** Overrides of the default tuning, which apply from the next start. */ tuning: Partial<Tuning>;
   host: number;
   /** The zone that it announces. */ readonly zone: string;
@@ -131,7 +131,7 @@ export class SimNode implements Machine {
     const found = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
     const input = disk.startInput(`${this.name}-${this.life}`);
-    const { isLeaving, offlineBlocks } = this;
+    const { isLeaving, offlineBlocks = 0 } = this;
     this.take({ ...input, ...words, found, isLeaving, offlineBlocks });
     this.take({ type: 'announce', body: this.announcement() });
     cluster.links.started(this);
