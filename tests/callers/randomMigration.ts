@@ -30,6 +30,8 @@ export interface Tally {
   started: number;
   kills: number;
   undos: number;
+  /** Imports that an agent asked for after one had finished. */
+  repeats: number;
 }
 
 interface Run extends OldCluster {
@@ -48,7 +50,7 @@ export async function migrateRandomly(seed: number, mostNodes = 5): Promise<Tall
   const nodes = 2 + random.below(mostNodes - 1);
   const log: string[] = [];
   try {
-    const tally: Tally = { source, nodes, started: 0, kills: 0, undos: 0 };
+    const tally: Tally = { source, nodes, started: 0, kills: 0, undos: 0, repeats: 0 };
     const run = {
       ...(await createOldCluster(cleanup, nodes)),
       random,
@@ -176,9 +178,17 @@ async function migrateAll(run: Run, hasFailed: () => boolean): Promise<void> {
     if (isImported && todo.some((other) => other.steps.length > 0)) await fill(run, machine);
   }
   const [first] = machines as [Machine];
-  await until('the operator has heard of every import', async () =>
-    (await first.migration())?.members.every(({ stage }) => stage === 'imported'),
-  );
+  await until('the operator has heard of every import', async () => {
+    // An agent that sees an address without an allocation, such as that of a very slow old ADD, asks for another import.
+    for (const machine of machines) {
+      if ((await machine.migration())?.members[0]?.stage !== 'importing') continue;
+      run.tally.repeats += 1;
+      await runWhole(run, machine, false);
+    }
+    const members = (await first.migration())?.members;
+    if (members?.every(({ stage }) => stage === 'imported')) return true;
+    throw new Error(JSON.stringify(members));
+  });
   await mustType(run, first, 'hedgerow migration end default');
 }
 
