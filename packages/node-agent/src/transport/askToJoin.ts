@@ -104,7 +104,7 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
   if (words.length > 0 || !isSentOn) {
     const code = told.at(-1)?.code ?? 'bad-address';
     const message = `Cannot join: ${messages || 'there is no address to connect to.'}`;
-    if (words.length > 0 || code !== 'no-sponsor') return { code, message };
+    if (words.length > 0 || told.length === 0) return { code, message };
     const advice = 'If the nodes in the token are gone, create a new token on a running operator.';
     return { code, message: `${message.replace(/\.?$/, '.')} ${advice}` };
   }

@@ -105,7 +105,7 @@ function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
 
 const newcomer =
   'the new node with `member` and the id that "hedgerow key" prints there. To let this node admit others, give its own id ' +
-  '(from "hedgerow status --json") and the role operator';
+  '(from the JSON output of "hedgerow status") and the role operator';
 
 /** Why nobody could join by what an authority signed. Whom it names it has let in itself. */
 function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
