@@ -97,6 +97,11 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
       api.events().map(({ involvedObject, reason }) => `${involvedObject.name} ${reason}`);
     expect(await node.cni('ADD', 'pod')).toMatchObject({ ok: true });
     rmSync(node.place.runDir, { recursive: true, force: true, maxRetries: 10 });
+    await until('the node raises the alarm', async () => {
+      const { alarms, state } = await members[2].agent.status();
+      if (alarms.length === 0) throw new Error(`it is ${state}`);
+      return true;
+    });
     await until('the alarm is an Event', () => shown().length > 0);
     await until('the loss is accepted', async () => {
       return (await node.cli('run-dir', 'accept-loss', '--yes')).code === 0;
