@@ -32,7 +32,7 @@ export const largeSetFrom = 9;
  * The guardians that `self` should have. `members` are all that count: admitted, not left, not forgotten,
  * `self` among them. 1 or 2: itself. 3 and 4: all. From 5: four others, at most two of one zone where the
  * others allow it. From 7 in 3 zones: six others, two a zone. From 9: six others in any case, and six stay six while there
- * are six others. Those `inOffice` come before others; `seed` draws the rest, and must be known to nobody who chooses a member id.
+ * are six others. Those `inOffice` come before others; `seed` draws the rest, and must be secret from any node that chooses a member id.
  */
 export function chooseGuardians(
   members: readonly Candidate[],

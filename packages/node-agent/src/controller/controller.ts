@@ -1,6 +1,6 @@
 /**
  * `hedgerow controller`: forgets members whose Nodes are gone, through the agent of its own node, and has those leave whose Nodes say so.
- * It also reports alarms as Events. Several may run: one acts. What may come of it is written down before it acts, so that the bounds hold whoever goes on.
+ * It also reports alarms as Events. Several replicas may run, and one is active. It records each order before sending it, so the rate limit survives a failover.
  */
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';

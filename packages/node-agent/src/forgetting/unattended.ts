@@ -113,7 +113,7 @@ function nextInTurn(
   return [...apart.slice(from), ...apart.slice(0, from)].slice(0, Math.min(wanted, mostDials));
 }
 
-/** A refused order does not count toward the limit. An unreachable member that is gone does, whoever forgot it. */
+/** A refused order does not count toward the limit. A forgotten member does, even if another operator forgot it. */
 function withOutcomes(
   before: Watch,
   members: readonly PeerStatus[],

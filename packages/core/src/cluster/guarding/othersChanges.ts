@@ -82,7 +82,7 @@ function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolea
   return dropped.every(({ member }) => isMissedFor(turn, member, silentHeartbeats - 1));
 }
 
-/** Others choose guardians freely only where one has departed or is long lost: else a register could be carried off to where nobody answers. */
+/** A guardian may propose any new set only if a current guardian has departed or is long unreachable. Otherwise it could move the register to dead members. */
 function isAnyLost(turn: Turn, { record }: AcceptorState<Estate, Change>): boolean {
   const { state, env } = turn;
   const { registers, admissions } = env.replica;

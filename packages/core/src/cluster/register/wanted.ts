@@ -45,7 +45,7 @@ export function wantedGuardians(
   const { state } = turn;
   const isNew = isUnguarded(owner, inOffice);
   const isOwn = owner === state.member;
-  // Those that were drawn a moment ago are being called: others would be called in vain as well.
+  // This node is still dialing the members that it drew last, so it prefers them to a new draw.
   const preferred = [...(isNew ? [] : inOffice), ...(isOwn ? state.register.drawn : [])];
   const also = [
     ...preferred.map(({ member }) => member),
@@ -98,7 +98,7 @@ export function isUnguarded(owner: MemberId, inOffice: readonly Guardian[]): boo
   return inOffice.some(({ member }) => member === owner);
 }
 
-/** What draws the guardians of an owner: a secret of this node, so that nobody can make a member id that is drawn. */
+/** The seed for drawing an owner's guardians. It is this node's secret, so an attacker cannot craft a member id that will be drawn. */
 function seatsOf({ state, env }: Turn, owner: MemberId): string {
   return toHex(env.signer.sign(utf8(`hedgerow/guardian-seats/1\n${state.network}\n${owner}`)));
 }

@@ -1,5 +1,5 @@
 /**
- * Owns: how much this node keeps at hand, and its offline blocks.
+ * Owns: how much spare space this node keeps, and its offline blocks.
  * May call: blocks, exchange, register, writes.
  * Tells by: the effect `persistOffline`.
  * Never: ask for what is at hand.

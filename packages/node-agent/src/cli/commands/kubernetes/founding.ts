@@ -97,7 +97,7 @@ export async function checkUnused(
   );
 }
 
-/** Makes a cluster that counts for nothing yet, and gives its token: whoever joins by it may admit others. */
+/** Creates a provisional cluster and returns its token. A node that joins with that token may admit others. */
 async function found(
   { config }: CommandContext,
   { client, authoritySecret, ttlMs }: Setting,
