@@ -1,8 +1,9 @@
 // Sets of addresses as lists of prefixes. Results are minimal (no shorter list has the same addresses),
 // disjoint and in address order.
 
+import { bitsOf } from './address.ts';
 import { covers, halves, overlaps, supernet } from './nesting.ts';
-import { comparePrefix, sizeNumber } from './prefix.ts';
+import { comparePrefix, enclosingPrefix, sizeNumber } from './prefix.ts';
 import type { Prefix } from './types.ts';
 
 /** The parts of `prefix` that no prefix of `inner` covers. The prefixes of `inner` may overlap and extend beyond `prefix`. */
@@ -55,4 +56,16 @@ export function noMoreThan(prefixes: readonly Prefix[], most: number): readonly 
     left -= size;
     return true;
   });
+}
+
+/** Replaces the longest prefixes by those that enclose them, until the list is small enough or is `whole`. */
+export function coarsen(
+  whole: Prefix,
+  prefixes: readonly Prefix[],
+  isSmall: (list: readonly Prefix[]) => boolean,
+): readonly Prefix[] {
+  let list = prefixes;
+  for (let length = bitsOf(whole.family) - 1; length >= whole.length && !isSmall(list); length--)
+    list = mergePrefixes(list.map((each) => enclosingPrefix(each, Math.min(each.length, length))));
+  return list;
 }

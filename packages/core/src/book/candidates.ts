@@ -3,8 +3,9 @@
 // address exactly once.
 
 import { compareAddress, contains, overlaps, sizeNumber } from '../address/index.ts';
+import { inSpans } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
-import { rolesIn } from './subnet.ts';
+import { isListed, rolesIn } from './subnet.ts';
 import type { BookPool, ReservedReason } from './types.ts';
 
 /** A freed address is not given again for so long, milliseconds, unless an agent is told otherwise. */
@@ -18,7 +19,7 @@ export function isResting(freedMs: number, nowMs: number, restMs: number = defau
   return Math.abs(nowMs - freedMs) < restMs;
 }
 
-/** Why an address of this block must not be given to a pod, or undefined when it may. */
+/** Why an address of this block is not allocated even on request, or undefined. A disabled pool is the caller's to check. */
 export function reservedReason(
   pool: BookPool,
   block: Prefix,
@@ -29,7 +30,19 @@ export function reservedReason(
   if (role) return role;
   const first = pool.excluded?.find((prefix) => contains(prefix, address));
   if (first !== undefined) return pool.fenced?.includes(first) ? 'fenced' : 'pool-excluded';
+  if (pool.ranges !== undefined && !isListed(pool, address)) return 'outside-range';
   return excluded.some((prefix) => contains(prefix, address)) ? 'excluded' : undefined;
+}
+
+/** True if the pool has ranges or a static area, or is disabled. */
+export function isRestricted({ ranges, statics, isDisabled }: BookPool): boolean {
+  return ranges !== undefined || statics !== undefined || isDisabled === true;
+}
+
+/** True if the pool's ranges, its static area or its being disabled keep the address from automatic allocation. */
+export function isWithheld({ ranges, statics, isDisabled }: BookPool, address: Address): boolean {
+  if (isDisabled === true || inSpans(statics, address)) return true;
+  return ranges !== undefined && !inSpans(ranges, address);
 }
 
 /** What the pool and one network exclude of a block. */
@@ -43,7 +56,7 @@ export function excludedNear(
 }
 
 /**
- * The addresses of a block that a pod may have, each once, starting right after `cursor` and ending with
+ * The addresses of a block that are allocated automatically, each once, starting right after `cursor` and ending with
  * it; from the block's first when the cursor lies outside. Taken and resting addresses are the caller's business.
  */
 export function* candidates(
@@ -57,20 +70,22 @@ export function* candidates(
   const near = excludedNear(pool, block, excluded);
   const start = cursor && contains(block, cursor) ? Number(cursor.value - block.value) + 1 : 0;
   const roles = rolesIn(pool, block);
+  const mayWithhold = isRestricted(pool);
   for (let step = 0; step < size; step++) {
     const address = { family, value: block.value + BigInt((start + step) % size) };
     if (roles.has(address.value) || near.some((prefix) => contains(prefix, address))) continue;
+    if (mayWithhold && isWithheld(pool, address)) continue;
     yield address;
   }
 }
 
-/** How many addresses of a block pods may have: from 0 to the block's size. */
+/** How many addresses of a block are allocated automatically: from 0 to the block's size. */
 export function usableCount(
   pool: BookPool,
   block: Prefix,
   excluded: readonly Prefix[] = [],
 ): number {
-  if (excludedNear(pool, block, excluded).length > 0) {
+  if (isRestricted(pool) || excludedNear(pool, block, excluded).length > 0) {
     let count = 0;
     for (const _ of candidates(pool, block, excluded)) count++;
     return count;

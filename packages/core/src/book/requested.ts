@@ -4,13 +4,12 @@
 import {
   bitsOf,
   contains,
-  enclosingPrefix,
   formatAddress,
   formatPrefix,
   parseAddress,
-  parsePrefix,
   quote,
 } from '../address/index.ts';
+import { formatSpan, parseSpan, prefixesOf } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
 import { wrongKind } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
@@ -23,25 +22,17 @@ export type RequestRefusal = Refusal<
   'bad-request' | 'outside' | 'reserved' | 'excluded' | 'two-in-one-pool'
 >;
 
-/** Reads a list of addresses and prefixes that pods must not have. */
+/** Reads a list of addresses, prefixes and ranges (`FIRST-LAST`) that pods must not have. */
 export function parseExcluded(
   texts: readonly string[],
 ): Result<readonly Prefix[], Refusal<'bad-exclude'>> {
   const excluded: Prefix[] = [];
   for (const text of texts) {
-    const isPrefix = typeof text === 'string' && text.includes('/');
-    const parsed = isPrefix ? parsePrefix(text) : parseHost(text);
+    const parsed = parseSpan(text);
     if (!parsed.ok) return refuse('bad-exclude', `excluded: ${parsed.error.message}`);
-    excluded.push(parsed.value);
+    excluded.push(...prefixesOf(parsed.value));
   }
   return ok(excluded);
-}
-
-/** One address as the prefix that contains nothing else. */
-function parseHost(text: string): Result<Prefix> {
-  const parsed = parseAddress(text);
-  if (!parsed.ok) return parsed;
-  return ok(enclosingPrefix(parsed.value, bitsOf(parsed.value.family)));
 }
 
 /**
@@ -121,6 +112,10 @@ export function explainReserved(pool: BookPool, block: Prefix, reason: ReservedR
     return 'this network excludes it; request another, or change the exclusions';
   const whole = `pool ${pool.name} (${formatPrefix(pool.prefix)})`;
   if (reason === 'pool-excluded') return `${whole} excludes it for all networks; request another`;
+  if (reason === 'outside-range')
+    return `it is outside the ranges of ${whole}, which are ${pool.ranges?.map(formatSpan).join(', ')}; request another, or add it to the static area with \`hedgerow pool set ${pool.name} static+=ADDRESS\``;
+  if (reason === 'gateway' && pool.gateway === 'none')
+    return `a bridge takes the first address of ${whole} as its own, even with gateway=none; request another, or, if no bridge uses it, run \`hedgerow pool set ${pool.name} static+=ADDRESS\``;
   if (reason === 'fenced')
     return `it is fenced, because ${whole} is being migrated and the old allocator may use it; request another, or see \`hedgerow migration status\``;
   if (reason === 'perhaps-router')

@@ -11,6 +11,7 @@ import {
   prefixOf,
   sizeNumber,
 } from '../address/index.ts';
+import { inSpans, parseSpan, type Span } from '../address/spans.ts';
 import type { Address, AddressText, Cidr, Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
@@ -28,7 +29,23 @@ export function bookPool(pool: Pool): BookPool {
     subnet,
     ...(router === undefined ? {} : { gateway: router }),
     ...(exclude === undefined ? {} : { excluded: exclude.map(prefixOf) }),
+    ...(pool.range === undefined ? {} : { ranges: spansOf(pool.range) }),
+    ...(pool.static === undefined ? {} : { statics: spansOf(pool.static) }),
+    ...(pool.disabled === true ? { isDisabled: true } : {}),
   };
+}
+
+const parsedSpans = new WeakMap<readonly string[], readonly Span[]>();
+
+function spansOf(items: readonly string[]): readonly Span[] {
+  const spans = parsedSpans.get(items) ?? items.map((item) => must(parseSpan(item)));
+  parsedSpans.set(items, spans);
+  return spans;
+}
+
+/** True if a range or the static area of the pool names the address. */
+export function isListed({ ranges, statics }: BookPool, address: Address): boolean {
+  return inSpans(ranges, address) || inSpans(statics, address);
 }
 
 /** The block of the pool that contains an address of the pool. */
@@ -58,7 +75,7 @@ export function gatewayOf(pool: BookPool, block?: Prefix): Address | undefined {
 }
 
 /** Why a subnet keeps an address. */
-export type SubnetRole = Exclude<ReservedReason, 'excluded' | 'pool-excluded'>;
+export type SubnetRole = Exclude<ReservedReason, 'excluded' | 'pool-excluded' | 'outside-range'>;
 
 /** Pools of fewer addresses than this are no LAN with a router of its own. */
 const smallestLan = 16;
@@ -92,9 +109,11 @@ function findRoles(pool: BookPool, subnet: Prefix): ReadonlyMap<bigint, SubnetRo
     if (family === 4 || pool.subnet === 'block') roles.set(lastAddress(subnet).value, last);
   }
   const gateway = gatewayIn(pool, subnet);
-  if (gateway !== undefined) roles.set(gateway.value, 'gateway');
+  // An address that is kept only as a precaution is allocated once the operator lists it.
+  if (gateway !== undefined && !(pool.gateway === 'none' && isListed(pool, gateway)))
+    roles.set(gateway.value, 'gateway');
   const router = perhapsRouter(pool);
-  if (router !== undefined) roles.set(router.value, 'perhaps-router');
+  if (router !== undefined && !isListed(pool, router)) roles.set(router.value, 'perhaps-router');
   return roles;
 }
 

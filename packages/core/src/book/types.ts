@@ -1,3 +1,4 @@
+import type { Span } from '../address/spans.ts';
 import type { Address, Prefix } from '../address/types.ts';
 
 /** What the book must know of a pool, with its prefix parsed; see `bookPool`. */
@@ -12,6 +13,12 @@ export interface BookPool {
   readonly excluded?: readonly Prefix[];
   /** The last prefixes of `excluded`, where these are the fence of a migration. */
   readonly fenced?: readonly Prefix[];
+  /** Only these addresses are allocated automatically. Default: all. */
+  readonly ranges?: readonly Span[];
+  /** These addresses are allocated only on request. */
+  readonly statics?: readonly Span[];
+  /** No new address is allocated. */
+  readonly isDisabled?: boolean;
 }
 
 /**
@@ -19,7 +26,8 @@ export interface BookPool {
  * is the first address of an IPv6 subnet (RFC 4291 section 2.6.1), `last` the last address of an IPv6
  * block where every block is a subnet of its own. `perhaps-router` is the last usable address of a pool that does not name its
  * gateway. `pool-excluded` is what the pool excludes, `excluded` what
- * one network does. `fenced` is what another allocator may still use during a migration.
+ * one network does. `fenced` is what another allocator may still use during a migration. `outside-range` is in neither a range
+ * nor the static area of a pool that has ranges.
  */
 export type ReservedReason =
   | 'network'
@@ -30,6 +38,7 @@ export type ReservedReason =
   | 'perhaps-router'
   | 'pool-excluded'
   | 'fenced'
+  | 'outside-range'
   | 'excluded';
 
 /** One address with the block and the pool that it is in. */

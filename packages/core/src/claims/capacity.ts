@@ -1,6 +1,7 @@
 /** Whether a block has a free address, cheap enough to ask for every block on every search. */
 import { sizeNumber } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
+import { isRestricted } from '../book/candidates.ts';
 import { candidates, excludedNear, usableCount } from '../book/index.ts';
 import { addressName, blockPath, type RunPlace } from './layout.ts';
 import type { OpenPool } from './poolFile.ts';
@@ -20,7 +21,11 @@ const alike = new WeakMap<OpenPool, number>();
 
 /** The same as the book's `usableCount`. */
 function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]): number {
-  if (pool.subnet === 'pool' || excludedNear(pool, block, excluded).length > 0)
+  if (
+    pool.subnet === 'pool' ||
+    isRestricted(pool) ||
+    excludedNear(pool, block, excluded).length > 0
+  )
     return usableCount(pool, block, excluded);
   const known = alike.get(pool) ?? usableCount(pool, block);
   alike.set(pool, known);
@@ -37,7 +42,7 @@ export function fullnessBy(
   { pool, excluded }: Pick<SearchArea, 'pool' | 'excluded'>,
 ): 'free' | 'full' | 'unsure' {
   const size = sizeNumber(block);
-  const isWhole = excluded.length === 0 && pool.excluded === undefined;
+  const isWhole = excluded.length === 0 && pool.excluded === undefined && !isRestricted(pool);
   if (isWhole && taken < size - mostReserved) return 'free';
   const capacity = capacityOf(pool, block, excluded);
   if (taken < capacity) return 'free';

@@ -4,6 +4,7 @@
  */
 import { formatAddress } from '../address/index.ts';
 import type { Address, Prefix } from '../address/types.ts';
+import { isWithheld } from '../book/candidates.ts';
 import { blockOf, explainReserved, reservedReason } from '../book/index.ts';
 import { ok, type Result } from '../result.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
@@ -90,6 +91,7 @@ function claimKept(
   if (address === undefined) return undefined;
   const block = blockOf(pool, address);
   if (reservedReason(pool, block, address, excluded) !== undefined) return undefined;
+  if (isWithheld(pool, address)) return undefined;
   const outcome = claimOne(context, pool.name, block, [address], () => false);
   return outcome.kind === 'held' ? ok(awake(context, outcome.held)) : refusalOf(outcome);
 }

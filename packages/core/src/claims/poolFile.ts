@@ -1,5 +1,23 @@
-/** `pool.json`: what a plugin must know of a pool. Written by the agent, read by every ADD. */
-import { bitsOf, type Prefix, parseAddress, parseCidr, quote } from '../address/index.ts';
+/**
+ * `pool.json`: what a plugin must know of a pool. Written by the agent, read by every ADD.
+ *
+ * A plugin of release 45f18412 ignores `range`, `static` and `disabled`, and obeys `exclude`. So `exclude` begins with prefixes that
+ * cover whatever these three keep from automatic allocation, and `withheld` tells later plugins how many to skip.
+ */
+import {
+  bitsOf,
+  formatPrefix,
+  mergePrefixes,
+  type Prefix,
+  parseAddress,
+  parseCidr,
+  quote,
+} from '../address/index.ts';
+import { coarsen } from '../address/sets.ts';
+import { parseSpan, prefixesOf, type Span } from '../address/spans.ts';
+import { withheldSpans } from '../book/automatic.ts';
+import { isRestricted } from '../book/candidates.ts';
+import { bookPool } from '../book/subnet.ts';
 import type { BookPool } from '../book/types.ts';
 import { maxRestMs, maxStickyMs } from '../pool/bounds.ts';
 import type { Pool } from '../pool/types.ts';
@@ -13,6 +31,8 @@ export interface PoolFile extends Pool {
   readonly restMs: number;
   /** So many prefixes at the end of `exclude` are the fence of a migration. */
   readonly fenced?: number;
+  /** So many prefixes at the start of `exclude` stand for `range`, `static` and `disabled`. */
+  readonly withheld?: number;
 }
 
 /** A pool as the plugin works with it. */
@@ -31,6 +51,25 @@ export const maxPoolFileBytes = 32_768;
 /** `restMs`: for a pool that has no time of its own. */
 export function formatPoolFile(pool: Pool, restMs: number): string {
   const file: PoolFile = { layout: layoutVersion, restMs, ...pool };
+  const book = bookPool(pool);
+  if (!isRestricted(book)) return textOf(file);
+  const withList = (list: readonly Prefix[]): string =>
+    textOf({
+      ...file,
+      exclude: [...list.map(formatPrefix), ...(pool.exclude ?? [])],
+      withheld: list.length,
+    });
+  const fits = (list: readonly Prefix[]): boolean =>
+    list.length <= maxWithheld && withList(list).length <= maxPoolFileBytes;
+  return withList(
+    coarsen(book.prefix, mergePrefixes(withheldSpans(book).flatMap(prefixesOf)), fits),
+  );
+}
+
+/** Past this number, prefixes for old plugins are published in less detail, and cover more than they must. */
+const maxWithheld = 128;
+
+function textOf(file: PoolFile): string {
   return `${JSON.stringify(file)}\n`;
 }
 
@@ -53,8 +92,34 @@ export function parsePoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (gateway === undefined && exclude === undefined) return ok(pool);
   const router = readGateway(gateway);
   if (router === undefined) return bad('gateway');
-  const excluded = readExclude(exclude, object.value.fenced);
-  return excluded === undefined ? bad('exclude') : ok({ ...pool, ...router, ...excluded });
+  const excluded = readExclude(exclude, object.value);
+  if (excluded === undefined) return bad('exclude');
+  const limits = object.value.withheld === undefined ? {} : readLimits(object.value);
+  return limits === undefined ? bad('range') : ok({ ...pool, ...router, ...excluded, ...limits });
+}
+
+function readLimits(
+  file: Readonly<Record<string, unknown>>,
+): Pick<OpenPool, 'ranges' | 'statics' | 'isDisabled'> | undefined {
+  const [ranges, statics] = [readSpans(file.range), readSpans(file.static)];
+  if (ranges === 'bad' || statics === 'bad') return undefined;
+  return {
+    ...(ranges === undefined ? {} : { ranges }),
+    ...(statics === undefined ? {} : { statics }),
+    ...(file.disabled === undefined ? {} : { isDisabled: true }),
+  };
+}
+
+function readSpans(value: unknown): readonly Span[] | 'bad' | undefined {
+  if (value === undefined) return undefined;
+  if (!Array.isArray(value)) return 'bad';
+  const spans: Span[] = [];
+  for (const text of value) {
+    const parsed = parseSpan(String(text));
+    if (!parsed.ok) return 'bad';
+    spans.push(parsed.value);
+  }
+  return spans;
 }
 
 function readGateway(value: unknown): Pick<OpenPool, 'gateway'> | undefined {
@@ -66,12 +131,12 @@ function readGateway(value: unknown): Pick<OpenPool, 'gateway'> | undefined {
 
 function readExclude(
   value: unknown,
-  fenced: unknown,
+  { fenced, withheld = 0 }: Readonly<Record<string, unknown>>,
 ): Pick<OpenPool, 'excluded' | 'fenced'> | undefined {
   if (value === undefined) return {};
-  if (!Array.isArray(value)) return undefined;
+  if (!Array.isArray(value) || !isWhole(withheld, 0, value.length)) return undefined;
   const excluded: Prefix[] = [];
-  for (const text of value) {
+  for (const text of value.slice(withheld)) {
     const parsed = parseCidr(String(text));
     if (!parsed.ok) return undefined;
     excluded.push(parsed.value);

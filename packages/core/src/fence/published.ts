@@ -5,15 +5,14 @@
  * blocks, so it may find a block that was opened after the file was written.
  */
 import {
-  bitsOf,
   covers,
-  enclosingPrefix,
   formatPrefix,
   mergePrefixes,
   overlaps,
   type Prefix,
   prefixOf,
 } from '../address/index.ts';
+import { coarsen } from '../address/sets.ts';
 import { formatPoolFile, maxPoolFileBytes } from '../claims/poolFile.ts';
 import type { Pool } from '../pool/types.ts';
 import { minus } from './fence.ts';
@@ -47,7 +46,11 @@ export function withFence(
   const room = maxPoolFileBytes - formatPoolFile(pool, 0).length - spareBytes;
   const fits = (list: readonly Prefix[]): boolean =>
     list.reduce((bytes, each) => bytes + formatPrefix(each).length + 3, 0) <= room;
-  const told = coarsen(pool, exact.length > maxExact ? exactIn(pool, exact, blocks) : exact, fits);
+  const told = coarsen(
+    prefixOf(pool.prefix),
+    exact.length > maxExact ? exactIn(pool, exact, blocks) : exact,
+    fits,
+  );
   const exclude = [...(pool.exclude ?? []), ...told.map(formatPrefix)];
   return { ...pool, exclude, fenced: told.length };
 }
@@ -58,19 +61,6 @@ function exactIn(
   blocks: readonly Prefix[],
 ): readonly Prefix[] {
   const near = fenced.filter((each) => blocks.some((block) => overlaps(block, each)));
-  const far = coarsen(pool, fenced, ({ length }) => length <= maxExact);
+  const far = coarsen(prefixOf(pool.prefix), fenced, ({ length }) => length <= maxExact);
   return mergePrefixes([...near, ...minus(far, blocks)]);
-}
-
-/** Replaces the longest prefixes by those that enclose them, until the list is small enough or is the pool. */
-function coarsen(
-  pool: Pool,
-  prefixes: readonly Prefix[],
-  isSmall: (list: readonly Prefix[]) => boolean,
-): readonly Prefix[] {
-  const whole = prefixOf(pool.prefix);
-  let list = prefixes;
-  for (let length = bitsOf(whole.family) - 1; length >= whole.length && !isSmall(list); length--)
-    list = mergePrefixes(list.map((each) => enclosingPrefix(each, Math.min(each.length, length))));
-  return list;
 }

@@ -12,6 +12,7 @@ import { maxRestMs, maxStickyMs } from './bounds.ts';
 import { durationText, parseDuration } from './duration.ts';
 import { editExclusions, exclusionsProblem, maxExcluded, parseExclusions } from './exclusions.ts';
 import { gatewayProblem } from './gateway.ts';
+import { editRanges, isCanonicalRange, maxRanges, parseRanges, rangesProblem } from './ranges.ts';
 import type { Pool, PropertyName } from './types.ts';
 import { defaultWatermarks, highestWatermarks, reserveProblem } from './watermarks.ts';
 
@@ -23,8 +24,8 @@ export interface Syntax<Value> {
   /** Placeholder of the value in help texts: `TIME`. */
   readonly form: string;
   readonly help: string;
-  /** Reads the text after `=`. Bounds are checked later. */
-  parse(text: string): Result<Value>;
+  /** Reads the text after `=`. Bounds are checked later. Null unsets the property. */
+  parse(text: string): Result<Value | null>;
   /** Only a list has it: applies `KEY+=` or `KEY-=`. A repeated `KEY=` adds too. Null is the empty list. */
   edit?(current: Value | undefined, sign: '+' | '-', operand: Value): Result<Value | null>;
 }
@@ -64,6 +65,22 @@ const table: Table = {
     isInBounds: (value) => value === 'none' || isCanonicalAddress(value),
     problem: gatewayProblem,
   },
+  range: {
+    ...ranges('range'),
+    help: 'the only addresses that are allocated automatically, repeatable',
+    edit(current, sign, operand) {
+      const edited = editRanges(current, sign, operand);
+      if (!edited.ok || edited.value !== null) return edited;
+      return refuse(
+        'bad-pool',
+        'no range would be left; write range=default to allocate from the whole pool, or disabled=true to allocate nothing',
+      );
+    },
+  },
+  static: {
+    ...ranges('static'),
+    help: 'addresses that are allocated only on request, repeatable',
+  },
   exclude: {
     key: 'exclude',
     form: 'CIDR|FIRST-LAST',
@@ -77,6 +94,20 @@ const table: Table = {
     isInBounds: (value) =>
       Array.isArray(value) && value.length <= maxExcluded && value.every(isCanonicalPrefix),
     problem: exclusionsProblem,
+  },
+  disabled: {
+    key: 'disabled',
+    form: 'true|false',
+    help: 'no new addresses are allocated, and running containers keep theirs',
+    schema: z.literal(true),
+    listed: { group: 'disabled' },
+    parse(text) {
+      if (isOff(text)) return ok(null);
+      return /^(true|yes|on)$/i.test(text) ? ok(true) : invalid(text, 'disabled=true');
+    },
+    format: () => ['true'],
+    isInBounds: (value) => value === true,
+    problem: (value) => (value === true ? undefined : 'disabled must be true or absent'),
   },
   routes: {
     key: 'routes',
@@ -174,6 +205,22 @@ function isCanonicalAddress(text: unknown): boolean {
 
 function isOff(text: string): boolean {
   return /^(none|off|false|no)$/i.test(text);
+}
+
+/** A list of address ranges. */
+function ranges(key: string): Omit<Property<readonly string[]>, 'help'> {
+  return {
+    key,
+    form: 'FIRST-LAST|CIDR',
+    schema: z.array(z.string().max(79)).max(maxRanges),
+    listed: 'lines',
+    parse: parseRanges,
+    edit: editRanges,
+    format: (items) => items,
+    isInBounds: (value) =>
+      Array.isArray(value) && value.length <= maxRanges && value.every(isCanonicalRange),
+    problem: (items, prefix) => rangesProblem(key, items, prefix),
+  };
 }
 
 type Numeric = Omit<Property<number>, 'help' | 'listed'>;

@@ -13,6 +13,12 @@ export interface Pool {
   readonly gateway?: AddressText | 'none';
   /** Addresses of others, which no pod may have on any network: disjoint, joined, in order. */
   readonly exclude?: readonly Cidr[];
+  /** Only these addresses are allocated automatically. Each item is `FIRST-LAST`, a prefix or an address. Default: the whole pool. */
+  readonly range?: readonly string[];
+  /** Addresses that are allocated only on request, inside or outside the ranges. Items as in `range`. */
+  readonly static?: readonly string[];
+  /** No new address is allocated. Running containers keep theirs. */
+  readonly disabled?: true;
   /** `none`: agents write no routes into this pool. */
   readonly routes?: 'none';
   /** How long a freed address is not given again. Milliseconds; default: what the agent has. */

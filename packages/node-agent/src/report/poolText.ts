@@ -37,9 +37,10 @@ export function changedPoolText({ before, after, warnings }: PoolPlan): string {
 }
 
 /** The value as it is typed on a command line; a list yields one string per item. */
-function valuesOf(pool: PoolReport, { field, format }: PoolProperty): readonly string[] {
+function valuesOf(pool: PoolReport, { field, format, listed }: PoolProperty): readonly string[] {
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
-  return values[field] === undefined ? ['default'] : format(values[field]);
+  if (values[field] !== undefined) return format(values[field]);
+  return listed === 'lines' ? [] : ['default'];
 }
 
 function settingsOf(

@@ -12,6 +12,12 @@ export interface PoolReport {
   /** The containers' gateway, or `none`. Absent if each block has its own, or if the pool has only one address. */
   readonly gateway?: string;
   readonly exclude: readonly Cidr[];
+  /** The only addresses that are allocated automatically, as they were written. Absent: the whole pool. */
+  readonly range?: readonly string[];
+  /** Addresses that are allocated only on request. */
+  readonly static?: readonly string[];
+  /** No new address is allocated. */
+  readonly disabled?: true;
   /** `none`: agents install no routes for this pool. */
   readonly routes: 'default' | 'none';
   /** The cooldown of a released address on this node. */

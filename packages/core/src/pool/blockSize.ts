@@ -1,0 +1,32 @@
+/** The block size of a new pool that does not name one. */
+import { bitsOf, prefixOf } from '../address/index.ts';
+import { countSpans } from '../address/spans.ts';
+import { automaticIn } from '../book/automatic.ts';
+import { bookPool } from '../book/subnet.ts';
+import type { Pool } from './types.ts';
+
+/** A block of a large pool has 2^6 addresses. */
+const largeBlockBits = 6;
+/** A smaller pool is cut into about this many blocks. */
+const wantedBlocks = 64;
+/** Up to this many usable addresses, a block is one address, so that no free address is stranded on another node. */
+const mostInSingles = 256;
+/** The same for a pool with a static area, whose addresses are independent of each other only in single-address blocks. */
+const mostInSinglesWithStatic = 1024;
+
+/** /26 or /122, or the whole pool if that is smaller. Earlier releases gave it to every pool. */
+export function largeBlockLength(pool: Pick<Pool, 'prefix'>): number {
+  const { family, length } = prefixOf(pool.prefix);
+  return Math.max(bitsOf(family) - largeBlockBits, length);
+}
+
+/** The block length that fits the usable addresses of a checked pool. With `subnet=block`, a block is a network and is never cut. */
+export function fittedBlockLength(pool: Pool): number {
+  const large = largeBlockLength(pool);
+  if (pool.subnet === 'block') return large;
+  const { isDisabled: _, ...book } = bookPool(pool);
+  const usable = Number(countSpans(automaticIn(book, book.prefix)));
+  const bits = bitsOf(book.prefix.family);
+  if (usable <= (pool.static === undefined ? mostInSingles : mostInSinglesWithStatic)) return bits;
+  return Math.max(large, bits - Math.round(Math.log2(usable / wantedBlocks)));
+}
