@@ -5,6 +5,7 @@ import { type RecordId, recordId, type SignedEntry } from '../entries/index.ts';
 import type { MemberBody } from '../entries/types.ts';
 import type { Fences } from '../fence/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
+import type { Levels } from '../membership/levels.ts';
 import type { Pools } from '../membership/pools.ts';
 import type { Rulings } from '../membership/rulings.ts';
 import type { OwnershipView } from '../ownership/index.ts';
@@ -49,6 +50,10 @@ export abstract class CoreReplica implements Replica {
 
   get fences(): Fences | undefined {
     return this.core.set.ledger.fences;
+  }
+
+  get levels(): Levels | undefined {
+    return this.core.set.ledger.levels;
   }
 
   get members(): ReadonlyMap<MemberId, MemberBody> {

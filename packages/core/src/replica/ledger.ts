@@ -5,6 +5,7 @@ import type { NetworkId } from '../crypto/types.ts';
 import type { MembershipEntry, RecordBody, SignedEntry, SignedRegister } from '../entries/index.ts';
 import { Fences, isStatement } from '../fence/index.ts';
 import { Admissions, type TrustRoots } from '../membership/admissions.ts';
+import { isLevel, Levels } from '../membership/levels.ts';
 import { Pools } from '../membership/pools.ts';
 import { Rulings } from '../membership/rulings.ts';
 import type { Genesis } from '../membership/types.ts';
@@ -19,6 +20,7 @@ export interface Ledger {
   readonly pools: Pools;
   readonly rulings: Rulings;
   readonly fences?: Fences | undefined;
+  readonly levels?: Levels | undefined;
 }
 
 /** What a ledger is made of. */
@@ -43,7 +45,8 @@ export function createLedger({ network, roots, verify, trust }: LedgerOptions): 
   const pools = new Pools(trust.pools, admissions.authorities, view);
   const rulings = new Rulings(admissions.authorities);
   const fences = new Fences(admissions, registers, verify);
-  return { view, registers, admissions, pools, rulings, fences };
+  const levels = new Levels(trust.pools, verify);
+  return { view, registers, admissions, pools, rulings, fences, levels };
 }
 
 /**
@@ -56,11 +59,12 @@ export function enter(
   place: Readonly<{ entry: SignedEntry }> = { entry },
 ): ViewChange {
   const { view, pools, rulings } = ledger;
+  ledger.levels?.add(entry);
   switch (entry.type) {
     case 'ownership':
       return view.add(entry);
     case 'register':
-      return enterProof(ledger, entry, place);
+      return isLevel(entry) ? unchanged : enterProof(ledger, entry, place);
     case 'member':
       return unchanged;
     case 'properties':

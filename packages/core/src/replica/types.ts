@@ -2,6 +2,7 @@ import type { MemberId } from '../crypto/types.ts';
 import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
 import type { Fences } from '../fence/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
+import type { Levels } from '../membership/levels.ts';
 import type { Pools } from '../membership/pools.ts';
 import type { Rulings } from '../membership/rulings.ts';
 import type { OwnershipView, ViewChange } from '../ownership/types.ts';
@@ -110,6 +111,8 @@ export interface Replica {
   readonly rulings: Rulings;
   /** What members state about migrations from other allocators. Not stable. Absent in one that a program built for release 45f18412 supplies. */
   readonly fences?: Fences | undefined;
+  /** Which entries the members' agents can read. Not stable, and absent like `fences`. */
+  readonly levels?: Levels | undefined;
   /** Number of distinct entries (by entry id). */
   readonly size: number;
   has(id: RecordId): boolean;

@@ -8,8 +8,8 @@ import { takeNotices } from './notices.ts';
 import {
   aboutProtocol,
   alarmsProtocol,
-  fenceProtocol,
   joinProtocol,
+  joinWithLevelProtocol,
   keyProtocol,
   leaveProtocol,
 } from './protocols.ts';
@@ -21,16 +21,13 @@ export async function answerStreams(
   { network, handlers }: Pick<TransportOptions, 'network' | 'handlers'>,
   gate: Gate,
 ): Promise<void> {
-  await node.handle(joinProtocol, (stream, { remotePeer, remoteAddr }) => {
+  await node.handle([joinWithLevelProtocol, joinProtocol], (stream, { remotePeer, remoteAddr }) => {
     void answerJoin(stream, (question) =>
       handlers.onJoin(remotePeer.toString(), question, hostOf(remoteAddr)),
     );
   });
   await takeNotices(node, keyProtocol(network), gate, handlers.onKeys);
   await takeNotices(node, leaveProtocol(network), gate, (_, order) => handlers.onOrdered?.(order));
-  await node.handle(fenceProtocol(network), (stream) => {
-    stream.abort(new Error('this protocol carries nothing'));
-  });
   await handleAbout(node, aboutProtocol(network), gate, () => handlers.onAsked?.());
   await handleAbout(node, alarmsProtocol(network), gate, () => handlers.onAskedAlarms?.());
 }

@@ -5,7 +5,7 @@ import { explainDial } from './failures.ts';
 import { askJoin, type Welcome } from './joinExchange.ts';
 import { parseDialAddress } from './multiaddrs.ts';
 import { createVisitor, defaultLimits } from './node.ts';
-import { joinProtocol } from './protocols.ts';
+import { joinProtocol, joinWithLevelProtocol } from './protocols.ts';
 import type { JoinQuestion } from './types.ts';
 
 /** Most places that are tried, those of the token included. */
@@ -134,7 +134,8 @@ async function ask(
     if (asked.has(member)) return undefined;
     const able = beforeAsking();
     if (!able.ok) return { refusal: able.error, isWord: true };
-    const answer = await askJoin(await connection.newStream(joinProtocol, given), question);
+    const stream = await connection.newStream([joinWithLevelProtocol, joinProtocol], given);
+    const answer = await askJoin(stream, question);
     await connection.close();
     if (!answer.ok) {
       const { code, message } = answer.error;

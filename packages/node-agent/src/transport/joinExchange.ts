@@ -1,7 +1,8 @@
 // The join protocol, the one thing that members say to somebody who is none: one question and one answer a stream. The
 // asker proved its key when it connected; whether it may come in is for the handler to say.
 //
-// Question: CBOR `[network, invitation or null, proof or null]`. Answer: CBOR `[kind, ...]`, see `JoinAnswer`.
+// Question: CBOR `[network, invitation or null, proof or null]`, and in version 3 the asker's feature level after these.
+// Answer: CBOR `[kind, ...]`, see `JoinAnswer`.
 import { createHash } from 'node:crypto';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/crypto';
@@ -10,6 +11,7 @@ import { lpStream } from '@libp2p/utils';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { reasonOf } from './failures.ts';
+import { joinWithLevelProtocol } from './protocols.ts';
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 
 const maxQuestionBytes = 2048;
@@ -18,7 +20,12 @@ const maxAnswerBytes: number = 512 * 1024;
 const exchangeTimeoutMs = 3000;
 
 const bytes = z.instanceof(Uint8Array);
-const questionShape = z.tuple([z.string().max(128), bytes.nullable(), bytes.nullable()]);
+const questionShape = z.tuple([
+  z.string().max(128),
+  bytes.nullable(),
+  bytes.nullable(),
+  z.int().min(0).optional(),
+]);
 const answerShape: z.ZodType<JoinAnswer> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('welcome'), genesis: bytes, proof: z.array(bytes).max(64) }),
   z.strictObject({ kind: z.literal('other-network'), network: z.string().max(128) }),
@@ -42,11 +49,12 @@ export async function answerJoin(
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxQuestionBytes, maxBufferSize: 4096 });
     const asked = decode((await frames.read({ signal })).subarray(), { strict: true });
-    const [network, invitation, proof] = questionShape.parse(asked);
+    const [network, invitation, proof, level] = questionShape.parse(asked);
     const question = {
       network,
       ...(invitation === null ? {} : { invitation }),
       ...(proof === null ? {} : { proof }),
+      ...(level === undefined ? {} : { level }),
     };
     await frames.write(encode(answer(question)), { signal });
     await stream.close({ signal });
@@ -61,12 +69,13 @@ export async function answerJoin(
  */
 export async function askJoin(
   stream: Stream,
-  { network, invitation, proof }: JoinQuestion,
+  { network, invitation, proof, level }: JoinQuestion,
 ): Promise<Result<Exclude<JoinAnswer, { kind: 'other-network' }>, Refusal<DialFault>>> {
   try {
     const signal = AbortSignal.timeout(exchangeTimeoutMs);
     const frames = lpStream(stream, { maxDataLength: maxAnswerBytes });
-    await frames.write(encode([network, invitation ?? null, proof ?? null]), { signal });
+    const last = level !== undefined && stream.protocol === joinWithLevelProtocol ? [level] : [];
+    await frames.write(encode([network, invitation ?? null, proof ?? null, ...last]), { signal });
     const answered = decode((await frames.read({ signal })).subarray(), { strict: true });
     await stream.close({ signal });
     const answer = answerShape.parse(answered);

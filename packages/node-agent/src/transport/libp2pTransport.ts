@@ -15,14 +15,8 @@ import { explainListen, levelOf, nothingToDial, refusedGossip } from './failures
 import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import type { Services } from './node.ts';
-import { speaks, tellNotice } from './notices.ts';
-import {
-  aboutProtocol,
-  alarmsProtocol,
-  fenceProtocol,
-  keyProtocol,
-  leaveProtocol,
-} from './protocols.ts';
+import { tellNotice } from './notices.ts';
+import { aboutProtocol, alarmsProtocol, keyProtocol, leaveProtocol } from './protocols.ts';
 import { Redialer } from './redial.ts';
 import { Sessions, whyDropped } from './sessions.ts';
 import { Squeezer } from './squeeze.ts';
@@ -160,10 +154,6 @@ export class Libp2pTransport implements Transport {
     // What is lost is told again at the next connection.
     const protocol = keyProtocol(this.#options.network);
     for (const member of members) void tellNotice(this.#node, protocol, member, told);
-  }
-
-  knowsFences(member: MemberId): Promise<boolean | undefined> {
-    return speaks(this.#node, fenceProtocol(this.#options.network), member);
   }
 
   async orderLeave(to: MemberId, order: Uint8Array): Promise<boolean> {

@@ -51,20 +51,3 @@ export async function tellNotice(
     return false;
   }
 }
-
-/** Whether a member accepts a protocol. Undefined where it is not connected or does not answer. */
-export async function speaks(
-  node: Libp2p,
-  protocol: string,
-  member: MemberId,
-): Promise<boolean | undefined> {
-  const [connection] = node.getConnections(peerIdFromString(member));
-  const signal = AbortSignal.timeout(timeoutMs);
-  try {
-    const stream = await connection?.newStream(protocol, { signal });
-    stream?.abort(new Error('only the negotiation was wanted'));
-    return stream === undefined ? undefined : true;
-  } catch (error) {
-    return (error as Error).name === 'UnsupportedProtocolError' ? false : undefined;
-  }
-}

@@ -8,6 +8,9 @@ const shownDigits = 16;
 /** Asking to come in; the same for all networks, for a newcomer is in none yet. */
 export const joinProtocol = '/hedgerow/join/2';
 
+/** The same, with the feature level of the asker in the question. A joining node prefers it. */
+export const joinWithLevelProtocol = '/hedgerow/join/3';
+
 /** Direct messages between two members of one network, in one version: by default the newest. */
 export function directProtocol(
   network: NetworkId,
@@ -24,11 +27,6 @@ export function keyProtocol(network: NetworkId): string {
 /** That the one who is told is to leave the cluster. */
 export function leaveProtocol(network: NetworkId): string {
   return `/hedgerow/${shortOf(network)}/leave/1`;
-}
-
-/** Carries nothing: an agent that accepts it obeys migration fences. */
-export function fenceProtocol(network: NetworkId): string {
-  return `/hedgerow/${shortOf(network)}/fence/1`;
 }
 
 /** How a member is, asked for people who look. */

@@ -36,6 +36,8 @@ export interface JoinQuestion {
   /** The invitation of a token, and the proof that the asker has that token. */
   readonly invitation?: Uint8Array;
   readonly proof?: Uint8Array;
+  /** The feature level of the asker. Version 2 of the join protocol does not carry it. */
+  readonly level?: number;
 }
 
 /** What a member answers. */
@@ -173,8 +175,6 @@ export interface Transport {
   tellKeys(told: Uint8Array, to?: MemberId): void;
   /** Passes an order to leave, or the word that it was taken out, on to a connected member. False where it did not take it. */
   orderLeave(to: MemberId, order: Uint8Array): Promise<boolean>;
-  /** Whether a member's agent obeys migration fences. Undefined where it is not connected or does not answer. */
-  knowsFences(member: MemberId): Promise<boolean | undefined>;
   /** How a connected member is, in its own bytes; undefined when it does not say within a second. */
   ask(member: MemberId): Promise<Uint8Array | undefined>;
   /** The same for a member's alarms. In a large cluster it connects first, which may take three more seconds. */

@@ -112,6 +112,8 @@ export type Input =
   | {
       readonly type: 'announce';
       readonly body: Omit<MemberBody, 'network' | 'member' | 'sequence'>;
+      /** The feature level of this agent, published once. Not stable. */
+      readonly level?: number;
     }
   /** Who is a member, what a pool is like, or how a dispute ends, signed here or elsewhere, for the set. */
   | { readonly type: 'membership'; readonly entries: readonly ClusterEntry[] }

@@ -1,7 +1,8 @@
 /** What this node says of itself. */
 
 import { signMember } from '../../entries/names.ts';
-import type { MemberBody } from '../../entries/types.ts';
+import type { MemberBody, SignedEntry } from '../../entries/types.ts';
+import { signLevel } from '../../membership/levels.ts';
 import type { Input } from '../contract/index.ts';
 import type { Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
@@ -10,6 +11,7 @@ import { writable } from './writable.ts';
 /** What this node wants the others to know of it. */
 export function onAnnounce(turn: Turn, input: Extract<Input, { type: 'announce' }>): void {
   writable(turn.state).announcement = input.body;
+  if (input.level !== undefined) writable(turn.state).level = input.level;
   announce(turn);
 }
 
@@ -37,11 +39,13 @@ function mayTellEarly({ state, env }: Turn, isCutOff: boolean): boolean {
  */
 export function announce(turn: Turn, isCutOff: boolean = false): void {
   const { state, env } = turn;
-  const { announcement } = state;
+  const { announcement, level = 0 } = state;
   if (announcement === undefined || (!state.booted && !mayTellEarly(turn, isCutOff))) return;
   if (!env.replica.admissions.isAdmitted(state.member)) return;
   const known = env.replica.members.get(state.member);
-  if (known !== undefined && isSame(known, announcement)) return;
+  const isAnnounced = known !== undefined && isSame(known, announcement);
+  const isLevelKnown = level === 0 || (env.replica.levels?.of(state.member) ?? level) >= level;
+  if (isAnnounced && isLevelKnown) return;
   if (state.queue.some((intent) => intent.kind === 'publish')) return;
   const body: MemberBody = {
     ...announcement,
@@ -50,7 +54,9 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
     sequence: (known?.sequence ?? 0) + 1,
   };
   if (!state.booted) writable(state).toldEarlyMs = env.nowMs;
-  intend(turn, { kind: 'publish', entries: [signMember(env.signer, body)] });
+  const entries: SignedEntry[] = isLevelKnown ? [] : [signLevel(env.signer, state.network, level)];
+  if (!isAnnounced) entries.push(signMember(env.signer, body));
+  intend(turn, { kind: 'publish', entries });
 }
 
 function isSame(known: MemberBody, wanted: Omit<MemberBody, 'network' | 'member' | 'sequence'>) {

@@ -47,6 +47,8 @@ export interface Slices {
   readonly members: {
     /** What this node says of itself. */
     announcement: Extract<Input, { type: 'announce' }>['body'] | undefined;
+    /** The feature level to publish with it. */
+    level?: number;
     /** When it last told that before it had booted. */
     toldEarlyMs: number;
     /** In the order in which this node met them. */

@@ -6,6 +6,7 @@ import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { type AdditionPlan, shortId } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { checkAuthority } from './authorities.ts';
+import { checkSettings } from './pools.ts';
 
 /** See `Agent.planAddition`. */
 export function planAddition(parts: Parts, text: string, writer: MemberId): Result<AdditionPlan> {
@@ -23,6 +24,8 @@ export function planAddition(parts: Parts, text: string, writer: MemberId): Resu
   }
   const sound = checkPools([...parts.pools, pool]);
   if (!sound.ok) return unchanged(sound.error);
+  const readable = checkSettings(parts, pool);
+  if (!readable.ok) return readable;
   const isAsked = pools.wanted.some((wish) => isSame(wish.body.pool, pool));
   const { network } = parts.state.store.identity;
   const addition = { network, sequence: pools.nextSequence(pool), pool };

@@ -3,11 +3,13 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { ClusterEntry } from '@hedgerow/core/entries';
 import type { GuardianSet } from '@hedgerow/core/estate';
+import { levelOfEntry } from '@hedgerow/core/internal/levels';
 import { quorumOf } from '@hedgerow/core/register';
 import { verify } from '../../keys/index.ts';
 import type { MemberReport, RevocationPlan } from '../../report/index.ts';
 import { readClusterEntry } from '../../token/index.ts';
 import { findMember } from '../departures/index.ts';
+import { checkLevel } from '../entrance/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { checkAuthority } from './authorities.ts';
 
@@ -111,6 +113,8 @@ function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
     }
     const allowed = checkAuthority(admissions.authorities.current, entry.writer);
     if (!allowed.ok) return allowed;
+    const readable = checkLevel(parts, levelOfEntry(entry), 'This change');
+    if (!readable.ok) return readable;
     entries.push(entry);
   }
   parts.shell.dispatch({ type: 'membership', entries });

@@ -12,6 +12,7 @@ import {
 import { blockOf, bookPool, gatewayOf, reservedReason } from '@hedgerow/core/book';
 import { watermarksOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { levelOfPool } from '@hedgerow/core/internal/levels';
 import {
   findSetting,
   fixedKeys,
@@ -21,12 +22,14 @@ import {
 import {
   ownable,
   type Pool,
+  type Properties,
   type PropertyName,
   parseProperties,
   withProperties,
 } from '@hedgerow/core/pool';
 import { suggest } from '../../config/suggest.ts';
 import type { AddressReport, PoolPlan, PoolReport } from '../../report/index.ts';
+import { checkLevel } from '../entrance/index.ts';
 import { type Parts, restMsOf } from '../parts/index.ts';
 import { checkAuthority } from './authorities.ts';
 
@@ -69,10 +72,20 @@ export function planPool(
       `${text} was excluded when pool ${name} was created, so no node owns it or can allocate from it. Keep it excluded: add exclude+=${text}.`,
     );
   }
+  const readable = checkSettings(parts, properties.value);
+  if (!readable.ok) return readable;
   const { network } = parts.state.store.identity;
   const sequence = pools.nextSequence(pool);
   const change = { network, pool: name, sequence, properties: properties.value };
   return ok({ change, before, after, warnings: warningsOf(before, next) });
+}
+
+/** Refuses settings that some member's agent could not read, and names them. Codes: those of `checkLevel`. */
+export function checkSettings(parts: Parts, settings: Pool | Properties): Result<void> {
+  const newer = poolProperties
+    .filter(({ field }) => field in settings && levelOfPool({ [field]: null }) > 0)
+    .map(({ key }) => `"${key}"`);
+  return checkLevel(parts, levelOfPool(settings), `Setting ${newer.join(' and ')}`);
 }
 
 function unknownPool({ pools }: Parts, name: string): Result<never> {

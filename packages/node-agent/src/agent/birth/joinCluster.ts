@@ -9,6 +9,7 @@ import {
   refuse,
 } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { featureLevel } from '@hedgerow/core/internal/levels';
 import { decodeGenesis, provesAdmission } from '@hedgerow/core/membership';
 import { checkAbsolute } from '../../config/absolute.ts';
 import { keyFromSeed, signerOf, verify } from '../../keys/index.ts';
@@ -76,7 +77,7 @@ export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
     dial,
     psk,
     key: key.value,
-    question: questionOf(token.value, member),
+    question: { ...questionOf(token.value, member), level: featureLevel },
     ...(signal === undefined ? {} : { signal }),
     // A member that lets this node in counts it. Asked again after a crash it must be the same one.
     beforeAsking: () => {

@@ -209,12 +209,13 @@ export interface Agent {
   pools(): readonly PoolReport[];
   /**
    * Prepares what the authority `writer` signs to change a pool. A change looks like `gateway=192.0.2.254`. Codes: `unknown-pool`,
-   * `bad-pool`, `not-authority`, `same`, and `ownerless` for addresses that no node could allocate.
+   * `bad-pool`, `not-authority`, `same`, `ownerless` for addresses that no node could allocate, and `too-old` or `version-unknown`
+   * for a setting that the agent of some member may not know.
    */
   planPool(name: string, changes: readonly string[], writer: MemberId): Result<PoolPlan>;
   /**
    * Prepares what the authority `writer` signs to add a pool, given in the syntax of `init`, and reports what the addition then
-   * waits for. Codes: `bad-pool`, `pools-overlap`, `not-authority`, and `same` once the pool exists.
+   * waits for. Codes: `bad-pool`, `pools-overlap`, `not-authority`, `too-old`, `version-unknown`, and `same` once the pool exists.
    */
   planAddition(pool: string, writer: MemberId): Result<AdditionPlan>;
   /** For each pool that has had a migration from another allocator, the latest one. */
@@ -232,7 +233,7 @@ export interface Agent {
    * `aboutForget`.
    */
   planRuling(against: readonly string[], writer: MemberId): Result<RulingPlan>;
-  /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`. */
+  /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`, `too-old`, `version-unknown`. */
   publishMembership(entries: readonly Uint8Array[]): Result<void>;
   /**
    * Reports what this node knows about a candidate for `forget`, and how the last attempt ended. `member` is an id, a prefix of an

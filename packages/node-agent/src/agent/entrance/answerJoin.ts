@@ -17,6 +17,7 @@ import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
 import type { Log } from '../contract/index.ts';
 import { withMember } from '../machine/index.ts';
 import type { Shell } from '../shell/index.ts';
+import { checkJoinerLevel } from './levels.ts';
 
 /** What of a running agent lets others in. */
 export interface Entrance {
@@ -50,14 +51,18 @@ export function answerJoin(
   const { admissions } = entrance.env.replica;
   if (question.network !== network) return { kind: 'other-network', network };
   const known = admissions.proofOf(peer);
-  if (known !== undefined) return welcome(entrance, known);
-  const { invitation: signed, proof } = question;
+  const { invitation: signed, proof, level = 0 } = question;
+  const able = checkJoinerLevel(entrance.env, level);
+  if (known !== undefined) {
+    return able.ok || signed === undefined ? welcome(entrance, known) : refused(able.error);
+  }
   if (signed === undefined || admissions.isRevoked(peer)) {
     return { kind: 'refused', code: 'not-admitted', message: whyNot(entrance, peer) };
   }
   const shown = { member: peer, signed, proof };
   const judged = judgeInvitation(shown, { network, nowMs, admissions, verify });
   if (!judged.ok) return refused(judged.error);
+  if (!able.ok) return refused(able.error);
   const invitation = judged.value;
   const { counter = entrance.state.key.member } = invitation.uses ?? {};
   const mayAdmit = admissions.mayAdmit(entrance.state.key.member, invitation.role);

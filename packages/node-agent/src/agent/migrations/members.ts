@@ -4,8 +4,12 @@ import { overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { coversAll, hasConfirmed, type Position } from '@hedgerow/core/internal/fence';
+import { outdatedMembers } from '../entrance/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { askNode } from '../status/index.ts';
+
+/** The feature level from which agents obey fences. */
+const fenceLevel = 1;
 
 /**
  * Refuses before anything is published where a member could not confirm a fence over `range`. This is a courtesy: safety rests on
@@ -21,31 +25,33 @@ export async function checkMembers(
     (member) => member !== self && !(isFenced && hasConfirmed(fence, member)),
   );
   const unheard = others.filter((member) => fence?.statements.has(member) !== true);
-  const answers = await Promise.all(unheard.map((member) => probe(parts, pool, member)));
-  const those = (answer: Answer): string =>
-    unheard.filter((_, at) => answers[at] === answer).join(', ');
-  if (those('old') !== '') {
+  const old = tooOld(parts).filter((member) => unheard.includes(member));
+  if (old.length > 0) {
     return refuse(
       'too-old',
-      `The agent on ${those('old')} is too old to fence pool ${pool}, and could allocate addresses that the old allocator uses. Upgrade it, then repeat this command. Nothing was changed.`,
+      `The agent on ${old.join(', ')} is too old to fence pool ${pool}, and could allocate addresses that the old allocator uses. Upgrade it, then repeat this command. Nothing was changed.`,
     );
   }
-  if (those('busy') !== '' && !isFenced && !isOperator(self)) {
+  if (isFenced || isOperator(self)) return ok(undefined);
+  const uses = await Promise.all(unheard.map((member) => isUsing(parts, pool, member)));
+  const busy = unheard.filter((_, at) => uses[at]);
+  if (busy.length > 0) {
     return refuse(
       'not-operator',
-      `Only an operator may fence pool ${pool}, because it is already in use on ${those('busy')}. Run "hedgerow migration begin ${pool}" on an operator node, then repeat this command. Nothing was changed.`,
+      `Only an operator may fence pool ${pool}, because it is already in use on ${busy.join(', ')}. Run "hedgerow migration begin ${pool}" on an operator node, then repeat this command. Nothing was changed.`,
     );
   }
   return ok(undefined);
 }
 
-type Answer = 'old' | 'busy' | 'other';
+/** Connected members that have not announced that they obey fences. */
+export function tooOld(parts: Parts): readonly MemberId[] {
+  return outdatedMembers(parts, fenceLevel).old;
+}
 
-async function probe(parts: Parts, pool: string, member: MemberId): Promise<Answer> {
+async function isUsing(parts: Parts, pool: string, member: MemberId): Promise<boolean> {
   const told = await askNode(parts, member);
-  if (told === undefined) return 'other';
-  if ((await parts.transport.knowsFences(member)) === false) return 'old';
-  return told.pools.some((each) => each.pool === pool && each.used > 0) ? 'busy' : 'other';
+  return told?.pools.some((each) => each.pool === pool && each.used > 0) === true;
 }
 
 /** Members that are not connected and would have to confirm a new fence over `range`. In a large cluster most are not connected, so none count. */

@@ -13,7 +13,7 @@ import {
 import type { MigratingMember, MigrationReport, MigrationStep } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { migrationOf, withNames } from '../status/index.ts';
-import { checkMembers, checkUnused, unconfirmed, unreachable } from './members.ts';
+import { checkMembers, checkUnused, tooOld, unconfirmed, unreachable } from './members.ts';
 import { readStep } from './readStep.ts';
 import { holdStrays } from './watchStrays.ts';
 
@@ -21,6 +21,8 @@ import { holdStrays } from './watchStrays.ts';
 const patienceMs = 8_000;
 const lookAgainMs = 20;
 const spreadMs = 3_000;
+/** An agent that has just connected announces its feature level within this time. */
+const announceMs = 3_000;
 /** Members look for stray addresses once more when they learn of the end. */
 const lastLookMs = 1_000;
 
@@ -116,6 +118,8 @@ async function fence(
   const absent = (): readonly string[] => unreachable(parts, now(), step.range);
   if (!(await until(() => absent().length === 0)))
     return unconfirmed(pool, absent(), 'Nothing was changed.');
+  const announcedMs = performance.now() + announceMs;
+  await until(() => tooOld(parts).length === 0 || performance.now() >= announcedMs);
   const able = await checkMembers(parts, now(), step.range);
   const stated = able.ok ? await state(parts, pool, step, until) : able;
   if (!stated.ok) return stated;

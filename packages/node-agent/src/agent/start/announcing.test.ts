@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
+import { featureLevel } from '@hedgerow/core/internal/levels';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { silent } from '../contract/index.ts';
 import type { Parts } from '../parts/index.ts';
@@ -53,6 +54,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
 
 const at = (...hosts: readonly string[]) => ({
   type: 'announce',
+  level: featureLevel,
   body: {
     name: 'alder',
     zone: '',
@@ -90,7 +92,7 @@ it('says what the operator says, whatever the host has', () => {
   world.hosts = ['192.0.2.2'];
   vi.advanceTimersByTime(60_000);
   const body = { ...at('203.0.113.1').body, zone: 'z1', dial };
-  expect(told).toEqual([{ type: 'announce', body }]);
+  expect(told).toEqual([{ type: 'announce', body, level: featureLevel }]);
 });
 
 it('says which addresses of pools the host has, whatever the operator says of how it is reached', () => {

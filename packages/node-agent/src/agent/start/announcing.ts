@@ -4,6 +4,7 @@
  */
 import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
+import { featureLevel } from '@hedgerow/core/internal/levels';
 import { ownInPools, withNewest } from '../../routes/index.ts';
 import { dialOf, hostAddresses } from '../machine/index.ts';
 import { listenOf, type Parts } from '../parts/index.ts';
@@ -36,7 +37,7 @@ export function startAnnouncing(
     }
     told = text;
     hadInPools = body.inPools ?? [];
-    parts.shell.dispatch({ type: 'announce', body });
+    parts.shell.dispatch({ type: 'announce', body, level: featureLevel });
     parts.routes?.update();
     tellPools(parts);
   };

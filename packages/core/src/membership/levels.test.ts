@@ -1,0 +1,44 @@
+import { describe, expect, it } from 'vitest';
+import { fakeSigner, fakeVerify } from '../crypto/fakeSigner.ts';
+import { signAddition, signProperties } from '../entries/clusterEntry.ts';
+import { checkEntry } from '../entries/entryShape.ts';
+import { signRegister } from '../entries/names.ts';
+import type { Pool, Properties } from '../pool/types.ts';
+import { Levels, levelOfEntry, signLevel } from './levels.ts';
+
+const network = `sha256:${'0'.repeat(64)}` as const;
+const [alder, birch] = [fakeSigner('alder'), fakeSigner('birch')];
+const pool: Pool = { name: 'lan', prefix: '10.0.0.0/24', blockLength: 32, subnet: 'pool' };
+const set = (properties: object) =>
+  signProperties(alder, {
+    network,
+    pool: 'lan',
+    sequence: 1,
+    properties: properties as Properties,
+  });
+
+describe('feature levels', () => {
+  it('keeps the highest level that a member itself signed', () => {
+    const levels = new Levels([pool], fakeVerify);
+    const forged = signLevel({ member: birch.member, sign: alder.sign }, network, 5);
+    const broken = signRegister(birch, { ...forged.body, certificate: Uint8Array.of(255) });
+    const genuine = [2, 1].map((level) => signLevel(alder, network, level));
+    for (const entry of [...genuine, forged, broken]) {
+      expect(checkEntry(entry).ok).toBe(true);
+      levels.add(entry);
+    }
+    expect([levels.of(alder.member), levels.of(birch.member), levels.needed]).toEqual([2, 0, 0]);
+  });
+
+  it('needs level 1 for any pool field that 45f18412 lacks, even when it is unset', () => {
+    const later = { ...pool, later: true };
+    expect(levelOfEntry(set({ quota: 50, gateway: null }))).toBe(0);
+    expect(levelOfEntry(set({ later: null }))).toBe(1);
+    expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool }))).toBe(0);
+    expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool: later }))).toBe(1);
+    expect(new Levels([pool, later], fakeVerify).needed).toBe(1);
+    const levels = new Levels([pool], fakeVerify);
+    for (const entry of [set({ later: true }), set({ quota: 50 })]) levels.add(entry);
+    expect(levels.needed).toBe(1);
+  });
+});

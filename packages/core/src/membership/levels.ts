@@ -1,0 +1,120 @@
+/**
+ * Feature levels: which signed entries each member's agent understands, and which level the cluster needs.
+ *
+ * An agent rejects every update with a field that it does not know, and so stops following the set. Agents therefore publish such a
+ * field only once all members have announced a level that includes it, and sponsors then admit no agent below that level.
+ *
+ * An announcement of a level travels like a fence statement, as a register proof whose owner is no member: agents of level 0 relay
+ * it unread. It never goes stale, because the state database of an upgraded agent does not open in 45f18412.
+ */
+import { decode, encode } from 'cborg';
+import * as z from 'zod';
+import { signatureLength } from '../crypto/bytes.ts';
+import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
+import { signRegister } from '../entries/names.ts';
+import { memberShape } from '../entries/shapeFields.ts';
+import type { SignedEntry, SignedRegister } from '../entries/types.ts';
+import type { Pool, Properties } from '../pool/types.ts';
+
+/** The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing pools. */
+export const featureLevel = 1;
+
+/** Fixed by the release 45f18412. Any other field of a pool needs level 1. */
+const fieldsOfLevel0: ReadonlySet<string> = new Set([
+  'name',
+  'prefix',
+  'blockLength',
+  'subnet',
+  'gateway',
+  'exclude',
+  'routes',
+  'restMs',
+  'stickyMs',
+  'quota',
+  'lowFree',
+  'highFree',
+  'reserveBlocks',
+]);
+
+/** The lowest level that can read a pool, or a change of its properties. */
+export function levelOfPool(pool: Pool | Properties): number {
+  return Object.keys(pool).every((field) => fieldsOfLevel0.has(field)) ? 0 : 1;
+}
+
+/** The lowest level that can read an entry. */
+export function levelOfEntry(entry: SignedEntry): number {
+  if (entry.type === 'properties') return levelOfPool(entry.body.properties);
+  return entry.type === 'addition' ? levelOfPool(entry.body.pool) : 0;
+}
+
+const carrier = 'feature-level';
+
+const announcementShape = z.tuple([
+  z.string().regex(memberShape),
+  z.int().min(1),
+  z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length === signatureLength),
+]);
+
+function signingBytes(network: NetworkId, level: number): Uint8Array {
+  return encode(['hedgerow/feature-level/1', network, level]);
+}
+
+/** The signer's level as an entry of the set. The id of a proof leaves out its writer, so it has a second signature inside. */
+export function signLevel(signer: Signer, network: NetworkId, level: number): SignedRegister {
+  const certificate = encode([signer.member, level, signer.sign(signingBytes(network, level))]);
+  return signRegister(signer, { network, owner: carrier, certificate });
+}
+
+/** True for an entry that carries a level, valid or not. */
+export function isLevel({ body }: SignedRegister): boolean {
+  return body.owner === carrier;
+}
+
+/** The levels in one replicated set. See the top of this file. */
+export class Levels {
+  readonly #verify: Verify;
+  /** Checked only when somebody asks for that member: a start would otherwise verify one more signature for each. */
+  readonly #unchecked = new Map<MemberId, (() => number)[]>();
+  readonly #checked = new Map<MemberId, number>();
+  #needed: number;
+
+  /** `pools`: those of the genesis. */
+  constructor(pools: readonly Pool[], verify: Verify) {
+    this.#verify = verify;
+    this.#needed = Math.max(0, ...pools.map(levelOfPool));
+  }
+
+  /** The lowest level that can read the genesis and the whole set. It never falls, because entries are never removed. */
+  get needed(): number {
+    return this.#needed;
+  }
+
+  /** The highest level that a member has announced; 0 if none. */
+  of(member: MemberId): number {
+    for (const check of this.#unchecked.get(member) ?? [])
+      this.#checked.set(member, Math.max(this.#checked.get(member) ?? 0, check()));
+    this.#unchecked.delete(member);
+    return this.#checked.get(member) ?? 0;
+  }
+
+  /** Takes any entry. An announcement that is malformed or forged changes nothing. */
+  add(entry: SignedEntry): void {
+    this.#needed = Math.max(this.#needed, levelOfEntry(entry));
+    if (entry.type !== 'register' || !isLevel(entry)) return;
+    const { network, certificate } = entry.body;
+    const read = readAnnouncement(certificate);
+    if (read === undefined) return;
+    const [member, level, signature] = read;
+    const checks = this.#unchecked.get(member) ?? [];
+    checks.push(() => (this.#verify(member, signingBytes(network, level), signature) ? level : 0));
+    this.#unchecked.set(member, checks);
+  }
+}
+
+function readAnnouncement(bytes: Uint8Array): z.infer<typeof announcementShape> | undefined {
+  try {
+    return announcementShape.parse(decode(bytes, { strict: true }));
+  } catch {
+    return undefined;
+  }
+}
