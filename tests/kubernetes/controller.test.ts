@@ -2,7 +2,7 @@
 // which allows what the manifests do.
 
 import { once } from 'node:events';
-import { mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
@@ -13,6 +13,7 @@ import type { Host } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { wipe } from '../support/wipe.ts';
 import { type FakeApi, startFakeApi } from './fakeApi.ts';
 import { createKubelet, type Started } from './kubelet.ts';
 import { type Container, deploy, find, type PodSpec, podOf, render } from './manifests.ts';
@@ -96,7 +97,7 @@ describe.skipIf(requires({ root: true, binaries }))('hedgerow controller', () =>
     const shown = (): readonly string[] =>
       api.events().map(({ involvedObject, reason }) => `${involvedObject.name} ${reason}`);
     expect(await node.cni('ADD', 'pod')).toMatchObject({ ok: true });
-    rmSync(node.place.runDir, { recursive: true, force: true, maxRetries: 10 });
+    wipe(node.place.runDir);
     await until('the node raises the alarm', async () => {
       const { alarms, state } = await members[2].agent.status();
       if (alarms.length === 0) throw new Error(`it is ${state}`);

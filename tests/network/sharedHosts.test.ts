@@ -9,6 +9,7 @@ import { createLan, type Host, ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { wipe } from '../support/wipe.ts';
 
 const blocked = requires({ root: true, netns: true, binaries: ['ip', hedgerow] });
 
@@ -105,7 +106,7 @@ describe.skipIf(blocked)('hosts that clusters share', () => {
     const [, lost] = one as [Member, Member];
     await lost.agent.kill();
     rmSync(lost.node.place.stateDir, { recursive: true });
-    rmSync(lost.node.place.runDir, { recursive: true });
+    wipe(lost.node.place.runDir);
     const command = await until('the command is told', async () =>
       /run: ip (route flush root 10\.244\..*)/.exec(await warnings())?.[1]?.split(' '),
     );

@@ -1,6 +1,6 @@
 // The life of agents as processes: they start, stop, are frozen and come back, and what they promised holds.
 
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { contains, prefixOf } from '@hedgerow/core/address';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type AgentProcess, type AgentStatus, logOf } from '../support/agentProcess.ts';
@@ -8,6 +8,7 @@ import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { wipe } from '../support/wipe.ts';
 
 const pool = 'default=10.78.0.0/24,block=28';
 
@@ -165,7 +166,7 @@ it('gives no address of a block that it had open when the run directory was wipe
   const live = addressOf(await a.cni('ADD', 'pod'));
   const before = await heldBlocks(first);
   // The agent goes on writing there meanwhile.
-  rmSync(a.place.runDir, { recursive: true, force: true, maxRetries: 10 });
+  wipe(a.place.runDir);
   const status = await until('the agent noticed', async () => {
     const found = await a.json<AgentStatus>('status');
     return found.alarms.some(({ code }) => code === 'wiped') && found;

@@ -1,11 +1,11 @@
 // A node that is itself a container is restarted: /run is new, the boot is the same, and no container of before lives. The
 // operator says so, to the agent or while it is stopped, and the node goes on.
-import { rmSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { wipe } from '../support/wipe.ts';
 
 /** Blocks of this pool have 64 addresses. */
 const blockOf = (address = ''): number => Math.floor(Number(address.split('.')[3]) / 64);
@@ -21,7 +21,7 @@ it.each(['runs', 'is stopped'])('a word brings it back while the agent %s', asyn
   const blocked = await node.cni('ADD', 'before');
   expect(blocked).toMatchObject({ ok: true });
   await agent.kill();
-  rmSync(node.place.runDir, { recursive: true });
+  wipe(node.place.runDir);
   if (agentIs === 'runs') {
     agent = node.start();
     const alarm = await until('the agent says so', async () => {

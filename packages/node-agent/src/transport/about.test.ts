@@ -1,6 +1,20 @@
 // What members tell each other when somebody looks.
+import { lpStream } from '@libp2p/utils';
 import { afterEach, expect, it } from 'vitest';
-import { bytes, closeAll, connect, keyOf, type Peer, started } from './testPeers.ts';
+import { askAbout } from './aboutExchange.ts';
+import { Gate } from './gate.ts';
+import { gossipService } from './gossip.ts';
+import { createNode, defaultLimits } from './node.ts';
+import {
+  bytes,
+  closeAll,
+  closeLater,
+  connect,
+  keyOf,
+  type Peer,
+  psk,
+  started,
+} from './testPeers.ts';
 
 afterEach(closeAll);
 
@@ -50,4 +64,30 @@ it('who asks too often gets nothing, and others go on being told', async () => {
     answers = await Promise.all([1, 2, 3].map(() => greedy.transport.ask(well.member)));
   }
   expect(await modest.transport.ask(well.member)).toEqual(bytes('I am well'));
+});
+
+/** A libp2p node without handlers. */
+async function bareNode(n: number): ReturnType<typeof createNode> {
+  const places = { listen: ['/ip4/127.0.0.1/tcp/0'], advertise: [] };
+  const node = await createNode(
+    { key: keyOf(n), keys: () => [psk], ...places, limits: defaultLimits, onWrongKey: () => {} },
+    gossipService(new Gate(() => true)),
+  );
+  closeLater(async () => node.stop());
+  await node.start();
+  return node;
+}
+
+it('answers that came too late do not block later questions', async () => {
+  const [asker, slow] = [await bareNode(5), await bareNode(6)];
+  let isSlow = true;
+  await slow.handle('/about', async (stream) => {
+    if (!isSlow) await lpStream(stream).write(bytes('I am well'));
+  });
+  const connection = await asker.dial(slow.getMultiaddrs());
+  const ask = () => askAbout(asker, '/about', slow.peerId.toString());
+  expect(await Promise.all([1, 2, 3, 4].map(ask))).toEqual(Array(4).fill(undefined));
+  expect(connection.streams.filter(({ protocol }) => protocol === '/about')).toHaveLength(0);
+  isSlow = false;
+  await expect.poll(ask, { timeout: 30_000 }).toEqual(bytes('I am well'));
 });

@@ -50,12 +50,16 @@ export async function askAbout(
   const [connection] = node.getConnections(peerIdFromString(member));
   if (connection === undefined) return undefined;
   const signal = AbortSignal.timeout(timeoutMs);
+  const options = { signal, maxOutboundStreams: maxStreams };
+  const stream = await connection.newStream(protocol, options).catch(() => undefined);
+  if (stream === undefined) return undefined;
   try {
-    const stream = await connection.newStream(protocol, { signal, maxOutboundStreams: maxStreams });
     const told = await lpStream(stream, { maxDataLength: maxBytes }).read({ signal });
     await stream.close({ signal });
     return told.subarray();
-  } catch {
+  } catch (error) {
+    // A stream that stays open counts toward `maxStreams`, so a few slow answers would block all later questions.
+    stream.abort(error as Error);
     return undefined;
   }
 }

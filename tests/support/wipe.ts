@@ -1,0 +1,10 @@
+// Removes a directory in which a running agent writes.
+
+import { renameSync, rmSync } from 'node:fs';
+
+/** Node 24's `rmSync` returns without an error, and leaves the rest, if a temporary file vanishes under it. So this renames first. */
+export function wipe(directory: string): void {
+  const aside = `${directory}.wiped`;
+  renameSync(directory, aside);
+  rmSync(aside, { recursive: true, force: true, maxRetries: 10 });
+}
