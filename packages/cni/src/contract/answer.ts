@@ -2,7 +2,8 @@
 import { contains, formatAddress } from '@hedgerow/core/address';
 import { ipEntry } from '@hedgerow/core/book';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
-import type { CniError } from './errors.ts';
+import { shorten } from '@hedgerow/core/internal/noSpace';
+import { type CniError, errorCode } from './errors.ts';
 import type { JsonObject } from './fields.ts';
 import type { IpamConfig, Route } from './ipam.ts';
 import { linkEntry } from './subnets.ts';
@@ -55,8 +56,18 @@ export function versionAnswer(asked: string): JsonObject {
   return { cniVersion: asked, supportedVersions };
 }
 
-export function errorAnswer(version: CniVersion, error: CniError): JsonObject {
-  return { cniVersion: version, code: error.code, msg: error.msg, details: error.details };
+/** A runtime shows an error in one Event, after text of its own. */
+const maxDetails = 400;
+/** The codes whose details quote the agent, which may have many reasons. */
+const quotingAgent: readonly number[] = [
+  errorCode.tryAgain,
+  errorCode.notAvailable,
+  errorCode.limited,
+];
+
+export function errorAnswer(version: CniVersion, { code, msg, details }: CniError): JsonObject {
+  const short = quotingAgent.includes(code) ? shorten(details, maxDetails) : details;
+  return { cniVersion: version, code, msg, details: short };
 }
 
 /** Addresses as text, for messages. */

@@ -155,6 +155,20 @@ describe('ADD', () => {
     });
   });
 
+  test('details fit one Event, with the cause and a command; the log has all reasons', () => {
+    const node = createTestNode();
+    const more = Array.from(
+      { length: 6 },
+      (_, at) => `no connection to n${at}. ${'x'.repeat(150)}`,
+    );
+    node.writeAgent({ ready: false, reasons: ['no quorum', ...more] });
+    const { answer, log } = add(node, 'c1', { waitMs: 10 });
+    expect(answer?.details).toMatch(
+      /^no quorum; .{1,340}\. Run `hedgerow status` on the node for more$/,
+    );
+    expect(log).toContain('no connection to n5');
+  });
+
   test('names the exclusion where the network takes no address of the pool', () => {
     const node = createTestNode(ipv4Block);
     node.writeAgent({ pools: { default: { reason: 'no other member is reachable' } } });

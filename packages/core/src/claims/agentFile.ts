@@ -4,9 +4,11 @@
  * The times stand in a link beside it once more, so that a plugin finds them whatever became of the file: no address
  * depends on words, and none is given where nobody knows how long the agent has been silent.
  */
+
 import { ok, type Result } from '../result.ts';
 import { agentPath, heartbeatPath, layoutVersion, type RunPlace, runPlace } from './layout.ts';
 import { type FileRefusal, parseLayoutFile } from './poolFile.ts';
+import { shorten } from './shorten.ts';
 import type { FileErrorCode, Files } from './types.ts';
 
 /** The file, field by field. */
@@ -68,16 +70,12 @@ export function writeAgentFile(
   const { reasons, pools } = file;
   const short = {
     reasonCount: reasons.length,
-    reasons: reasons.slice(0, maxReasons).map((reason) => cut(reason, maxReasonChars)),
+    reasons: reasons.slice(0, maxReasons).map((reason) => shorten(reason, maxReasonChars)),
     pools: shortPools(pools),
   };
   const text = `${JSON.stringify({ layout: layoutVersion, ...file, ...short })}\n`;
   const error = files.writeText(agentPath(root), text);
   return writeTimes(files, root, file) ?? error;
-}
-
-function cut(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 3)}...`;
 }
 
 function shortPools(pools: AgentFile['pools']): AgentFile['pools'] {
@@ -86,7 +84,7 @@ function shortPools(pools: AgentFile['pools']): AgentFile['pools'] {
   let left = maxPoolChars;
   const short: Record<string, PoolNote> = {};
   for (const [name, { reason, ...flags }] of all) {
-    const text = reason === undefined ? '' : cut(reason, each);
+    const text = reason === undefined ? '' : shorten(reason, each);
     left -= text.length;
     short[name] = text === '' || left < 0 ? flags : { reason: text, ...flags };
   }

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { waiting } from '../diagnostics/index.ts';
+import { shorten } from './shorten.ts';
+
+test('a list of donors keeps its start and its command', () => {
+  const answers = Array.from({ length: 40 }, (_, at) => ({ member: `n${at}`, detail: 'is full' }));
+  const args = { pool: 'p', free: 0, donors: 'reachable', answers } as const;
+  const short = shorten(waiting('space', 'requesting', args).message, 200);
+  expect(short).toMatch(/^no free address on this node; n0: is full; .*`hedgerow pool add`$/);
+  expect(short.length).toBeLessThanOrEqual(200);
+});
+
+test('a dangerous command is never cut off from its risk', () => {
+  const { message } = waiting('start', 'confirmation', { members: ['birch'] });
+  for (let max = 100; max <= message.length; max += 1) {
+    const short = shorten(message, max);
+    expect(short.length).toBeLessThanOrEqual(max);
+    expect(short).toMatch(/^the agent cannot finish starting/);
+    expect(short.includes('`alone`')).toBe(short.includes('can duplicate addresses'));
+    expect(short).toMatch(/`alone`|`hedgerow status`/);
+  }
+});
+
+test('text without any boundary is cut, and short text is unchanged', () => {
+  expect(shorten('x'.repeat(500), 100)).toMatch(/^x{54}\.\.\. Run `hedgerow status`/);
+  expect(shorten('a. b', 100)).toBe('a. b');
+});
