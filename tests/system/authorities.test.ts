@@ -31,6 +31,19 @@ async function authorities(): Promise<readonly string[]> {
   return listed.authorities.map(({ key }) => key);
 }
 
+it('a member prints its own id, and is told of its promotion', async () => {
+  const node = await createNode(cleanup, home, 'elm');
+  await node.join((await alder.cli('token', 'create')).stdout.trim());
+  const { member } = await node.start().untilReady();
+  expect(await node.cli('key')).toMatchObject({ code: 0, stdout: `${member}\n` });
+  const promote = async (...more: readonly string[]): Promise<string> =>
+    (await alder.cli('token', 'create', '--role', 'operator', '--for', member, ...more)).stderr;
+  const key = ['--authority-key', join(alder.place.stateDir, 'authority.key')];
+  expect(await promote()).toContain('keeps the role member');
+  expect(await promote(...key)).toContain('now has the role operator (was member)');
+  expect(await promote(...key)).toContain('already has the role operator');
+});
+
 it('the first authority hands over to another, and whom it admitted stays', async () => {
   const first = join(alder.place.stateDir, 'authority.key');
   const second = join(home, 'second.key');

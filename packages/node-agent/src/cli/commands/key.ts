@@ -1,4 +1,5 @@
 /** `hedgerow key`: this node's key ahead of its membership, for a list of founders. */
+import { existsSync } from 'node:fs';
 import { callAgent } from '../../api/index.ts';
 import { keyChangeText } from '../../report/index.ts';
 import { say } from '../answer.ts';
@@ -6,16 +7,23 @@ import { givenToken, tokenOptions } from '../givenToken.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 
-/** Prints the member id that this node will have. Asked again, it prints the same. */
+/** Prints the member id that this node has, or will have. */
 const key: CommandSpec = {
   usage: 'key',
-  help: 'create the key of this node before init or join and print its member id; the subcommands manage the pre-shared key',
+  help: 'print the member id of this node, and create its key if it has not joined yet; the subcommands manage the pre-shared key',
   options: [],
   async run(context) {
-    const { prepareKey } = await import('../../store/index.ts');
-    const prepared = prepareKey(context.config.state);
-    if (!prepared.ok) return prepared;
-    return say(context, { member: prepared.value.member }, ({ member }) => member);
+    const { config, io } = context;
+    const { keyPath, prepareKey } = await import('../../store/index.ts');
+    const { loadKey } = await import('../../keys/index.ts');
+    const hasJoined = existsSync(keyPath(config.state));
+    const found = hasJoined ? loadKey(keyPath(config.state)) : prepareKey(config.state);
+    if (!found.ok) return found;
+    if (hasJoined)
+      io.err(
+        'This node has already joined with this id. "hedgerow rejoin" would create a new one.',
+      );
+    return say(context, { member: found.value.member }, ({ member }) => member);
   },
 };
 

@@ -9,6 +9,7 @@ import { invite, maxTokenTtlMs, type TokenWish, tokenWarnings } from '../../toke
 import { admission } from '../admission.ts';
 import { say } from '../answer.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
+import { existingMember, roleOutcome } from '../promotion.ts';
 import { checkSponsorAnswers } from '../sponsors.ts';
 import { show } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -59,8 +60,12 @@ const tokenCreate: CommandSpec = {
     if (!asked.ok) return asked;
     const made = await callAgent(config.run, 'POST /v1/tokens', asked.value.body);
     if (!made.ok) return made;
+    const before = await existingMember(config, wish.value.member);
+    if (!before.ok) return before;
     const admitted = await publish(config, asked.value.admissions);
     if (!admitted.ok) return admitted;
+    if (before.value !== undefined)
+      io.err(await roleOutcome(config, before.value, wish.value.role ?? 'member', isByAuthority));
     for (const warning of tokenWarnings(made.value.token)) io.err(`warning: ${warning}`);
     return say(context, made.value, ({ token }) => token);
   },
