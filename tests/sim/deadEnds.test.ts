@@ -3,6 +3,7 @@ import { remediesOf } from '@hedgerow/core/internal/recovery';
 import * as testing from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
+import { forget, separate } from './forgets.ts';
 import { deadEnds } from './mutants/deadEnds.ts';
 import { at, clusterOf, die, minute, reclaimMs } from './playedCluster.ts';
 import { outageFrom, outageRun } from './report/outageMix.ts';
@@ -12,6 +13,16 @@ function planOf({ state, replica, clock, cluster }: testing.SimNode): readonly s
   if (state === undefined || replica === undefined) throw new Error('the node is down');
   const plan = remediesOf(state, { replica, nowMs: clock.localMs(cluster.nowMs) });
   return plan.map(({ action, members }) => [action, ...members].join(' '));
+}
+
+/** A node that is no guardian of the owner: it forwards a forget, and gets a refusal as text. */
+function forwarderFor({ state, cluster, member: owner }: testing.SimNode): testing.SimNode {
+  const guardians = state?.register.proposing?.proposer.set.members.map(({ member }) => member);
+  const found = cluster.nodes.find(
+    ({ member }) => member !== owner && !guardians?.includes(member),
+  );
+  if (found === undefined) throw new Error('every node is a guardian');
+  return found;
 }
 
 describe('the recovery steps', () => {
@@ -29,12 +40,52 @@ describe('the recovery steps', () => {
     const cluster = clusterOf(2, 5);
     for (const node of cluster.nodes.slice(3)) die(node);
     cluster.runUntil(cluster.nowMs + 15_000);
-    expect(planOf(at(cluster, 0))).toEqual(['reconnect node-3 node-4']);
+    expect(planOf(at(cluster, 0))).toEqual([
+      'check-others node-3 node-4',
+      'reconnect node-3 node-4',
+    ]);
     cluster.runUntil(cluster.nowMs + minute);
     expect(planOf(at(cluster, 0))).toEqual([
+      'check-others node-3 node-4',
       'reconnect node-3 node-4',
       'force-forget node-3 node-4',
     ]);
+  });
+
+  it('propose no force-forget after guardians refused to forget a member that they reach', () => {
+    const cluster = clusterOf(3, 8);
+    const victim = at(cluster, 2);
+    const operator = forwarderFor(victim);
+    separate(cluster, operator, victim);
+    forget(operator, victim, false);
+    cluster.runUntil(cluster.nowMs + minute);
+    expect(operator.forgotten[0]?.message).toContain('is still running');
+    cluster.runUntil(cluster.nowMs + reclaimMs);
+    expect(planOf(operator)).toEqual(['reconnect node-2', 'forget node-2']);
+  });
+
+  it('propose a plain forget again once the guardians that it lacked are back', () => {
+    const cluster = clusterOf(3, 8);
+    const dead = at(cluster, 3);
+    const operator = forwarderFor(dead);
+    die(dead);
+    cluster.links.divide(new Set([operator]));
+    forget(operator, dead, false);
+    cluster.runUntil(cluster.nowMs + reclaimMs);
+    expect(operator.forgotten).toMatchObject([{ outcome: 'refused' }]);
+    cluster.heal();
+    cluster.runUntil(cluster.nowMs + 2 * minute);
+    expect(planOf(operator)).toEqual(['reconnect node-3', 'forget node-3']);
+  });
+
+  it('start with a check of the others on a node that was forgotten while cut off', () => {
+    const cluster = clusterOf(3, 3);
+    cluster.links.divide(new Set([at(cluster, 2)]));
+    cluster.runUntil(cluster.nowMs + 2 * minute);
+    forget(at(cluster, 0), at(cluster, 2), false);
+    cluster.runUntil(cluster.nowMs + minute);
+    expect(at(cluster, 0).forgotten).toMatchObject([{ outcome: 'done' }]);
+    expect(planOf(at(cluster, 2))[0]).toBe('check-others node-0 node-1');
   });
 
   it('remove no member in a partition, where the operator cannot confirm that it is off', () => {

@@ -78,6 +78,13 @@ it('an operator forgets a stopped member, with the hold-down; another member war
     await agent(2).allocate({ pool: 'default', attachment: 'c', waitMs: 60_000 }),
   );
   await agent(2).stop();
+  const countdown = (at: number): number | undefined =>
+    agent(at)
+      .status()
+      .peers.find(({ name }) => name === 'n2')?.forgetInMs;
+  const left = await until('n0 counts down', () => countdown(0));
+  expect(left).toBeLessThanOrEqual(2 * forgetAfterMs);
+  expect(countdown(1)).toBeUndefined();
   await until('n2 is forgotten', () => forgotten().join() === 'n2');
   const block = address.replace(/\d+(\/\d+)?$/, (last) => `${Number.parseInt(last, 10) & 0xf0}/28`);
   await until('its block is in hold-down', () =>

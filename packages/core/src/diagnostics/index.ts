@@ -19,6 +19,7 @@ export {
   alarm,
   grantRefusal,
   identityOf,
+  isObjection,
   notForgotten,
   refusal,
   waiting,

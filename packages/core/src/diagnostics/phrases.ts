@@ -1,4 +1,5 @@
 /** Phrases that several messages share. */
+import { durationText } from '../pool/index.ts';
 
 /** The most members that one message names. */
 const maxNamed = 8;
@@ -20,7 +21,12 @@ export const joinAnew: string = 'move its state directory away and run `hedgerow
 /** The command that removes members whose registers have lost their quorum. */
 export const forceForget: string = '`hedgerow forget NAME --unsafe --authority-key FILE`';
 
-/** Why a member that guardians can still reach is not forgotten. */
-export function stillRunning(member: string, guardians: readonly string[]): string {
-  return `${member} is still running: it is in contact with ${names(guardians)}, and may be partitioned from this node only. Run \`hedgerow leave\` on it, or power it off, wait three heartbeats (3 minutes by default) and run \`hedgerow forget ${member}\` again`;
+/** Why a member that guardians can still reach is not forgotten. `waitMs`: three heartbeats, if the caller knows them. */
+export function stillRunning(
+  member: string,
+  guardians: readonly string[],
+  waitMs?: number,
+): string {
+  const wait = waitMs === undefined ? '3 minutes by default' : durationText(waitMs);
+  return `${member} is still running: it is in contact with ${names(guardians)}, and may be partitioned from this node only. Run \`hedgerow leave\` on it, or power it off, wait three heartbeats (${wait}) and run \`hedgerow forget ${member}\` again`;
 }

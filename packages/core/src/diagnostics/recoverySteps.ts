@@ -10,6 +10,7 @@ export interface Remedy {
 
 /** Later releases may add actions. */
 export type RecoveryAction =
+  | 'check-others'
   | 'reconnect'
   | 'power-off'
   | 'forget'
@@ -47,6 +48,11 @@ const withKey = '--authority-key FILE';
 
 /** The wording of each action. */
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
+  'check-others': (members) => ({
+    summary: `Check from another machine whether these members still run: ${names(members)}. This node cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this node as gone, stop the containers here, and rejoin once the network is repaired.`,
+    commands: [],
+    risk: 'If they run, they may have forgotten this node. They then allocate the addresses of its containers again after the hold-down.',
+  }),
   reconnect: (members) => ({
     summary: `Start ${names(members)} or repair the network, if you can. Then check \`hedgerow status\` again before you take any other step.`,
     commands: [],
@@ -62,9 +68,9 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
     risk: 'If the member still runs containers, their addresses are allocated again after the hold-down. Power it off first.',
   }),
   'force-forget': (members) => ({
-    summary: `Only if all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it.`,
+    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it.`,
     commands: [`hedgerow forget ${members.join(' ')} --unsafe ${withKey}`],
-    risk: 'This cannot be undone. If one of them still runs, for example beyond a network partition, addresses are duplicated. Power them off first.',
+    risk: 'This cannot be undone. If one of them still runs beyond a network partition, or a member that joined them since, the cluster splits in two and both parts allocate the same addresses.',
   }),
   'accept-loss': () => ({
     summary: 'Stop all containers on this node, then release the blocks whose records were lost.',

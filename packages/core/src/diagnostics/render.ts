@@ -64,6 +64,20 @@ export function notForgotten<Cause extends keyof RefusalArguments['refused']>(
   return refusal('refused', cause, args).error.message;
 }
 
+/**
+ * True if a `forget` was refused because the member runs, or because of who asked or was asked. A force-forget is no remedy for
+ * that. Guardians forward a refusal as text, so this compares the words before its first colon.
+ */
+export function isObjection(message: string, member: string): boolean {
+  return [
+    notForgotten('still-running', { member, seenBy: [] }),
+    notForgotten('connected', { member }),
+    notForgotten('not-operator', { operators: [] }),
+    notForgotten('starting', {}),
+    notForgotten('quarantined', {}),
+  ].some((text) => message.startsWith(text.slice(0, text.indexOf(':'))));
+}
+
 /** The advice for an alarm or a waiting code; undefined for a code that this version does not know. */
 export function adviceFor(kind: 'alarm' | 'waiting', code: string): Advice | undefined {
   const entries: Readonly<Record<string, Advice>> = kind === 'alarm' ? alarms : waits;

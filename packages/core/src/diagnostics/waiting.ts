@@ -1,4 +1,5 @@
 /** Waiting codes: what a node cannot do yet, and why. Most clear without an operator. */
+import { durationText } from '../pool/index.ts';
 import { counted, forceForget, names, stillRunning } from './phrases.ts';
 import type { Catalogue, None } from './types.ts';
 
@@ -10,7 +11,13 @@ type Quorum = { readonly quorum: number; readonly guardians: number; readonly re
 type Shortage = { readonly pool: string; readonly free: number };
 
 /** Whether a node that has lost its quorum still allocates addresses. */
-export type Allocation = 'continues' | 'expires' | 'no-block' | 'quarantined';
+export type Allocation =
+  | 'continues'
+  | 'expires'
+  | 'offline'
+  | 'expired'
+  | 'no-block'
+  | 'quarantined';
 
 type Request = Shortage & {
   /** The donor whose answer is outstanding. */
@@ -32,18 +39,19 @@ export interface WaitingArguments {
     'first-write': None;
     listening: None;
     'no-quorum': None;
-    'earlier-start': None;
+    'earlier-start': { readonly waitMs: number };
     'write-refused': None;
     'guardians-lost': Members & Omit<Quorum, 'reachable'>;
     doubted: Members;
-    confirmation: None;
+    confirmation: Members;
     'no-hello': None;
     suspended: None;
     'offline-expired': { readonly time: string };
     'offline-clock': { readonly time: string };
   };
   storage: { retrying: None };
-  quorum: { unreachable: Quorum & { readonly allocation: Allocation } };
+  /** `limitMs`: how long a node allocates after it last confirmed its blocks. */
+  quorum: { unreachable: Quorum & { readonly allocation: Allocation; readonly limitMs: number } };
   guardians: { unreachable: Members };
   connection: {
     failed: Detail & { readonly target: string; readonly fault: string };
@@ -59,7 +67,7 @@ export interface WaitingArguments {
   forget: {
     'no-quorum': Peer & Quorum;
     'no-own-quorum': Peer & Quorum;
-    'still-running': Peer & { readonly seenBy: readonly string[] };
+    'still-running': Peer & { readonly seenBy: readonly string[]; readonly waitMs: number };
     'contact-unknown': Peer;
     voting: Peer;
     forwarded: Peer & { readonly guardian?: string };
@@ -87,12 +95,15 @@ export interface WaitingArguments {
 const aloneIfLast =
   'Only if all other members are permanently off and no copy of this node runs, start the agent once with `alone`; otherwise that can duplicate addresses';
 
-const allocations: Readonly<Record<Allocation, string>> = {
-  continues: ' It still allocates from its open blocks.',
-  expires:
-    ' It allocates from its open blocks only until half the hold-down (12 h by default) has passed since its last quorum.',
-  'no-block': ' It has no open block, so containers get no addresses.',
-  quarantined: '',
+const allocations: Readonly<Record<Allocation, (limit: string) => string>> = {
+  continues: () => ' It still allocates from its open blocks.',
+  expires: (limit) =>
+    ` It allocates from its open blocks for at most ${limit} (half the hold-down) after it last confirmed them.`,
+  offline: (limit) =>
+    ` It allocates from its offline blocks for at most ${limit} (half the hold-down) after it last confirmed them.`,
+  expired: () => ' It may no longer use its unconfirmed blocks, so containers get no addresses.',
+  'no-block': () => ' It has no open block, so containers get no addresses.',
+  quarantined: () => '',
 };
 
 function shortage({ free }: Shortage): string {
@@ -147,16 +158,16 @@ export const waits: Catalogue<WaitingArguments> = {
       listening: () => 'the agent is starting and listens briefly for other members',
       'no-quorum': () =>
         'the agent cannot finish starting until it reaches a quorum of its guardians. `hedgerow status` lists them',
-      'earlier-start': () =>
-        'the agent is starting, and its guardians have not accepted its first write yet. If they are still in contact with an earlier start of this node, they wait three heartbeats (3 minutes by default) after its last one',
+      'earlier-start': ({ waitMs }) =>
+        `the agent is starting, and its guardians have not accepted its first write yet. If they are still in contact with an earlier start of this node, they wait three heartbeats (${durationText(waitMs)}) after its last one`,
       'write-refused': () =>
         "the agent cannot finish starting: its guardians are connected but do not accept its first write. Large packets may be dropped: check the MTU and firewalls between the hosts. If another agent runs with a copy of this node's key, stop the copy",
       'guardians-lost': ({ members, quorum, guardians }) =>
         `the agent cannot start: it needs ${quorum} of its ${guardians} guardians, and its register is no longer kept by ${names(members)} (disk rollback or census). Run \`hedgerow doctor\` for the recovery steps`,
       doubted: ({ members }) =>
         `the agent cannot finish starting: more grants are known to ${names(members)} than to this node, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
-      confirmation: () =>
-        `the agent cannot finish starting until another member confirms that its state is current. Start another member or repair the network. ${aloneIfLast}`,
+      confirmation: ({ members }) =>
+        `the agent cannot finish starting until another member confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${names(members) || 'another member'} or repair the network. ${aloneIfLast}`,
       'no-hello': () =>
         "the agent cannot finish starting: a connected member does not confirm its state, probably because another agent uses this node's key. Stop the copy. Do not start this agent with `alone`: that would duplicate addresses",
       'offline-expired': ({ time }) =>
@@ -185,13 +196,13 @@ export const waits: Catalogue<WaitingArguments> = {
       'The node allocates from its open blocks, but cannot open blocks, transfer space or leave.',
     steps: [
       'Run `hedgerow status` to see which guardians are not connected.',
-      'Start their agents or repair the network.',
-      `If they are permanently lost, power them off and run ${forceForget}, naming all of them.`,
+      'Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.',
+      `A force-forget of a member that still runs duplicates addresses. Only if all of them are permanently off, run ${forceForget}, naming all of them.`,
     ],
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
-      unreachable: ({ quorum, guardians, reachable, allocation }) =>
-        `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation]} Bring back the guardians that \`hedgerow status\` lists as not connected`,
+      unreachable: ({ quorum, guardians, reachable, allocation, limitMs }) =>
+        `no quorum: this node reaches ${reachable} of its ${guardians} guardians and needs ${quorum}, so it cannot open blocks or transfer space.${allocations[allocation](durationText(limitMs))} Bring back the guardians that \`hedgerow status\` lists as not connected`,
     },
   },
   guardians: {
@@ -295,15 +306,15 @@ export const waits: Catalogue<WaitingArguments> = {
     impact: "The member's address space stays unavailable until a quorum of its guardians agrees.",
     steps: [
       'Run `hedgerow forget NAME` again to wait for the result.',
-      `If its guardians are permanently lost too, run ${forceForget}, naming all of them.`,
+      `A force-forget of a member that still runs duplicates addresses. Only if its guardians are permanently off too, run ${forceForget}, naming all of them.`,
     ],
     runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
     messages: {
       'no-quorum': ({ member, quorum, guardians, reachable }) =>
-        `cannot forget ${member} yet: this node reaches ${reachable} of that member's ${guardians} guardians and needs ${quorum}. In a partition, run the command on the other side. If the guardians are permanently off too, forget all of them at once with \`unsafe\``,
+        `cannot forget ${member} yet: this node reaches ${reachable} of that member's ${guardians} guardians and needs ${quorum}. In a partition, run the command on the other side. Only if the guardians are permanently off too, forget all of them at once with \`unsafe\`; if one still runs, that duplicates addresses`,
       'no-own-quorum': ({ member, quorum, guardians, reachable }) =>
         `${member} is forgotten, but this node cannot take over its space yet: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Run \`hedgerow doctor\` for the recovery steps`,
-      'still-running': ({ member, seenBy }) => stillRunning(member, seenBy),
+      'still-running': ({ member, seenBy, waitMs }) => stillRunning(member, seenBy, waitMs),
       'contact-unknown': ({ member }) =>
         `forgetting ${member}: a guardian that has just connected is still checking whether it can reach that member, which takes about 30 s`,
       voting: ({ member }) => `forgetting ${member}: its guardians have not answered yet`,

@@ -123,6 +123,7 @@ export const statusSchema: z.ZodType<Status> = z.object({
       gone: z.boolean().exactOptional(),
       apart: z.boolean().exactOptional(),
       revoked: z.boolean().exactOptional(),
+      forgetInMs: z.number().exactOptional(),
     }),
   ),
   waiting,

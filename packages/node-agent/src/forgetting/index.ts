@@ -1,2 +1,2 @@
 export { dueToForget, type Memory, type Observation, uniquelyNamed, wasTracked } from './policy.ts';
-export { observeEveryMs, unattendedOrders, type Watch } from './unattended.ts';
+export { forgetInMs, observeEveryMs, unattendedOrders, type Watch } from './unattended.ts';

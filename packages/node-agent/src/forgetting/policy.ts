@@ -93,7 +93,12 @@ function mostBooked(seen: Observation, memberCount: number, booked: number): num
 
 /** True if the member is connected, or was until a moment ago. */
 export function isInContact({ connected, lastHeardMs }: PeerStatus, afterMs: number): boolean {
-  return connected || (lastHeardMs !== null && lastHeardMs < Math.min(silentMs, afterMs));
+  return connected || (lastHeardMs !== null && lastHeardMs < graceMs(afterMs));
+}
+
+/** How long after its last contact a member still counts as in contact. */
+export function graceMs(afterMs: number): number {
+  return Math.min(silentMs, afterMs);
 }
 
 /** The other members that a name identifies, the names that several members share, and the size of the cluster. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PeerStatus } from '../report/index.ts';
-import { observeEveryMs, unattendedOrders, type Watch } from './unattended.ts';
+import { forgetInMs, observeEveryMs, unattendedOrders, type Watch } from './unattended.ts';
 
 const minute = 60_000;
 const hour = 60 * minute;
@@ -176,4 +176,29 @@ test('a large cluster is dialed a few members at a time', () => {
   const stopped = fleet.stop(20);
   fleet.run(40 * minute);
   expect([fleet.forgotten.sort(), fleet.mostDials]).toEqual([stopped, 32]);
+});
+
+test('the countdown ends when the member is ordered to be forgotten', () => {
+  const [afterMs, passedMs] = [hour, observeEveryMs(hour)];
+  const running = ['b', 'c'].map((member) => ({
+    member,
+    name: '',
+    connected: true,
+    lastHeardMs: 0,
+  }));
+  const dead = (lastHeardMs: number) => ({ member: 'd', name: '', connected: false, lastHeardMs });
+  let watch: Watch = { gone: {}, forgotten: {} };
+  const predicted: number[] = [];
+  let nowMs = 0;
+  for (; nowMs < 2 * hour; nowMs += passedMs) {
+    const orders = unattendedOrders(watch, { peers: [...running, dead(nowMs)], passedMs, afterMs });
+    watch = orders.watch;
+    predicted.push(
+      nowMs + (forgetInMs(watch, dead(nowMs), { afterMs, passedMs: 0 }) ?? Number.NaN),
+    );
+    if (orders.forget.length > 0) break;
+  }
+  expect([...new Set(predicted)]).toEqual([nowMs]);
+  for (const other of [{ connected: true }, { revoked: true }, { apart: true, lastHeardMs: 0 }])
+    expect(forgetInMs(watch, { ...dead(nowMs), ...other }, { afterMs, passedMs })).toBeUndefined();
 });

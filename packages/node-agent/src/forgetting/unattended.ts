@@ -6,7 +6,15 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerStatus } from '../report/index.ts';
-import { dueToForget, hourSeconds, isInContact, keyOf, type Memory, wasTracked } from './policy.ts';
+import {
+  dueToForget,
+  graceMs,
+  hourSeconds,
+  isInContact,
+  keyOf,
+  type Memory,
+  wasTracked,
+} from './policy.ts';
 
 /** What an agent keeps between observations. Only `forgotten` should outlive a restart: a stopped agent observes nothing. */
 export interface Watch extends Memory {
@@ -94,6 +102,22 @@ export function unattendedOrders(before: Watch, seen: Contacts): Orders {
     dial: [...new Set([...inTurn, ...longest.slice(0, mostDials)])],
     isCutOff,
   };
+}
+
+/**
+ * The least time until a member is due, `passedMs` after the last observation; 0 once it is. Undefined if no time counts against it.
+ */
+export function forgetInMs(
+  watch: Watch,
+  peer: PeerStatus,
+  { afterMs, passedMs }: Pick<Contacts, 'afterMs' | 'passedMs'>,
+): number | undefined {
+  if (peer.connected || peer.gone || peer.revoked) return undefined;
+  if (isInContact(peer, afterMs))
+    return peer.apart ? undefined : afterMs + graceMs(afterMs) - (peer.lastHeardMs ?? 0);
+  const seconds = watch.gone[keyOf(peer.member)];
+  if (seconds === undefined) return peer.apart ? undefined : afterMs;
+  return Math.max(0, Math.round(afterMs - seconds * 1000 - passedMs));
 }
 
 /** Members that became unreachable within this time count as lost at once. */

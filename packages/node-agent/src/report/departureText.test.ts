@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { forgetPlanText, forgottenText } from './departureText.ts';
+import { forgetPlanText, forgottenText, unsafePlanText } from './departureText.ts';
 import { timeText } from './terminal.ts';
 import type { ForgetReport } from './types.ts';
 
@@ -25,6 +25,11 @@ describe('before a member is forgotten', () => {
     expect(text).toContain('  six  fd00::/64  2^53 or more addresses\n');
     expect(text).toContain('hold-down of 24 h');
     expect(text).toContain('Power it off');
+  });
+
+  test('both prompts warn of offline blocks', () => {
+    for (const text of [forgetPlanText(report, false), unsafePlanText([report], false)])
+      expect(text).toMatch(/--offline-blocks .*cannot boot again/);
   });
 
   test('--now says that nothing rests', () => {

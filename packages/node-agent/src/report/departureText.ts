@@ -5,6 +5,9 @@ import type { ForgetReport } from './types.ts';
 /** Pieces that are listed one by one. */
 const maxRows = 8;
 
+const offlineRisk =
+  'A node with --offline-blocks also allocates after a reboot, without reaching any member: make sure that it cannot boot again.';
+
 /** What will happen when this member is forgotten. */
 export function forgetPlanText(report: ForgetReport, now: boolean): string {
   const { owned } = report;
@@ -20,6 +23,7 @@ export function forgetPlanText(report: ForgetReport, now: boolean): string {
     ...(more > 0 ? [`  and ${plural(more, 'more prefix')}`] : []),
     `All its space passes permanently to this node or to one of its guardians. ${restText(report, now)}`,
     'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
+    offlineRisk,
     'It can return only as a new member, with an empty state directory.',
   ].join('\n');
 }
@@ -50,6 +54,8 @@ export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): 
     'A member that answers rejects their grants and stops guarding their registers. This cannot be undone after the',
     `first answer. ${first === undefined ? '' : restText(first, now)}`,
     'Addresses can be duplicated if one of them still runs, or if a running member is unknown to this node.',
+    'This node may be the one that is cut off: check on those machines that they are off.',
+    offlineRisk,
   ].join('\n');
 }
 

@@ -75,8 +75,15 @@ function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: 
     case 'gone':
       return tint(peer === undefined ? 'gone' : 'gone, but still running', 'bad', colour);
     default:
-      return tint(`unreachable, ${ago}`, 'doubtful', colour);
+      return tint(`unreachable, ${ago}${countdownText(peer)}`, 'doubtful', colour);
   }
+}
+
+function countdownText(peer: PeerStatus | undefined): string {
+  if (peer?.forgetInMs === undefined) return '';
+  return peer.forgetInMs === 0
+    ? '; due to be forgotten'
+    : `; will be forgotten in ${timeText(peer.forgetInMs)}`;
 }
 
 /** Of all pools together: `24 of 61`, of those that containers may have at once. */

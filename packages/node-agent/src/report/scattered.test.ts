@@ -42,3 +42,13 @@ test('says nothing while somebody has reserve, or does not tell, or is alone', (
   expect(scatteredText('q', [node('a', 5), node('b', 5)])).toBeUndefined();
   expect(scatteredText('p')).toBeUndefined();
 });
+
+test('says nothing of a starting node, and nothing of what unreachable nodes own', () => {
+  const owned = [{ pool: 'p', addresses: 256 }];
+  const pools = [{ pool: 'p', used: 0, free: 0, blocks: [] }];
+  const starting = { owned, told: { version: '1', upMs: 1, clockAheadMs: 0, pools } };
+  expect(scatteredText('p', [node('a', 0, starting), node('b', 0, starting)])).toBeUndefined();
+  expect(scatteredText('p', [node('a', 0, starting), node('b', 0)])).toBeUndefined();
+  const away = node('c', 0, { state: 'silent', owned });
+  expect(scatteredText('p', [node('a', 0), node('b', 0), away])).toMatch(/^ {2}no connected node/);
+});

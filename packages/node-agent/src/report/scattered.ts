@@ -17,9 +17,21 @@ export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): 
   });
   if (living.length < 2 || uses.length < living.length) return undefined;
   if (uses.some(({ blocks }) => blocks.some(({ use }) => use === 'reserve'))) return undefined;
+  // A starting node reports no blocks until its register is confirmed.
+  if (living.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
+  const isPartial = nodes.some((node) => !living.includes(node) && owns(node, pool));
+  const none = isPartial ? 'no connected node' : 'no node';
   const free = uses.filter((each) => each.free > 0);
   const count = free.reduce((sum, each) => sum + each.free, 0);
-  if (count === 0) return '  no node has a free address or a block in reserve';
+  if (count === 0) return `  ${none} has a free address or a block in reserve`;
   const where = `scattered over open blocks of ${plural(free.length, 'node')}`;
-  return `  no node has a block in reserve; ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} ${where}`;
+  return `  ${none} has a block in reserve; ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} ${where}`;
+}
+
+function owns({ owned }: NodeReport, name: string): boolean {
+  return owned.some(({ pool, addresses }) => pool === name && addresses > 0);
+}
+
+function reportsBlocks({ told }: NodeReport, name: string): boolean {
+  return told?.pools.some(({ pool, blocks }) => pool === name && blocks.length > 0) === true;
 }

@@ -131,6 +131,8 @@ export interface PeerStatus {
   readonly apart?: boolean;
   /** An authority revoked it. It keeps its space until it is forgotten. */
   readonly revoked?: boolean;
+  /** With `forgetAfterMs`: the least time until this node forgets it. At 0 it waits for the hourly limit, or for the guardians. */
+  readonly forgetInMs?: number;
 }
 
 /** What the diagnostics catalogue says about a code. Agents of earlier releases send none of it. */

@@ -127,3 +127,17 @@ test('plugins stop when offline blocks expire, also after the agent has restarte
   restarted.set(ready);
   expect(allocatesAt(40_000)).toBe(true);
 });
+
+test('unconfirmed blocks expire when plugins stop using them', () => {
+  const files = createMemoryFiles({ nowMs: () => 0 });
+  files.mkdir('/run');
+  let uptime = 100;
+  const start = () =>
+    createHeartbeat(files, '/run', { ...identity, forgetRestMs: 20_000 }, () => uptime);
+  start().set(ready);
+  const restarted = start();
+  uptime = 110;
+  expect(restarted.hasExpired()).toBe(false);
+  uptime = 111;
+  expect(restarted.hasExpired()).toBe(true);
+});

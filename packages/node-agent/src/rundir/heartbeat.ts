@@ -37,6 +37,8 @@ export interface Heartbeat {
   beat(): void;
   /** The last word: not ready, and why for good, if there is more to say than that the agent is stopped. */
   stop(why?: string): void;
+  /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
+  hasExpired(): boolean;
   /** Why the file could not be written, or plugins cannot write, if so. */
   readonly failure: FileError;
 }
@@ -115,6 +117,7 @@ export function createHeartbeat(
       readiness = { ...readiness, ready: false, reasons: [why ?? stoppedReason] };
       write();
     },
+    hasExpired: () => !readiness.confirmed && isPast({ forgetRestMs, ...limit }, uptimeSeconds()),
     get failure() {
       return failure;
     },
@@ -124,6 +127,10 @@ export function createHeartbeat(
 /** The fields from which plugins work out how long they may allocate. */
 type Limit = Pick<AgentFile, 'confirmedSeconds'> &
   Partial<Pick<AgentFile, 'forgetRestMs' | 'isOffline'>>;
+
+function isPast({ confirmedSeconds, forgetRestMs = 0 }: Limit, nowSeconds: number): boolean {
+  return forgetRestMs > 0 && (nowSeconds - confirmedSeconds) * 1000 > forgetRestMs / 2;
+}
 
 /** Lets plugins allocate for `leftMs` more. A `forgetRestMs` of 0 would mean no limit. */
 function offlineLimit(leftMs: number, nowSeconds: number): Limit {

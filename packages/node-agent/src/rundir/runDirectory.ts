@@ -79,6 +79,8 @@ export interface RunDirectory extends RunAddresses {
   withdraw(block: BlockRef): void;
   /** For agent.json: what a plugin that found nothing tells. */
   setReadiness(readiness: Readiness): void;
+  /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
+  hasExpired(): boolean;
   /** Tells plugins of pools that are new, or give other addresses from now on. False where that could not be written yet. */
   setPools(pools: readonly Pool[]): boolean;
   /** Looks for leaks and garbage now. */
@@ -158,6 +160,7 @@ function start(
     close: followed(keeper.close, lookSoon),
     withdraw: keeper.withdraw,
     setReadiness: heartbeat.set,
+    hasExpired: heartbeat.hasExpired,
     ...createRunAddresses(files, place, namespaces),
     setPools: wanted.setPools,
     collect: upkeep.collect,

@@ -5,9 +5,10 @@
  * Guarantee: it takes nobody's word about anybody but the one who speaks.
  */
 import type { MemberId } from '../../crypto/types.ts';
+import { isObjection } from '../../diagnostics/index.ts';
 import type { ErrandResult, Message } from '../contract/index.ts';
 import { isGivenUp, keptNow } from '../guarding/index.ts';
-import { isOwnSealed, isReachable } from '../members/index.ts';
+import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
 import { type RecoveryCase, send, type Turn } from '../state/index.ts';
 import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
 import { acknowledged } from './endGrants.ts';
@@ -121,6 +122,11 @@ export function tellOperators(
   }
 }
 
+/** Call before a member counts as connected. If it was missed, it may be the guardian that a failed forget lacked. */
+export function forgetsMayWork(turn: Turn, member: MemberId): void {
+  if (!seemsAlive(turn, member)) writable(turn.state).failedForgets.clear();
+}
+
 /** Tells the operator of this node how a forget ended. */
 export function tellForgotten(
   turn: Turn,
@@ -128,6 +134,8 @@ export function tellForgotten(
   problem: string | undefined,
   heir?: MemberId,
 ): void {
+  if (problem !== undefined && isObjection(problem, member))
+    writable(turn.state).failedForgets.delete(member);
   const outcome = problem === undefined ? 'done' : 'refused';
   const who = heir === turn.state.member ? 'this node' : heir;
   const done = who === undefined ? 'it was already forgotten' : `${who} now owns its addresses`;

@@ -6,6 +6,7 @@ import type { Message } from '../contract/index.ts';
 import { donorGone, endPause, resendNow } from '../exchange/index.ts';
 import { latestKept, onOwnerLost } from '../guarding/index.ts';
 import { connected, disconnected, estranged } from '../members/index.ts';
+import { forgetsMayWork } from '../recovery/index.ts';
 import { isKeptAlone, learnCounters, memberBack } from '../register/index.ts';
 import { compareWith, endNew, receiveUpdate } from '../replication/index.ts';
 import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
@@ -16,6 +17,7 @@ type Hello = Extract<Message, { type: 'hello' }>;
 export function onConnected(turn: Turn, member: MemberId): void {
   const { admissions } = turn.env.replica;
   const isCalled = turn.state.called.has(member);
+  if (admissions.isAdmitted(member)) forgetsMayWork(turn, member);
   if (!admissions.isAdmitted(member)) estranged(turn, member);
   else connected(turn, member);
   greet(turn, member);

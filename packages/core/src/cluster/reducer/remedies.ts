@@ -3,7 +3,8 @@
  * simulated operator all read this. It changes nothing.
  *
  * Guarantees: a member is proposed for removal only after three heartbeats without contact, and a force-forget only where a
- * plain `forget` cannot help. No node can tell a dead member from a partitioned one, so the operator must still confirm it.
+ * plain `forget` cannot help. No node can tell a dead member from a partitioned one, so the operator must still confirm it:
+ * a plan without a quorum, or with a force-forget of unreachable members, starts with that check.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
@@ -50,7 +51,8 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   const isBlocked = lost.length > 0 || needsAnyMember(node, absent);
   const isWaiting = isBlocked || state.isLeaving || missingGuardians(node).length > 0;
   const due = isWaiting ? silent : missedFor(reclaimMs);
-  const reconnect = step('reconnect', isBlocked ? absent : due);
+  const check = step('check-others', absent);
+  const reconnect = isBlocked ? [...check, ...step('reconnect', absent)] : step('reconnect', due);
   if (!state.booted && !isBlocked) return reconnect;
 
   const fenced = fencedMembers(node);
@@ -67,6 +69,7 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   // A census needs an order, which must name another member.
   if (named.size === 0 || named.has(state.member)) return [{ action: 'replace', members: [] }];
   return [
+    ...check,
     ...step('reconnect', absent),
     ...step('power-off', fenced),
     ...step('forget', first),

@@ -81,6 +81,44 @@ test('a start whose guardians stopped keeping its register names them, and blame
   });
 });
 
+function waitingAt({ state, replica, cluster }: SimNode, wanted: string) {
+  if (state === undefined || replica === undefined) throw new Error('it does not run');
+  return waitingOf(state, { replica, nowMs: cluster.nowMs }).find(({ code }) => code === wanted);
+}
+
+test('a start in a cluster that shrank to two names the missing member', () => {
+  const cluster = grown(3);
+  const [node, other, leaver] = cluster.nodes as [SimNode, SimNode, SimNode];
+  leaver.take({ type: 'leave' });
+  cluster.runUntil(cluster.nowMs + 3 * minute);
+  for (const each of [leaver, other, node]) each.crash('test', false);
+  node.start();
+  for (const ms of [5_000, 2 * minute]) {
+    cluster.runUntil(cluster.nowMs + ms);
+    expect(waitingAt(node, 'start')).toMatchObject({
+      cause: 'confirmation',
+      args: { members: [other.member] },
+    });
+  }
+});
+
+test("a lost quorum quotes this node's hold-down, and says when the offline time is over", () => {
+  const cluster = new Cluster(3, 3, { tuning: { ...tuning, forgetRestMs: 10 * minute } });
+  cluster.runUntil(2 * minute);
+  const node = cluster.nodes[0] as SimNode;
+  for (const each of cluster.nodes) each.crash('test', false);
+  node.start();
+  cluster.runUntil(cluster.nowMs + 10_000);
+  expect(waitingAt(node, 'quorum')?.message).toContain('open blocks for at most 5m ');
+  const offline = (untilMs: number) => {
+    const marks = { count: 1, stored: undefined, withdrawn: new Map(), untilMs };
+    const state = node.state && { ...node.state, offline: marks };
+    return state && waitingOf(state).find(({ code }) => code === 'quorum')?.message;
+  };
+  expect(offline(1)).toContain('offline blocks for at most 5m ');
+  expect(offline(0)).toContain('containers get no addresses');
+});
+
 test('a member that is connected and never says who it is has a path that drops long packets: that is said', () => {
   const node = running();
   node.meets('b');

@@ -3,11 +3,11 @@ import type { MemberId } from '../../crypto/types.ts';
 import { type Allocation, alarm, waiting } from '../../diagnostics/index.ts';
 import { type Holding, isTradedOut, mostTraded, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { quorumOf } from '../../register/index.ts';
+import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { freeCommitted, isServing } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
-import { isReachable, type Knowledge } from '../members/index.ts';
+import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
 import { hearers } from '../recovery/index.ts';
 import { canTake, guardiansOf, isConfirmed, missingGuardians } from '../register/index.ts';
 import type { BlockPhase, Demand, Peer, ReadOnly, RecoveryCase } from '../state/index.ts';
@@ -71,7 +71,7 @@ export function waitingOf(
   if (state.retryAtMs !== undefined) {
     all.push(waiting('storage', 'retrying', {}));
   } else if (!state.booted && !state.isInDoubt && !estateOf(state).sealed) {
-    all.push(waitingForStart(state));
+    all.push(waitingForStart(state, env && livingMembers({ state, env })));
   }
   if (state.register.doubt !== undefined) all.push(waiting('start', 'suspended', {}));
   all.push(...waitingForRegister(state));
@@ -94,7 +94,9 @@ export function waitingOf(
 function allocationOf(state: NodeState): Allocation {
   if (state.quarantined) return 'quarantined';
   if (!isServing(state)) return 'no-block';
-  return areBlocksConfirmed(state) ? 'continues' : 'expires';
+  if (areBlocksConfirmed(state)) return 'continues';
+  if (isServingOffline(state)) return 'offline';
+  return state.offline?.untilMs === 0 ? 'expired' : 'expires';
 }
 
 /** What a missing quorum prevents right now, and what leaving waits for. */
@@ -103,7 +105,8 @@ function waitingForRegister(state: NodeState): readonly Waiting[] {
   const { members, quorum, reachable } = guardiansOf(state);
   if (reachable < quorum) {
     const counts = { quorum, guardians: members.length, reachable };
-    all.push(waiting('quorum', 'unreachable', { ...counts, allocation: allocationOf(state) }));
+    const allocation = { allocation: allocationOf(state), limitMs: state.tuning.forgetRestMs / 2 };
+    all.push(waiting('quorum', 'unreachable', { ...counts, ...allocation }));
   }
   for (const recovery of state.recoveries.values()) {
     if (recovery.kind === 'forget') all.push(waitingToForget(state, recovery));
@@ -175,7 +178,9 @@ function waitingToForget(
     return waiting('forget', 'no-own-quorum', { member, ...counts });
   }
   const seenBy = hearers({ hearing });
-  if (seenBy.length > 0 && !isEnded) return waiting('forget', 'still-running', { member, seenBy });
+  const waitMs = silentHeartbeats * state.tuning.heartbeatMs;
+  if (seenBy.length > 0 && !isEnded)
+    return waiting('forget', 'still-running', { member, seenBy, waitMs });
   return waiting('forget', waitsSinceMs === undefined ? 'voting' : 'contact-unknown', { member });
 }
 

@@ -3,29 +3,39 @@ import type { MemberId } from '../../crypto/types.ts';
 import { waiting } from '../../diagnostics/index.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import type { Waiting } from '../contract/index.ts';
-import { abstainingOf, guardiansOf } from '../register/index.ts';
+import { isReachable } from '../members/index.ts';
+import { abstainingOf, awaitsConfirmation, guardiansOf } from '../register/index.ts';
 import type { NodeState } from '../state/index.ts';
 
-/** Why a start has not booted yet. */
-export function waitingForStart(state: NodeState): Waiting {
+/** Why a start has not booted yet. `others`: the other members, if the caller knows them. */
+export function waitingForStart(state: NodeState, others: readonly MemberId[] = []): Waiting {
   if (state.register.proposing !== undefined) {
     const lost = lostGuardians(state);
-    const { members, quorum, reachable } = guardiansOf(state);
+    const { members, quorum } = guardiansOf(state);
     if (members.length - lost.length < quorum)
       return waiting('start', 'guardians-lost', {
         members: lost,
         quorum,
         guardians: members.length,
       });
-    if (reachable < quorum) return waiting('start', 'no-quorum', {});
-    return waiting('start', isRefusedLong(state) ? 'write-refused' : 'earlier-start', {});
+    const voting = members.filter((each) => isReachable(state, each) && !lost.includes(each));
+    if (voting.length < quorum) return waiting('start', 'no-quorum', {});
+    // In a cluster that shrank below three, a node is its own only guardian.
+    if (!awaitsConfirmation(state) && members.some((each) => each !== state.member)) {
+      const waitMs = silentHeartbeats * state.tuning.heartbeatMs;
+      return isRefusedLong(state)
+        ? waiting('start', 'write-refused', {})
+        : waiting('start', 'earlier-start', { waitMs });
+    }
   }
   const { doubtedBy } = state.register;
   if (state.needsConfirmation && doubtedBy.size > 0)
     return waiting('start', 'doubted', { members: [...doubtedBy] });
   if (!state.needsConfirmation)
     return waiting('start', state.listensUntilMs > 0 ? 'listening' : 'first-write', {});
-  return waiting('start', isPassedOver(state) ? 'no-hello' : 'confirmation', {});
+  if (isPassedOver(state)) return waiting('start', 'no-hello', {});
+  const members = others.filter((each) => !isReachable(state, each));
+  return waiting('start', 'confirmation', { members });
 }
 
 /** Members greet at once. One that is connected and silent has greeted another process with this node's key. */

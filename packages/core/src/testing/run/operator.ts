@@ -76,7 +76,7 @@ function followPlan(node: SimNode, wait: Wait): void {
 function canTake({ cluster }: SimNode, { action, members }: Remedy): boolean {
   if (action === 'forget') return members.some((member) => isOff(cluster, member));
   if (action === 'force-forget') return members.every((member) => isOff(cluster, member));
-  return action !== 'reconnect';
+  return action !== 'reconnect' && action !== 'check-others';
 }
 
 function isOff(cluster: World, member: string): boolean {
@@ -86,6 +86,7 @@ function isOff(cluster: World, member: string): boolean {
 type Action = (node: SimNode, members: readonly string[], wait: Wait) => void;
 
 const actions: Readonly<Record<RecoveryAction, Action>> = {
+  'check-others': () => undefined,
   reconnect: () => undefined,
   'power-off': ({ cluster }, members, wait) => {
     for (const node of members.flatMap((member) => cluster.nodesOf(member))) bury(node, 'advice');

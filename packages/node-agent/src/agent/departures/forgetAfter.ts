@@ -8,7 +8,12 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { durationText } from '@hedgerow/core/pool';
 import * as z from 'zod';
 import { forgetAfterProblem } from '../../config/relations.ts';
-import { observeEveryMs, unattendedOrders, type Watch } from '../../forgetting/index.ts';
+import {
+  forgetInMs,
+  observeEveryMs,
+  unattendedOrders,
+  type Watch,
+} from '../../forgetting/index.ts';
 import type { AgentOptions } from '../contract/index.ts';
 import type { Forgotten, Parts } from '../parts/index.ts';
 import { statusOf, withNames } from '../status/index.ts';
@@ -64,6 +69,10 @@ export function watchUnreachable(parts: Parts): () => void {
     warn(parts, observe(run, Math.min(nowMs - lastMs, mostIntervals * everyMs)));
     lastMs = nowMs;
   };
+  parts.departures.forgetInMs = (peer) =>
+    isIdle(parts) || parts.departures.warning !== undefined
+      ? undefined
+      : forgetInMs(run.watch, peer, { afterMs, passedMs: performance.now() - lastMs });
   look();
   const timer = setInterval(look, everyMs).unref();
   return () => {
@@ -72,13 +81,16 @@ export function watchUnreachable(parts: Parts): () => void {
   };
 }
 
+function isIdle({ shell: { state } }: Parts): boolean {
+  return !state.booted || state.quarantined || state.isLeaving;
+}
+
 /** Returns why this node forgets no member, if its operator should know. */
 function observe(run: Run, passedMs: number): string | undefined {
   const { parts, afterMs } = run;
   const { env, shell, transport } = parts;
-  const { member: self, booted, quarantined, isLeaving } = shell.state;
-  const isOperator = env.replica.admissions.mayOrder(self);
-  if (!isOperator || !booted || quarantined || isLeaving) {
+  const isOperator = env.replica.admissions.mayOrder(shell.state.member);
+  if (!isOperator || isIdle(parts)) {
     run.watch = { gone: {}, forgotten: run.watch.forgotten };
     return isOperator ? undefined : notOperator;
   }

@@ -6,7 +6,7 @@ import type { Genesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Versioned } from '@hedgerow/core/register';
 import type { Journal } from '../../journal/index.ts';
-import type { LeaveReport } from '../../report/index.ts';
+import type { LeaveReport, PeerStatus } from '../../report/index.ts';
 import type { Neighbourhood, RouteProblem, Routes } from '../../routes/index.ts';
 import type { RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
@@ -80,6 +80,8 @@ interface Departures {
   own: LeaveReport['state'];
   /** Why `forgetAfterMs` has no effect at present. */
   warning?: string | undefined;
+  /** The countdown of `forgetAfterMs` for a member, if one runs. */
+  forgetInMs?: (peer: PeerStatus) => number | undefined;
 }
 
 /** What is noted while an agent runs, before anything was. */

@@ -13,7 +13,7 @@ import {
   waitingOf,
 } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { adviceFor, waiting } from '@hedgerow/core/internal/diagnostics';
+import { adviceFor, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import {
   type Counts,
@@ -46,7 +46,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const others = present.size - (present.has(node.member) ? 1 : 0);
   const pending = [
     ...waitingForOffline(parts),
-    ...waitingOf(node, env),
+    ...waitingOf(node, env).map((each) => withExpiry(parts, each)),
     ...dialsOf(parts.transport.dials(), isLast(parts)),
     ...parts.runDirectory.problems(),
     ...routeProblems.map(routeWaiting),
@@ -75,6 +75,14 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
   };
+}
+
+/** The reducer does not know when an earlier start last confirmed the blocks; the run directory does. */
+function withExpiry({ runDirectory }: Parts, entry: Waiting): Waiting {
+  if (entry.code !== 'quorum') return entry;
+  const args = entry.args as WaitingArguments['quorum']['unreachable'];
+  if (args.allocation !== 'expires' || !runDirectory.hasExpired()) return entry;
+  return waiting('quorum', 'unreachable', { ...args, allocation: 'expired' });
 }
 
 /** Those about membership take a pass over all members, so only a whole status has them. */
@@ -168,7 +176,9 @@ function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStat
       ...(apart ? { apart } : {}),
       ...(revoked ? { revoked } : {}),
     };
-    return [{ member, name, connected, lastHeardMs, ...more }];
+    const peer = { member, name, connected, lastHeardMs, ...more };
+    const forgetInMs = parts.departures.forgetInMs?.(peer);
+    return [forgetInMs === undefined ? peer : { ...peer, forgetInMs }];
   });
 }
 
