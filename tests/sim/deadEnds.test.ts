@@ -15,11 +15,15 @@ function planOf({ state, replica, clock, cluster }: testing.SimNode): readonly s
   return plan.map(({ action, members }) => [action, ...members].join(' '));
 }
 
+function guardiansOf({ state, cluster }: testing.SimNode): readonly testing.SimNode[] {
+  const set = state?.register.proposing?.proposer.set.members ?? [];
+  return set.flatMap(({ member }) => cluster.nodesOf(member));
+}
+
 /** A node that is no guardian of the owner: it forwards a forget, and gets a refusal as text. */
-function forwarderFor({ state, cluster, member: owner }: testing.SimNode): testing.SimNode {
-  const guardians = state?.register.proposing?.proposer.set.members.map(({ member }) => member);
-  const found = cluster.nodes.find(
-    ({ member }) => member !== owner && !guardians?.includes(member),
+function forwarderFor(owner: testing.SimNode): testing.SimNode {
+  const found = owner.cluster.nodes.find(
+    (node) => node !== owner && !guardiansOf(owner).includes(node),
   );
   if (found === undefined) throw new Error('every node is a guardian');
   return found;
@@ -68,12 +72,17 @@ describe('the recovery steps', () => {
     const cluster = clusterOf(3, 8);
     const dead = at(cluster, 3);
     const operator = forwarderFor(dead);
+    const away = guardiansOf(dead)
+      .filter((each) => each !== dead)
+      .filter((each) => !guardiansOf(operator).includes(each));
     die(dead);
-    cluster.links.divide(new Set([operator]));
+    for (const node of away) node.crash('test', false);
+    cluster.runUntil(cluster.nowMs + 5_000);
     forget(operator, dead, false);
-    cluster.runUntil(cluster.nowMs + reclaimMs);
+    cluster.runUntil(cluster.nowMs + reclaimMs + minute);
     expect(operator.forgotten).toMatchObject([{ outcome: 'refused' }]);
-    cluster.heal();
+    expect(planOf(operator).at(-1)).toMatch(/^force-forget/);
+    for (const node of away) node.start();
     cluster.runUntil(cluster.nowMs + 2 * minute);
     expect(planOf(operator)).toEqual(['reconnect node-3', 'forget node-3']);
   });

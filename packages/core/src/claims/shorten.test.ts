@@ -1,17 +1,18 @@
 import { expect, test } from 'vitest';
-import { waiting } from '../diagnostics/index.ts';
 import { shorten } from './shorten.ts';
 
 test('a list of donors keeps its start and its command', () => {
-  const answers = Array.from({ length: 40 }, (_, at) => ({ member: `n${at}`, detail: 'is full' }));
-  const args = { pool: 'p', free: 0, donors: 'reachable', answers } as const;
-  const short = shorten(waiting('space', 'requesting', args).message, 200);
+  const answers = Array.from({ length: 40 }, (_, at) => `n${at}: is full`).join('; ');
+  const advice = 'If this lasts, add addresses with `hedgerow pool add`';
+  const short = shorten(`no free address on this node; ${answers}. ${advice}`, 200);
   expect(short).toMatch(/^no free address on this node; n0: is full; .*`hedgerow pool add`$/);
   expect(short.length).toBeLessThanOrEqual(200);
 });
 
 test('a dangerous command is never cut off from its risk', () => {
-  const { message } = waiting('start', 'confirmation', { members: ['birch'] });
+  const message =
+    'the agent cannot finish starting until another member confirms its state. Start birch or repair the network. ' +
+    'Only if birch is permanently off, start the agent with `alone`; otherwise that can duplicate addresses';
   for (let max = 100; max <= message.length; max += 1) {
     const short = shorten(message, max);
     expect(short.length).toBeLessThanOrEqual(max);
