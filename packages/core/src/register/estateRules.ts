@@ -40,10 +40,15 @@ export interface Head {
 
 /** Ids of the records that a register's votes vouch for: nobody but its guardians can. */
 export function vouchedRecords(estate: Estate): readonly RecordId[] {
-  return estate.outbox
-    .filter(({ record }) => record.body.kind === 'reclaim')
-    .map(({ record }) => recordId(record.body));
+  return once(vouched, estate.outbox, (outbox) =>
+    outbox
+      .filter(({ record }) => record.body.kind === 'reclaim')
+      .map(({ record }) => recordId(record.body)),
+  );
 }
+
+/** One list per outbox, so that `merklePath` builds its tree once. */
+const vouched = new WeakMap<Estate['outbox'], readonly RecordId[]>();
 
 /** Hashes of estates, which are never changed: one estate is in many cells, and a cell is named many times. */
 const named = new WeakMap<Estate, Named>();

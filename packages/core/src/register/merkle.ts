@@ -3,6 +3,7 @@
  * prefixes), so that one id can be shown to be in a list that is not shown.
  */
 import { concat, fromHex, sha256Hex, utf8 } from '../crypto/bytes.ts';
+import { once } from './once.ts';
 
 const leafPrefix = Uint8Array.of(0);
 const nodePrefix = Uint8Array.of(1);
@@ -20,39 +21,42 @@ function nodeHash(left: string, right: string): string {
 
 /** The root, 64 hex digits; that of an empty list is the hash of nothing. */
 export function merkleRoot(ids: readonly string[]): string {
-  if (ids.length === 0) return sha256Hex(new Uint8Array(0));
-  if (ids.length === 1) return leafHash(ids[0] as string);
-  const middle = splitOf(ids.length);
-  return nodeHash(merkleRoot(ids.slice(0, middle)), merkleRoot(ids.slice(middle)));
+  return ids.length === 0 ? sha256Hex(new Uint8Array(0)) : treeOf(ids).hash;
 }
 
-/** The path of an id, or undefined when it is not in the list. */
+/** The path of an id, or undefined when it is not in the list. The list must not change afterwards. */
 export function merklePath(ids: readonly string[], id: string): MerklePath | undefined {
   const index = ids.indexOf(id);
-  return index < 0 ? undefined : pathOf(ids, index);
+  return index < 0 ? undefined : pathOf(once(trees, ids, treeOf), index);
 }
 
-function pathOf(ids: readonly string[], index: number): MerklePath {
-  if (ids.length === 1) return [];
+/** A subtree with `size` leaves. */
+interface Tree {
+  readonly hash: string;
+  readonly size: number;
+  readonly halves?: readonly [Tree, Tree];
+}
+
+/** Trees by list. An heir asks for the path of every id in a list, and hashing the list for each would take quadratic time. */
+const trees = new WeakMap<readonly string[], Tree>();
+
+function treeOf(ids: readonly string[]): Tree {
+  if (ids.length === 1) return { hash: leafHash(ids[0] as string), size: 1 };
   const middle = splitOf(ids.length);
-  const left = ids.slice(0, middle);
-  const right = ids.slice(middle);
-  if (index < middle) return [...pathOf(left, index), { side: 'right', hash: merkleRoot(right) }];
-  return [...pathOf(right, index - middle), { side: 'left', hash: merkleRoot(left) }];
+  const [left, right] = [treeOf(ids.slice(0, middle)), treeOf(ids.slice(middle))];
+  return { hash: nodeHash(left.hash, right.hash), size: ids.length, halves: [left, right] };
+}
+
+function pathOf({ halves }: Tree, index: number): MerklePath {
+  if (halves === undefined) return [];
+  const [left, right] = halves;
+  if (index < left.size) return [...pathOf(left, index), { side: 'right', hash: right.hash }];
+  return [...pathOf(right, index - left.size), { side: 'left', hash: left.hash }];
 }
 
 /** The paths of all ids, in their order. */
 export function merklePaths(ids: readonly string[]): readonly MerklePath[] {
-  if (ids.length <= 1) return ids.map(() => []);
-  const middle = splitOf(ids.length);
-  const left = ids.slice(0, middle);
-  const right = ids.slice(middle);
-  const onRight = { side: 'right' as const, hash: merkleRoot(right) };
-  const onLeft = { side: 'left' as const, hash: merkleRoot(left) };
-  return [
-    ...merklePaths(left).map((path) => [...path, onRight]),
-    ...merklePaths(right).map((path) => [...path, onLeft]),
-  ];
+  return ids.map((_, index) => pathOf(once(trees, ids, treeOf), index));
 }
 
 /** Does the path lead from this id to this root? */
