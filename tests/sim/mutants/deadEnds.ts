@@ -90,5 +90,40 @@ function heirLostWithItsRecords(all: Testing): string | undefined {
   return afterAdvice(all, cluster);
 }
 
+/**
+ * Three members shrink to two, so each stores its own register again. One accepts a grant and is rolled back to before that: it
+ * never finishes starting, and no alarm is raised. Nightly seed 4250000054 first showed this.
+ */
+function rolledBackWithoutGuardians(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 5, 3);
+  const [node, leaver] = [at(cluster, 1), at(cluster, 2)];
+  cluster.tried.add('leave');
+  leaver.isLeaving = true;
+  leaver.take({ type: 'leave' });
+  wait(cluster, 5 * minute);
+  const accepted = (): number => node.disk.register.estate.in[at(cluster, 0).member] ?? 0;
+  const [before, writes] = [accepted(), node.disk.history.length];
+  for (let tries = 0; tries < 100 && accepted() === before; tries += 1) {
+    node.take({ type: 'wanted', pool: 'default' });
+    wait(cluster, 1_000);
+  }
+  node.crash('rollback', false);
+  node.disk.rollBack(node.disk.history.length - writes);
+  node.memory.forget();
+  cluster.tried.add('rollback');
+  cluster.liars.add(node.member);
+  node.start();
+  wait(cluster, minute);
+  if (node.state?.booted !== false || node.state.quarantined)
+    return 'the situation does not come about: the node does not wait';
+  return afterAdvice(all, cluster);
+}
+
 /** By name. */
-export const deadEnds = { threeOfFive, oneDies, sealedAndLost, heirLostWithItsRecords };
+export const deadEnds = {
+  threeOfFive,
+  oneDies,
+  sealedAndLost,
+  heirLostWithItsRecords,
+  rolledBackWithoutGuardians,
+};

@@ -12,7 +12,7 @@ import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { canBeForgotten, isCensusRunning, isStranded } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
 import { isOwnSealed, knownMembers, missedMs, seemsAlive } from '../members/index.ts';
-import { abstainingOf, missingGuardians } from '../register/index.ts';
+import { abstainingOf, awaitsConfirmation, missingGuardians } from '../register/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
 
 /** A node between two steps. */
@@ -53,7 +53,8 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   const due = isWaiting ? silent : missedFor(reclaimMs);
   const check = step('check-others', absent);
   const reconnect = isBlocked ? [...check, ...step('reconnect', absent)] : step('reconnect', due);
-  if (!state.booted && !isBlocked) return reconnect;
+  if (!state.booted && !isBlocked)
+    return isContradicted(node) ? [{ action: 'replace', members: [] }] : reconnect;
 
   const fenced = fencedMembers(node);
   const stranded = strandedMembers(node);
@@ -118,6 +119,15 @@ function needsAnyMember(node: Node, absent: readonly MemberId[]): boolean {
   const isUnconfirmed = (!booted && needsConfirmation) || register.doubt !== undefined;
   if (!isUnconfirmed || absent.length === 0) return false;
   return knownMembers(node).every((each) => each === member || absent.includes(each));
+}
+
+/**
+ * True once a start without guardians has waited three heartbeats for a member that counts more grants than this node's disk. Either the
+ * disk was rolled back or that member lies. No proof may ever come, and a new member is safe in both cases.
+ */
+function isContradicted({ state, env }: Node): boolean {
+  const isOverdue = env.nowMs - state.startedAtMs >= silentHeartbeats * state.tuning.heartbeatMs;
+  return isOverdue && awaitsConfirmation(state) && state.register.doubtedBy.size > 0;
 }
 
 /** Running members that an unfinished census has shut out, or whose register it cannot give back. */
