@@ -2,7 +2,7 @@
 //   npm run bench -- --only unattended [--days 7] [--seed 1] [--write]
 import { parseArgs } from 'node:util';
 import { poolBlocks, runUnattended } from '../tests/sim/unattendedRun.ts';
-import { createSection } from './page.ts';
+import { createSection, progress } from './page.ts';
 
 const { values } = parseArgs({
   options: {
@@ -14,7 +14,7 @@ const { values } = parseArgs({
 
 const section = createSection('Thirty nodes without an operator, simulated');
 section.print(`Every 10 minutes one of 30 nodes dies and a new one joins, with the default timers (\`npm run bench -- --only unattended\`, seed ${values.seed}). Two nodes run the policy of
-\`--forget-after 30m\`; when one dies, the newcomer takes its role. Each node runs 10 containers. 15 s after each death, every running node must open one more block
+\`--forget-after 30m\`; when one dies, the joining node takes its role. Each node runs 10 containers. 15 s after each death, every running node must open one more block
 within 15 s. The checkers run throughout, except those of a settled cluster. The pool has ${poolBlocks} blocks; usable ones are open or in reserve on running nodes.
 `);
 section.print(
@@ -29,6 +29,9 @@ runUnattended(Number(values.seed), 24 * Number(values.days), ({ hours, entries, 
     heldDown: Math.max(worst.heldDown, now.heldDown),
   };
   if (hours % 24 !== 0) return;
+  const seconds = Math.round(process.cpuUsage().user / 1e6);
+  const megabytes = Math.round(process.memoryUsage.rss() / 1e6);
+  progress(`day ${hours / 24} of ${values.days}: ${seconds} CPU seconds, ${megabytes} MB`);
   const cells = [hours / 24, hours * 6, worst.unforgotten, worst.usable, worst.heldDown, entries];
   section.print(`| ${cells.join(' | ')} |`);
   worst = { unforgotten: 0, usable: poolBlocks, heldDown: 0 };

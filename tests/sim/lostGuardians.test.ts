@@ -1,4 +1,4 @@
-// Guardians die faster than the reclaim delay. The timers are the default ones. mutants/replacing.ts has flapping links and partitions.
+// Guardians die faster than the reclaim delay. Most cases use the default timers. mutants/replacing.ts has flapping links and partitions.
 import {
   allCheckers,
   bury,
@@ -8,7 +8,8 @@ import {
 } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { guardiansOf, kill, movesOf, opensBlock } from './mutants/replacing.ts';
-import { at, minute, wait } from './mutants/stage.ts';
+import { at, minute, separate, tuning, wait } from './mutants/stage.ts';
+import { runUntil } from './playedCluster.ts';
 
 const pools = [
   { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' },
@@ -59,7 +60,7 @@ it.each([8, 20])(
   },
 );
 
-it('a guardian that took its seat after the owner died proposes no reclaim before the delay', () => {
+it('a guardian that was added after the owner died proposes no reclaim before the delay', () => {
   const cluster = clusterOf(6, 20, { tuning: { reclaimMs: 30 * minute } });
   wait(cluster, 70 * minute);
   const owner = at(cluster, 1);
@@ -74,6 +75,57 @@ it('a guardian that took its seat after the owner died proposes no reclaim befor
   expect(kept).toEqual(Array(6).fill(true));
 });
 
+it('an owner abandons a draw once the unreachable guardian is back, and replaces the next dead one', () => {
+  const cluster = clusterOf(7, 24, { tuning, areReplicasShared: true });
+  const owner = at(cluster, 1);
+  const guardians = guardiansOf(owner);
+  const [flapping, dying] = guardians as [SimNode, SimNode];
+  const drawn = () => owner.state?.register.drawn ?? [];
+  cluster.tried.add('partition');
+  separate(cluster, owner, flapping);
+  runUntil(cluster, () => drawn().length > 0, minute);
+  const nodes = drawn().flatMap(({ member }) => cluster.nodesOf(member));
+  for (const node of nodes) if (!guardians.includes(node)) die(node);
+  cluster.links.mendAll();
+  wait(cluster, minute);
+  expect(guardiansOf(owner)).toEqual(guardians);
+  die(dying);
+  wait(cluster, minute);
+  expect(guardiansOf(owner)).not.toContain(dying);
+});
+
+it('a dead guardian of a dead owner is replaced even if all running members are overloaded', () => {
+  const cluster = clusterOf(8, 8, { tuning, areReplicasShared: true });
+  for (let round = 0; round < 36; round += 1) {
+    const node = cluster.addNode();
+    node.start();
+    runUntil(cluster, () => guardiansOf(node).length >= 4, minute);
+    wait(cluster, 1_000);
+    die(node);
+  }
+  die(at(cluster, 1));
+  wait(cluster, 5 * minute);
+  expect(cluster.violation).toBe(undefined);
+  // A dead owner that was its own guardian has now lost two of four, and with them its quorum.
+  const owners = cluster.nodes.filter((node) => !guardiansOf(node).includes(node));
+  const stuck = owners.filter((node) => guardiansOf(node).includes(at(cluster, 1)));
+  expect(stuck.map(({ name }) => name)).toEqual([]);
+});
+
+it('a reconfiguration whose owner died is finished when one of the next guardians dies', () => {
+  const cluster = clusterOf(9, 8, { tuning });
+  const owner = at(cluster, 1);
+  const before = guardiansOf(owner);
+  cluster.addNode().start();
+  runUntil(cluster, () => cluster.registers.setsOf(owner.member).length === 2, minute);
+  const added = guardiansOf(owner).find((node) => !before.includes(node)) as SimNode;
+  die(owner);
+  die(added);
+  wait(cluster, 3 * minute);
+  expect(guardiansOf(owner).map(({ isUp }) => isUp)).toEqual(Array(6).fill(true));
+  expect(cluster.violation).toBe(undefined);
+});
+
 it.each([9, 12, 13, 20])('any two of %i members may die at once', (size) => {
   const cluster = clusterOf(3, size);
   expect(cluster.nodes.map((node) => guardiansOf(node).length)).toEqual(Array(size).fill(6));
@@ -82,7 +134,7 @@ it.each([9, 12, 13, 20])('any two of %i members may die at once', (size) => {
   expect(cluster.violation).toBe(undefined);
 });
 
-it('a newcomer among 8 running and 16 dead members has guardians within 10 s', () => {
+it('a joining node among 8 running and 16 dead members has guardians within 10 s', () => {
   const cluster = clusterOf(4, 8, { tokenPlaces: 4 });
   const waited: number[] = [];
   for (let round = 1; round <= 16; round += 1) {

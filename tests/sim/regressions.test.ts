@@ -215,6 +215,13 @@ describe('bugs that the simulator found', () => {
       'a paused node heard that a connection had ended after it heard that it was back',
     ],
     [7_600_010, 'a guardian with a copy beside it was helped at every answer of either: a storm'],
+    [
+      100_008,
+      'an owner waited forever for an outdated draw of guardians, and replaced no dead one',
+    ],
+    [100_011, 'the same, among more dead members than running ones'],
+    [4_000_100_002, 'the same, with two dead guardians of six'],
+    [4_250_000_054, 'a start without guardians was contradicted by a member, and had no advice'],
   ])(
     'seed %i of the nightly mix: %s',
     (seed) => {

@@ -1,5 +1,5 @@
 // A cluster that no human watches: 30 nodes with the default timers, of which one dies and one joins every 10 minutes.
-// Two of them run the policy of `--forget-after`. They die like the others, and the next newcomer takes their role.
+// Two of them run the policy of `--forget-after`. They die like the others, and the next joining node takes their role.
 import {
   allCheckers,
   bury,
@@ -69,9 +69,9 @@ export function runUnattended(seed: number, hours: number, report: (sample: Samp
       forgetAfter(newcomer);
     }
     pass(cluster, untilMs - cluster.nowMs);
-    // It never starts again, and a thousand disks would fill the memory.
+    // The victim never starts again and no disk is rolled back. A thousand disks with their pasts would fill the memory.
     victim.disk.updates.length = 0;
-    victim.disk.history.length = 0;
+    for (const { disk } of [victim, ...living()]) disk.history.length = 0;
     if (round % 6 === 0) report(sampleOf(cluster, round / 6));
   }
 }

@@ -145,6 +145,11 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
   heartbeatReply: fc.record({ type: fc.constant('heartbeatReply'), bootNonce: hash }),
   collect: fc.record({ type: fc.constant('collect'), owner: member }),
   stillHeard: fc.record({ type: fc.constant('stillHeard'), owner: member }),
+  holdDown: fc.constant({
+    type: 'holdDown',
+    owner: `12D3KooW${'A'.repeat(44)}`,
+    blocks: [{ record: '0123456789abcdef', leftMs: 86_400_000 }],
+  } as const),
   stillUsed: fc.constant({ type: 'stillUsed', pool: 'default', prefix: '10.0.0.0/26' } as const),
 };
 const message = fc.oneof(...Object.values(messages));

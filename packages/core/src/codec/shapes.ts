@@ -2,7 +2,7 @@
 // meaning gets a new protocol id, never a field that old members silently drop.
 import * as z from 'zod';
 import type { Errand, ErrandResult, Message, RefusalReason } from '../cluster/contract/index.ts';
-import { maxCounted } from '../cluster/contract/index.ts';
+import { maxCounted, maxHoldDowns } from '../cluster/contract/index.ts';
 import { digestLength, toHex } from '../crypto/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
@@ -146,6 +146,13 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('collect'), owner: member }),
   z.strictObject({ type: z.literal('stillHeard'), owner: member }),
   z.strictObject({ type: z.literal('stillUsed'), ...piece }),
+  z.strictObject({
+    type: z.literal('holdDown'),
+    owner: member,
+    blocks: z
+      .array(z.strictObject({ record: z.string().regex(/^[0-9a-f]{16}$/), leftMs: counter }))
+      .max(maxHoldDowns),
+  }),
   z.strictObject({ type: z.literal('errand'), owner: member, errand }),
   z.strictObject({ type: z.literal('errandDone'), owner: member, result }),
   z.strictObject({

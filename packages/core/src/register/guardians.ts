@@ -25,7 +25,7 @@ export const smallSet = 4;
 /** The size of a set that also survives two deaths at once. */
 export const largeSet = 6;
 
-/** Members from which every register has a large set. */
+/** The cluster size from which every register has a large set. */
 export const largeSetFrom = 9;
 
 /**
@@ -73,7 +73,7 @@ function spreadOver(others: readonly Candidate[]): readonly Candidate[] | undefi
   return large.flatMap((zone) => zone.slice(0, 2));
 }
 
-/** One a zone first, then two, and so on. A member without a zone counts as a zone of its own. */
+/** One per zone first, then two, and so on. A member without a zone counts as a zone of its own. */
 function fill(
   staying: readonly Candidate[],
   others: readonly Candidate[],

@@ -48,23 +48,34 @@ function isAbout(state: NodeState, key: string, { pool, prefix }: Piece): boolea
   );
 }
 
+/** When the hold-down of a record would have ended at the previous heir; infinite if that is not known. */
+function inheritedEndMs({ holdDowns }: NodeState, record: string): number {
+  for (const { inherited } of holdDowns?.values() ?? []) {
+    const untilMs = inherited?.get(record);
+    if (untilMs !== undefined) return untilMs;
+  }
+  return Number.POSITIVE_INFINITY;
+}
+
 /** Long enough that a guardian that hears the former owner can say so in time. */
 export function leastRestMs({ tuning }: NodeState): number {
   return leastRest * tuning.heartbeatMs;
 }
 
 /**
- * The decided estate changed: rests begin for blocks that are new in it. They begin anew at each start of the agent.
+ * The decided estate changed: rests begin for blocks that are new in it. They begin anew at each start of the agent. A block that was
+ * already in hold-down at a forgotten heir waits only for the remainder (see guarding/holdDowns.ts).
  */
 export function valueChanged({ state, env }: Turn): void {
   const { rests } = writable(state);
   const keys = new Set<string>();
-  for (const { pool, prefix, use } of state.register.value.estate.holdings) {
+  for (const { pool, prefix, use, record } of state.register.value.estate.holdings) {
     if (use !== 'resting') continue;
     const key = blockKey(pool, prefix);
     keys.add(key);
-    const restMs = Math.max(state.tuning.forgetRestMs, leastRestMs(state));
-    if (!rests.has(key)) rests.set(key, env.nowMs + restMs);
+    if (rests.has(key)) continue;
+    const restMs = Math.min(state.tuning.forgetRestMs, inheritedEndMs(state, record) - env.nowMs);
+    rests.set(key, env.nowMs + Math.max(restMs, leastRestMs(state)));
   }
   for (const key of rests.keys()) if (!keys.has(key)) rests.delete(key);
 }

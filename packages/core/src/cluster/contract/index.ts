@@ -13,6 +13,7 @@ export {
   type KeptAddition,
   maxChanges,
   maxCounted,
+  maxHoldDowns,
   mostHoldings,
   type Piece,
 } from './messages.ts';

@@ -130,6 +130,12 @@ export type Message =
   | { readonly type: 'stillHeard'; readonly owner: MemberId }
   /** To the owner of this block, once an interval: containers on my machine live in it, from when it was another member. It must go on resting. */
   | { readonly type: 'stillUsed'; readonly pool: string; readonly prefix: Cidr }
+  /** To the guardians of `owner`: how long its blocks remain in hold-down. `record` is the first 16 digits of a holding's record id. */
+  | {
+      readonly type: 'holdDown';
+      readonly owner: MemberId;
+      readonly blocks: readonly { readonly record: string; readonly leftMs: number }[];
+    }
   /**
    * From a member that does not keep the register of `owner`, to a guardian that does: what it wants done there. Safe to
    * repeat.
@@ -210,6 +216,9 @@ export const maxChanges = 256;
 
 /** Most pieces, and most members, that one answer names: with more it would not fit a message. */
 export const maxCounted = 2048;
+
+/** The most blocks that one `holdDown` message lists. */
+export const maxHoldDowns = 1024;
 
 /**
  * With so many holdings a member takes no more grants. These, and counters of as many partners as there can be, still fit into a register that its

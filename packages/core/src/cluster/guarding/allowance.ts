@@ -22,7 +22,7 @@ export function takeAllowance(
   return true;
 }
 
-/** What an epoch no longer costs once its row is deleted. The rest limits the proofs that an owner makes its guardians publish. */
+/** The share of an epoch's cost that is refunded when its row is deleted. The remainder limits how many proofs an owner can cause. */
 const refund = 7 / 8;
 
 /** The row of an epoch was deleted. Without the refund, an owner in a cluster with much churn could not replace its guardians. */

@@ -17,6 +17,13 @@ export {
   takeUp,
 } from './acceptors.ts';
 export { saysHeard } from './endsHeard.ts';
+export {
+  dropHoldDowns,
+  inheritHoldDown,
+  onHoldDown,
+  ownHoldDown,
+  passOnHoldDown,
+} from './holdDowns.ts';
 export { dropOver } from './over.ts';
 export { isPublishing, publishProof, publishSeed, seedsDue } from './proofs.ts';
 export { rulesOf } from './rules.ts';

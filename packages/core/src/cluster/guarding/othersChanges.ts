@@ -69,7 +69,7 @@ function isInPlace(turn: Turn, owner: MemberId, change: Change): boolean {
 }
 
 /**
- * True for a set that only takes the seats of a minority that is unreachable from here too, and still survives a rollback. The proposer
+ * True for a set that only replaces a minority that is unreachable from here too, and still survives a rollback. The proposer
  * waits one heartbeat longer, so its voters have noticed by then.
  */
 function isSubstitution(turn: Turn, set: GuardianSet, next: GuardianSet): boolean {

@@ -15,6 +15,7 @@ import { signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type Change, type Estate, reclaimBodies } from '../../estate/index.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
+import { inheritHoldDown } from '../guarding/index.ts';
 import { isOwnSealed, isSilent } from '../members/index.ts';
 import { canTake, replacement, substitution } from '../register/index.ts';
 import type { RecoveryCase, Turn } from '../state/index.ts';
@@ -83,6 +84,7 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
   const kind = isForget ? 'seal' : 'reclaim';
   const bodies = reclaimBodies(estate, state.network, state.member, kind);
   if (!isForget && bodies.length === 0) return undefined;
+  if (isForget) inheritHoldDown(turn, estate, bodies);
   const change: Change = {
     kind,
     to: state.member,

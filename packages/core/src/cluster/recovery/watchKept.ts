@@ -12,7 +12,7 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { certify, encodeCertificate, silentHeartbeats } from '../../register/index.ts';
 import type { Input } from '../contract/index.ts';
-import { isGivenUp, keptNow } from '../guarding/index.ts';
+import { isGivenUp, keptNow, passOnHoldDown } from '../guarding/index.ts';
 import {
   isInReach,
   isOwnSealed,
@@ -59,6 +59,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   const isQuiet = silentMs(turn, owner) >= silentHeartbeats * state.tuning.heartbeatMs;
   if (!isLost && !isQuiet) return;
   callGuardians(turn, owner);
+  if (!isGone) passOnHoldDown(turn, owner);
   for (const to of new Set(estate.outbox.map((entry) => entry.to))) {
     if (to === state.member && !isOwnSealed(turn)) startRecovery(turn, owner, 'collect');
     else if (isInReach(turn, to)) send(turn, to, { type: 'collect', owner });
@@ -75,7 +76,7 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   const isBehind = isGone && estate.sealed !== true && isDueAgain(turn, owner);
   const hasGrantsToEnd =
     isBehind || estate.outbox.some((entry) => canEndGrant(turn, estate, entry));
-  // A guardian that took its seat after the owner fell silent may never have heard it.
+  // A guardian that was added after the owner fell silent may never have had contact with it.
   const hasWaited = isReachable(state, owner) || mayBeDead(turn, missedMs(turn, owner));
   const mayReclaim = !isGone && isSilent(turn, owner) && hasWaited && !isOwnSealed(turn);
   if (mayReclaim && hasReserve) startRecovery(turn, owner, 'reclaim', { delayMs });
@@ -90,17 +91,23 @@ function watch(turn: Turn, owner: MemberId, estate: Estate): void {
 function callGuardians(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
   if (!isLargeCluster(state) || env.replica.registers.isGone(owner)) return;
-  for (const { member } of keptNow(turn, owner)?.record.set.members ?? []) {
+  for (const { member } of setsKept(turn, owner).flatMap(({ members }) => members)) {
     if (member === state.member || isReachable(state, member)) continue;
     send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
   }
 }
 
+/** The guardians of a register that this node stores, and the next ones if the owner died between a reconfiguration and its seeding. */
+function setsKept(turn: Turn, owner: MemberId): readonly GuardianSet[] {
+  const { set, accepted } = keptNow(turn, owner)?.record ?? {};
+  return [set, accepted?.cell.next].filter((each) => each !== undefined);
+}
+
 /** Opens a case to replace unreachable guardians, or ends the pause of the case that is open. */
 function substituteSoon(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
-  const set = setInUse(turn, owner);
-  if (set === undefined || substitution(turn, owner, set) === undefined) return;
+  if (setInUse(turn, owner) === undefined) return;
+  if (setsKept(turn, owner).every((set) => substitution(turn, owner, set) === undefined)) return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
   startRecovery(turn, owner, 'settle', { delayMs });
   const recovery = writable(state).recoveries.get(owner);
@@ -113,7 +120,7 @@ function hasLostGuardian(turn: Turn, owner: MemberId): boolean {
   return set !== undefined && replacement(turn, owner, set) !== undefined;
 }
 
-/** The guardians of a register that is kept here, unless it has ended and has nothing left to deliver. */
+/** The guardians of a register that this node stores, unless it has ended and has nothing left to deliver. */
 function setInUse(turn: Turn, owner: MemberId): GuardianSet | undefined {
   const kept = keptNow(turn, owner)?.record;
   const isGone = turn.env.replica.registers.isGone(owner);

@@ -14,7 +14,15 @@ import {
   roundsDue,
 } from '../exchange/index.ts';
 import { onMigration } from '../fences/index.ts';
-import { feed, keptKey, onAsk, onHeartbeat, onStillHeard, onStillUsed } from '../guarding/index.ts';
+import {
+  feed,
+  keptKey,
+  onAsk,
+  onHeartbeat,
+  onHoldDown,
+  onStillHeard,
+  onStillUsed,
+} from '../guarding/index.ts';
 import { beginLeaving } from '../leaving/index.ts';
 import { heard, onAnnounce, onMembership } from '../members/index.ts';
 import {
@@ -180,6 +188,8 @@ function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void
       return onErrand(turn, from, message);
     case 'errandDone':
       return onErrandDone(turn, from, message);
+    case 'holdDown':
+      return onHoldDown(turn, from, message);
     case 'stillHeard':
       return onStillHeard(turn, from, message.owner);
     case 'stillUsed':

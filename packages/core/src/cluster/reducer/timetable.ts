@@ -3,7 +3,13 @@
 import { restsDue } from '../blocks/index.ts';
 import { censusWakeMs, takeLeftovers } from '../census/index.ts';
 import { dropPastPartners, pruneDue } from '../exchange/index.ts';
-import { dropOver, seedsDue, tellStillHeard, tellStillUsed } from '../guarding/index.ts';
+import {
+  dropHoldDowns,
+  dropOver,
+  seedsDue,
+  tellStillHeard,
+  tellStillUsed,
+} from '../guarding/index.ts';
 import { dropPastPeers } from '../members/index.ts';
 import { peersChanged } from '../peering/index.ts';
 import { errandsDue, recoveriesDue, watchKept } from '../recovery/index.ts';
@@ -33,6 +39,7 @@ export function registersDue(turn: Turn): void {
     peersChanged(turn);
     seedAll(turn);
     dropOver(turn);
+    dropHoldDowns(turn);
     watchKept(turn);
     takeLeftovers(turn);
     pruneDue(turn);

@@ -1,8 +1,8 @@
 /**
- * When this node hands its register to other guardians. Nothing to configure: they follow from the size of the cluster and its zones.
+ * When this node moves its register to other guardians. The set follows from the cluster's size and zones, without configuration.
  *
- * Guarantees: a change is tried only while all of the next guardians are connected; a guardian that forgot what it kept begins anew
- * in a new epoch; a try that fails leaves the present guardians in office.
+ * Guarantees: a change is tried only while all of the next guardians are connected; a guardian that lost its state is seeded
+ * again in a new epoch; a failed attempt leaves the current guardians in place.
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
@@ -46,30 +46,39 @@ export function ensureGuardians(turn: Turn): void {
   const { member, store } = state;
   const current = register.proposing?.proposer.set ?? { epoch: 1, members: [{ member, store }] };
   const lost = unreachableGuardians(turn, current);
-  const isIntact = isLargeCluster(state) && lost.length === 0 && areInOffice(turn, current);
-  if (isIntact && !mayImprove(turn, current)) return;
-  const members = awaited ?? nextGuardians(turn, current, lost);
-  const isSame = sameSet({ ...current, members }, current) && !hasAbstaining(turn, current);
-  if (members.length === 0 || isSame) {
-    register.drawn = [];
+  const members = wantedChange(turn, current, lost, awaited);
+  if (members !== undefined && !areConnected(turn, members, awaited !== undefined)) {
+    if (awaited === undefined) lookSoon(turn, members, isUnguarded(member, current.members));
     return;
   }
-  const shrinks = members.length < guardedFrom && current.members.length >= guardedFrom;
-  if (shrinks && livingMembers(turn).length >= guardedFrom) return;
-  if (!areConnected(turn, members, awaited !== undefined)) {
-    if (isLargeCluster(state) || isUnguarded(member, current.members)) lookSoon(turn, members);
-    return;
-  }
+  // A draw that outlived its deadline would be awaited forever.
+  register.drawn = [];
+  if (members === undefined) return;
   register.abstaining.clear();
   register.relieved = undefined;
-  register.drawn = [];
   noteReplaced(turn, lost, members);
   moveOwn(turn, members);
 }
 
+/** The set that should replace the `current` one, or undefined if that one stays. */
+function wantedChange(
+  turn: Turn,
+  current: GuardianSet,
+  lost: readonly MemberId[],
+  awaited: readonly Guardian[] | undefined,
+): readonly Guardian[] | undefined {
+  const isIntact = isLargeCluster(turn.state) && lost.length === 0 && areInOffice(turn, current);
+  if (isIntact && !mayImprove(turn, current)) return undefined;
+  const members = awaited ?? nextGuardians(turn, current, lost);
+  const isSame = sameSet({ ...current, members }, current) && !hasAbstaining(turn, current);
+  if (members.length === 0 || isSame) return undefined;
+  const shrinks = members.length < guardedFrom && current.members.length >= guardedFrom;
+  return shrinks && livingMembers(turn).length >= guardedFrom ? undefined : members;
+}
+
 /**
  * The guardians that this node should have. The `lost` ones are left out, unless that leaves a set too small to survive a rollback.
- * Once members that were drawn have failed to come, connected ones take their seats: many members, or a whole zone, may be dead.
+ * If the members of a draw do not connect in time, connected members replace them: many members, or a whole zone, may be dead.
  */
 function nextGuardians(
   turn: Turn,
@@ -120,11 +129,11 @@ function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
 }
 
 /** Guardians that were drawn from all members are waited for. One that does not come makes way for another. */
-function lookSoon({ state, env }: Turn, members: readonly Guardian[]): void {
+function lookSoon({ state, env }: Turn, members: readonly Guardian[], isUrgent: boolean): void {
   const { register } = writable(state);
-  if (members === register.drawn) return;
-  register.drawn = isLargeCluster(state) ? members : [];
-  register.lookAtMs = env.nowMs + comeMs;
+  const isLarge = isLargeCluster(state);
+  register.drawn = isLarge ? members : [];
+  if (isLarge || isUrgent) register.lookAtMs = env.nowMs + comeMs;
 }
 
 /**

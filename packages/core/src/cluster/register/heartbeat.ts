@@ -5,7 +5,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { isServing } from '../blocks/index.ts';
-import { feedAll } from '../guarding/index.ts';
+import { feedAll, ownHoldDown } from '../guarding/index.ts';
 import { raise, send, type Turn } from '../state/index.ts';
 import { writable } from './writable.ts';
 
@@ -30,9 +30,11 @@ export function lastHeartbeat(turn: Turn): void {
 
 function beat(turn: Turn, isLast: boolean): void {
   const { state } = turn;
+  const holdDown = ownHoldDown(turn);
   for (const { member } of state.register.proposing?.proposer.set.members ?? []) {
     if (member === state.member || state.peers.get(member)?.connected !== true) continue;
     send(turn, member, { type: 'heartbeat', bootNonce: state.bootNonce, isLast });
+    if (holdDown !== undefined) send(turn, member, holdDown);
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Which guardians count as lost. Pacing only: a reconfiguration is safe at any time, and takes space from no member.
+ * Which guardians count as lost. This affects only timing: a reconfiguration is safe at any time, and takes space from no member.
  *
  * Guarantees: a node without a quorum finds no guardian unreachable, so a minority starts no reconfiguration; a member whose link
  * flaps causes only a few in each reclaim delay.
@@ -16,12 +16,12 @@ export function isUnreachable(turn: Turn, member: MemberId): boolean {
   return isMissedFor(turn, member, silentHeartbeats);
 }
 
-/** True for a member that is connected no more, or never was, for the reclaim delay. */
+/** True for a member that this node has failed to reach for the reclaim delay. */
 export function isLongMissed(turn: Turn, member: MemberId): boolean {
   return missedMs(turn, member) >= turn.state.tuning.reclaimMs;
 }
 
-/** True for a member that has departed, is revoked, or was missed for the reclaim delay: it is replaced even by a smaller set. */
+/** True for a member that has departed, is revoked, or was unreachable for the reclaim delay: it is replaced even by a smaller set. */
 export function isLongLost(turn: Turn, member: MemberId): boolean {
   const { registers, admissions } = turn.env.replica;
   return registers.isGone(member) || !admissions.isAdmitted(member) || isLongMissed(turn, member);
@@ -40,7 +40,7 @@ export function unreachableGuardians(turn: Turn, set: GuardianSet): readonly Mem
   return members.filter((member) => isUnreachable(turn, member));
 }
 
-/** Remembers for two reclaim delays which of the `lost` guardians have no seat in the `next` set. */
+/** Remembers for two reclaim delays which of the `lost` guardians are not in the `next` set. */
 export function noteReplaced(
   { state, env }: Turn,
   lost: readonly MemberId[],

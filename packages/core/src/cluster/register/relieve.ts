@@ -10,7 +10,7 @@ import type { Candidate } from '../../register/index.ts';
 import { isLargeCluster, type Turn } from '../state/index.ts';
 import { writable } from './writable.ts';
 
-/** Six registers are what each would keep if all kept as many. */
+/** Four times the average of six registers per member. */
 const mostKept = 24;
 
 /** Picks a guardian of this node that is to make way for another, if there is one. */

@@ -1,4 +1,4 @@
-/** The next guardians of an owner that cannot choose them itself, because it is silent or gone. One of its guardians proposes them. */
+/** The next guardians of an owner that cannot choose them itself, because it is silent or has departed. One of its guardians proposes them. */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { fillGuardians, smallSet } from '../../register/guardians.ts';
@@ -10,7 +10,7 @@ import { hasEnough } from './relieve.ts';
 import { areConnected, candidateOf, guardedFrom, mayAnswer, wantedGuardians } from './wanted.ts';
 
 /**
- * The same set with other members in the seats of unreachable guardians. It shrinks only from six to four. Undefined when no guardian is
+ * The same set with other members in place of unreachable guardians. It shrinks only from six to four. Undefined when no guardian is
  * unreachable, no quorum is left, or there are too few other members.
  */
 export function substitution(
@@ -26,7 +26,7 @@ export function substitution(
     return undefined;
   // Every next guardian must confirm that it is ready.
   if (!staying.every(({ member }) => seemsAlive(turn, member))) return undefined;
-  const others = substitutes(turn, owner, set);
+  const others = substitutes(turn, owner, set, length - staying.length);
   const connected = others.filter(({ member }) => isReachable(turn.state, member));
   const isEnough = staying.length + connected.length >= length;
   const members = fillGuardians(staying, isEnough ? connected : others, length);
@@ -34,25 +34,35 @@ export function substitution(
   return staying.length === smallSet ? fillGuardians(staying, [], smallSet) : undefined;
 }
 
-/** Members that could take a seat, in random order: one that never confirms must not be chosen every time. */
-function substitutes(turn: Turn, owner: MemberId, set: GuardianSet): readonly Candidate[] {
+/**
+ * Members that could become guardians, in random order: one that never confirms must not be chosen every time. Overloaded members count
+ * only if fewer than `needed` others are connected: the registers of many dead members can overload every running one.
+ */
+function substitutes(
+  turn: Turn,
+  owner: MemberId,
+  set: GuardianSet,
+  needed: number,
+): readonly Candidate[] {
   const { state, env } = turn;
   const isFree = (member: MemberId): boolean =>
     member !== owner &&
     !set.members.some((each) => each.member === member) &&
     state.peers.get(member)?.isLeaving !== true &&
     (isReachable(state, member) || mayAnswer(turn, member));
-  return livingMembers(turn)
+  const free = livingMembers(turn)
     .filter(isFree)
-    .flatMap((member) => candidateOf(turn, member) ?? [])
-    .filter((each) => !hasEnough(turn, each))
+    .flatMap((member) => candidateOf(turn, member) ?? []);
+  const light = free.filter((each) => !hasEnough(turn, each));
+  const isEnough = light.filter(({ member }) => isReachable(state, member)).length >= needed;
+  return (isEnough ? light : free)
     .map((each) => ({ each, place: env.random() }))
     .sort((one, other) => one.place - other.place)
     .map(({ each }) => each);
 }
 
 /**
- * A set drawn anew, which may be smaller, once a guardian has departed or was missed for the reclaim delay. Undefined when none has, or
+ * A set drawn anew, which may be smaller, once a guardian has departed or was unreachable for the reclaim delay. Undefined when none has, or
  * when not enough others are connected.
  */
 export function replacement(

@@ -1,4 +1,4 @@
-/** Which members should keep a register, as far as this node can tell who runs. */
+/** Which members should store a register, going by this node's knowledge of who is running. */
 import { toHex, utf8 } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian } from '../../estate/index.ts';
@@ -18,24 +18,24 @@ import { lookedAt } from './lookedAt.ts';
 import { isLongMissed, notFlapping } from './lost.ts';
 import { hasEnough, notRelieved } from './relieve.ts';
 
-/** From this many members on a register is kept by guardians, and no longer by its owner alone. */
+/** The cluster size from which guardians store a register, instead of its owner alone. */
 export const guardedFrom = 3;
 
 /**
- * How long a member that was drawn is waited for, in milliseconds. A newcomer draws its guardians from all members: if it took the
- * first that it meets, one sponsor would keep the registers of all.
+ * How long an owner waits for a drawn member to connect, in milliseconds. A joining node draws from all members: if it took the
+ * first ones that connect, one sponsor would store every register.
  */
 export const comeMs = 2_000;
 
 /** Restrictions on a draw. */
 interface Draw {
-  /** Guardians in office that lose their seats. */
+  /** Current guardians that must be replaced. */
   readonly lost?: readonly MemberId[];
-  /** Only connected members get new seats. */
+  /** Only connected members become new guardians. */
   readonly isConnectedOnly?: boolean;
 }
 
-/** The guardians that an owner should have now. Those in office stay while they live: each change costs a round of all. */
+/** The guardians that an owner should have now. Current ones stay while they run, because each change costs a reconfiguration. */
 export function wantedGuardians(
   turn: Turn,
   owner: MemberId,
@@ -55,23 +55,23 @@ export function wantedGuardians(
     !isConnectedOnly && (mayAnswer(turn, member) || (isNew && silentMs(turn, member) < comeMs));
   const candidates: Candidate[] = [];
   for (const member of isOwn ? lookedAt(turn, also) : livingMembers(turn)) {
-    // This node has left, and stays only until others keep what it keeps: it is no candidate.
+    // This node has left, and stays only until its registers have moved to other guardians: it is not a candidate.
     if (member === state.member && !isOwn && isOwnSealed(turn)) continue;
     const keeps = inOffice.some((each) => each.member === member);
     const lives =
       isReachable(state, member) || (keeps ? !isLongMissed(turn, member) : mayCome(member));
     const candidate = lives && !lost.includes(member) ? candidateOf(turn, member) : undefined;
-    // A newcomer cannot wait for others: it has no space before it has guardians.
+    // A joining node accepts overloaded members too: it has no space until it has guardians.
     if (candidate && (keeps || isNew || !hasEnough(turn, candidate))) candidates.push(candidate);
   }
-  // Each node draws others for the same owner, and would draw others with each newcomer: those in office stay.
+  // A draw differs from node to node and after every join, so current guardians come first.
   const fit = isOwn
     ? fitForOwn(turn, candidates, lost.length > 0 ? smallSet : guardedFrom)
     : candidates;
   return chooseGuardians(fit, owner, seatsOf(turn, owner), preferred);
 }
 
-/** Without members that are overloaded, flap or did not answer, as far as there are enough others. */
+/** Leaves out members that are overloaded, flap or did not answer, if enough others remain. */
 function fitForOwn(turn: Turn, all: readonly Candidate[], least: number): readonly Candidate[] {
   return notFlapping(turn, willing(turn, notRelieved(turn, all, smallSet), least), smallSet);
 }
@@ -93,7 +93,7 @@ export function mayAnswer(turn: Turn, member: MemberId): boolean {
   return isOver && !state.stayConnectedTo.has(member);
 }
 
-/** True for a register that its owner keeps, alone or with others. */
+/** True for a register that its owner stores, alone or with other members. */
 export function isUnguarded(owner: MemberId, inOffice: readonly Guardian[]): boolean {
   return inOffice.some(({ member }) => member === owner);
 }
@@ -103,7 +103,7 @@ function seatsOf({ state, env }: Turn, owner: MemberId): string {
   return toHex(env.signer.sign(utf8(`hedgerow/guardian-seats/1\n${state.network}\n${owner}`)));
 }
 
-/** True when all of them are; those that are not are called, unless they were already. */
+/** True if all `members` are connected. In a large cluster it dials the others, unless `areCalled` says that this was done. */
 export function areConnected(turn: Turn, members: readonly Guardian[], areCalled = false): boolean {
   const { state, env } = turn;
   const absent = members.filter(({ member }) => !isReachable(state, member));

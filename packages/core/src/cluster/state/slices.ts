@@ -117,6 +117,15 @@ export interface Slices {
     readonly endedAtMs: Map<MemberId, number>;
     /** How many more registers of each owner may begin here, as of when. */
     readonly begun: Map<MemberId, { readonly left: number; readonly atMs: number }>;
+    /** Hold-down reports by owner, as local deadlines. `inherited`: the same by the records of a seal that this node proposed. */
+    holdDowns?: Map<
+      MemberId,
+      {
+        readonly epoch: number;
+        readonly untilMs: ReadonlyMap<string, number>;
+        readonly inherited?: ReadonlyMap<string, number>;
+      }
+    >;
     /** With what registers began here lately, by `owner epoch`: until when somebody else may publish the proof. */
     readonly seeds: Map<
       string,

@@ -8,25 +8,35 @@ const mostHeartbeats = 12;
 /** Added for reconnections and retries, whose pauses do not follow the heartbeat. Milliseconds. */
 const slackMs = 120_000;
 
-/** Looks once per heartbeat after faults have stopped. */
+/**
+ * Checks once per heartbeat after faults have stopped. The time starts again when a delayed message of a dead owner or guardian arrives,
+ * because its recipient must take the sender for alive.
+ */
 export function guarded(): Checker {
   let since = new Map<string, number>();
   let nextMs = 0;
+  const heardMs = new Map<string, number>();
   return {
     invariant: 'L6',
     says: 'a dead guardian is replaced while a quorum remains',
-    stepped({ cluster, state }) {
+    stepped({ cluster, state }, input) {
       const { nowMs, healedAtMs } = cluster;
-      if (healedAtMs === undefined || nowMs < nextMs || state === undefined) return undefined;
+      if (healedAtMs === undefined || state === undefined) return undefined;
+      const isParcel = input.type === 'message' || input.type === 'gossip';
+      if (isParcel && state.peers.get(input.from)?.connected !== true)
+        heardMs.set(input.from, nowMs);
+      if (nowMs < nextMs) return undefined;
       const { heartbeatMs } = state.tuning;
       nextMs = nowMs + heartbeatMs;
       const before = since;
       since = new Map();
       const fit = cluster.nodes.filter(isFit);
       for (const owner of cluster.nodes) {
-        for (const dead of replaceable(cluster, owner, fit)) {
+        const all = replaceable(cluster, owner, fit);
+        for (const dead of all) {
           const what = `${dead} is dead and still a guardian of ${owner.name}`;
-          const sinceMs = before.get(what) ?? nowMs;
+          const heard = [...all, owner.member].map((member) => heardMs.get(member) ?? 0);
+          const sinceMs = Math.max(before.get(what) ?? nowMs, ...heard);
           since.set(what, sinceMs);
           const isLate = nowMs - sinceMs > mostHeartbeats * heartbeatMs + slackMs;
           if (isLate && !hasNoQuorum(cluster, owner.member))
@@ -38,22 +48,25 @@ export function guarded(): Checker {
   };
 }
 
-/** The dead guardians of a register, if all its other guardians work and enough members can take the seats. */
+/** The dead guardians of a register, if all its other guardians work and enough members can replace them. */
 function replaceable(cluster: World, owner: Machine, fit: readonly Machine[]): readonly string[] {
   const { member } = owner;
   const { registers } = cluster;
   if (!fit.includes(owner) && !isDead(cluster, member)) return [];
   if (registers.of(member).some(({ sealed }) => sealed) || cluster.givenUp.members.has(member))
     return [];
-  const guardians =
-    registers
-      .setsOf(member)
-      .at(-1)
-      ?.members.map((each) => each.member) ?? [];
+  const { epoch = 0, members = [] } = registers.setsOf(member).at(-1) ?? {};
+  const guardians = members.map((each) => each.member);
   const dead = guardians.filter((each) => isDead(cluster, each));
   if (dead.length === 0) return [];
-  const staying = fit.filter((node) => guardians.includes(node.member));
-  if (staying.length + dead.length < guardians.length || fit.length < guardians.length) return [];
+  // A store that stopped voting in the next epoch can never join it. A clone and its original are one member.
+  const able = new Set(
+    fit
+      .filter(({ disk }) => disk.acceptors.get(`${member} ${epoch + 1}`)?.abstains === undefined)
+      .map((node) => node.member),
+  );
+  const staying = guardians.filter((each) => able.has(each));
+  if (staying.length + dead.length < guardians.length || able.size < guardians.length) return [];
   return registers.all().some((estate) => isShut(estate, member)) ? [] : dead;
 }
 

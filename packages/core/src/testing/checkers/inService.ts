@@ -23,7 +23,7 @@ function problemOf({ cluster, member, state, replica }: Machine): string | undef
   if (!state.booted) return 'has not finished starting';
   if (state.register.doubt !== undefined) return 'has not confirmed its blocks';
   if (hasNoQuorum(cluster, member)) return 'has no quorum';
-  if (!state.isLeaving && !mayAccept({ state, env: { replica } })) return 'accepts no space';
+  if (!state.isLeaving && !mayAccept({ state, env: { replica } })) return 'cannot accept grants';
   return undefined;
 }
 
@@ -43,13 +43,15 @@ function strandedSpace({ cluster, member, state, replica }: Machine): string | u
         !cluster.isTainted(pool, prefix) &&
         !isBehindLie(cluster, owner)
       )
-        return `sees ${prefix} with ${owner}, which is off`;
+        return `lists ${prefix} as owned by ${owner}, which is off`;
     }
   }
   const pending = state.register.value.estate.outbox.find(
     ({ to, record: { body } }) => isOff(to) && !cluster.isTainted(body.pool, body.prefix),
   );
-  return pending && `still grants ${pending.record.body.prefix} to ${pending.to}, which is off`;
+  return (
+    pending && `has a pending grant of ${pending.record.body.prefix} to ${pending.to}, which is off`
+  );
 }
 
 /** True if the member's outbox has addresses that a Byzantine member granted twice. Later grants wait behind those: a known limit. */

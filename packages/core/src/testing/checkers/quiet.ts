@@ -50,6 +50,11 @@ function idleOf({ state, replica, cluster }: Machine, lastedMs: number): number 
   const guardians = state.register.proposing?.proposer.set.members.length ?? 0;
   const beats = Math.ceil(lastedMs / (state.tuning.heartbeatMs * 0.9));
   most += guardians * (beats + 2 * mostQuietWrites);
+  // A hold-down report follows each heartbeat, also of a hold-down that has ended by now.
+  const isHeir = Object.keys(state.register.value.estate.in).some((from) =>
+    replica?.registers.isGone(from),
+  );
+  if (isHeir || state.rests.size > 0) most += guardians * beats;
   const connected = [...state.peers].flatMap(([peer, each]) => (each.connected ? [peer] : []));
   const heard = connected.filter(
     (peer) => state.keptEpochs.has(peer) && replica?.registers.isGone(peer),

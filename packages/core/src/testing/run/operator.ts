@@ -13,7 +13,7 @@ import { bury, type SimNode } from '../machine/index.ts';
 /** Plans that the operator follows before giving up, beyond one for each machine. */
 const sparePlans = 8;
 
-/** The time between two looks at the cluster, in milliseconds. */
+/** The time between two checks of the cluster, in milliseconds. */
 const lookMs = 30_000;
 
 /** The longest wait for a command, in milliseconds. */
@@ -43,7 +43,7 @@ export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
     const node = useful[random.below(Math.max(1, useful.length))];
     if (plans === 0 || cluster.nowMs - actedMs > idleDelays * reclaimMs + commandMs) {
       const advice = advising.map((each) => `${each.name}: ${planText(planOf(each))}`).join('; ');
-      const what = problem ?? 'the advice does not end';
+      const what = problem ?? 'nodes keep advising recovery steps';
       cluster.violated('L5', `${what}, and the advice is: ${advice || 'none'}`);
       return;
     }

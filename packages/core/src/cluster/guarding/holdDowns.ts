@@ -1,0 +1,94 @@
+/**
+ * Carries the progress of a hold-down from one heir to the next. An owner reports to its guardians how long its blocks still have to
+ * wait. The guardian that inherits them when the owner is forgotten waits only that long. If it started again at every heir, a
+ * hold-down would never end in a cluster whose machines live for less than its length.
+ *
+ * Guarantees: reports are kept in memory only, and without one the hold-down starts again; a late report only lengthens it; a report
+ * applies only to blocks that were still in hold-down in the value that was sealed.
+ */
+import type { MemberId } from '../../crypto/types.ts';
+import { recordId } from '../../entries/names.ts';
+import type { RecordBody, RecordId } from '../../entries/types.ts';
+import type { Estate } from '../../estate/index.ts';
+import { leastRestMs } from '../blocks/index.ts';
+import { type Message, maxHoldDowns } from '../contract/index.ts';
+import { blockKey, estateOf, send, type Turn } from '../state/index.ts';
+import { keptNow } from './acceptors.ts';
+import { writable } from './writable.ts';
+
+type Report = Extract<Message, { type: 'holdDown' }>;
+
+/** Reports name a record by the start of its id, which keeps them small. */
+const keyOf = (record: RecordId): string => record.slice(0, 16);
+
+/** This node's report for its guardians; undefined without a block in hold-down. */
+export function ownHoldDown({ state, env }: Turn): Report | undefined {
+  if (state.rests.size === 0) return undefined;
+  const left = new Map<string, number>();
+  const ending = new Set<string>();
+  for (const { pool, prefix, use, record } of estateOf(state).holdings) {
+    if (use !== 'resting') continue;
+    const key = keyOf(record);
+    const leftMs = Math.ceil((state.rests.get(blockKey(pool, prefix)) ?? 0) - env.nowMs);
+    // It may have been extended because its former owner still runs. The next heir must then wait in full.
+    if (leftMs <= leastRestMs(state) + 1) ending.add(key);
+    else left.set(key, Math.max(leftMs, left.get(key) ?? 0));
+  }
+  const blocks = [...left]
+    .filter(([record]) => !ending.has(record))
+    .map(([record, leftMs]) => ({ record, leftMs }))
+    .sort((one, other) => one.leftMs - other.leftMs);
+  return { type: 'holdDown', owner: state.member, blocks: blocks.slice(0, maxHoldDowns) };
+}
+
+/** Takes a report from its owner. One that another guardian passes on counts only while this node has none. */
+export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report): void {
+  const { state, env } = turn;
+  const set = keptNow(turn, owner)?.record.set;
+  if (set === undefined) return;
+  const isFirst = state.holdDowns?.has(owner) !== true;
+  if (from !== owner && !(isFirst && set.members.some(({ member }) => member === from))) return;
+  const untilMs = new Map(blocks.map(({ record, leftMs }) => [record, env.nowMs + leftMs]));
+  const own = writable(state);
+  own.holdDowns ??= new Map();
+  own.holdDowns.set(owner, { epoch: set.epoch, untilMs });
+}
+
+/** Passes the report of a silent owner on after its guardians have changed: a new guardian may become the heir. */
+export function passOnHoldDown(turn: Turn, owner: MemberId): void {
+  const { state, env } = turn;
+  const known = state.holdDowns?.get(owner);
+  const set = keptNow(turn, owner)?.record.set;
+  if (known === undefined || set === undefined || set.epoch === known.epoch) return;
+  writable(state).holdDowns?.set(owner, { ...known, epoch: set.epoch });
+  const blocks = [...known.untilMs].map(([record, untilMs]) => ({
+    record,
+    leftMs: Math.max(0, Math.ceil(untilMs - env.nowMs)),
+  }));
+  for (const { member } of set.members) {
+    if (member !== state.member) send(turn, member, { type: 'holdDown', owner, blocks });
+  }
+}
+
+/** This node proposes to seal `estate`, with one of `bodies` for each holding: notes when the hold-down of each new record ends. */
+export function inheritHoldDown(
+  { state }: Turn,
+  { member, holdings }: Estate,
+  bodies: readonly RecordBody[],
+): void {
+  const known = state.holdDowns?.get(member);
+  if (known === undefined) return;
+  const inherited = new Map<RecordId, number>();
+  for (const [at, { use, record }] of holdings.entries()) {
+    const untilMs = use === 'resting' ? known.untilMs.get(keyOf(record)) : undefined;
+    if (untilMs !== undefined) inherited.set(recordId(bodies[at] as RecordBody), untilMs);
+  }
+  writable(state).holdDowns?.set(member, { ...known, inherited });
+}
+
+/** Drops the reports about registers that this node no longer stores. */
+export function dropHoldDowns({ state }: Turn): void {
+  for (const owner of state.holdDowns?.keys() ?? []) {
+    if (!state.keptEpochs.has(owner)) writable(state).holdDowns?.delete(owner);
+  }
+}
