@@ -76,6 +76,9 @@ const adding = {
 /** In one of so many machines are replaced without `forget`, and links flap. */
 const churning = { every: 13, at: 2, faults: { churn: 3, flap: 1 } } as const;
 
+/** In one of so many nodes find other machines on their addresses. */
+const withholding = { every: 17, at: 2, faults: { withhold: 20 } } as const;
+
 /** The run of one seed. */
 export function smallRun(seed: number): {
   readonly script: Script;
@@ -93,6 +96,7 @@ export function smallRun(seed: number): {
     seed % ruling.every === ruling.at ? ruling.faults : {},
     seed % adding.every === adding.at ? adding.faults : {},
     seed % churning.every === churning.at ? churning.faults : {},
+    seed % withholding.every === withholding.at ? withholding.faults : {},
   );
   const isZoned = random.chance(0.5);
   const nodes = isZoned ? 7 + random.below(2) : 3 + random.below(5);

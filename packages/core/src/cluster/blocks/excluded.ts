@@ -3,32 +3,36 @@ import { prefixOf } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, without } from '../../estate/index.ts';
-import { fencedIn, type NodeState, type Turn } from '../state/index.ts';
+import type { Input } from '../contract/index.ts';
+import { type NodeState, type Turn, unusableIn } from '../state/index.ts';
 import { shut } from './shut.ts';
 import { writable } from './writable.ts';
 
 type Pools = NodeState['pools'];
 type Holdings = Estate['holdings'];
+type Exclusions = Pick<NodeState, 'pools' | 'withheld'>;
 
 /** Pools, and holdings, are never changed, and are asked about at every turn. */
 const wholes = new WeakMap<Pools, readonly (readonly [string, Prefix])[]>();
-const usable = new WeakMap<Holdings, { readonly pools: Pools; readonly holdings: Holdings }>();
+const usable = new WeakMap<Holdings, Exclusions & { readonly holdings: Holdings }>();
 
 /**
  * The estate without the blocks that a pool excludes whole. Nobody could use them, so they are neither opened nor given
- * to who needs space. They stay with their owner, for whenever they are excluded no more.
+ * to who needs space. They stay with their owner, for whenever they are excluded no more. The same holds for blocks that are
+ * withheld whole: a recipient might not know of the machines that use them.
  */
-export function withoutExcluded({ pools }: Pick<NodeState, 'pools'>, estate: Estate): Estate {
+export function withoutExcluded({ pools, withheld }: Exclusions, estate: Estate): Estate {
   const excluded = wholes.get(pools) ?? excludedWhole(pools);
   wholes.set(pools, excluded);
-  if (excluded.length === 0) return estate;
+  if (excluded.length === 0 && withheld === undefined) return estate;
   const known = usable.get(estate.holdings);
-  if (known?.pools === pools) return { ...estate, holdings: known.holdings };
-  const holdings = excluded.reduce<Holdings>(
+  if (known?.pools === pools && known.withheld === withheld)
+    return { ...estate, holdings: known.holdings };
+  const holdings = [...excluded, ...withheldWhole(pools, withheld)].reduce<Holdings>(
     (left, [pool, prefix]) => without(left, pool, prefix),
     estate.holdings,
   );
-  usable.set(estate.holdings, { pools, holdings });
+  usable.set(estate.holdings, { pools, ...(withheld && { withheld }), holdings });
   return { ...estate, holdings };
 }
 
@@ -39,6 +43,29 @@ function excludedWhole(pools: Pools): readonly (readonly [string, Prefix])[] {
       .filter(({ length }) => length <= blockLength)
       .map((prefix) => [name, prefix] as const),
   );
+}
+
+function withheldWhole(
+  pools: Pools,
+  withheld: NodeState['withheld'],
+): readonly (readonly [string, Prefix])[] {
+  return [...pools.values()].flatMap(({ name, blockLength }) =>
+    (withheld?.get(name) ?? [])
+      .filter(({ length }) => length <= blockLength)
+      .map((prefix) => [name, prefix] as const),
+  );
+}
+
+/** Records which addresses of a pool other machines use, so that they no longer count as free. */
+export function onWithheld(
+  turn: Turn,
+  { pool, prefixes }: Extract<Input, { type: 'withheld' }>,
+): void {
+  const withheld = new Map(turn.state.withheld);
+  if (prefixes.length === 0) withheld.delete(pool);
+  else withheld.set(pool, prefixes.map(prefixOf));
+  writable(turn.state).withheld = withheld;
+  recount(turn);
 }
 
 /**
@@ -55,6 +82,10 @@ export function recount(turn: Turn): void {
       shut(turn, 'doubt', block.pool, block.prefix);
       continue;
     }
-    block.usable = usableCount(bookPool(pool), prefixOf(block.prefix), fencedIn(state, pool.name));
+    block.usable = usableCount(
+      bookPool(pool),
+      prefixOf(block.prefix),
+      unusableIn(state, pool.name),
+    );
   }
 }

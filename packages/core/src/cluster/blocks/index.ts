@@ -5,7 +5,7 @@
  * Never: open a block without the proof of a durable write, or its offline mark.
  */
 export { certain, grantable, usableEstate, watchDisputes } from './disputes.ts';
-export { recount, withoutExcluded } from './excluded.ts';
+export { onWithheld, recount, withoutExcluded } from './excluded.ts';
 export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
 export {
   freeCommitted,

@@ -6,7 +6,7 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
 import type { Durable, Turn } from '../state/index.ts';
-import { blockKey, estateOf, fencedIn, type NodeState } from '../state/index.ts';
+import { blockKey, estateOf, type NodeState, unusableIn } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
 import { watchDisputes } from './disputes.ts';
 import { writable } from './writable.ts';
@@ -59,7 +59,7 @@ export function openUnconfirmed(
   if (pool === undefined) return;
   const { blocks } = writable(state);
   const key = blockKey(name, prefix);
-  const usable = usableCount(bookPool(pool), prefixOf(prefix), fencedIn(state, name));
+  const usable = usableCount(bookPool(pool), prefixOf(prefix), unusableIn(state, name));
   const found = blocks.get(key);
   if (found !== undefined) {
     found.usable = usable;
@@ -88,7 +88,7 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
     phase: 'opening',
     openedAtMs: env.nowMs,
     isAwaited: state.wanted.has(pool.name),
-    usable: usableCount(bookPool(pool), prefixOf(prefix), fencedIn(state, pool.name)),
+    usable: usableCount(bookPool(pool), prefixOf(prefix), unusableIn(state, pool.name)),
     used: found?.used ?? 0,
     isCounted: isNew || found !== undefined,
     emptySinceMs: found === undefined ? env.nowMs : found.emptySinceMs,

@@ -121,6 +121,11 @@ export type Input =
   | { readonly type: 'migration'; readonly pool: string; readonly step: FenceStep }
   /** Use of all blocks that hold anything; one that is not listed is empty. Sent when it changed, at most once a second. */
   | { readonly type: 'usage'; readonly blocks: readonly BlockUsage[] }
+  /**
+   * All addresses of a pool that this host keeps from its plugins because other machines use them, merged. It replaces the last such
+   * input, and is not stored.
+   */
+  | { readonly type: 'withheld'; readonly pool: string; readonly prefixes: readonly Cidr[] }
   /** Somebody found nothing free in this pool and waits. */
   | ({ readonly type: 'wanted' } & SpaceWish)
   /** A block is open in the run directory. */

@@ -1,6 +1,6 @@
 /** Which room an input, or a message of another member, is for. */
 import type { MemberId } from '../../crypto/types.ts';
-import { endWiped, openingDue } from '../blocks/index.ts';
+import { endWiped, onWithheld, openingDue } from '../blocks/index.ts';
 import { answerOwn, onCensus, onCensusAnswer, onGiveUp } from '../census/index.ts';
 import { persisted, persistFailed } from '../commit/index.ts';
 import type { Input } from '../contract/index.ts';
@@ -91,17 +91,13 @@ export function route(turn: Turn, input: Input): void {
     case 'migration':
       return onMigration(turn, input);
     case 'usage':
-      return onUsage(turn, input);
+    case 'withheld':
     case 'wanted':
-      return onWanted(turn, input);
     case 'published':
-      return onPublished(turn, input);
     case 'withdrawn':
-      return onWithdrawn(turn, input);
     case 'wiped':
-      return onWiped(turn, input);
     case 'lossAccepted':
-      return endWiped(turn);
+      return onHostInput(turn, input);
     case 'acceptorPersisted':
     case 'acceptorPersistFailed':
       return onAcceptorWritten(turn, input);
@@ -117,6 +113,31 @@ export function route(turn: Turn, input: Input): void {
       return lastHeartbeat(turn);
     case 'tick':
       return onTick(turn);
+  }
+}
+
+type HostInput = Extract<
+  Input,
+  { type: 'usage' | 'withheld' | 'wanted' | 'published' | 'withdrawn' | 'wiped' | 'lossAccepted' }
+>;
+
+/** What the agent observes in its run directory and on its networks. */
+function onHostInput(turn: Turn, input: HostInput): void {
+  switch (input.type) {
+    case 'usage':
+      return onUsage(turn, input);
+    case 'withheld':
+      return onWithheld(turn, input);
+    case 'wanted':
+      return onWanted(turn, input);
+    case 'published':
+      return onPublished(turn, input);
+    case 'withdrawn':
+      return onWithdrawn(turn, input);
+    case 'wiped':
+      return onWiped(turn, input);
+    case 'lossAccepted':
+      return endWiped(turn);
   }
 }
 

@@ -44,6 +44,7 @@ export {
   type NodeOptions,
   type NodeState,
   newDemand,
+  unusableIn,
   watermarksOf,
 } from './state.ts';
 export {

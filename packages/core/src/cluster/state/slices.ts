@@ -7,7 +7,7 @@
  * room that owns it: `quarantine`, not `state.quarantined = true`.
  */
 
-import type { Cidr } from '../../address/types.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import type { FencesByPool } from '../../fence/index.ts';
@@ -73,6 +73,8 @@ export interface Slices {
     readonly blocks: Map<string, BlockState>;
     /** When resting holdings may be used, by `pool prefix`. */
     readonly rests: Map<string, number>;
+    /** Addresses that other machines use, by pool. Replaced at each change; absent until the first. */
+    withheld?: ReadonlyMap<string, readonly Prefix[]>;
     quarantined: boolean;
     /** More than a lost run directory is wrong: what is owned here is not certain, or is others'. No word ends that. */
     isInDoubt: boolean;

@@ -253,6 +253,15 @@ export function fencedIn(state: Pick<NodeState, 'fences'>, pool: string): readon
   return state.fences?.get(pool)?.fenced ?? [];
 }
 
+/** The addresses of a pool that this node does not allocate although the pool allows them: fenced, or used by other machines. */
+export function unusableIn(
+  state: Pick<NodeState, 'fences' | 'withheld'>,
+  pool: string,
+): readonly Prefix[] {
+  const withheld = state.withheld?.get(pool);
+  return withheld === undefined ? fencedIn(state, pool) : [...fencedIn(state, pool), ...withheld];
+}
+
 /** The blocks that the disk has, or may have in a moment, as offline blocks. */
 export function markedOffline({ offline }: Pick<NodeState, 'offline'>): readonly Piece[] {
   return [...(offline?.stored?.blocks ?? []), ...(offline?.writing?.blocks ?? [])];

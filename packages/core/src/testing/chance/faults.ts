@@ -147,6 +147,7 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
     ),
   ),
   setOffline: special(hourly(10, 'an agent restarts with another number of offline blocks')),
+  withhold: special(hourly(20, 'a node finds other machines on addresses that it owns')),
 };
 
 /** The names of all faults. */

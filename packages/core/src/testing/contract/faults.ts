@@ -67,6 +67,7 @@ export type FaultName =
   | 'migrate'
   | 'rebootCutOff'
   | 'setOffline'
+  | 'withhold'
   | 'churn'
   | 'flap';
 

@@ -28,6 +28,7 @@ import { slander } from './slander.ts';
 import { alone, stop, suspect } from './starts.ts';
 import { stranger } from './stranger.ts';
 import { clockFreeze, clockJump, clockSkew, pause, slow } from './times.ts';
+import { withhold } from './withhold.ts';
 
 /** All events, starting with the normal workload. */
 export const allFaultEvents: readonly FaultEvent[] = [
@@ -97,4 +98,5 @@ export const allFaultEvents: readonly FaultEvent[] = [
   setOffline,
   churn,
   flap,
+  withhold,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

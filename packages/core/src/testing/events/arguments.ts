@@ -150,6 +150,12 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     lasts(10_000, hour),
     arg('clock', 0, 7, '6: the wall clock is unset; 7: it is a day ahead; otherwise it is right'),
   ],
+  withhold: [
+    node,
+    arg('holding', 0, 1023, 'one of its holdings'),
+    arg('longer', 0, 8, 'how much longer the prefix is than that of four blocks'),
+    arg('adds', 0, 1, '1: earlier machines stay'),
+  ],
   setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), down()],
   refuseDials: [node, lasts(1_000, hour)],
   connectionLimit: [node, lasts(1_000, hour), arg('most', 0, 15, 'the connection limit')],

@@ -230,6 +230,7 @@ export class SimNode implements Machine {
       cluster.violated('own', `${this.name} threw at ${what}: ${(error as Error).stack}`);
       return;
     }
+    if (input.type === 'withheld') publishPools(this);
     cluster.stepped(this, input);
     this.confirmation.note(this, true);
     const kills = input.type === 'persisted' && isArmedAfterSend(this);

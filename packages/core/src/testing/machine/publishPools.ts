@@ -1,13 +1,14 @@
 /** What a simulated agent writes into `pool.json`. */
-import { prefixOf } from '../../address/index.ts';
+import { formatPrefix, prefixOf } from '../../address/index.ts';
+import type { NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import { withFence } from '../../fence/index.ts';
 import type { Machine } from '../contract/index.ts';
 
-/** Gives the plugins of a running node the pools as they are now, with their fences. */
+/** Gives the plugins of a running node the pools as they are now, with what the node withholds and with their fences. */
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
-  const { current } = replica.pools;
+  const current = withWithheld(replica.pools.current, state.withheld);
   const fences = replica.fences?.of(member);
   if (fences === undefined || fences.size === 0) return run.setPools(current);
   const { holdings } = state.register.value.estate;
@@ -16,4 +17,18 @@ export function publishPools({ replica, member, state, run }: Machine): void {
     return [name, withFence(pool, fences.get(name)?.fenced ?? [], blocks)] as const;
   });
   run.setPools(new Map(pools));
+}
+
+function withWithheld(
+  pools: NodeState['pools'],
+  withheld: NodeState['withheld'],
+): NodeState['pools'] {
+  if (withheld === undefined) return pools;
+  return new Map(
+    [...pools].map(([name, pool]) => {
+      const more = withheld.get(name)?.map(formatPrefix) ?? [];
+      const exclude = [...(pool.exclude ?? []), ...more];
+      return [name, more.length === 0 ? pool : { ...pool, exclude }];
+    }),
+  );
 }
