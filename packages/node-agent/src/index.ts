@@ -38,6 +38,7 @@ export type {
   DisputeReport,
   DisputesReport,
   EntryCode,
+  ForeignStatus,
   ForgetReport,
   GcReport,
   GuardianStatus,

@@ -68,6 +68,7 @@ export const blockSchema: z.ZodType<BlockReport> = z.object({
 export const releaseSchema: z.ZodType<ReleaseReport> = z.object({
   address: z.string(),
   pool: z.string(),
+  foreignMac: z.string().exactOptional(),
   holder,
 });
 

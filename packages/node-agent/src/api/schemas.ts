@@ -97,6 +97,18 @@ export const statusSchema: z.ZodType<Status> = z.object({
   routes: z.enum(['none', 'host-gw']),
   state: phase,
   pools: z.array(poolStatus),
+  foreign: z
+    .array(
+      z.object({
+        address: z.string(),
+        pool: z.string(),
+        mac: z.string(),
+        device: z.string(),
+        lastSeen: z.string().exactOptional(),
+        container: z.string().exactOptional(),
+      }),
+    )
+    .exactOptional(),
   offline: z
     .object({
       wanted: count,

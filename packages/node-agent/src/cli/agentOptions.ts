@@ -18,6 +18,7 @@ export function agentOptions(config: Config, log: Log): AgentOptions {
     peers: peer,
     routes,
     leakCollection,
+    ...(config.probeAddresses === undefined ? {} : { probeAddresses: config.probeAddresses }),
     ...(config.forgetAfterMs === undefined ? {} : { forgetAfterMs: config.forgetAfterMs }),
     tuning,
     ...(config.offlineBlocks === undefined ? {} : { offlineBlocks: config.offlineBlocks }),

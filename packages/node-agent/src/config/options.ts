@@ -127,6 +127,13 @@ export const daemonOptions: readonly OptionSpec[] = [
     help: 'on or off: release addresses whose network namespace no longer exists',
   },
   {
+    key: 'probe-addresses',
+    kind: 'text',
+    value: 'mode',
+    help: 'on or off: before a block on a host network opens, look for other machines on its addresses with ARP or NDP',
+    otherwise: 'off',
+  },
+  {
     key: 'http',
     kind: 'text',
     value: 'host:port',

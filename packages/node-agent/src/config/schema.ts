@@ -42,6 +42,8 @@ export interface Config {
   /** Whether traffic between pools is exempt from masquerading. Absent: the agent leaves the firewall alone. */
   readonly preserveSource?: 'on' | 'off';
   readonly leakCollection: LeakMode;
+  /** Absent means `off`. */
+  readonly probeAddresses?: 'on' | 'off';
   /** Listener for health checks, `host:port`. */
   readonly http: string | undefined;
   /** Listener for the live map, `host:port`. */
@@ -162,6 +164,7 @@ const options = z.strictObject({
   routes: z.enum(['none', 'host-gw']).default('none'),
   'preserve-source': z.enum(['on', 'off']).optional(),
   'leak-collection': z.enum(['on', 'off']).default('on'),
+  'probe-addresses': z.enum(['on', 'off']).optional(),
   http: endpoint.optional(),
   ui: endpoint.optional(),
   rejoin: z.string().optional(),
@@ -208,6 +211,7 @@ interface FileConfig extends Related {
   readonly routes: RouteMode;
   readonly 'preserve-source'?: 'on' | 'off' | undefined;
   readonly 'leak-collection': LeakMode;
+  readonly 'probe-addresses'?: 'on' | 'off' | undefined;
   readonly http?: string | undefined;
   readonly ui?: string | undefined;
   readonly rejoin?: string | undefined;
@@ -240,6 +244,7 @@ export function toConfig(file: FileConfig): Config {
     routes: file.routes,
     ...(file['preserve-source'] === undefined ? {} : { preserveSource: file['preserve-source'] }),
     leakCollection: file['leak-collection'],
+    ...(file['probe-addresses'] === undefined ? {} : { probeAddresses: file['probe-addresses'] }),
     http: file.http,
     ui: file.ui,
     rejoin: file.rejoin,

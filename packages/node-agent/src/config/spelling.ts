@@ -28,6 +28,7 @@ const spellings: Readonly<Record<string, (text: string) => string | undefined>> 
   routes: (text) => (truthOf(text) === false ? 'none' : text.toLowerCase()),
   'preserve-source': onOrOff,
   'leak-collection': onOrOff,
+  'probe-addresses': onOrOff,
   http: endpointOf,
   // The live map prints its URL, which needs a host.
   ui: (text) => endpointOf(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),

@@ -4,7 +4,7 @@ export {
   addressesOfHost,
   addressesSeen,
 } from './addressesHere.ts';
-export type { AddressInUse } from './addressesInUse.ts';
+export { type AddressInUse, addressesInUse, read as readNetFile } from './addressesInUse.ts';
 export { createClaimList } from './claimList.ts';
 export { createCollector } from './collector.ts';
 export { namespaceState } from './judge.ts';

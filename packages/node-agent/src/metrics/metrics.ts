@@ -27,6 +27,7 @@ export function createMetrics(agent: Measured, version: string): Metrics {
   const registry = new Registry();
   const look = { status: agent.status(), counts: agent.counts() };
   ofStatus(registry, look, version);
+  ofForeign(registry, look);
   ofCounts(registry, look);
   ofProcess(registry);
   const { status } = look;
@@ -150,6 +151,17 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
   gauge(registry, 'waiting', 'Active waiting codes; `route` counts failed routes', ['code'], (it) =>
     codes(look.status.waiting, it),
   );
+}
+
+function ofForeign(registry: Registry, look: Look): void {
+  const help = 'Addresses of this node that other machines use';
+  gauge(registry, 'foreign_addresses', help, ['pool', 'conflict'], (it) => {
+    const { pools, foreign = [] } = look.status;
+    for (const { name: pool } of pools)
+      for (const conflict of ['yes', 'no']) it.set({ pool, conflict }, 0);
+    for (const { pool, container } of foreign)
+      it.inc({ pool, conflict: container === undefined ? 'no' : 'yes' });
+  });
 }
 
 /** Counters that the agent keeps itself: here they are set to what it says. */

@@ -82,7 +82,9 @@ function holderRows(holder: AddressHolder): readonly (readonly [string, string])
 }
 
 /** Text of `addr release`: one line. */
-export function releaseText({ address, pool, holder }: ReleaseReport): string {
+export function releaseText({ address, pool, holder, foreignMac }: ReleaseReport): string {
+  if (foreignMac !== undefined)
+    return `released ${address} of pool ${pool}; it is withheld again if ${foreignMac} answers for it`;
   return `released ${address} of pool ${pool}, which ${containerText(holder)} held`;
 }
 

@@ -101,5 +101,7 @@ export interface AddressHolder {
 export interface ReleaseReport {
   readonly address: string;
   readonly pool: string;
+  /** The MAC address of the foreign machine for which the address was withheld. If present, the strings of `holder` are empty. */
+  readonly foreignMac?: string;
   readonly holder: AddressHolder;
 }

@@ -55,6 +55,7 @@ export {
   tint,
 } from './terminal.ts';
 export type {
+  ForeignStatus,
   ForgetReport,
   GuardianStatus,
   HoldingStatus,

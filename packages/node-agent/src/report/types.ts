@@ -45,10 +45,25 @@ export interface Status {
   readonly migrations?: readonly MigrationReport[];
   /** Absent unless the agent runs with `offline-blocks`. */
   readonly offline?: OfflineStatus;
+  /** Addresses of this node that other machines on a host network use. Absent if there are none. */
+  readonly foreign?: readonly ForeignStatus[];
   /** False if the node has no block from which containers may get addresses. Absent in events, and from agents of earlier releases. */
   readonly hasOpenBlock?: boolean;
   /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
   readonly recovery?: readonly RecoveryStatus[];
+}
+
+/** An address that this node owns and does not allocate, because another machine uses it. */
+export interface ForeignStatus {
+  readonly address: string;
+  readonly pool: string;
+  readonly mac: string;
+  /** The interface of this host on which the machine was seen. */
+  readonly device: string;
+  /** When it was last seen, as an ISO 8601 time. Absent for a static entry of the neighbour table. */
+  readonly lastSeen?: string;
+  /** The pod or container of this node that has the same address. Absent unless there is such a conflict. */
+  readonly container?: string;
 }
 
 /** One step of a recovery plan. */

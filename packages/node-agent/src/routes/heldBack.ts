@@ -66,17 +66,19 @@ export function ownInPools(pools: readonly Pool[], { addresses }: Neighbourhood)
   return hostPrefixes(addresses.filter((address) => pools.some((pool) => isGiven(pool, address))));
 }
 
-/** The pools as plugins of this host may use them: without the addresses of hosts and routers. Of very many those in `blocks`, which are this node's, come first. */
+/** The pools as plugins of this host may use them: without the addresses of hosts, routers and `foreign` machines. Of very many those in `blocks`, which are this node's, come first. */
 export function withoutHosts(
   pools: readonly Pool[],
   { addresses, routers }: Neighbourhood,
   members: HostsOfMembers,
   blocks: readonly Prefix[] = [],
+  foreign: readonly Address[] = [],
 ): readonly Pool[] {
   const near = [...addresses, ...routers].map(prefixOfOne);
   return pools.map((pool) => {
     const told = [...members.values()].flatMap((member) => toldIn(pool, member));
-    const found = mergePrefixes([...near, ...told].filter((each) => isNews(pool, each)));
+    const all = [...near, ...told, ...foreign.map(prefixOfOne)];
+    const found = mergePrefixes(all.filter((each) => isNews(pool, each)));
     if (found.length === 0) return pool;
     const kept =
       found.length > maxHeldBack

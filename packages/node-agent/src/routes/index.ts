@@ -1,5 +1,6 @@
 export { desiredRoutes } from './desired.ts';
 export {
+  isGiven,
   maxHeldBack,
   type Neighbourhood,
   neighbourhood,
@@ -16,4 +17,5 @@ export { createPresence } from './presence.ts';
 export { preserveSources } from './preserveSources.ts';
 export { isPodBridge, onlyRouted } from './routed.ts';
 export { createRoutes, type RouteProblem, type Routes } from './routes.ts';
+export { runIp } from './runIp.ts';
 export { strayWarnings } from './strays.ts';

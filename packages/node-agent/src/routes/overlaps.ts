@@ -93,7 +93,7 @@ function ownAddress(pool: Pool, { device, address }: HostNetwork): readonly stri
   if (!isGiven(pool, address)) return [];
   return [
     `contains ${formatAddress(address)}, the address of ${device} on this host. The host addresses of members are never ` +
-      'allocated, but Hedgerow cannot detect other machines or DHCP ranges: for each of them run ' +
+      'allocated, but Hedgerow cannot detect every other machine, or DHCP ranges: for each of them run ' +
       `hedgerow pool set ${pool.name} exclude+=CIDR`,
   ];
 }

@@ -1,6 +1,12 @@
 /** What the run directory knows of single addresses, and what an operator may do with them. */
 import type { Result } from '@hedgerow/core';
-import { type Files, type OwnerHint, type RunPlace, writeOwners } from '@hedgerow/core/claims';
+import {
+  type Files,
+  holderAt,
+  type OwnerHint,
+  type RunPlace,
+  writeOwners,
+} from '@hedgerow/core/claims';
 import type { Namespaces } from '../leaks/index.ts';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../report/index.ts';
 import { listAddresses } from './addresses.ts';
@@ -15,6 +21,8 @@ export interface RunAddresses {
   podUse(): Promise<readonly PodUse[]>;
   /** Who holds this address here. */
   holder(at: AddressPlace): AddressHolder | undefined;
+  /** True if `holder` would find one; cheaper than that. */
+  isAllocated(at: AddressPlace): boolean;
   /** Frees what holds this address. Refusals: see `releaseHeld`. */
   release(at: AddressPlace, isForced: boolean): Result<ReleaseReport>;
   /** Replaces the hints of a pool: who has what, for messages of plugins. Best effort. */
@@ -30,6 +38,7 @@ export function createRunAddresses(
     addresses: () => listAddresses(files, place),
     podUse: createPodUse(files, place),
     holder: (at) => holderOf(files, place, namespaces, at),
+    isAllocated: (at) => holderAt(files, place, at) !== undefined,
     release: (at, isForced) => releaseHeld(files, place, namespaces, at, isForced),
     setOwners: (pool, owners) => {
       writeOwners(files, place, pool, owners);

@@ -12,7 +12,7 @@ import {
 import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
 import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressDetail, ReleaseReport } from '../../report/index.ts';
+import type { AddressDetail, ForeignStatus, ReleaseReport } from '../../report/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { placeOf, restMsOf } from '../parts/index.ts';
@@ -38,11 +38,13 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   const restLeftMs = restLeft(nodeFiles, placeOf(parts), rest, address, Date.now());
   const keptLeftMs = keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
   const owner = ownerIn(parts, pool, address);
+  const foreign = parts.foreign.reports.find((each) => each.address === written);
   return ok({
     address: written,
     pool: pool.name,
     block: formatPrefix(place.block),
     ...(typeof state === 'string' ? { blockState: state } : {}),
+    ...(foreign && { reserved: `another machine uses it (${foreign.mac} on ${foreign.device})` }),
     ...(reason === undefined ? {} : { reserved: explainReserved(open, place.block, reason) }),
     ...(holder === undefined ? {} : { holder }),
     ...(holder === undefined && restLeftMs > 0 ? { restLeftMs: Math.round(restLeftMs) } : {}),
@@ -63,6 +65,8 @@ export function releaseAddress(
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
     if (released.ok || released.error.code !== 'free') return released;
+    const foreign = parts.foreign.reports.find((each) => each.address === formatAddress(address));
+    if (foreign !== undefined) return releaseForeign(parts, foreign, isForced);
     const owner = ownerIn(parts, pool, address);
     if (owner === undefined || owner.isSelf) return released;
     const where = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that node`;
@@ -95,4 +99,24 @@ function ownerIn({ env, state }: Parts, pool: Pool, address: Address): AddressDe
   const { owner: member, prefix, version, disputed } = piece;
   const isSelf = member === state.key.member;
   return { member, name: members.get(member)?.name ?? '', prefix, version, disputed, isSelf };
+}
+
+/** Ends the withholding of an address whose machine is gone. */
+function releaseForeign(
+  { lan }: Parts,
+  { address, pool, mac, device, lastSeen }: ForeignStatus,
+  isForced: boolean,
+): Result<ReleaseReport> {
+  const used = `${address} is withheld for another machine (${mac} on ${device})`;
+  if (lastSeen === undefined) {
+    const command = `ip neighbour del ${address} dev ${device}`;
+    return refuse('in-use', `${used}, which has a static neighbour entry. Run: ${command}`);
+  }
+  if (!isForced) {
+    const advice = 'Add `force` if you are sure that it no longer uses the address.';
+    return refuse('in-use', `${used}, last seen at ${lastSeen}. ${advice}`);
+  }
+  lan.forget(address);
+  const holder = { network: '', container: '', interface: '', claim: '' };
+  return ok({ address, pool, foreignMac: mac, holder: { ...holder, netnsState: 'unknown' } });
 }

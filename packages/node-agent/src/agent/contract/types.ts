@@ -73,6 +73,8 @@ export interface AgentOptions {
   readonly offlineBlocks?: number;
   /** `off`: do not release addresses whose network namespace is gone. Default: `on`. */
   readonly leakCollection?: 'on' | 'off';
+  /** `on`: before a block on a host network opens, look for other machines on its addresses with ARP or NDP. Default: `off`. */
+  readonly probeAddresses?: 'on' | 'off';
   /**
    * On an operator node: forget members that have been unreachable for this long, at least three heartbeats. It confirms in advance
    * that such a member is off. If one still runs containers, their addresses can be allocated twice after the hold-down. Default: never.

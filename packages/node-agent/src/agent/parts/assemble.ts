@@ -22,6 +22,7 @@ import { createRollCall, PreSharedKeys } from '../entrance/index.ts';
 import { nodeName } from '../machine/index.ts';
 import { createLateStore, Shell } from '../shell/index.ts';
 import { CheckedVotes } from './checkedVotes.ts';
+import { loadForeign } from './foreign.ts';
 import { openRoutes, openTransport, type RouteEvents } from './network.ts';
 import { nothingYet, type Parts } from './parts.ts';
 import { poolsHere } from './poolsHere.ts';
@@ -42,9 +43,9 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   const shell = createShell(options, state, env, { genesis, register: register.value });
   const bootId = options.bootId ?? readBootId();
   // Before any plugin may ask: a pool that is the LAN would give away this host's own address.
-  const near = await neighbourhood().catch(() => ({ networks: [], addresses: [], routers: [] }));
-  const { holdings } = register.value.estate;
-  const pools = poolsHere({ pools: [...replica.pools.current.values()], near, env }, holdings);
+  const host = await lookAround(state, log);
+  const known = { pools: [...replica.pools.current.values()], ...host, env };
+  const pools = poolsHere(known, register.value.estate.holdings);
   const runDirectory = openRunDirectory({ options, log, name, pools, state, shell, bootId });
   if (!runDirectory.ok) return runDirectory;
   const entrance = { state, env, shell, log };
@@ -80,9 +81,14 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
     ...openJournal(log),
     bootId,
     ...nothingYet(),
-    near,
+    ...host,
   };
   return ok(parts);
+}
+
+async function lookAround(state: State, log: Log): Promise<Pick<Parts, 'near' | 'foreign'>> {
+  const near = await neighbourhood().catch(() => ({ networks: [], addresses: [], routers: [] }));
+  return { near, foreign: loadForeign(state, log) };
 }
 
 /** The name that the node had in the cluster from which it was imported. */

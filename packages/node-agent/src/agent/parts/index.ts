@@ -5,6 +5,7 @@
  * Never: let anything happen: the shell is not connected yet.
  */
 export { assemble, bytesOf, placeOf, restMsOf, runBlock } from './assemble.ts';
+export { isMigrating, storeForeign } from './foreign.ts';
 export { listenOf } from './network.ts';
 export { type Forgotten, nothingYet, type Parts } from './parts.ts';
-export { poolsHere } from './poolsHere.ts';
+export { poolsHere, withoutHostsHere } from './poolsHere.ts';

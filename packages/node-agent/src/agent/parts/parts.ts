@@ -15,6 +15,7 @@ import type { AgentEvents, AgentOptions, Log } from '../contract/index.ts';
 import type { PreSharedKeys, RollCall } from '../entrance/index.ts';
 import type { LateStore, Shell } from '../shell/index.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
+import type { Foreign } from './foreign.ts';
 import type { StoredSet } from './storedSet.ts';
 
 /** The parts of an agent. */
@@ -62,6 +63,12 @@ export interface Parts {
   near: Neighbourhood;
   /** Where pools meet networks and hosts; replaced after each look. */
   hostWarnings: readonly string[];
+  /** Other machines on addresses of this node. */
+  foreign: Foreign;
+  /** The survey that finds them. `refresh`: the networks of this host may have changed. */
+  lan: { readonly refresh: () => void; readonly forget: (address: string) => void };
+  /** What the reducer was last told to be withheld, by pool. */
+  readonly withheld: Map<string, string>;
   /** False where more hosts lie in a pool than plugins are told of: which ones they need then depends on the blocks. */
   areAllHostsTold: boolean;
   /** False while the run directory lacks a fence that this node knows of: its pool files could not be written. */
@@ -96,6 +103,8 @@ export function nothingYet(): Pick<
   | 'registerWrites'
   | 'routeProblems'
   | 'hostWarnings'
+  | 'lan'
+  | 'withheld'
   | 'areAllHostsTold'
   | 'isFencePublished'
   | 'heldProblem'
@@ -110,6 +119,8 @@ export function nothingYet(): Pick<
     registerWrites: 0,
     routeProblems: [],
     hostWarnings: [],
+    lan: { refresh: () => undefined, forget: () => undefined },
+    withheld: new Map(),
     areAllHostsTold: false,
     isFencePublished: true,
     heldProblem: undefined,

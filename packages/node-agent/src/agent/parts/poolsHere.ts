@@ -1,25 +1,39 @@
 /** Pools as containers of this host may use them. */
-import { prefixOf } from '@hedgerow/core/address';
+import { type Address, type Prefix, prefixOf } from '@hedgerow/core/address';
 import type { Holding } from '@hedgerow/core/estate';
 import { type FencedPool, withFence } from '@hedgerow/core/internal/fence';
+import type { Pool } from '@hedgerow/core/pool';
 import { withNewest, withoutHosts } from '../../routes/index.ts';
+import { isMigrating } from './foreign.ts';
 import type { Parts } from './parts.ts';
 
-/**
- * As they are now, without fenced addresses and those of hosts and routers that this node knows of. Hosts that left the cluster may still be
- * on their LAN; what a revoked member says of its own counts no more.
- */
+type Known = Pick<Parts, 'pools' | 'near' | 'env'>;
+
+/** As they are now, without fenced addresses and those of hosts, routers and foreign machines that this node knows of. */
 export function poolsHere(
-  { pools, near, env }: Pick<Parts, 'pools' | 'near' | 'env'>,
+  known: Known & Partial<Pick<Parts, 'foreign'>>,
   holdings: readonly Pick<Holding, 'prefix' | 'use'>[],
 ): readonly FencedPool[] {
-  const { members, admissions } = env.replica;
-  const believed = [...members].filter(([member]) => admissions.isAdmitted(member));
+  const { env } = known;
   const blocks = holdings
     .filter(({ use }) => use === 'committed')
     .map(({ prefix }) => prefixOf(prefix));
   const fences = env.replica.fences?.of(env.signer.member);
-  return withoutHosts(pools, withNewest(near), new Map(believed), blocks).map((pool) =>
+  const foreign = (known.foreign?.machines ?? [])
+    .filter(({ pool, address }) => !isMigrating(env, pool, address))
+    .map(({ address }) => address);
+  return withoutHostsHere(known, blocks, foreign).map((pool) =>
     withFence(pool, fences?.get(pool.name)?.fenced ?? [], blocks),
   );
+}
+
+/** Hosts that left the cluster may still be on their LAN; what a revoked member says of its own counts no more. */
+export function withoutHostsHere(
+  { pools, near, env }: Known,
+  blocks: readonly Prefix[],
+  foreign: readonly Address[],
+): readonly Pool[] {
+  const { members, admissions } = env.replica;
+  const believed = [...members].filter(([member]) => admissions.isAdmitted(member));
+  return withoutHosts(pools, withNewest(near), new Map(believed), blocks, foreign);
 }

@@ -32,6 +32,7 @@ import { checkOfflineBlocks, storeOfflineMarks } from './offline.ts';
 import { createOwnerHints } from './ownerHints.ts';
 import { createTelling, type Telling } from './telling.ts';
 import { tellPools, watchHost } from './watchHost.ts';
+import { type LanWatch, watchLan } from './watchLan.ts';
 
 const optionKinds: OptionKinds<AgentOptions> = {
   stateDir: 'a text',
@@ -47,6 +48,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   restMs: 'a number?',
   offlineBlocks: 'a number?',
   leakCollection: 'a text?',
+  probeAddresses: 'a text?',
   forgetAfterMs: 'a number?',
   adopt: 'true or false?',
   alone: 'true or false?',
@@ -91,7 +93,8 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   parts.about = () => aboutOf(parts);
   parts.alarms = () => alarmsToTell(parts);
   parts.obey = (told) => void (hearRevocation(parts, told) || obeyLeave(parts, told));
-  parts.shell.connect(portsOf(parts, telling));
+  const lan = watchLan(parts);
+  parts.shell.connect(portsOf(parts, telling, lan));
   hints.changed();
   greet(parts, start.value, found.value);
   const watch = watchHost(parts);
@@ -105,6 +108,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
       telling.stop();
       hints.stop();
       watch.stop();
+      lan.stop();
       await stopParts(parts, lastWords(parts));
     }),
   );
@@ -117,7 +121,9 @@ function checkAgentOptions(options: AgentOptions): Result<unknown> {
   if (!forgetAfter.ok) return forgetAfter;
   const offline = checkOfflineBlocks(options);
   if (!offline.ok) return offline;
-  const { stateDir, runDir } = options;
+  const { stateDir, runDir, probeAddresses = 'off' } = options;
+  if (probeAddresses !== 'on' && probeAddresses !== 'off')
+    return refuse('bad-option', `probeAddresses is "${probeAddresses}", but must be on or off.`);
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
 }
@@ -131,7 +137,7 @@ function publishFence(parts: Parts): boolean {
   return parts.isFencePublished;
 }
 
-function portsOf(parts: Parts, telling: Telling): ShellPorts {
+function portsOf(parts: Parts, telling: Telling, lan: LanWatch): ShellPorts {
   const { state, lateStore, transport, runDirectory, log, events } = parts;
   return {
     persist: ({ register, update }) => {
@@ -170,7 +176,7 @@ function portsOf(parts: Parts, telling: Telling): ShellPorts {
       if (!parts.areAllHostsTold) tellPools(parts);
       // Plugins must know when offline blocks expire before they can find one.
       if (parts.shell.state.offline?.untilMs !== undefined) telling.now();
-      runBlock(runDirectory, effect);
+      lan.block(effect, () => runBlock(runDirectory, effect));
     },
     event: (event) => {
       // Its blocks are closed by now: whoever finds nothing free is told why from the first moment on.

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
-import { isInForce } from '@hedgerow/core/internal/fence';
+import { type FencedPool, isInForce } from '@hedgerow/core/internal/fence';
 import {
   createPresence,
   hostRoutes,
@@ -32,6 +32,18 @@ export function tellPools(parts: Parts): void {
   );
   const isWritten = parts.runDirectory.setPools(pools);
   parts.isFencePublished = isWritten || pools.every(({ fenced }) => fenced === undefined);
+  tellWithheld(parts, pools);
+}
+
+/** The reducer must not count as free what plugins may not allocate. That follows the pool's own exclusions, and precedes the fence. */
+function tellWithheld(parts: Parts, published: readonly FencedPool[]): void {
+  for (const { name, exclude = [], fenced = 0 } of published) {
+    const own = parts.env.replica.pools.current.get(name)?.exclude?.length ?? 0;
+    const prefixes = exclude.slice(own, exclude.length - fenced);
+    if (prefixes.join() === (parts.withheld.get(name) ?? '')) continue;
+    parts.withheld.set(name, prefixes.join());
+    parts.shell.dispatch({ type: 'withheld', pool: name, prefixes });
+  }
 }
 
 /**
@@ -55,6 +67,7 @@ export function watchHost(parts: Parts): { readonly stop: () => void } {
     isLooking = true;
     ofHost = (await look(parts)) ?? ofHost;
     isLooking = false;
+    parts.lan.refresh();
     tellMembers();
   };
   void lookNow();

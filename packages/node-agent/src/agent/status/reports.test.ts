@@ -59,6 +59,7 @@ function node({
     runDirectory: { problems: () => [] },
     routeProblems: [],
     hostWarnings: [],
+    foreign: { machines: [], reports: [], warnings: [] },
     departures: {},
   } as unknown as Parts;
 }

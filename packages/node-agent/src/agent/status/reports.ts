@@ -74,6 +74,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     ...warningsOf(parts, among === undefined),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
+    ...(parts.foreign.reports.length === 0 ? {} : { foreign: parts.foreign.reports }),
   };
 }
 
@@ -93,7 +94,7 @@ function warningsOf(
   const { warning } = parts.departures;
   const paused = warning === undefined ? [] : [withNames(parts, warning)];
   const membership = isWhole ? [...paused, ...membershipWarnings(parts)] : [];
-  const warnings = [...parts.hostWarnings, ...membership];
+  const warnings = [...parts.hostWarnings, ...parts.foreign.warnings, ...membership];
   return {
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(isWhole ? { membershipWarnings: membership } : {}),

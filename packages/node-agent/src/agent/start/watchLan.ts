@@ -1,0 +1,185 @@
+/** Runs the survey of foreign machines: before a block opens, and every second. It does nothing while no pool lies on a shared network. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { blockOf, bookPool } from '@hedgerow/core/book';
+import type { Effect } from '@hedgerow/core/cluster';
+import type { Pool } from '@hedgerow/core/pool';
+import {
+  containerMacs,
+  createSurvey,
+  type Findings,
+  foreignWarnings,
+  hostKernel,
+  type Link,
+  linksOf,
+  type Machine,
+  type Standing,
+  type Survey,
+} from '../../lan/index.ts';
+import type { AddressHolder, ForeignStatus } from '../../report/index.ts';
+import { isGiven } from '../../routes/index.ts';
+import { isMigrating, type Parts, storeForeign, withoutHostsHere } from '../parts/index.ts';
+import { createBlockGate } from './blockGate.ts';
+import { tellPools } from './watchHost.ts';
+
+const lookEveryMs = 1_000;
+
+type BlockEffect = Extract<Effect, { pool: string }>;
+
+/** The running survey. */
+export interface LanWatch {
+  /** Runs an effect on a block. A block on a shared network is published after a look. */
+  readonly block: (effect: BlockEffect, run: () => void) => void;
+  readonly stop: () => void;
+}
+
+/** Starts before the reducer does, so that the first block waits for the first look. */
+export function watchLan(parts: Parts): LanWatch {
+  let links = linksOf(parts.pools, parts.near);
+  let timer: NodeJS.Timeout | undefined;
+  let isStopped = false;
+  const survey = surveyOf(
+    parts,
+    () => links,
+    (findings) => isStopped || publish(parts, findings),
+  );
+  const look = oneAtATime(parts, (isFull) => (isStopped ? undefined : survey.look(isFull)));
+  const gate = createBlockGate();
+  const refresh = (): void => {
+    links = linksOf(parts.pools, parts.near);
+    const { machines, warnings } = parts.foreign;
+    const isNeeded = !isStopped && links.length + machines.length + warnings.length > 0;
+    if (isNeeded) timer ??= setInterval(() => look(false), lookEveryMs).unref();
+    else {
+      clearInterval(timer);
+      timer = undefined;
+    }
+  };
+  parts.lan = { refresh, forget: (text) => survey.forget(text) };
+  parts.events.on('pools', refresh);
+  refresh();
+  if (timer !== undefined) void look(true);
+  return {
+    block(effect, run) {
+      const { type, pool, prefix } = effect;
+      const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
+      if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
+      gate.pass(`${pool} ${prefix}`, run, waits ? look(true) : undefined);
+    },
+    stop() {
+      isStopped = true;
+      parts.events.off('pools', refresh);
+      gate.stop();
+      refresh();
+    },
+  };
+}
+
+/** The promise is that of a look which begins after the call. All calls during one look share the next. */
+function oneAtATime(
+  { log }: Parts,
+  look: (isFull: boolean) => Promise<void> | undefined,
+): (isFull: boolean) => Promise<void> {
+  let last = Promise.resolve();
+  let next: { isFull: boolean } | undefined;
+  let problem = '';
+  const run = async (): Promise<void> => {
+    const isFull = next?.isFull ?? false;
+    next = undefined;
+    try {
+      await look(isFull);
+    } catch (error) {
+      if (String(error) !== problem)
+        log.warn({}, `cannot check the neighbour table for foreign machines: ${error}`);
+      problem = String(error);
+    }
+  };
+  return (isFull) => {
+    if (next === undefined) last = last.then(run);
+    next = { isFull: isFull || next?.isFull === true };
+    return last;
+  };
+}
+
+function surveyOf(
+  parts: Parts,
+  links: () => readonly Link[],
+  onFindings: (findings: Findings) => void,
+): Survey {
+  const macsOf = containerMacs();
+  const { bootNonce, holdings } = parts.register.estate;
+  const isUnused = bootNonce === '' && holdings.every(({ use }) => use === 'reserve');
+  return createSurvey(
+    {
+      kernel: hostKernel,
+      links,
+      standings: () => standings(parts),
+      async macsOf(pool, address) {
+        const holder = holderOf(parts, pool, address);
+        return holder && macsOf(formatAddress(address), holder);
+      },
+      nowMs: Date.now,
+      sleep,
+      onFindings,
+    },
+    parts.foreign.machines,
+    isUnused && links().length > 0,
+  );
+}
+
+function standings(parts: Parts): (pool: string, address: Address) => Standing {
+  const { holdings } = parts.shell.state.register.value.estate;
+  const owned = holdings.map(({ prefix }) => prefixOf(prefix));
+  let pools: readonly Pool[] | undefined;
+  return (name, address) => {
+    if (!owned.some((prefix) => contains(prefix, address))) return 'other';
+    pools ??= withoutHostsHere(parts, [], []);
+    const pool = pools.find((each) => each.name === name);
+    if (pool === undefined || !isGiven(pool, address) || isMigrating(parts.env, name, address))
+      return 'other';
+    return parts.runDirectory.isAllocated(placeOf(pool, address)) ? 'allocated' : 'free';
+  };
+}
+
+function placeOf(pool: Pool, address: Address): Parameters<Parts['runDirectory']['holder']>[0] {
+  return { pool: pool.name, block: blockOf(bookPool(pool), address), address };
+}
+
+function holderOf(parts: Parts, name: string, address: Address): AddressHolder | undefined {
+  const pool = parts.pools.find((each) => each.name === name);
+  return pool && parts.runDirectory.holder(placeOf(pool, address));
+}
+
+/** Tells plugins first, then the database and the log. */
+function publish(parts: Parts, { machines, proxies }: Findings): void {
+  const { foreign: before, log } = parts;
+  const reports = machines.map((machine) => reportOf(parts, machine));
+  const warnings = foreignWarnings(reports, proxies);
+  parts.foreign = { machines, reports, warnings };
+  if (!isDeepStrictEqual(machines, before.machines)) {
+    tellPools(parts);
+    storeForeign(parts.state, log, machines);
+  }
+  const known = new Set(before.reports.map(({ address }) => address));
+  const added = reports.filter(({ address }) => !known.has(address));
+  const conflicts = reports.filter(({ container }) => container !== undefined);
+  for (const warning of foreignWarnings([...new Set([...added, ...conflicts])], proxies))
+    if (!before.warnings.includes(warning)) log.warn({}, warning);
+  for (const { address } of reports) known.delete(address);
+  for (const address of known)
+    log.info({ address }, 'the address is no longer withheld for another machine');
+}
+
+function reportOf(parts: Parts, machine: Machine): ForeignStatus {
+  const { text, address, pool, mac, device, seenAtMs } = machine;
+  const holder = holderOf(parts, pool, address);
+  return {
+    address: text,
+    pool,
+    mac,
+    device,
+    ...(seenAtMs > 0 ? { lastSeen: new Date(seenAtMs).toISOString() } : {}),
+    ...(holder && { container: holder.pod ?? holder.container }),
+  };
+}

@@ -1,0 +1,70 @@
+/** Where a pool lies on a network that other machines share, and how to recognize proxy ARP there. */
+import { contains, overlaps, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
+import { type HostNetwork, isPodBridge, type Neighbourhood } from '../routes/index.ts';
+import { type Entry, keyOf, type Target, targetOf } from './table.ts';
+
+/** The part of a pool that one interface of this host reaches directly. */
+export interface Link {
+  readonly pool: string;
+  readonly device: string;
+  readonly prefix: Prefix;
+  /** Addresses spread evenly over `prefix`. A real machine answers for few of them, and a proxy for all. */
+  readonly controls: readonly Target[];
+}
+
+const controlCount = 8n;
+/** A proxy must answer for this many. Real machines may be faster on the others. */
+const leastProxied = 3;
+
+/** Empty for pools that overlap no host network, and for the bridges of this host's own containers. */
+export function linksOf(pools: readonly Pool[], near: Neighbourhood): readonly Link[] {
+  return pools.flatMap((pool) => {
+    const whole = prefixOf(pool.prefix);
+    return near.networks
+      .filter((network) => overlaps(whole, network.prefix) && isShared(network, pool, near))
+      .map(({ device, prefix: network }) => {
+        const prefix = network.length > whole.length ? network : whole;
+        return { pool: pool.name, device, prefix, controls: controlsOf(prefix, device, near) };
+      });
+  });
+}
+
+function isShared(network: HostNetwork, pool: Pool, { routers }: Neighbourhood): boolean {
+  if (!network.isBridge || routers.some((router) => contains(network.prefix, router))) return true;
+  return pool.routes === 'none' && !isPodBridge(network, pool);
+}
+
+function controlsOf(prefix: Prefix, device: string, near: Neighbourhood): readonly Target[] {
+  const size = sizeOf(prefix);
+  const offsets = Array.from(
+    { length: Number(controlCount) },
+    (_, at) => (size * BigInt(2 * at + 1)) / (2n * controlCount),
+  );
+  return [...new Set(offsets)]
+    .filter((offset) => offset > 0n && offset < size - 1n)
+    .map((offset) => ({ family: prefix.family, value: prefix.value + offset }))
+    .filter(({ value }) => !near.addresses.some((own) => own.value === value))
+    .map((address) => targetOf(address, device));
+}
+
+/** The link on which this address lies. */
+export function linkOf(links: readonly Link[], { address, device }: Target): Link | undefined {
+  return links.find((link) => link.device === device && contains(link.prefix, address));
+}
+
+/** A machine that answers for every address of a link. Its answers say nothing about who uses an address. */
+export interface ArpProxy {
+  readonly pool: string;
+  readonly device: string;
+  readonly mac: string;
+}
+
+/** `entries` is the table, by `keyOf`. One silent control address proves that a link has no proxy. */
+export function proxiesOn(link: Link, entries: ReadonlyMap<string, Entry>): readonly ArpProxy[] {
+  const macs = link.controls.flatMap((control) => entries.get(keyOf(control))?.mac ?? []);
+  if (macs.length < link.controls.length) return [];
+  return [...new Set(macs)]
+    .filter((mac) => macs.filter((each) => each === mac).length >= leastProxied)
+    .map((mac) => ({ pool: link.pool, device: link.device, mac }));
+}

@@ -1,0 +1,79 @@
+/**
+ * What the agent remembers of a foreign machine, and for how long.
+ *
+ * One answer withholds an address, but a container can answer for a moment after its address was released. So only a machine that
+ * answers a second time is remembered while it is silent.
+ */
+import { parseAddress } from '@hedgerow/core/address';
+import { z } from 'zod';
+import { type Target, targetOf } from './table.ts';
+
+/** A machine that uses an address of this node. Times are wall-clock milliseconds. */
+export interface Machine extends Target {
+  readonly pool: string;
+  readonly mac: string;
+  /** Its last answer; 0 for a static entry of the table. */
+  readonly seenAtMs: number;
+  /** An answer from this time on confirms it. Absent once it is confirmed. */
+  readonly confirmFromMs?: number;
+}
+
+/** Between the two answers. */
+export const confirmMs = 2_000;
+/** The same where the agent may not reconfirm entries: the kernel then takes up to 53 s to find a machine gone. */
+export const slowConfirmMs = 60_000;
+/** A confirmed machine is asked this often. */
+export const recheckMs = 3_600_000;
+/** A confirmed machine keeps its address this long after its last answer. */
+export const rememberMs: number = 24 * recheckMs;
+
+/** The machine after it has answered. `afterMs`: the time until a new machine can be confirmed. */
+export function answered(
+  known: Machine | undefined,
+  seen: Omit<Machine, 'confirmFromMs'>,
+  afterMs: number,
+): Machine {
+  const confirmFromMs = known === undefined ? seen.seenAtMs + afterMs : known.confirmFromMs;
+  const isConfirmed = confirmFromMs === undefined || seen.seenAtMs >= confirmFromMs;
+  return isConfirmed ? seen : { ...seen, confirmFromMs };
+}
+
+/** True if the address is usable again, now that the machine has not answered. */
+export function isGone({ confirmFromMs, seenAtMs }: Machine, nowMs: number): boolean {
+  return confirmFromMs !== undefined || nowMs - seenAtMs >= rememberMs;
+}
+
+/** True if it is time to ask the machine again. */
+export function isDue(machine: Machine, askedAtMs: number, nowMs: number): boolean {
+  const everyMs = machine.confirmFromMs === undefined ? recheckMs : confirmMs;
+  return Math.abs(nowMs - Math.max(askedAtMs, machine.seenAtMs)) >= everyMs;
+}
+
+const stored = z.array(
+  z.object({
+    text: z.string(),
+    device: z.string(),
+    pool: z.string(),
+    mac: z.string(),
+    seenAtMs: z.number().min(0).max(8e15),
+    confirmFromMs: z.number().optional(),
+  }),
+);
+
+/** For the database. */
+export function formatMachines(machines: readonly Machine[]): string {
+  return JSON.stringify(machines.map(({ address, ...rest }) => rest));
+}
+
+/** Reads what `formatMachines` wrote. Undefined if the text is anything else. */
+export function parseMachines(json: string): readonly Machine[] | undefined {
+  try {
+    return stored.parse(JSON.parse(json)).flatMap(({ text, device, confirmFromMs, ...rest }) => {
+      const address = parseAddress(text);
+      const unconfirmed = confirmFromMs === undefined ? {} : { confirmFromMs };
+      return address.ok ? [{ ...targetOf(address.value, device), ...rest, ...unconfirmed }] : [];
+    });
+  } catch {
+    return undefined;
+  }
+}

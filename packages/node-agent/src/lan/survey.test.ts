@@ -1,0 +1,246 @@
+import { must } from '@hedgerow/core';
+import { formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
+import { parsePoolSpec } from '@hedgerow/core/pool';
+import { describe, expect, it } from 'vitest';
+import type { Kernel } from './kernel.ts';
+import { linksOf } from './links.ts';
+import { formatMachines, type Machine, parseMachines, rememberMs } from './machines.ts';
+import { createSurvey, type Findings, maxProbes, type Standing } from './survey.ts';
+import { type Entry, targetOf } from './table.ts';
+
+const [printer, container, router] = [
+  '00:1b:a9:00:00:01',
+  '0a:58:00:00:00:02',
+  '00:00:5e:00:53:01',
+];
+const addressOf = (text: string) => must(parseAddress(text));
+
+/** A LAN, and a kernel that resolves addresses on it at once. */
+function fakeLan() {
+  const lan = {
+    answers: new Map<string, string>(),
+    proxy: undefined as string | undefined,
+    table: new Map<string, Pick<Entry, 'mac' | 'state'>>(),
+    mayReconfirm: true,
+    processes: 0,
+    resolved: [] as string[],
+  };
+  const answerOf = (text: string): string | undefined => lan.answers.get(text) ?? lan.proxy;
+  const kernel: Kernel = {
+    arp: () =>
+      [...lan.table]
+        .filter(([text]) => !text.includes(':'))
+        .map(
+          ([text, { mac, state }]) => `${text} 0x1 0x${state === 'static' ? 6 : 2} ${mac} * eth0`,
+        )
+        .join('\n'),
+    async table() {
+      lan.processes += 1;
+      return [...lan.table].map(([text, rest]) => ({
+        ...targetOf(addressOf(text), 'eth0'),
+        ...rest,
+      }));
+    },
+    async reconfirm(targets) {
+      lan.processes += 1;
+      for (const { text } of lan.mayReconfirm ? targets : []) {
+        const mac = answerOf(text);
+        if (mac === undefined || mac !== lan.table.get(text)?.mac) lan.table.delete(text);
+        else lan.table.set(text, { mac, state: 'reachable' });
+      }
+      return lan.mayReconfirm;
+    },
+    resolve(targets) {
+      for (const { text } of targets) {
+        lan.resolved.push(text);
+        const mac = answerOf(text);
+        if (mac !== undefined) lan.table.set(text, { mac, state: 'reachable' });
+      }
+    },
+  };
+  return { lan, kernel };
+}
+
+function host({
+  prefix = '192.0.2.0/24',
+  remembered = [] as readonly Machine[],
+  isUnused = false,
+} = {}) {
+  const { lan, kernel } = fakeLan();
+  const network = {
+    device: 'eth0',
+    isBridge: false,
+    address: prefixOf(prefix),
+    prefix: prefixOf(prefix),
+  };
+  const near = { networks: [network], addresses: [], routers: [] };
+  const links = linksOf([must(parsePoolSpec(`lan=${prefix}`))], near);
+  const standings = new Map<string, Standing>();
+  const macs = new Map<string, readonly string[]>();
+  let nowMs = 1e12;
+  let findings: Findings = { machines: [], proxies: [] };
+  const survey = createSurvey(
+    {
+      kernel,
+      links: () => links,
+      standings: () => (_, address) => standings.get(formatAddress(address)) ?? 'free',
+      macsOf: async (_, address) => macs.get(formatAddress(address)),
+      nowMs: () => nowMs,
+      sleep: async (ms) => {
+        nowMs += ms;
+      },
+      onFindings: (found) => {
+        findings = found;
+      },
+    },
+    remembered,
+    isUnused,
+  );
+  /** Looks after each step, and returns the withheld addresses. */
+  async function after(ms: number, stepMs = 1_000): Promise<readonly string[]> {
+    for (let left = ms; left > 0; left -= stepMs) {
+      nowMs += stepMs;
+      await survey.look(false);
+    }
+    return findings.machines.map(({ text }) => text);
+  }
+  function talkTo(text: string, mac: string): void {
+    lan.answers.set(text, mac);
+    lan.table.set(text, { mac, state: 'cached' });
+  }
+  return { lan, survey, standings, macs, after, talkTo, findings: () => findings };
+}
+
+describe.each([
+  ['192.0.2.0/24', '192.0.2.3'],
+  ['2001:db8::/64', '2001:db8::3'],
+])('in %s', (prefix, address) => {
+  it('withholds the address of a machine that answers, until a day after its last answer', async () => {
+    const { lan, after, talkTo } = host({ prefix });
+    talkTo(address, printer);
+    expect(await after(1_000)).toEqual([address]);
+    await after(3_000);
+    lan.table.clear();
+    expect(await after(2 * rememberMs, 600_000)).toEqual([address]);
+    lan.table.clear();
+    lan.answers.clear();
+    expect(await after(rememberMs - 2 * 3_600_000, 600_000)).toEqual([address]);
+    expect(await after(4 * 3_600_000, 600_000)).toEqual([]);
+  });
+
+  it.each(['cached', 'reachable'] as const)(
+    'never withholds for the %s entry of a container that has ended',
+    async (state) => {
+      const { lan, after } = host({ prefix });
+      lan.table.set(address, { mac: container, state });
+      for (let second = 0; second < 12; second++) expect(await after(1_000)).toEqual([]);
+    },
+  );
+
+  it('finds a machine without an entry only by probing', async () => {
+    const { lan, survey, after } = host({ prefix });
+    lan.answers.set(address, printer);
+    expect(await after(20_000)).toEqual([]);
+    expect(lan.resolved).toEqual([]);
+    survey.probe('lan', prefixOf(prefix.replace('/24', '/28').replace('/64', '/124')));
+    expect(await after(1_000)).toEqual([address]);
+  });
+});
+
+it('frees the address of a container that answered once more after its release', async () => {
+  const { lan, after, talkTo } = host();
+  talkTo('192.0.2.3', container);
+  expect(await after(1_000)).toEqual(['192.0.2.3']);
+  lan.answers.clear();
+  expect(await after(8_000)).toEqual([]);
+});
+
+it('leaves the containers of this and other nodes alone, and starts no process while idle', async () => {
+  const { lan, standings, macs, after, talkTo } = host();
+  standings.set('192.0.2.3', 'allocated').set('192.0.2.4', 'allocated').set('192.0.2.5', 'other');
+  macs.set('192.0.2.3', [container]);
+  for (const last of [3, 4, 5]) talkTo(`192.0.2.${last}`, container);
+  expect(await after(600_000)).toEqual([]);
+  expect(lan.processes).toBe(0);
+});
+
+it('reports a machine on the address of a container, but not the entry of its predecessor', async () => {
+  const { lan, standings, macs, after, talkTo } = host();
+  for (const text of ['192.0.2.3', '192.0.2.4']) {
+    standings.set(text, 'allocated');
+    macs.set(text, [container]);
+  }
+  talkTo('192.0.2.3', printer);
+  lan.table.set('192.0.2.4', { mac: '0a:58:00:00:00:09', state: 'reachable' });
+  expect(await after(10_000)).toEqual(['192.0.2.3']);
+});
+
+it('finds a machine once the container with unknown MAC addresses has ended', async () => {
+  const { standings, after, talkTo } = host();
+  standings.set('192.0.2.3', 'allocated');
+  talkTo('192.0.2.3', printer);
+  expect(await after(5_000)).toEqual([]);
+  standings.clear();
+  expect(await after(10_000)).toEqual(['192.0.2.3']);
+});
+
+it('forgets a machine whose address goes to another node', async () => {
+  const { standings, after, talkTo } = host();
+  talkTo('192.0.2.3', printer);
+  expect(await after(5_000)).toEqual(['192.0.2.3']);
+  standings.set('192.0.2.3', 'other');
+  expect(await after(10_000)).toEqual([]);
+});
+
+it('believes a silent entry at the first start, and keeps it over a restart', async () => {
+  const first = host({ isUnused: true });
+  first.lan.table.set('192.0.2.3', { mac: printer, state: 'cached' });
+  expect(await first.after(10_000)).toEqual(['192.0.2.3']);
+  const remembered = parseMachines(formatMachines(first.findings().machines)) ?? [];
+  expect(remembered).toEqual(first.findings().machines);
+  const second = host({ remembered });
+  expect(await second.after(60_000)).toEqual(['192.0.2.3']);
+  second.survey.forget('192.0.2.3');
+  expect(await second.after(1_000)).toEqual([]);
+  expect(parseMachines('[{"text":3}]')).toBeUndefined();
+});
+
+it('obeys a static entry for as long as it exists, and never changes it', async () => {
+  const { lan, after } = host();
+  lan.table.set('192.0.2.3', { mac: printer, state: 'static' });
+  expect(await after(30_000)).toEqual(['192.0.2.3']);
+  expect(lan.processes).toBe(0);
+  lan.table.clear();
+  expect(await after(1_000)).toEqual([]);
+});
+
+it('tells a proxy from a machine with many addresses', async () => {
+  const aliases = Array.from({ length: 20 }, (_, at) => `192.0.2.${at + 2}`);
+  const server = host();
+  for (const text of aliases) server.talkTo(text, printer);
+  expect(await server.after(10_000)).toEqual(aliases);
+  const proxied = host();
+  proxied.lan.proxy = router;
+  for (const text of aliases) proxied.talkTo(text, router);
+  proxied.talkTo('192.0.2.16', printer);
+  expect(await proxied.after(3_000)).toEqual(['192.0.2.16']);
+  expect(proxied.findings().proxies).toEqual([{ pool: 'lan', device: 'eth0', mac: router }]);
+});
+
+it('goes by the table where it may not reconfirm entries, and remembers nothing too soon', async () => {
+  const { lan, after } = host();
+  lan.mayReconfirm = false;
+  lan.table.set('192.0.2.3', { mac: container, state: 'reachable' });
+  expect(await after(50_000)).toEqual(['192.0.2.3']);
+  lan.table.clear();
+  expect(await after(8_000)).toEqual([]);
+});
+
+it('bounds the probes that are under way, and does the rest later', async () => {
+  const { lan, survey, after } = host({ prefix: '10.1.0.0/16' });
+  lan.answers.set('10.1.2.9', printer);
+  for (const third of [0, 1, 2]) survey.probe('lan', prefixOf(`10.1.${third}.0/24`));
+  expect(await after(3_000)).toEqual([]);
+  expect(lan.resolved.filter((text) => /^10\.1\.[0-2]\./.test(text))).toHaveLength(maxProbes);
+  expect(await after(15_000)).toEqual(['10.1.2.9']);
+});

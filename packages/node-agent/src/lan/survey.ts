@@ -1,0 +1,298 @@
+/**
+ * Finds the machines that use addresses of this node.
+ *
+ * Guarantee: a cached entry alone withholds nothing, because it may be that of a container that has ended, here or on the previous
+ * owner of its block. The survey makes the kernel ask again, and counts the answer if this node owns the address and none of its
+ * containers can have given that answer.
+ */
+import { type Address, compareAddress, type Prefix, sizeNumber } from '@hedgerow/core/address';
+import type { Kernel } from './kernel.ts';
+import { type ArpProxy, type Link, linkOf, proxiesOn } from './links.ts';
+import { answered, confirmMs, isDue, isGone, type Machine, slowConfirmMs } from './machines.ts';
+import { type Entry, keyOf, parseArp, type Target, targetOf } from './table.ts';
+
+/** `free` and `allocated`: this node owns the address. `other`: it would not allocate it in any case. */
+export type Standing = 'free' | 'allocated' | 'other';
+
+/** The result of a survey. */
+export interface Findings {
+  /** In address order. */
+  readonly machines: readonly Machine[];
+  readonly proxies: readonly ArpProxy[];
+}
+
+/** What a survey needs. */
+export interface SurveyPorts {
+  readonly kernel: Kernel;
+  links(): readonly Link[];
+  /** Returns a function that is valid until the next `await`. */
+  standings(): (pool: string, address: Address) => Standing;
+  /** Of the container that has this address; undefined where they cannot be known. */
+  macsOf(pool: string, address: Address): Promise<readonly string[] | undefined>;
+  /** Wall clock. */
+  nowMs(): number;
+  sleep(ms: number): Promise<void>;
+  /** Called at the end of each look that read the table. */
+  onFindings(findings: Findings): void;
+}
+
+/** The survey of one host. */
+export interface Survey {
+  /** Does what is due. `isFull`: read the tables although nothing seems to have changed. Calls must not overlap. */
+  look(isFull: boolean): Promise<void>;
+  /** Queues the free addresses of a block, to be resolved by the next looks. */
+  probe(pool: string, block: Prefix): void;
+  /** Forgets the machine at this address, until it answers again. */
+  forget(text: string): void;
+}
+
+/** A look waits this long for answers. Later ones are found by the next look. Milliseconds. */
+const answerMs = 100;
+/** By default the kernel gives up after 3 s. Milliseconds. */
+const silentMs = 4_000;
+/** The IPv6 table can only be read by starting `ip`. Milliseconds. */
+export const fullLookMs = 10_000;
+/** Probes create entries, and by default the table holds 1,024. */
+export const maxProbes = 256;
+
+interface Question extends Target {
+  readonly pool: string;
+  /** A MAC address that the container on this address does not have. */
+  readonly foreignMac?: string;
+}
+
+interface Asked extends Question {
+  readonly atMs: number;
+  /** False if the kernel could not be made to ask again, so that a cached entry must pass for an answer. */
+  readonly isFresh: boolean;
+}
+
+/** `isUnused`: no container has had an address of this node yet, so the entries of the first look need no answer. */
+export function createSurvey(
+  ports: SurveyPorts,
+  remembered: readonly Machine[],
+  isUnused: boolean,
+): Survey {
+  return new HostSurvey(ports, remembered, isUnused);
+}
+
+class HostSurvey implements Survey {
+  readonly #ports: SurveyPorts;
+  /** By address. */
+  readonly #machines: Map<string, Machine>;
+  readonly #askedAtMs = new Map<string, number>();
+  /** These four are by `keyOf`. */
+  #entries: ReadonlyMap<string, Entry> = new Map();
+  readonly #asked = new Map<string, Asked>();
+  readonly #toProbe = new Map<string, Question>();
+  /** The MAC address that was last compared with those of the container on an address. */
+  readonly #compared = new Map<string, string>();
+  readonly #controlledAtMs = new Map<string, number>();
+  #arp = '';
+  #fullAtMs = Number.NEGATIVE_INFINITY;
+  #isUnused: boolean;
+
+  constructor(ports: SurveyPorts, remembered: readonly Machine[], isUnused: boolean) {
+    this.#ports = ports;
+    this.#machines = new Map(remembered.map((each) => [each.text, each]));
+    this.#isUnused = isUnused;
+  }
+
+  probe(pool: string, block: Prefix): void {
+    const links = this.#ports.links().filter((link) => link.pool === pool);
+    for (let at = 0; at < sizeNumber(block); at++) {
+      const address = { family: block.family, value: block.value + BigInt(at) };
+      const targets = links.map(({ device }) => targetOf(address, device));
+      const target = targets.find((each) => linkOf(links, each) !== undefined);
+      if (target !== undefined) this.#toProbe.set(keyOf(target), { ...target, pool });
+    }
+  }
+
+  forget(text: string): void {
+    this.#machines.delete(text);
+    this.#report();
+  }
+
+  async look(isFull: boolean): Promise<void> {
+    if (!(await this.#read(isFull))) return;
+    if (this.#isUnused) this.#believeTable();
+    const questions = [...(await this.#suspects()), ...this.#rechecks()];
+    const probes = this.#probes(questions.length);
+    await this.#ask([...questions, ...probes], this.#controls(probes));
+    if (this.#asked.size > 0) {
+      this.#setEntries(await this.#ports.kernel.table());
+      this.#judge();
+    }
+    this.#report();
+  }
+
+  /** False if there is nothing to do. */
+  async #read(isForced: boolean): Promise<boolean> {
+    const { kernel, links, nowMs } = this.#ports;
+    const has = (family: number): boolean => links().some(({ prefix }) => prefix.family === family);
+    const arp = has(4) ? kernel.arp() : '';
+    const isFull = isForced || Math.abs(nowMs() - this.#fullAtMs) >= fullLookMs;
+    const isUnconfirmed = [...this.#machines.values()].some((each) => each.confirmFromMs);
+    const isBusy = this.#asked.size + this.#toProbe.size > 0 || isUnconfirmed;
+    if (!isFull && !isBusy && arp === this.#arp) return false;
+    this.#arp = arp;
+    if (isFull) this.#fullAtMs = nowMs();
+    const six = [...this.#entries.values()].filter(({ address }) => address.family === 6);
+    this.#setEntries(isFull && has(6) ? await kernel.table() : [...parseArp(arp), ...six]);
+    return true;
+  }
+
+  #setEntries(all: readonly Entry[]): void {
+    const links = this.#ports.links();
+    const inPools = all.filter((entry) => linkOf(links, entry) !== undefined);
+    this.#entries = new Map(inPools.map((entry) => [keyOf(entry), entry]));
+    for (const key of this.#compared.keys())
+      if (!this.#entries.has(key)) this.#compared.delete(key);
+  }
+
+  #proxies(): readonly ArpProxy[] {
+    return this.#ports.links().flatMap((link) => proxiesOn(link, this.#entries));
+  }
+
+  /** The entries for addresses of this node, except those of proxies. */
+  #ownEntries(): readonly (Entry & { readonly pool: string; readonly standing: Standing })[] {
+    const [links, standingOf] = [this.#ports.links(), this.#ports.standings()];
+    const proxies = this.#proxies();
+    return [...this.#entries.values()].flatMap((entry) => {
+      const pool = linkOf(links, entry)?.pool;
+      if (pool === undefined || isProxied(proxies, pool, entry.mac)) return [];
+      const standing = standingOf(pool, entry.address);
+      return standing === 'other' ? [] : [{ ...entry, pool, standing }];
+    });
+  }
+
+  #believeTable(): void {
+    this.#isUnused = false;
+    for (const entry of this.#ownEntries()) {
+      if (entry.state === 'static' || entry.standing !== 'free') continue;
+      this.#machines.set(entry.text, seen(entry, entry.pool, this.#ports.nowMs()));
+    }
+  }
+
+  async #suspects(): Promise<readonly Question[]> {
+    const found: Question[] = [];
+    for (const { standing, state, mac, ...question } of this.#ownEntries()) {
+      const key = keyOf(question);
+      if (state === 'static' || this.#asked.has(key)) continue;
+      if (this.#machines.get(question.text)?.mac === mac) continue;
+      if (standing === 'free') {
+        this.#compared.delete(key);
+        found.push(question);
+      } else if (this.#compared.get(key) !== mac) {
+        this.#compared.set(key, mac);
+        const own = await this.#ports.macsOf(question.pool, question.address);
+        if (own?.includes(mac) === false) found.push({ ...question, foreignMac: mac });
+      }
+    }
+    return found;
+  }
+
+  #rechecks(): readonly Question[] {
+    const nowMs = this.#ports.nowMs();
+    return [...this.#machines.values()].flatMap((machine) => {
+      const { text, address, pool } = machine;
+      if (!isDue(machine, this.#askedAtMs.get(text) ?? 0, nowMs)) return [];
+      // The address may have moved to another interface, or this host off the network.
+      const links = this.#ports.links();
+      const target = [machine, ...links]
+        .map(({ device }) => targetOf(address, device))
+        .find((each) => linkOf(links, each) !== undefined);
+      if (target === undefined && isGone(machine, nowMs)) this.#machines.delete(text);
+      if (target === undefined || this.#asked.has(keyOf(target))) return [];
+      this.#askedAtMs.set(text, nowMs);
+      return [{ ...target, pool }];
+    });
+  }
+
+  /** Addresses that have an entry are suspects already. */
+  #probes(others: number): readonly Question[] {
+    const standingOf = this.#ports.standings();
+    const probes: Question[] = [];
+    for (const [key, question] of this.#toProbe) {
+      if (this.#asked.size + others + probes.length >= maxProbes) break;
+      this.#toProbe.delete(key);
+      const isNew = !this.#entries.has(key) && !this.#asked.has(key);
+      if (isNew && standingOf(question.pool, question.address) === 'free') probes.push(question);
+    }
+    return probes;
+  }
+
+  /** A link is tested for a proxy when it is probed, or when one MAC address has answered for two addresses; at most every 10 minutes. */
+  #controls(probes: readonly Question[]): readonly Target[] {
+    const nowMs = this.#ports.nowMs();
+    return this.#ports.links().flatMap((link) => {
+      const key = `${link.pool} ${link.device}`;
+      if (Math.abs(nowMs - (this.#controlledAtMs.get(key) ?? 0)) < 600_000) return [];
+      const isOnLink = (target: Target): boolean => linkOf([link], target) !== undefined;
+      const macs = [...this.#machines.values()].filter(isOnLink).map(({ mac }) => mac);
+      const isProxy = proxiesOn(link, this.#entries).length > 0;
+      if (!isProxy && new Set(macs).size === macs.length && !probes.some(isOnLink)) return [];
+      this.#controlledAtMs.set(key, nowMs);
+      return link.controls;
+    });
+  }
+
+  async #ask(questions: readonly Question[], controls: readonly Target[]): Promise<void> {
+    if (questions.length + controls.length === 0) return;
+    const { kernel, nowMs, sleep } = this.#ports;
+    const isCached = (target: Target): boolean =>
+      (this.#entries.get(keyOf(target))?.state ?? 'static') !== 'static';
+    const cached = questions.filter(isCached);
+    const isFresh = cached.length === 0 || (await kernel.reconfirm(cached));
+    kernel.resolve([...questions.filter((each) => !isFresh || !isCached(each)), ...controls]);
+    for (const each of questions)
+      this.#asked.set(keyOf(each), { ...each, atMs: nowMs(), isFresh: isFresh || !isCached(each) });
+    await sleep(answerMs);
+  }
+
+  #judge(): void {
+    const [standingOf, nowMs] = [this.#ports.standings(), this.#ports.nowMs()];
+    for (const [key, asked] of this.#asked) {
+      const { text, pool, address, isFresh } = asked;
+      const entry = this.#entries.get(key);
+      const isAnswer = entry !== undefined && (entry.state === 'reachable' || !isFresh);
+      if (!isAnswer && Math.abs(nowMs - asked.atMs) < silentMs) continue;
+      this.#asked.delete(key);
+      const known = this.#machines.get(text);
+      const isForeign =
+        isAnswer &&
+        (standingOf(pool, address) === 'free' ||
+          [asked.foreignMac, known?.mac].includes(entry.mac));
+      if (isForeign) {
+        const afterMs = isFresh ? confirmMs : slowConfirmMs;
+        this.#machines.set(text, answered(known, seen(entry, pool, nowMs), afterMs));
+      } else if (known !== undefined && isGone(known, nowMs)) this.#machines.delete(text);
+    }
+  }
+
+  #report(): void {
+    const [standingOf, proxies] = [this.#ports.standings(), this.#proxies()];
+    for (const { text, pool, address, mac } of this.#machines.values()) {
+      if (isProxied(proxies, pool, mac) || standingOf(pool, address) === 'other')
+        this.#machines.delete(text);
+    }
+    for (const text of this.#askedAtMs.keys())
+      if (!this.#machines.has(text)) this.#askedAtMs.delete(text);
+    // A static entry counts for as long as it exists, and is never stored.
+    const written = this.#ownEntries()
+      .filter(({ state, standing }) => state === 'static' && standing === 'free')
+      .filter(({ text }) => !this.#machines.has(text))
+      .map((entry) => seen(entry, entry.pool, 0));
+    const machines = [...this.#machines.values(), ...written];
+    machines.sort((one, other) => compareAddress(one.address, other.address));
+    this.#ports.onFindings({ machines, proxies });
+  }
+}
+
+function seen({ text, address, device, mac }: Entry, pool: string, seenAtMs: number): Machine {
+  return { text, address, device, pool, mac, seenAtMs };
+}
+
+function isProxied(proxies: readonly ArpProxy[], pool: string, mac: string): boolean {
+  return proxies.some((proxy) => proxy.pool === pool && proxy.mac === mac);
+}
