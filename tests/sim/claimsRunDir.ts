@@ -14,7 +14,11 @@ import {
   type Files,
   heldBy,
   type MemoryFiles,
+  maxPoolFileBytes,
+  type OpenPool,
   openPlace,
+  parsePoolFile,
+  poolFilePath,
   poolPath,
   publishPool,
   type RunPlace,
@@ -23,6 +27,7 @@ import {
 } from '@hedgerow/core/claims';
 import type { BlockUsage } from '@hedgerow/core/cluster';
 import type { PoolsByName } from '@hedgerow/core/membership';
+import type { Pool } from '@hedgerow/core/pool';
 import type { RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
 import { readBlockNotes } from '../../packages/node-agent/src/rundir/blockNotes.ts';
 import type { BlockContext } from '../../packages/node-agent/src/rundir/blocks.ts';
@@ -109,7 +114,7 @@ export class ClaimsRunDir implements RunDir {
     this.isDirty = true;
     const wishes = [...this.pools.values()]
       .filter(({ name }) => pools.includes(name))
-      .map((pool) => ({ pool: { ...bookPool(pool), restMs }, excluded: [] }));
+      .map((pool) => ({ pool: readBy(container, pool, this.files, this.place), excluded: [] }));
     const isRepeated = this.held(container).length > 0;
     const call = (files: Files): ReturnType<typeof attach> =>
       attach(
@@ -246,4 +251,15 @@ export class ClaimsRunDir implements RunDir {
       .toString(16)
       .padStart(8, '0');
   }
+}
+
+/** The pool as a plugin reads it from its file. Every other container has the plugin of 45f18412, which does not know `withheld`. */
+function readBy(container: string, pool: Pool, files: Files, place: RunPlace): OpenPool {
+  if ((pool.range ?? pool.static ?? pool.disabled) === undefined)
+    return { ...bookPool(pool), restMs };
+  const read = files.readText(poolFilePath(place, pool.name), maxPoolFileBytes);
+  if (typeof read === 'string') return { ...bookPool(pool), restMs };
+  const file = JSON.parse(read.text);
+  const isOld = /[13579]$/.test(container);
+  return must(parsePoolFile(JSON.stringify(isOld ? { ...file, withheld: undefined } : file)));
 }

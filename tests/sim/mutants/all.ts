@@ -9,6 +9,7 @@ import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
 import { recovering } from './recovering.ts';
 import { registers } from './registers.ts';
+import { restricting } from './restricting.ts';
 import type { Mutant } from './types.ts';
 import { views } from './views.ts';
 
@@ -24,6 +25,7 @@ export const mutants: readonly Mutant[] = [
   ...recovering,
   ...believing,
   ...fencing,
+  ...restricting,
   ...advising,
   ...offline,
 ];

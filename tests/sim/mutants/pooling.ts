@@ -1,4 +1,5 @@
-// A situation for mutants around pools that authorities add.
+// Situations for mutants around pools that authorities add and change.
+import type { Properties } from '@hedgerow/core/pool';
 import type { SimNode } from '@hedgerow/core/testing';
 import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
 
@@ -23,4 +24,35 @@ export function wantedApart(all: Testing): string | undefined {
     cluster.nodes.map(({ replica }) => [...(replica?.pools.current.keys() ?? [])].join()),
   );
   return pools.size === 1 && pools.has('default,one') ? undefined : [...pools].join(' and ');
+}
+
+/** A pool gets a range, a static area in it, is disabled and enabled, and is widened. Each time every node starts containers. */
+export function restricted(all: Testing): string | undefined {
+  const pools = [
+    { name: 'default', prefix: '10.96.0.0/24', blockLength: 28, subnet: 'pool' },
+  ] as const;
+  const cluster = clusterOf(all, 5, 3, { pools });
+  const steps: readonly Properties[] = [
+    { range: ['10.96.0.101-10.96.0.250'] },
+    { static: ['10.96.0.101-10.96.0.250'], range: ['10.96.0.20-10.96.0.250'] },
+    { disabled: true },
+    { disabled: null, static: null, range: null },
+  ];
+  const count = (): number =>
+    cluster.nodes.reduce((sum, node) => sum + node.containers.running.length, 0);
+  for (const properties of steps) {
+    at(cluster, 1).take({
+      type: 'membership',
+      entries: [cluster.replicas.change('default', properties)],
+    });
+    wait(cluster, minute);
+    const before = count();
+    for (const node of cluster.nodes) node.containers.add();
+    wait(cluster, 10_000);
+    if (cluster.violation !== undefined) return cluster.violation.message;
+    const started = count() - before;
+    if (started !== (properties.disabled ? 0 : 3))
+      return `${started} containers start after ${JSON.stringify(properties)}`;
+  }
+  return undefined;
 }

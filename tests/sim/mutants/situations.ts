@@ -7,7 +7,7 @@ import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { migrating } from './migrating.ts';
-import { wantedApart } from './pooling.ts';
+import { restricted, wantedApart } from './pooling.ts';
 import { replacing } from './replacing.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
 import { gaveWay } from './ruled.ts';
@@ -167,6 +167,7 @@ export const situations = {
   droppedUntold,
   forgottenStop,
   wantedApart,
+  restricted,
   gaveWay,
   ...migrating,
   ...deadEnds,

@@ -62,6 +62,9 @@ const trust = {
 /** In one of so many an authority changes what the pools exclude: likewise. */
 const excluding = { every: 8, at: 3, faults: { exclude: 12 } } as const;
 
+/** In two of so many an authority changes ranges and static areas, and disables pools: likewise. */
+const restricting = { every: 23, at: [11, 12], faults: { restrict: 20 } };
+
 /** In one of so many members give addresses away twice, and an authority rules who has them: likewise. */
 const ruling = { every: 9, at: 1, faults: { equivocate: 6, rule: 20 } } as const;
 
@@ -93,6 +96,7 @@ export function smallRun(seed: number): {
     besides[random.below(besides.length)] as Faults,
     seed % trust.every === trust.at ? trust.faults : {},
     seed % excluding.every === excluding.at ? excluding.faults : {},
+    restricting.at.includes(seed % restricting.every) ? restricting.faults : {},
     seed % ruling.every === ruling.at ? ruling.faults : {},
     seed % adding.every === adding.at ? adding.faults : {},
     seed % churning.every === churning.at ? churning.faults : {},

@@ -108,6 +108,9 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
       'an authority revokes a member whose containers run; the machine is powered off later',
     ),
   ),
+  restrict: special(
+    hourly(20, "an authority changes a pool's ranges or static area, or disables or enables it"),
+  ),
   exclude: special(hourly(20, "an authority changes a pool's exclusions through one node")),
   addPool: special(
     hourly(

@@ -20,6 +20,7 @@ import { risingVersions } from './risingVersions.ts';
 import { sameViews } from './sameViews.ts';
 import { served } from './served.ts';
 import { unionLaws } from './unionLaws.ts';
+import { withinRanges } from './withinRanges.ts';
 
 /** One checker for each invariant. */
 export function allCheckers(): readonly Checker[] {
@@ -36,6 +37,7 @@ export function allCheckers(): readonly Checker[] {
     unionLaws(),
     sameViews(),
     notExcluded(),
+    withinRanges(),
     notFenced(),
     noFalseAlarm(),
     convergence(),

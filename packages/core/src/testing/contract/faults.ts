@@ -58,6 +58,7 @@ export type FaultName =
   | 'slander'
   | 'revoke'
   | 'exclude'
+  | 'restrict'
   | 'addPool'
   | 'rule'
   | 'stranger'

@@ -23,6 +23,7 @@ import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } fr
 import { rebootCutOff, setOffline } from './offline.ts';
 import { announce, tidyRun, wipeRun } from './operators.ts';
 import { addPool, exclude } from './pools.ts';
+import { restrict } from './restrict.ts';
 import { rule } from './rulings.ts';
 import { slander } from './slander.ts';
 import { alone, stop, suspect } from './starts.ts';
@@ -99,4 +100,5 @@ export const allFaultEvents: readonly FaultEvent[] = [
   churn,
   flap,
   withhold,
+  restrict,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

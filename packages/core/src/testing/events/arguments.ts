@@ -133,6 +133,18 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     arg('alsoNear', 0, 1023, 'a second such node'),
     longer,
   ],
+  restrict: [
+    arg('node', 0, 1023, 'the node that receives the command'),
+    arg('pool', 0, 1023, 'which pool'),
+    arg(
+      'kind',
+      0,
+      7,
+      '0 to 2: a range; 3, 4: a static area; 5: disable; 6, 7: lift all. An even kind enables a disabled pool instead',
+    ),
+    arg('near', 0, 1023, 'near whose addresses it begins'),
+    arg('size', 0, 255, 'its number of addresses, less one'),
+  ],
   addPool: [
     arg('node', 0, 1023, 'the node that receives the command'),
     arg('name', 0, 3, 'which of four names it has'),

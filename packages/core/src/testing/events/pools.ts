@@ -63,7 +63,7 @@ export const addPool: FaultEvent = {
 };
 
 /** What some container has of the pool of this number. */
-function addressNear(cluster: World, near: number, pool: number): string | undefined {
+export function addressNear(cluster: World, near: number, pool: number): string | undefined {
   const { running } = nodeAt(cluster, near).containers;
   const address = running[near % Math.max(1, running.length)]?.addresses[pool];
   return address === undefined ? undefined : cluster.space.textOf(address);

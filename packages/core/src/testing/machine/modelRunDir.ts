@@ -1,5 +1,9 @@
 /** A run directory in short: the same states and outcomes as the real one, each operation in one piece. */
+import { formatPrefix } from '../../address/index.ts';
+import { prefixesOf } from '../../address/spans.ts';
 import type { Cidr } from '../../address/types.ts';
+import { withheldSpans } from '../../book/automatic.ts';
+import { bookPool } from '../../book/index.ts';
 import type { BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { BlockRange, RunDir, RunDirParts, RunEvent, Space } from '../contract/index.ts';
@@ -105,9 +109,12 @@ export class ModelRunDir implements RunDir {
   }
 
   setPools(pools: PoolsByName): void {
-    this.excluded = [...pools.values()].flatMap(({ name, exclude = [] }) =>
-      exclude.map((prefix) => this.space.numbersOf(name, prefix)),
-    );
+    this.excluded = [...pools.values()].flatMap((pool) => {
+      const withheld = withheldSpans(bookPool(pool)).flatMap(prefixesOf).map(formatPrefix);
+      return [...(pool.exclude ?? []), ...withheld].map((prefix) =>
+        this.space.numbersOf(pool.name, prefix),
+      );
+    });
   }
 
   add(attachment: string, pools: readonly string[], nowMs: number): readonly number[] | undefined {
