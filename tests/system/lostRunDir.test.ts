@@ -15,7 +15,7 @@ afterEach(() => cleanup.run());
 
 it.each(['runs', 'is stopped'])('a word brings it back while the agent %s', async (agentIs) => {
   const node = await createNode(cleanup, createHome(cleanup), 'a');
-  await node.init('default=10.84.0.0/24');
+  await node.init('default=10.84.0.0/24,block=26');
   let agent = node.start();
   await agent.untilReady();
   const blocked = await node.cni('ADD', 'before');

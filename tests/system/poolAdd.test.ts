@@ -64,7 +64,7 @@ it('containers get addresses of an added pool on every node, also when the first
   });
 
   // It can never be taken back, so something that speaks against it is asked about.
-  expect(await cedar.cli('pool', 'add', 'small=10.82.0.0/26', ...key)).toMatchObject({
+  expect(await cedar.cli('pool', 'add', 'small=10.82.0.0/26,block=26', ...key)).toMatchObject({
     code: 2,
     stderr: expect.stringMatching(/single block.*\n.*cannot be removed.*\n.*--yes/),
   });

@@ -35,6 +35,11 @@ const requestInstead = 'request an address with the `ips` capability or `args.cn
 const others: readonly (readonly [RegExp, string])[] = [
   [/^(exclud|omit)/, 'write `exclude`'],
   [/^((ip)?address(es)?|ips?)$/, requestInstead],
+  [/^fall(back|over)/, 'write `fallbackPools`, as in {"POOL": ["NEXT"]}'],
+  [
+    /^(ip)?range/,
+    `${poolsInstead}; limit a pool with \`hedgerow pool set NAME range=FIRST-LAST\`, or this network with \`exclude\``,
+  ],
   [/^(?!pools|allowed).*(range|subnet|cidr|pool)/, poolsInstead],
 ];
 

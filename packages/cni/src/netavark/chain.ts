@@ -12,6 +12,8 @@ export interface PluginConfig extends JsonObject {
 const known: Readonly<Record<string, readonly string[]>> = {
   type: ['ptp', 'bridge', 'macvlan'],
   pools: ['ptp', 'bridge', 'macvlan'],
+  fallback: ['ptp', 'bridge', 'macvlan'],
+  exclude: ['ptp', 'bridge', 'macvlan'],
   mtu: ['ptp', 'bridge', 'macvlan'],
   masquerade: ['ptp', 'bridge'],
   mode: ['macvlan'],
@@ -43,14 +45,24 @@ export function mainPlugin(network: Network): Result<PluginConfig> {
     return refuse('options', `-o masquerade must be true or false.`);
   if (!/^\d{1,5}$/.test(mtu))
     return refuse('options', `-o mtu must be a number, not ${quoted(mtu)}.`);
-  const pools = (options['pools'] ?? 'default').split(/[+,]/);
   const common = { cniVersion, name, type, mtu: Number(mtu) };
-  const ipam = { type: 'hedgerow-ipam', pools, routes: routes.value };
+  const ipam = { type: 'hedgerow-ipam', ...addressKeys(options), routes: routes.value };
   if (type === 'ptp') return ok({ ...common, ipam });
   if (interfaceName === '') return refuse('options', missingInterface[type] ?? '');
   if (type === 'macvlan')
     return ok({ ...common, master: interfaceName, mode: options['mode'] ?? 'bridge', ipam });
   return ok({ ...common, bridge: interfaceName, isGateway: true, ipam });
+}
+
+/** The keys of `ipam` that say where addresses come from. `-o fallback` names the pools that follow the first one. */
+function addressKeys({ pools = 'default', fallback, exclude }: Network['options']): JsonObject {
+  const listOf = (text: string): readonly string[] => text.split(/[+,]/).map((item) => item.trim());
+  const [first = ''] = listOf(pools);
+  return {
+    pools: listOf(pools),
+    ...(fallback === undefined ? {} : { fallbackPools: { [first]: listOf(fallback) } }),
+    ...(exclude === undefined ? {} : { exclude: listOf(exclude) }),
+  };
 }
 
 /** Whether connections of its containers to the world get the host's address. */

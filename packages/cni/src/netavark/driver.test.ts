@@ -115,6 +115,15 @@ describe('create', () => {
 });
 
 describe('setup', () => {
+  it('passes exclusions and fallback pools to the IPAM plugin', () => {
+    const options = { pools: 'a+six', fallback: 'b+c', exclude: '10.0.0.5-10.0.0.9+10.0.1.0/24' };
+    expect(call(['setup', '/n'], connection({ options })).called[0]?.config['ipam']).toMatchObject({
+      pools: ['a', 'six'],
+      fallbackPools: { a: ['b', 'c'] },
+      exclude: ['10.0.0.5-10.0.0.9', '10.0.1.0/24'],
+    });
+  });
+
   it('has routes, pools and masquerading as the network says', () => {
     const routes = [{ destination: '10.9.0.0/16', gateway: '10.244.0.1' }];
     const { called } = call(['setup', '/n'], connection({ routes, options: { pools: 'a,b' } }));

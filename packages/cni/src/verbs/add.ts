@@ -26,7 +26,7 @@ import { type Entered, enterServed } from './enter.ts';
 import { readPools } from './pools.ts';
 import { orHeld, refusalOf } from './refusal.ts';
 import type { Request, Verb } from './request.ts';
-import { checkRouter } from './router.ts';
+import { bridgeAddresses, checkRouter } from './router.ts';
 import { waiter } from './waiter.ts';
 
 /** So long an ADD waits for a block of a pool that has a fallback. Milliseconds. */
@@ -110,7 +110,9 @@ function makeWishes(
   if (!hasChoice(config) && ipam.subnets?.every(isPooled) === false)
     return badField('ipam.subnets', 'inside the pools');
   const router = checkRouter(port, place, pools.value, ipam);
-  const wishes = router.ok ? wishesOf(pools.value, ipam) : router;
+  const wishes = router.ok
+    ? wishesOf(pools.value, ipam, bridgeAddresses(config, pools.value, ipam))
+    : router;
   if (!wishes.ok) return wishes;
   return ok(
     chains.map((chain) => {
@@ -148,9 +150,13 @@ function attachFirst(
   );
 }
 
-function wishesOf(pools: readonly OpenPool[], ipam: IpamConfig): CniResult<readonly PoolWish[]> {
+function wishesOf(
+  pools: readonly OpenPool[],
+  ipam: IpamConfig,
+  bridges: readonly Prefix[],
+): CniResult<readonly PoolWish[]> {
   const outside = pools.flatMap(({ prefix }) => outsideSubnets(prefix, ipam.subnets));
-  const excluded = [...ipam.excluded, ...gatewayOf(ipam), ...outside];
+  const excluded = [...ipam.excluded, ...gatewayOf(ipam), ...bridges, ...outside];
   const requested = checkRequested(pools, ipam.requested, excluded);
   if (!requested.ok) {
     const code = requested.error.code === 'bad-request' ? 'config' : 'requestRefused';

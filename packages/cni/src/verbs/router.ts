@@ -1,9 +1,18 @@
 /** The gateway of an answer must not be a container: the packets of all others would end there. */
 import { ok } from '@hedgerow/core';
-import { type Address, contains, formatAddress, overlaps } from '@hedgerow/core/address';
+import {
+  type Address,
+  bitsOf,
+  contains,
+  enclosingPrefix,
+  formatAddress,
+  overlaps,
+  type Prefix,
+} from '@hedgerow/core/address';
 import { gatewayOf } from '@hedgerow/core/book';
 import { type OpenPool, type RunPlace, takenBy } from '@hedgerow/core/claims';
 import { type CniResult, cniError } from '../contract/errors.ts';
+import type { JsonObject } from '../contract/fields.ts';
 import type { IpamConfig } from '../contract/ipam.ts';
 import type { Port } from '../port.ts';
 
@@ -34,6 +43,23 @@ export function checkRouter(
       : taken(pool.name, `ipam.gateway ${text}`, owner, text);
   }
   return ok(undefined);
+}
+
+/**
+ * The addresses that the `bridge` plugin takes for itself when a result names no gateway. A pool with `gateway=none` may list its first
+ * address in a range or in its static area.
+ */
+export function bridgeAddresses(
+  config: JsonObject,
+  pools: readonly OpenPool[],
+  { gateway }: IpamConfig,
+): readonly Prefix[] {
+  if (config.isGateway !== true && config.isDefaultGateway !== true) return [];
+  return pools.flatMap((pool) => {
+    const isNamed = typeof gateway === 'object' && gateway.family === pool.prefix.family;
+    const first = pool.gateway === 'none' && !isNamed ? gatewayOf(pool) : undefined;
+    return first === undefined ? [] : [enclosingPrefix(first, bitsOf(first.family))];
+  });
 }
 
 /** With a subnet for each block each has a gateway of its own, which never changes. */

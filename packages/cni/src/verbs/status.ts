@@ -18,7 +18,7 @@ import {
   unmarkedText,
   unwritableText,
 } from '@hedgerow/core/claims';
-import { withoutFence } from '@hedgerow/core/internal/fencedPool';
+import { allocatesNothing, withoutFence } from '@hedgerow/core/internal/fencedPool';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { badField, type JsonObject, readObject } from '../contract/fields.ts';
 import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
@@ -117,6 +117,11 @@ function checkPool(
 ): CniResult<undefined> {
   // What the pool itself excludes an operator may be changing: that evicts nobody.
   const unfenced = withoutFence(pool);
+  if (allocatesNothing(unfenced)) {
+    if (!options.notReadyWhenFull) return ok(undefined);
+    const state = pool.isDisabled ? 'is disabled' : 'allocates no address automatically';
+    return cniError('notAvailable', `pool ${pool.name} ${state}`, 'see `hedgerow pool ls`');
+  }
   if (isAllExcluded(unfenced, options.excluded) && !isAllExcluded(unfenced, []))
     return badField('ipam.exclude', `less than all of pool ${pool.name}`);
   const blocks = blockUsage(files, place, pool.name);

@@ -14,6 +14,7 @@ import { blockPath } from './layout.ts';
 import type { OpenPool } from './poolFile.ts';
 import { type AttachRefusal, ioRefused, refusalOf, refuseFor, type Shortage } from './refused.ts';
 import { endRest, restLeft } from './resting.ts';
+import { restrictedRefusal } from './restricted.ts';
 import { search, writeCursor } from './search.ts';
 import { mayOpen, whyNotHere, whyTaken } from './whyNot.ts';
 
@@ -69,6 +70,8 @@ export function claimAny(
     const { pool } = wish;
     const found = searchOnce(context, wish);
     if ('ok' in found) return found;
+    const closed = restrictedRefusal(pool, false);
+    if (closed !== undefined) return closed;
     const shortage = { resting: found.length, leftMs: found[0]?.leftMs ?? 0 };
     if (context.waitForSpace(wish, shortage)) continue;
     const rested = context.takesResting === false ? undefined : claimResting(context, pool, found);
@@ -182,6 +185,8 @@ export function claimThis(
   const givenUntilMs = context.wallMs() + giveMs;
   for (let wish = first; ; wish = afterWait(context, wish)) {
     const { pool } = wish;
+    const closed = restrictedRefusal(pool, true);
+    if (closed !== undefined) return closed;
     const reason = reservedReason(pool, block, requested);
     if (reason !== undefined) {
       const why = explainReserved(pool, block, reason);

@@ -1,6 +1,8 @@
 /** Why no address was free, with all that is known about the reason: looked up once an ADD found none. */
 import { sizeOf, subtract } from '../address/index.ts';
+import { prefixesOf } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
+import { withheldSpans } from '../book/automatic.ts';
 import { blockOf, reservedReason } from '../book/index.ts';
 import { readAgent } from './enter.ts';
 import { isRunning } from './heard.ts';
@@ -9,6 +11,7 @@ import type { RunPlace } from './layout.ts';
 import { unmarkedBlocks, unmarkedText } from './marks.ts';
 import { readPools } from './openPools.ts';
 import { type OpenPool, withoutFence } from './poolFile.ts';
+import { allocatesNothing } from './restricted.ts';
 
 /** What mends a block whose links were removed. The agent finds it too, and says so until then. */
 export const rebootAdvice: string =
@@ -65,7 +68,8 @@ function hasUsable(pool: OpenPool, prefix: Prefix): boolean {
 
 /** True for a pool in which nothing is left for who would not take `excluded`: no block that comes would help. */
 export function isAllExcluded(pool: OpenPool, excluded: readonly Prefix[]): boolean {
-  const left = subtract(pool.prefix, [...(pool.excluded ?? []), ...excluded]);
+  const withheld = withheldSpans(pool).flatMap(prefixesOf);
+  const left = subtract(pool.prefix, [...withheld, ...(pool.excluded ?? []), ...excluded]);
   return !left.some((each) => hasUsable(pool, each));
 }
 
@@ -78,6 +82,10 @@ function whyExcluded(
   const read = readPools(files, place, [name], undefined);
   const pool = read.ok ? read.value[0] : undefined;
   if (pool === undefined || !isAllExcluded(pool, excluded)) return undefined;
+  if (pool.isDisabled === true)
+    return `a disabled pool allocates no new addresses: use another pool, or run \`hedgerow pool enable ${name}\``;
+  if (allocatesNothing(withoutFence(pool)))
+    return `every address of its ranges is static, excluded or reserved: request a static address, or run \`hedgerow pool set ${name} range+=FIRST-LAST\``;
   if (!isAllExcluded(withoutFence(pool), excluded)) {
     return `all remaining addresses of pool ${name} are fenced, because it is being migrated and the old allocator may use them: \`hedgerow migration status\` shows what is left to do`;
   }

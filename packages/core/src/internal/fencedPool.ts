@@ -1,2 +1,3 @@
-/** The part of the migration fence that plugins and allocators need, without the protocol. */
+/** What plugins and allocators need to know of fenced and restricted pools, without the protocol. */
 export { withoutFence } from '../claims/poolFile.ts';
+export { allocatesNothing } from '../claims/restricted.ts';

@@ -8,10 +8,15 @@ export {
   prefixesOf,
   type Span,
   spanOf,
+  spansOverlap,
   withoutSpans,
 } from '../address/spans.ts';
-export { automaticIn, usableBlocks } from '../book/automatic.ts';
-export { fittedBlockLength, largeBlockLength } from '../pool/blockSize.ts';
+export { automaticIn, usableBlocks, withheldSpans } from '../book/automatic.ts';
+export { rangeWarnings } from '../book/rangeWarnings.ts';
+export { largeBlockLength } from '../pool/blockSize.ts';
+export { namesBlock } from '../pool/poolSpec.ts';
+export { withLiftableExclusions } from '../pool/properties.ts';
 export { fixedKeys } from '../pool/propertySpec.ts';
+export { listItems } from '../pool/ranges.ts';
 export { findSetting, poolSettings, settingsHelp, splitSettings } from '../pool/settings.ts';
 export { type PoolProperty, poolProperties, propertySchemas } from '../pool/table.ts';

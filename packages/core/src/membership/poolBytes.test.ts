@@ -22,7 +22,7 @@ const changes =
   'gateway=192.0.2.254 exclude=192.0.2.77 exclude=192.0.2.0/28 routes=none rest=5m sticky=2d quota=50% low-free=4 high-free=20 reserve-blocks=2'.split(
     ' ',
   );
-const bare = must(parsePoolSpec('lan=192.0.2.0/24'));
+const bare = must(parsePoolSpec('lan=192.0.2.0/24,block=26'));
 const full = must(parsePoolSpec(`lan=192.0.2.0/24,block=28,${changes.join()}`));
 const six = must(parsePoolSpec('six=FD00::/64,subnet=block,gateway=none,rest=0s'));
 

@@ -1,8 +1,7 @@
 /** The block size of a new pool that does not name one. */
 import { bitsOf, prefixOf } from '../address/index.ts';
-import { countSpans } from '../address/spans.ts';
-import { automaticIn } from '../book/automatic.ts';
-import { bookPool } from '../book/subnet.ts';
+import { countSpans, parseSpan, type Span, withoutSpans } from '../address/spans.ts';
+import { must } from '../result.ts';
 import type { Pool } from './types.ts';
 
 /** A block of a large pool has 2^6 addresses. */
@@ -24,9 +23,11 @@ export function largeBlockLength(pool: Pick<Pool, 'prefix'>): number {
 export function fittedBlockLength(pool: Pool): number {
   const large = largeBlockLength(pool);
   if (pool.subnet === 'block') return large;
-  const { isDisabled: _, ...book } = bookPool(pool);
-  const usable = Number(countSpans(automaticIn(book, book.prefix)));
-  const bits = bitsOf(book.prefix.family);
+  const { prefix, range = [prefix], exclude = [] } = pool;
+  const spansOf = (items: readonly string[]): Span[] => items.map((item) => must(parseSpan(item)));
+  const withheld = spansOf([...(pool.static ?? []), ...exclude]);
+  const usable = Number(countSpans(withoutSpans(spansOf(range), withheld)));
+  const bits = bitsOf(prefixOf(prefix).family);
   if (usable <= (pool.static === undefined ? mostInSingles : mostInSinglesWithStatic)) return bits;
   return Math.max(large, bits - Math.round(Math.log2(usable / wantedBlocks)));
 }

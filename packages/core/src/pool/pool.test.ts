@@ -14,8 +14,8 @@ test.each<[string, Partial<Pool>]>([
   ['default=10.244.0.0/16,subnet=pool,block=/32', { blockLength: 32 }],
   ['v6=FD00:0::/64', { name: 'v6', prefix: 'fd00::/64', blockLength: 122 }],
   ['v6=fd00::/64,block=120', { name: 'v6', prefix: 'fd00::/64', blockLength: 120 }],
-  ['small=10.0.0.0/28', { name: 'small', prefix: '10.0.0.0/28', blockLength: 28 }],
-  ['link=fd00::/127', { name: 'link', prefix: 'fd00::/127', blockLength: 127 }],
+  ['small=10.0.0.0/28', { name: 'small', prefix: '10.0.0.0/28', blockLength: 32 }],
+  ['link=fd00::/127', { name: 'link', prefix: 'fd00::/127', blockLength: 128 }],
   ['one=10.0.0.9/32', { name: 'one', prefix: '10.0.0.9/32', blockLength: 32 }],
 ])('reads %s', (text, changed) => {
   expect(must(parsePoolSpec(text))).toEqual({ ...sound, ...changed });
@@ -97,7 +97,8 @@ test('any ordinary prefix makes a pool with its default block', () => {
       const pool = must(parsePoolSpec(`p=${formatPrefix(any)}`));
       const bits = bitsOf(any.family);
       expect(pool.prefix).toBe(formatPrefix(any));
-      expect(pool.blockLength).toBe(Math.max(any.length, bits - 6));
+      const hostBits = bits - any.length;
+      expect(bits - pool.blockLength).toBe(hostBits <= 8 ? 0 : Math.min(6, hostBits - 6));
       expect(checkPools([pool]).ok).toBe(true);
     }),
   );
@@ -107,7 +108,7 @@ test('warns of what is sound but surprising', () => {
   const warnings = (spec: string) => poolWarnings([must(parsePoolSpec(spec))]).join('\n');
   expect(warnings('a=10.0.0.0/16')).toBe('');
   expect(warnings('a=10.0.0.0/16,subnet=block')).toMatch(/^pool a: .*ipMasq hides pods/);
-  expect(warnings('a=10.0.0.0/28')).toMatch(/single block/);
+  expect(warnings('a=10.0.0.0/28,block=28')).toMatch(/single block/);
   expect(warnings('a=10.0.0.9/32')).toMatch(/no gateway/);
   expect(warnings('a=10.0.0.0/24,block=32,subnet=block')).toMatch(/no gateway/);
   expect(warnings('a=10.0.0.0/24,block=32')).toBe('');

@@ -1,36 +1,85 @@
 /** Pools as people write them on a command line. */
-import { bitsOf, formatPrefix, type Prefix, parsePrefix } from '../address/index.ts';
+import {
+  covers,
+  enclosingPrefix,
+  formatPrefix,
+  type Prefix,
+  parsePrefix,
+  quote,
+} from '../address/index.ts';
+import { parseSpan, prefixesOf } from '../address/spans.ts';
 import { wrongKind } from '../options.ts';
-import { type Result, refuse } from '../result.ts';
+import { ok, type Result, refuse } from '../result.ts';
+import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
 import { badPool, checkPool, type PoolRefusal } from './pool.ts';
 import { parseSettings, poolSettings, splitSettings } from './settings.ts';
 import type { Pool } from './types.ts';
 
-const defaultBlockBits = 6;
-
 /**
  * Parses `NAME=CIDR`, followed by comma-separated settings, as in `lan=192.0.2.0/24,gateway=192.0.2.254`. The settings are
- * `block=LEN`, `subnet=pool|block` and the keys of `propertyKeys`; `hedgerow init --help` describes them. `block` defaults
- * to /26 or /122, or to the whole pool when that is smaller; `subnet` defaults to `pool`.
+ * `block=LEN`, `subnet=pool|block` and the keys of `propertyKeys`; `hedgerow init --help` describes them.
+ * `lan=192.0.2.200-192.0.2.250/24` is short for the /24 with that `range`. `subnet` defaults to `pool`. `block` defaults to a size
+ * that fits the usable addresses: from single addresses for up to 256 of them, to /26 or /122 for a large pool.
  */
 export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
+  const written = readSpec(text);
+  if (!written.ok) return written;
+  const { name, prefix, subnet, blockLength, ...properties } = written.value;
+  const sized = (length: number): Pool => ({
+    name,
+    prefix,
+    blockLength: length,
+    subnet,
+    ...properties,
+  });
+  if (blockLength !== undefined) return checkPool(sized(blockLength));
+  const large = sized(largeBlockLength({ prefix }));
+  // The bound of `reserve-blocks` depends on the size that is still to be chosen.
+  const { reserveBlocks: _, ...unbounded } = large;
+  const sound = checkPool(unbounded);
+  if (!sound.ok) return sound;
+  const fitted = checkPool(sized(fittedBlockLength(large)));
+  return fitted.ok || !checkPool(large).ok ? fitted : ok(large);
+}
+
+/** True if the text has `block=LEN`. A text without it also describes an existing pool of any block size. */
+export function namesBlock(text: string): boolean {
+  const written = readSpec(text);
+  return written.ok && written.value.blockLength !== undefined;
+}
+
+type Written = Omit<Pool, 'blockLength'> & Partial<Pick<Pool, 'blockLength'>>;
+
+function readSpec(text: string): Result<Written, PoolRefusal> {
   if (typeof text !== 'string') return refuse('bad-pool', wrongKind('pool', 'a text', text));
   const [head = '', ...tail] = text.split(',');
   const [name = '', cidr] = head.split(/=(.*)/s, 2).map((part) => part.trim());
   if (cidr === undefined) return badPool(text, 'write NAME=CIDR, as in default=10.244.0.0/16');
-  const prefix = parsePrefix(cidr);
+  const isRange = /[.:].*-/.test(cidr);
+  const prefix = isRange ? networkOf(cidr) : parsePrefix(cidr);
   if (!prefix.ok) return badPool(name, prefix.error.message);
-  const settings = parseSettings(splitSettings(tail), poolSettings);
+  const range = isRange ? [`range=${cidr.replace(/\s*\/.*/, '')}`] : [];
+  const settings = parseSettings(splitSettings([...range, ...tail]), poolSettings);
   if (!settings.ok) return badPool(name, settings.error.message);
-  return checkPool({
+  return ok({
     name,
     prefix: formatPrefix(prefix.value),
-    blockLength: defaultBlockLength(prefix.value),
     subnet: 'pool',
     ...Object.fromEntries(Object.entries(settings.value).filter(([, value]) => value !== null)),
   });
 }
 
-function defaultBlockLength(prefix: Prefix): number {
-  return Math.max(bitsOf(prefix.family) - defaultBlockBits, prefix.length);
+/** The prefix of `FIRST-LAST/LENGTH`. */
+function networkOf(text: string): Result<Prefix> {
+  const [, range = text, length] = /^([^/]*)\/(\d{1,3})$/.exec(text) ?? [];
+  const span = parseSpan(range);
+  if (!span.ok) return span;
+  const { family, first } = span.value;
+  const prefix = enclosingPrefix({ family, value: first }, Number(length ?? 0));
+  const isInside = prefixesOf(span.value).every((part) => covers(prefix, part));
+  if (length !== undefined && prefix.length === Number(length) && isInside) return ok(prefix);
+  return refuse(
+    'bad-pool',
+    `${quote(text)} does not name a network that contains the range; write it as in 192.0.2.0/24,range=192.0.2.200-192.0.2.250`,
+  );
 }

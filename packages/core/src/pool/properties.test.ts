@@ -6,7 +6,7 @@ import { parsePoolSpec } from './poolSpec.ts';
 import { ownable } from './properties.ts';
 import type { Pool } from './types.ts';
 
-const lan: Pool = { name: 'lan', prefix: '192.0.2.0/24', blockLength: 26, subnet: 'pool' };
+const lan: Pool = { name: 'lan', prefix: '192.0.2.0/24', blockLength: 32, subnet: 'pool' };
 
 test.each<[string, Partial<Pool>]>([
   ['gateway=192.0.2.254', { gateway: '192.0.2.254' }],

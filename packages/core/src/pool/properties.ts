@@ -1,5 +1,6 @@
 /** Applies and checks the properties of a pool. `table.ts` defines them. */
-import { type Prefix, prefixOf, subtract } from '../address/index.ts';
+import { formatPrefix, type Prefix, prefixOf, subtract } from '../address/index.ts';
+import { fittedBlockLength, largeBlockLength } from './blockSize.ts';
 import { poolProperties } from './table.ts';
 import type { Pool, Properties } from './types.ts';
 
@@ -29,10 +30,24 @@ export function piecesProblem(pool: Pool): string | undefined {
   return `exclude splits the pool into ${pieces} fragments, and the limit is ${maxPieces}; exclude adjacent prefixes`;
 }
 
-/** The pool as it is made, without the blocks that are excluded whole: nobody could use them, so nobody owns them. */
-export function ownable({ prefix, blockLength, exclude = [] }: Pool): readonly Prefix[] {
+/**
+ * The pool as it is made, without the blocks that are excluded whole: no node could use them, so no node owns them. A pool with ranges
+ * or `ownsExcluded` omits only exclusions as large as the default block of a large pool. Addresses outside the ranges are owned.
+ */
+export function ownable(pool: Pool): readonly Prefix[] {
+  const { prefix, blockLength, exclude = [] } = pool;
+  const ownsSmall = pool.ownsExcluded === true || pool.range !== undefined;
+  const longest = ownsSmall ? Math.min(blockLength, largeBlockLength(pool)) : blockLength;
   return subtract(
     prefixOf(prefix),
-    exclude.map(prefixOf).filter(({ length }) => length <= blockLength),
+    exclude.map(prefixOf).filter(({ length }) => length <= longest),
   );
+}
+
+/** A new pool, with `ownsExcluded` if its fitted blocks would otherwise make an exclusion permanent. */
+export function withLiftableExclusions(pool: Pool): Pool {
+  if (pool.exclude === undefined || pool.blockLength !== fittedBlockLength(pool)) return pool;
+  const marked: Pool = { ...pool, ownsExcluded: true };
+  const textOf = (each: Pool): string => ownable(each).map(formatPrefix).join();
+  return textOf(marked) === textOf(pool) ? pool : marked;
 }

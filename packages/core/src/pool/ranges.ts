@@ -17,9 +17,9 @@ import { must, ok, type Result, refuse } from '../result.ts';
 /** Most items in `range`, and in `static`. The plugin reads them at every ADD. */
 export const maxRanges = 32;
 
-/** The items of a typed list, which are separated by spaces or commas. */
+/** The items of a typed list, which are separated by spaces, commas or semicolons. */
 export function listItems(text: string): readonly string[] {
-  return text.replace(/\s*-\s*/g, '-').split(/[\s,]+/);
+  return text.replace(/\s*[-–]\s*/g, '-').split(/[\s,;]+/);
 }
 
 /** Parses a typed list. Items that overlap are joined. */

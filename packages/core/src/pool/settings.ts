@@ -15,7 +15,7 @@ const layout: readonly Setting[] = [
     key: 'block',
     field: 'blockLength',
     form: 'LEN',
-    help: 'prefix length of one block',
+    help: 'prefix length of one block; by default it fits the size of the pool',
     parse: (text) =>
       /^\/?[1-9]\d{0,2}$/.test(text)
         ? ok(Number(text.replace('/', '')))
@@ -57,11 +57,11 @@ export function splitSettings(texts: readonly string[]): readonly Typed[] {
   return all;
 }
 
-/** The setting with this key or alias. `low-free`, `low_free` and `lowFree` are the same key. */
+/** The setting with this key or alias. `low-free`, `low_free` and `lowFree` are the same key, and a list may be named in the plural. */
 export function findSetting(typed: string): Setting | undefined {
   const plain = (key: string): string => key.toLowerCase().replace(/[-_]/g, '');
-  return poolSettings.find(({ key, alias = key }) =>
-    [key, alias].map(plain).includes(plain(typed)),
+  return poolSettings.find(({ key, alias = key, edit }) =>
+    [key, alias, ...(edit ? [`${key}s`] : [])].map(plain).includes(plain(typed)),
   );
 }
 

@@ -9,6 +9,11 @@ export interface Pool {
   readonly blockLength: number;
   /** How addresses look to pods: the pool's prefix length and gateway, or those of each block. */
   readonly subnet: 'pool' | 'block';
+  /**
+   * Nodes also own the small blocks that `exclude` covers, so those exclusions can be lifted. `pool add` sets it where it fits the
+   * block size. It never changes.
+   */
+  readonly ownsExcluded?: true;
   /** The router that pods get instead of the pool's first usable address, or `none`: answers name no gateway. */
   readonly gateway?: AddressText | 'none';
   /** Addresses of others, which no pod may have on any network: disjoint, joined, in order. */
@@ -36,7 +41,10 @@ export interface Pool {
 }
 
 /** What of a pool may change while a cluster lives. */
-export type PropertyName = Exclude<keyof Pool, 'name' | 'prefix' | 'blockLength' | 'subnet'>;
+export type PropertyName = Exclude<
+  keyof Pool,
+  'name' | 'prefix' | 'blockLength' | 'subnet' | 'ownsExcluded'
+>;
 
 /** Some properties of a pool as they are from now on, each whole. `null`: the pool says nothing of it any more. */
 export type Properties = {

@@ -27,7 +27,11 @@ export interface Ground {
 
 /** The pool as it counts for a requested address. */
 export function forRequests({ isAdopting }: Ground, pool: OpenPool): OpenPool {
-  return isAdopting === true ? withoutFence(pool) : pool;
+  if (isAdopting !== true) return pool;
+  // A running container keeps its address, also outside the ranges and in a disabled pool.
+  const { ranges = [], statics = [], isDisabled: _, ...rest } = withoutFence(pool);
+  const listed = [...ranges, ...statics];
+  return listed.length === 0 ? rest : { ...rest, statics: listed };
 }
 
 /** A refusal as a result. */

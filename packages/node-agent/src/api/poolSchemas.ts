@@ -46,6 +46,7 @@ export const poolPlanSchema: z.ZodType<PoolPlan> = z.object({
 
 const newPoolSchema: z.ZodType<Pool> = z.object({
   ...layout,
+  ownsExcluded: z.literal(true).exactOptional(),
   ...propertySchemas<Pick<Pool, PropertyName>>(({ schema }) => schema.exactOptional()),
 });
 

@@ -110,7 +110,7 @@ async function give(
   const given = await allocateWithAgent(state, {
     attachment: attachmentOf(id, mac),
     pools: [id.pool],
-    exclude: [...reserved, ...outside.map(formatPrefix)],
+    exclude: [...reserved, ...(id.exclude ?? []), ...outside.map(formatPrefix)],
     ...(requested === undefined ? {} : { requested: [requested] }),
     ...(stickyName === undefined ? {} : { stickyName }),
     ...(name === '' ? {} : { pod: name }),

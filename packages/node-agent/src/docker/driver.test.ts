@@ -45,6 +45,7 @@ beforeAll(async () => {
     'six=fd00::/112',
     'kept=10.7.0.0/24,block=28,sticky=10m',
     'lan=10.8.0.0/28,block=28',
+    'slice=10.5.0.0/24,range=10.5.0.200-204,static=10.5.0.9',
     'bare=10.6.0.0/24,gateway=none',
     'blocks=10.9.0.0/24,subnet=block,block=28',
   ];
@@ -82,6 +83,24 @@ it('ends each connection with its answer: Docker repeats a call without its cont
   expect(ended).toBe('close');
   const answer = await call('RequestAddress');
   expect(answer.Error).toMatch(/start the container again/);
+});
+
+it('obeys --ipam-opt exclude, and serves --ip from the static area', async () => {
+  const create = (exclude: string): Promise<Answer> =>
+    call('RequestPool', { ...bodies.pool('10.5.0.0/24'), Options: { exclude } });
+  expect((await create('10.5.0.9-3')).Error).toMatch(/--ipam-opt exclude: .* lower one first/);
+  expect((await create('10.4.0.1-9')).Error).toMatch(/is in no pool/);
+  const { PoolID = '' } = await create('10.5.0.200-10.5.0.202, 10.5.0.204,fd00::1-fd00::9');
+  const start = async (Address: string): Promise<unknown> => {
+    const Options = { 'com.docker.network.endpoint.macaddress': newMac() };
+    const answer = await call('RequestAddress', { PoolID, Address, Options });
+    return answer.Address ?? answer.Error;
+  };
+  expect([await start(''), await start('10.5.0.9'), await start('10.5.0.201')]).toEqual([
+    '10.5.0.203/24',
+    '10.5.0.9/24',
+    expect.stringContaining('this network excludes it'),
+  ]);
 });
 
 describe('a network', () => {

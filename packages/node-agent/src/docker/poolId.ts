@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { formatPrefix, type Prefix, parseCidr } from '@hedgerow/core/address';
+import { parseSpan } from '@hedgerow/core/internal/pool';
 
 /** The pool of one network on this machine. */
 export interface PoolId {
@@ -13,6 +14,8 @@ export interface PoolId {
   readonly network: string;
   /** `--ip-range`: containers without `--ip` get addresses in here. */
   readonly range?: Prefix;
+  /** `--ipam-opt exclude`: addresses and ranges that no container of this network gets. */
+  readonly exclude?: readonly string[];
 }
 
 /** Begins the id of each network that this version creates. Release 45f18412 drew all eight digits at random. */
@@ -28,18 +31,29 @@ export function isOfRelease({ network }: PoolId): boolean {
   return !network.startsWith(currentMark);
 }
 
-/** `default 10.244.0.0/16 3f9a01bc 10.244.8.0/24` */
-export function formatPoolId({ pool, prefix, network, range }: PoolId): string {
+/** `default 10.244.0.0/16 3f9a01bc 10.244.8.0/24 !10.244.8.1-10.244.8.9`. A driver of 45f18412 refuses an id with exclusions. */
+export function formatPoolId({ pool, prefix, network, range, exclude = [] }: PoolId): string {
   const words = [pool, formatPrefix(prefix), network];
-  return [...words, ...(range === undefined ? [] : [formatPrefix(range)])].join(' ');
+  return [
+    ...words,
+    ...(range === undefined ? [] : [formatPrefix(range)]),
+    ...exclude.map((item) => `!${item}`),
+  ].join(' ');
 }
 
 /** Undefined for what `formatPoolId` did not write. */
 export function parsePoolId(text: string): PoolId | undefined {
-  const [pool = '', subnet = '', network = '', part, more] = text.split(' ');
+  const [head = '', ...exclude] = text.split(' !');
+  const [pool = '', subnet = '', network = '', part, more] = head.split(' ');
   const prefix = parseCidr(subnet);
   const range = part === undefined ? undefined : parseCidr(part);
   const isSound = /^[\da-f]{8}$/.test(network) && more === undefined && range?.ok !== false;
-  if (!prefix.ok || !isSound) return undefined;
-  return { pool, prefix: prefix.value, network, ...(range && { range: range.value }) };
+  if (!prefix.ok || !isSound || !exclude.every((item) => parseSpan(item).ok)) return undefined;
+  return {
+    pool,
+    prefix: prefix.value,
+    network,
+    ...(range && { range: range.value }),
+    ...(exclude.length > 0 && { exclude }),
+  };
 }

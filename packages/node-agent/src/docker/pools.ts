@@ -2,10 +2,11 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, type Prefix, parsePrefix } from '@hedgerow/core/address';
 import type { Allocator, OpenPoolInfo } from '../allocator/index.ts';
+import { excludedIn } from './exclude.ts';
 import type { Kept } from './kept.ts';
 import { formatPoolId, newNetwork, parsePoolId } from './poolId.ts';
 import { parseMasked } from './prefix.ts';
-import { type Said, textIn } from './said.ts';
+import { partIn, type Said, textIn } from './said.ts';
 
 /** Docker's name for a gateway, in requests and in answers. */
 export const gatewayLabel = 'com.docker.network.gateway';
@@ -30,8 +31,16 @@ export function requestPool(
   if (pool.subnet === 'block') return refuse('blocks', noCommonSubnet(pool));
   const range = rangeIn(pool, subnet.value, textIn(said, 'SubPool'));
   if (!range.ok) return range;
+  const exclude = excludedIn(partIn(said, 'Options'), subnet.value, pools.value);
+  if (!exclude.ok) return exclude;
   const network = newNetwork();
-  const id = { pool: pool.name, prefix: subnet.value, network, ...range.value };
+  const id = {
+    pool: pool.name,
+    prefix: subnet.value,
+    network,
+    ...range.value,
+    exclude: exclude.value,
+  };
   // From Docker 29 on, macvlan does not request a gateway: it has this one, that of --gateway, or none.
   const Data = pool.gateway ? { [gatewayLabel]: `${pool.gateway}/${subnet.value.length}` } : {};
   return ok({ PoolID: formatPoolId(id), Pool: wanted, Data });

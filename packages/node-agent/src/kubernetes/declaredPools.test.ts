@@ -16,7 +16,10 @@ test.each<[string, string | undefined, string, string]>([
   ['', ',exclude=192.0.2.8/30', ',exclude=192.0.2.8/30', ''],
   ['', ',exclude=192.0.2.8/30', ',exclude=192.0.2.8/29', ',exclude=192.0.2.12/30'],
   [',exclude=192.0.2.8', undefined, ',exclude=192.0.2.20', ',exclude=192.0.2.8,exclude=192.0.2.20'],
+  [',range=192.0.2.9-99', ',range=192.0.2.9-20', ',range=192.0.2.9-20', ',range=192.0.2.9-99'],
+  [',disabled=false', '', ',disabled=true', ''],
   ...[
+    ',range=192.0.2.9-20,range=192.0.2.64/28,static=192.0.2.5,disabled=true',
     ',gateway=none,routes=none,cooldown=1h30m,sticky=7d,quota=5,low-free=2,high-free=9,reserve-blocks=0',
   ].flatMap((all): [string, string, string, string][] => [
     [all, '', '', all],
@@ -40,7 +43,7 @@ test('adds new pools, and leaves alone those that are unedited or were added by 
 
 test.each([
   [['lan=192.0.2.0/23'], /prefix of pool lan cannot change from 192.0.2.0\/24 to 192.0.2.0\/23/],
-  [[`${lan},block=28`], /block size of pool lan cannot change from \/26 to \/28/],
+  [[`${lan},block=28`], /block size of pool lan cannot change from \/32 to \/28/],
   [[`${lan},subnet=block`], /subnet of pool lan cannot change from pool to block/],
   [['wan=192.0.2.0/24'], /cannot be removed or renamed. List it again as "lan=192.0.2.0\/24"/],
   [[], /Pool lan is no longer listed/],
@@ -52,4 +55,9 @@ test.each([
     ok: false,
     error: expect.objectContaining({ message: expect.stringMatching(message) }),
   });
+});
+
+test('a declaration without block= matches a pool that has the former default size', () => {
+  const steps = must(planPools([`${lan},sticky=1m`], applied(lan), [existing(`${lan},block=26`)]));
+  expect(steps.map(({ changes }) => changes)).toEqual([['sticky=1m']]);
 });

@@ -4,7 +4,7 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
-import { poolProperties } from '@hedgerow/core/internal/pool';
+import { namesBlock, poolProperties } from '@hedgerow/core/internal/pool';
 import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import type { PoolReport } from '../report/index.ts';
 
@@ -17,7 +17,10 @@ export interface PoolStep {
   readonly changes?: readonly string[];
 }
 
-type Existing = Pick<PoolReport, 'name' | 'prefix' | 'blockLength' | 'subnet' | 'exclude'>;
+type Existing = Pick<
+  PoolReport,
+  'name' | 'prefix' | 'blockLength' | 'subnet' | 'exclude' | 'disabled'
+>;
 
 /**
  * The steps that make the cluster match `specs`. `applied` has the last applied declaration of each pool, by name. Refuses all of it
@@ -50,7 +53,13 @@ export function planPools(
       if (now === undefined) return step;
       if (last === step.spec) return [];
       const before = parsePoolSpec(last ?? '');
-      return { ...step, changes: changesOf(step.pool, before.ok ? before.value : {}, now) };
+      // `disabled=false` leaves no field in the pool, and must still undo `hedgerow pool disable`.
+      const isEnabled = now.disabled === true && /,\s*disabled\s*=/i.test(step.spec);
+      const former = {
+        ...(before.ok && before.value),
+        ...(isEnabled && { disabled: now.disabled }),
+      };
+      return { ...step, changes: changesOf(step.pool, former, now) };
     }),
   );
 }
@@ -60,17 +69,17 @@ function fixedProblem(
   declared: readonly PoolStep[],
   last: string | undefined,
 ): string | undefined {
-  const { pool } = declared.find((step) => step.pool.name === now.name) ?? {};
+  const { pool, spec = '' } = declared.find((step) => step.pool.name === now.name) ?? {};
   if (pool === undefined) {
     if (last === undefined) return undefined;
     return (
       `Pool ${now.name} is no longer listed, but a pool cannot be removed or renamed. List it again as "${last}". ` +
-      'To stop using it, remove it from your networks.'
+      'To stop using it, add disabled=true.'
     );
   }
   const fixed = [
     ['prefix', now.prefix, pool.prefix],
-    ['block size', `/${now.blockLength}`, `/${pool.blockLength}`],
+    ['block size', `/${now.blockLength}`, `/${(namesBlock(spec) ? pool : now).blockLength}`],
     ['subnet', now.subnet, pool.subnet],
   ];
   const [what, from, to] = fixed.find(([, one, other]) => one !== other) ?? [];

@@ -41,10 +41,12 @@ export { mapLine, mapText } from './mapText.ts';
 export { migrationsText, migrationText } from './migrationText.ts';
 export type { MigratingMember, MigrationReport, MigrationStep } from './migrationTypes.ts';
 export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse, UseTold } from './nodeTypes.ts';
+export { withRemainder } from './poolDrain.ts';
 export { changedPoolText, poolsText } from './poolText.ts';
 export type { AdditionPlan, PoolPlan, PoolReport } from './poolTypes.ts';
 export { printable, printableText } from './printable.ts';
 export { recoveryLines } from './recoveryText.ts';
+export { smallPool } from './scattered.ts';
 export { statusText } from './statusText.ts';
 export {
   plural,

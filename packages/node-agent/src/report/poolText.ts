@@ -1,11 +1,12 @@
 /** Pools, for people. */
 import { type PoolProperty, poolProperties } from '@hedgerow/core/internal/pool';
 import { containerText } from './addressText.ts';
+import type { ListedPool } from './poolDrain.ts';
 import type { PoolPlan, PoolReport } from './poolTypes.ts';
-import { table } from './terminal.ts';
+import { plural, shortId, table } from './terminal.ts';
 
 /** Text of `pool ls`. */
-export function poolsText(pools: readonly PoolReport[]): string {
+export function poolsText(pools: readonly ListedPool[]): string {
   const lines = table(
     pools.map((pool) => [
       pool.name,
@@ -20,6 +21,7 @@ export function poolsText(pools: readonly PoolReport[]): string {
       lines[at] ?? '',
       ...settingsOf(pool, ({ listed }) => listed === 'lines').map((text) => `    ${text}`),
       ...seldomLine(pool),
+      ...remainderLines(pool).map((line) => `    ${line}`),
       ...keptLines(pool).map((line) => `    ${line}`),
     ])
     .join('\n');
@@ -29,7 +31,8 @@ export function poolsText(pools: readonly PoolReport[]): string {
 export function changedPoolText({ before, after, warnings }: PoolPlan): string {
   const changes = poolProperties.flatMap((property) => {
     const [was, is] = [before, after].map(
-      (pool) => valuesOf(pool, property).join(' ') || 'nothing',
+      (pool) =>
+        valuesOf(pool, property).join(' ') || (property.field === 'range' ? 'default' : 'nothing'),
     );
     return was === is ? [] : [`  ${property.key}=${is}, was ${was}`];
   });
@@ -40,6 +43,7 @@ export function changedPoolText({ before, after, warnings }: PoolPlan): string {
 function valuesOf(pool: PoolReport, { field, format, listed }: PoolProperty): readonly string[] {
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
   if (values[field] !== undefined) return format(values[field]);
+  if (field === 'disabled') return ['false'];
   return listed === 'lines' ? [] : ['default'];
 }
 
@@ -63,6 +67,19 @@ function seldomLine(pool: PoolReport): readonly string[] {
     ({ listed }) => typeof listed === 'object' && groups.includes(listed.group),
   );
   return shown.length === 0 ? [] : [`    ${shown.join('  ')}`];
+}
+
+function remainderLines({ remaining }: ListedPool): readonly string[] {
+  if (remaining === undefined) return [];
+  const { used, nodes, uncounted } = remaining;
+  const nameOf = ({ member, name }: (typeof uncounted)[number]): string => name || shortId(member);
+  const where = nodes.map((node) => `${node.used} on ${nameOf(node)}`).join(', ');
+  const left = `${plural(used, 'address')} still in use${where && `: ${where}`}`;
+  if (uncounted.length === 0) return [left];
+  return [
+    left,
+    `not counted, because this node has no reply from them: ${uncounted.map(nameOf).join(', ')}`,
+  ];
 }
 
 function keptLines({ kept }: PoolReport): readonly string[] {

@@ -1,5 +1,6 @@
 /** What commands about pools tell. */
 import type { Cidr } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
 import type { AdditionBody, PropertiesBody } from '@hedgerow/core/entries';
 import type { AddressReport } from './addressTypes.ts';
 
@@ -34,6 +35,20 @@ export interface PoolReport {
   readonly reserveBlocks: number;
   /** Addresses that containers on this node hold although the pool no longer allocates them. The containers keep them until they stop. */
   readonly kept: readonly AddressReport[];
+}
+
+/** The addresses of a disabled pool that containers still hold. */
+export interface PoolRemainder {
+  /** Their number, on all members that replied. */
+  readonly used: number;
+  /** The members that hold some. */
+  readonly nodes: readonly {
+    readonly member: MemberId;
+    readonly name: string;
+    readonly used: number;
+  }[];
+  /** Members that own space of the pool and did not reply. They may hold more. */
+  readonly uncounted: readonly { readonly member: MemberId; readonly name: string }[];
 }
 
 /** What an authority signs to add a pool, and the effect. */

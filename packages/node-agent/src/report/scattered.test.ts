@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { BlockUse, NodeReport } from './nodeTypes.ts';
-import { scatteredText } from './scattered.ts';
+import { scatteredText, strandedText } from './scattered.ts';
 
 function node(
   name: string,
@@ -51,4 +51,12 @@ test('says nothing of a starting node, and nothing of what unreachable nodes own
   expect(scatteredText('p', [node('a', 0, starting), node('b', 0)])).toBeUndefined();
   const away = node('c', 0, { state: 'silent', owned });
   expect(scatteredText('p', [node('a', 0), node('b', 0), away])).toMatch(/^ {2}no connected node/);
+});
+
+test('counts the free addresses in blocks that other nodes use', () => {
+  const here = node('a', 13, { state: 'here' });
+  expect(strandedText('p', [here, node('b', 13), node('c', 13)])).toBe(
+    '  26 free addresses are stranded in blocks that other nodes use',
+  );
+  expect(strandedText('p', [here])).toBeUndefined();
 });

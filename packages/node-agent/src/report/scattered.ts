@@ -16,7 +16,8 @@ export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): 
     return blocks < mostTold ? (told?.pools.filter((each) => each.pool === pool) ?? []) : [];
   });
   if (living.length < 2 || uses.length < living.length) return undefined;
-  if (uses.some(({ blocks }) => blocks.some(({ use }) => use === 'reserve'))) return undefined;
+  if (uses.some(({ blocks }) => blocks.some(({ use, usable }) => use === 'reserve' && usable > 0)))
+    return undefined;
   // A starting node reports no blocks until its register is confirmed.
   if (living.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
   const isPartial = nodes.some((node) => !living.includes(node) && owns(node, pool));
@@ -34,4 +35,21 @@ function owns({ owned }: NodeReport, name: string): boolean {
 
 function reportsBlocks({ told }: NodeReport, name: string): boolean {
   return told?.pools.some(({ pool, blocks }) => pool === name && blocks.length > 0) === true;
+}
+
+/** A pool with fewer usable addresses than this misses those that are stranded. */
+export const smallPool = 4000;
+
+/** How many free addresses of a small pool this node cannot get, because containers on other nodes use their blocks. */
+export function strandedText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
+  const blocksOf = ({ told }: NodeReport): PoolUse['blocks'] =>
+    told?.pools.find((each) => each.pool === pool)?.blocks ?? [];
+  if (nodes.flatMap(blocksOf).reduce((sum, { usable }) => sum + usable, 0) >= smallPool)
+    return undefined;
+  const count = nodes
+    .filter(({ state }) => state !== 'here')
+    .flatMap(blocksOf)
+    .reduce((sum, { used, usable }) => sum + (used === 0 ? 0 : Math.max(0, usable - used)), 0);
+  if (count === 0) return undefined;
+  return `  ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} stranded in blocks that other nodes use`;
 }

@@ -5,7 +5,7 @@ import { nodesText } from './nodesText.ts';
 import type { NodeReport } from './nodeTypes.ts';
 import { offlineText } from './offlineText.ts';
 import { recoveryLines } from './recoveryText.ts';
-import { scatteredText } from './scattered.ts';
+import { scatteredText, strandedText } from './scattered.ts';
 import {
   amount,
   plural,
@@ -108,9 +108,9 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
   const free = `${used} in use, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
   const rows = rowsOf(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
-  const scattered = scatteredText(pool.name, nodes);
+  const notes = [scatteredText(pool.name, nodes), strandedText(pool.name, nodes)];
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
-  return [...lines, ...(scattered === undefined ? [] : [scattered])].join('\n');
+  return [...lines, ...notes.filter((note) => note !== undefined)].join('\n');
 }
 
 /** Reserve comes in a piece for each power of two: many pieces are one row. */

@@ -133,7 +133,7 @@ function prefixOfOne({ family, value }: Address): Prefix {
 /** The router that containers would have to know, where a pool names another. In words, or nothing. */
 export function routerProblem(pool: Pool, router: Address): readonly string[] {
   const why = whyKept(pool, router);
-  if (why !== undefined && why !== 'perhaps-router') return [];
+  if (why !== undefined && why !== 'perhaps-router' && why !== 'outside-range') return [];
   const text = formatAddress(router);
   return [
     `contains ${text}, a router of this host: that address is not allocated, but containers do not use it as their gateway: run hedgerow pool set ${pool.name} gateway=${text}`,

@@ -1,6 +1,7 @@
 /** How an authority adds a pool: what it signs, and whose turn it is then. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { largeBlockLength, namesBlock, withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { keystoneOf } from '@hedgerow/core/membership';
 import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { type AdditionPlan, shortId } from '../../report/index.ts';
@@ -12,11 +13,12 @@ import { checkSettings } from './pools.ts';
 export function planAddition(parts: Parts, text: string, writer: MemberId): Result<AdditionPlan> {
   const read = parsePoolSpec(text);
   if (!read.ok) return unchanged(read.error);
-  const pool = read.value;
+  const isSized = namesBlock(text);
+  const pool = isSized ? read.value : withExclusionsKept(parts, read.value);
   const { admissions, pools } = parts.env.replica;
   const allowed = checkAuthority(admissions.authorities.current, writer);
   if (!allowed.ok) return allowed;
-  if (parts.pools.some((each) => isSame(each, pool))) {
+  if (parts.pools.some((each) => isSame(each, pool, isSized))) {
     return refuse(
       'same',
       `Pool ${pool.name} (${pool.prefix}) already exists. Nothing was changed.`,
@@ -26,17 +28,24 @@ export function planAddition(parts: Parts, text: string, writer: MemberId): Resu
   if (!sound.ok) return unchanged(sound.error);
   const readable = checkSettings(parts, pool);
   if (!readable.ok) return readable;
-  const isAsked = pools.wanted.some((wish) => isSame(wish.body.pool, pool));
+  const isAsked = pools.wanted.some((wish) => isSame(wish.body.pool, pool, isSized));
   const { network } = parts.state.store.identity;
   const addition = { network, sequence: pools.nextSequence(pool), pool };
   return ok({ addition, isAsked, waits: waitsFor(parts) });
 }
 
-/** What nodes and containers go by: the rest may have changed since. */
-function isSame(one: Pool, other: Pool): boolean {
+/** Fitted blocks must not make exclusions permanent. While a member cannot read the field that prevents it, the blocks are not fitted. */
+function withExclusionsKept(parts: Parts, pool: Pool): Pool {
+  const marked = withLiftableExclusions(pool);
+  if (marked === pool || checkSettings(parts, marked).ok) return marked;
+  return { ...pool, blockLength: largeBlockLength(pool) };
+}
+
+/** What nodes and containers go by: the rest may have changed since. Without `block=`, any block size matches. */
+function isSame(one: Pool, other: Pool, isSized: boolean): boolean {
   const { name, prefix, blockLength, subnet } = one;
   const isThere = name === other.name && prefix === other.prefix;
-  return isThere && blockLength === other.blockLength && subnet === other.subnet;
+  return isThere && (!isSized || blockLength === other.blockLength) && subnet === other.subnet;
 }
 
 function unchanged({ code, message }: { readonly code: string; readonly message: string }) {

@@ -17,6 +17,7 @@ import {
   findSetting,
   fixedKeys,
   poolProperties,
+  rangeWarnings,
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import {
@@ -77,7 +78,12 @@ export function planPool(
   const { network } = parts.state.store.identity;
   const sequence = pools.nextSequence(pool);
   const change = { network, pool: name, sequence, properties: properties.value };
-  return ok({ change, before, after, warnings: warningsOf(before, next) });
+  return ok({
+    change,
+    before,
+    after,
+    warnings: [...warningsOf(before, next), ...newRangeWarnings(pool, next)],
+  });
 }
 
 /** Refuses settings that some member's agent could not read, and names them. Codes: those of `checkLevel`. */
@@ -160,6 +166,13 @@ function ownerless(parts: Parts, before: Pool, after: Pool): readonly Prefix[] {
   return (before.exclude ?? [])
     .map(prefixOf)
     .flatMap((prefix) => subtract(prefix, [...excluded, ...owned]));
+}
+
+function newRangeWarnings(before: Pool, after: Pool): readonly string[] {
+  const known = rangeWarnings(before);
+  return rangeWarnings(after)
+    .filter((warning) => !known.includes(warning))
+    .map((warning) => `warning: ${warning}`);
 }
 
 /** Containers that run use the gateway that they were told, whatever the pool says later. */

@@ -6,6 +6,7 @@ import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core'
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { fencesAtBirth } from '@hedgerow/core/internal/fence';
+import { withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/membership';
 import { checkPools, ownable, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { checkAbsolute } from '../../config/absolute.ts';
@@ -90,7 +91,7 @@ export function initCluster(options: InitOptions): Result<Founded> {
     cluster,
     nonce: randomBytes(16).toString('hex'),
     pools,
-    founders: withFounder(founders, pools, member),
+    founders: withFounder(founders, pools.map(withLiftableExclusions), member),
     authorities: [...new Set([authority.member, ...authorities])].sort(),
   });
   if (!genesis.ok) return genesis;

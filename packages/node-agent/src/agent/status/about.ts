@@ -3,7 +3,10 @@
  * mean anything else. CBOR `[version, up, clock, [[pool, used, free, [[prefix, use, used, usable], ...]], ...]]`; times
  * are milliseconds, a use is its place in `uses`.
  */
-import { parseCidr } from '@hedgerow/core/address';
+import { parseCidr, prefixOf } from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
+import { automaticIn, countSpans } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { type BlockUse, type NodeTold, type PoolUse, version } from '../../report/index.ts';
@@ -65,13 +68,23 @@ export function toldOf(parts: Parts): Omit<NodeTold, 'clockAheadMs'> {
     version,
     upMs,
     pools: pools.map(({ name, free, holdings }): PoolUse => {
+      const pool = parts.pools.find((each) => each.name === name);
       const blocks = holdings.map(
-        ({ version: _, size, usable = size, ...block }): BlockUse => ({ ...block, usable }),
+        ({ version: _, size, usable, ...block }): BlockUse => ({
+          ...block,
+          usable: usable ?? usableIn(pool, block.prefix, size),
+        }),
       );
       const used = blocks.reduce((sum, block) => sum + block.used, 0);
       return { pool: name, used, free: free.committed, blocks };
     }),
   };
+}
+
+/** The addresses of a holding that its pool's ranges, static area and state allow. */
+function usableIn(pool: Pool | undefined, prefix: string, size: number): number {
+  if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined) return size;
+  return Math.min(size, Number(countSpans(automaticIn(bookPool(pool), prefixOf(prefix)))));
 }
 
 /** Reads what a member told; undefined when it is anything else. */

@@ -1,6 +1,7 @@
 /** Status and readiness, read from the parts of a running agent. Changes nothing. */
 
 import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
 import {
   alarmsOf,
   areBlocksConfirmed,
@@ -14,6 +15,7 @@ import {
 } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
+import { prefixesOf, withheldSpans } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import {
   type Counts,
@@ -122,7 +124,12 @@ function routeWaiting({
 function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
   const { name, prefix, blockLength, exclude = [] } = pool;
   const { blocks, isLeaving, quarantined } = shell.state;
-  const excluded = [...exclude.map(prefixOf), ...(shell.state.fences?.get(name)?.fenced ?? [])];
+  const withheld = withheldSpans(bookPool(pool));
+  const excluded = [
+    ...withheld.flatMap(prefixesOf),
+    ...exclude.map(prefixOf),
+    ...(shell.state.fences?.get(name)?.fenced ?? []),
+  ];
   const holdings = shownHoldings(shell.state, env.nowMs)
     .filter((holding) => holding.pool === name)
     .map(({ prefix, version, use }) => {

@@ -1,5 +1,6 @@
 /** `hedgerow init`: a new cluster. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { rangeWarnings } from '@hedgerow/core/internal/pool';
 import type { Founder } from '@hedgerow/core/membership';
 import { checkPools, type Pool, parsePoolSpec, poolWarnings } from '@hedgerow/core/pool';
 import type { Command } from 'commander';
@@ -12,7 +13,7 @@ import { tokenWarnings } from '../../token/index.ts';
 import { startAdvice } from '../agentCommand.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
-import { crowdWarnings } from '../crowdWarnings.ts';
+import { crowdWarnings, strandingNotes } from '../crowdWarnings.ts';
 import { hostWarnings } from '../hostWarnings.ts';
 import { passphraseOf } from '../passphrase.ts';
 import { surroundingsOf } from '../surroundings.ts';
@@ -68,12 +69,14 @@ export const init: CommandSpec = {
     if (!token.ok) return token;
     const warnings = [
       ...poolWarnings(pools.value),
+      ...pools.value.flatMap(rangeWarnings),
       ...crowdWarnings(pools.value, members),
       ...(await hostWarnings(pools.value, migrating)),
       ...(migrating || ignoresLive(command) ? [] : await liveWarnings(pools.value)),
       ...tokenWarnings(token.value),
     ];
     for (const warning of warnings) io.err(`warning: ${warning}`);
+    for (const note of strandingNotes(pools.value)) io.err(`note: ${note}`);
     return say(context, { ...born.value, token: token.value }, (made) => madeText(context, made));
   },
 };

@@ -1,12 +1,11 @@
 /** `hedgerow pool`: what pools are like, and how that changes while containers run. */
 
-import type { Result } from '@hedgerow/core';
+import { ok, type Result } from '@hedgerow/core';
 import { poolProperties, settingsHelp } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
-import { changedPoolText, type PoolPlan, poolsText } from '../../report/index.ts';
+import { changedPoolText, type PoolPlan, poolsText, withRemainder } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
-import { show } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'pool';
@@ -15,9 +14,21 @@ const group = 'pool';
 const poolLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'list the pools with their properties, and local allocations that they no longer allow',
+  help: 'list the pools with their properties, local allocations that they no longer allow, and what is left in disabled pools',
   options: [],
-  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/pools'), poolsText),
+  async run(context) {
+    const { run } = context.config;
+    const pools = await callAgent(run, 'GET /v1/pools');
+    if (!pools.ok) return pools;
+    const isDraining = pools.value.some(({ disabled }) => disabled);
+    const nodes = isDraining ? await callAgent(run, 'GET /v1/nodes') : ok([]);
+    if (!nodes.ok) return nodes;
+    return say(
+      context,
+      pools.value.map((pool) => withRemainder(pool, nodes.value)),
+      poolsText,
+    );
+  },
 };
 
 /** `hedgerow pool set` */
@@ -32,17 +43,39 @@ const poolSet: CommandSpec = {
       .summary(command.description())
       .description(
         `${command.description()}: ${settingsHelp(poolProperties)}. KEY=default unsets a property. ` +
-          'exclude=CIDR replaces all exclusions; exclude+=CIDR and exclude-=CIDR add and remove one.',
+          'exclude=CIDR replaces all exclusions; exclude+=CIDR and exclude-=CIDR add and remove one. The same holds for range and static.',
       );
   },
-  async run(context) {
-    const [pool = '', ...changes] = context.command.args;
-    const changed = await changePool(context, pool, changes);
-    return changed.ok
-      ? say(context, changed.value, changedPoolText)
-      : orUnchanged(context, changed);
-  },
+  run: (context) => setAndSay(context, context.command.args.slice(1)),
 };
+
+/** `hedgerow pool disable` */
+const poolDisable: CommandSpec = {
+  group,
+  usage: 'disable <pool>',
+  help: 'stop allocating from a pool on all nodes; running containers keep their addresses',
+  options: [],
+  setUp: (command) => withAuthorityKey(command),
+  run: (context) => setAndSay(context, ['disabled=true']),
+};
+
+/** `hedgerow pool enable` */
+const poolEnable: CommandSpec = {
+  group,
+  usage: 'enable <pool>',
+  help: 'allocate from a disabled pool again',
+  options: [],
+  setUp: (command) => withAuthorityKey(command),
+  run: (context) => setAndSay(context, ['disabled=false']),
+};
+
+async function setAndSay(
+  context: CommandContext,
+  changes: readonly string[],
+): Promise<Result<unknown>> {
+  const changed = await changePool(context, context.command.args[0] ?? '', changes);
+  return changed.ok ? say(context, changed.value, changedPoolText) : orUnchanged(context, changed);
+}
 
 /** Signs and publishes `KEY=VALUE` changes of a pool. Codes: those of `authorityOf` and of the agent. */
 export async function changePool(
@@ -63,4 +96,4 @@ export async function changePool(
 }
 
 /** The commands of this file, in the order of the help. */
-export const poolCommands: readonly CommandSpec[] = [poolLs, poolSet];
+export const poolCommands: readonly CommandSpec[] = [poolLs, poolSet, poolDisable, poolEnable];

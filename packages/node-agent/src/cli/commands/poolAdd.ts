@@ -1,5 +1,6 @@
 /** `hedgerow pool add`: one more pool, on all nodes, while they run. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { rangeWarnings } from '@hedgerow/core/internal/pool';
 import { type Pool, poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
@@ -7,6 +8,7 @@ import { type MigrationStep, poolsText } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { confirm } from '../confirm.ts';
+import { strandingNotes } from '../crowdWarnings.ts';
 import { hostWarnings } from '../hostWarnings.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import type { CommandSpec } from './types.ts';
@@ -54,7 +56,9 @@ export const poolAdd: CommandSpec = {
     const { liveWarnings } = await import('../earlierCluster.ts');
     // These ask for no confirmation, which would stop scripts.
     const live = migrating ? [] : await liveWarnings([pool]);
-    for (const warning of [...warnings, ...live]) io.err(`warning: ${warning}`);
+    for (const note of strandingNotes([pool])) io.err(`note: ${note}`);
+    for (const warning of [...rangeWarnings(pool), ...warnings, ...live])
+      io.err(`warning: ${warning}`);
     if (!isAsked) {
       if (warnings.length > 0 && !yes) {
         io.err('A pool cannot be removed later, and its prefix cannot change.');

@@ -2,6 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import { signAddition, signProperties } from '@hedgerow/core/entries';
+import { rangeWarnings } from '@hedgerow/core/internal/pool';
 import { poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../../api/index.ts';
 import {
@@ -89,7 +90,11 @@ async function add(
     const pods = ignoresLive(context.command) ? ok([]) : await readPodAddresses(client);
     const unused = pods.ok ? await checkUnused(pods.value, [pool]) : pods;
     if (!unused.ok) return unused;
-    for (const warning of [...poolWarnings([pool]), ...(await hostWarnings([pool], false))])
+    for (const warning of [
+      ...poolWarnings([pool]),
+      ...rangeWarnings(pool),
+      ...(await hostWarnings([pool], false)),
+    ])
       log.warn({}, warning);
     const published = await publish(context.config, [signAddition(signer, plan.value.addition)]);
     if (!published.ok) return published;
