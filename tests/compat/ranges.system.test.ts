@@ -76,7 +76,10 @@ describe.skipIf(requires({ release: '45f18412' }))('ranges and the release 45f18
     cleanup.add('the old agent', () => agent.kill());
     await agent.untilReady();
     const keys = { exclude: ['10.75.0.2-10.75.0.5'], fallbackPools: { default: ['next'] } };
-    const config = networkOf(place.runDir, keys);
+    const config = {
+      ...networkOf(place.runDir),
+      ipam: { type: 'hedgerow-ipam', runDir: place.runDir, ...keys },
+    };
     expect(addressOf(await add(hedgerowIpam, config))).toBe('10.75.0.6');
     expect(addressOf(await add(hedgerowIpam, config))).toMatch(/^10\.74\./);
   });
