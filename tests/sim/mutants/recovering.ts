@@ -108,7 +108,7 @@ export const recovering: readonly Mutant[] = [
       'restEndsAtOnce',
       'a hold-down ends immediately',
       'cluster/blocks/rests.ts',
-      'Math.max(state.tuning.forgetRestMs, leastRestMs(state))',
+      'Math.max(restMs, leastRestMs(state))',
       '0',
     ),
   ),

@@ -17,21 +17,34 @@ type Work = readonly [RecordState, 'active' | 'void'];
 /** The owner of the register whose guardians' votes stand beside a record; undefined when they prove nothing yet. */
 export type Certified = (record: SignedRecord) => MemberId | undefined;
 
+/** The owner of the register that a record's certificate is about, whether or not it proves anything yet. */
+export type RegisterOf = (record: SignedRecord) => MemberId | undefined;
+
 export class Records {
   private readonly network: NetworkId;
   private readonly partitions: Partitions;
   private readonly certified: Certified | undefined;
+  private readonly registerOf: RegisterOf | undefined;
   private readonly states = new Map<RecordId, RecordState>();
   /** Of a record that is void only its name is kept. */
   private readonly voids = new Set<RecordId>();
   private readonly waiting = new Lists<RecordId, RecordState>();
-  /** What has certificates that prove nothing yet, while it is pending. */
-  private readonly uncertified = new Lists<RecordState, SignedRecord>();
+  /** Records whose certificates prove nothing yet, by the register that these are about. */
+  private readonly uncertified = new Lists<
+    MemberId | undefined,
+    readonly [RecordState, SignedRecord]
+  >();
   private readonly owners = new Map<MemberId, Owner>();
   /** Records that add pools. */
   private readonly adding = new Map<RecordState, SignedRecord>();
 
-  constructor(network: NetworkId, partitions: Partitions, certified: Certified | undefined) {
+  constructor(
+    network: NetworkId,
+    partitions: Partitions,
+    certified: Certified | undefined,
+    registerOf?: RegisterOf,
+  ) {
+    this.registerOf = registerOf;
     this.network = network;
     this.partitions = partitions;
     this.certified = certified;
@@ -88,11 +101,14 @@ export class Records {
     }
   }
 
-  /** Looks again at certificates that proved nothing so far. `activate` as in `add`. Costs what waits. */
-  recheck(activate: (state: RecordState) => void): void {
-    const waiting = this.uncertified.takeAll();
-    for (const [state, records] of waiting)
-      for (const record of records) this.witness(state, record);
+  /** Checks again the certificates that proved nothing so far: those about the register of `owner`, or all. `activate` as in `add`. */
+  recheck(activate: (state: RecordState) => void, owner?: MemberId): void {
+    const taken =
+      owner === undefined || this.registerOf === undefined
+        ? this.uncertified.takeAll().flatMap(([, each]) => each)
+        : this.uncertified.take(owner);
+    const waiting = taken.filter(([state]) => state.standing === 'pending');
+    for (const [state, record] of waiting) this.witness(state, record);
     for (const [state] of waiting) this.settle(judged(state), activate);
   }
 
@@ -173,7 +189,6 @@ export class Records {
       if (verdict === 'active') activate(state);
       state.standing = verdict;
       state.writers = none;
-      this.uncertified.take(state);
       if (verdict === 'void') {
         this.states.delete(state.id);
         this.voids.add(state.id);
@@ -191,7 +206,8 @@ export class Records {
   private witness(state: RecordState, record: SignedRecord): void {
     const author = this.authorOf(record);
     if (author === undefined) {
-      if (record.certificate !== undefined) this.uncertified.add(state, record);
+      if (record.certificate !== undefined)
+        this.uncertified.add(this.registerOf?.(record), [state, record]);
     } else if (!state.writers.includes(author)) {
       state.writers = appended(state.writers, author);
     }

@@ -87,8 +87,8 @@ export interface OwnershipView {
   kindOf(id: RecordId): RecordKind | undefined;
   /** True when a pending record is known on the same word as this one has: to add it again changes nothing. */
   isVouched(record: SignedRecord): boolean;
-  /** Looks again at records whose certificate could not be believed yet: more is known of guardians now. */
-  recheck(): ViewChange;
+  /** Looks again at records whose certificate could not be believed yet: more is known of guardians now, or only of those of `owner`. */
+  recheck(owner?: MemberId): ViewChange;
   disputes(): readonly Dispute[];
   /**
    * These records stand by a ruling, the first ones before those after them: see `Standing`. The same list again changes

@@ -46,6 +46,8 @@ export interface ViewOptions {
    * ever; where it answered nothing it may answer later, and `recheck` asks again. Without it those kinds are void.
    */
   readonly certified?: Certified;
+  /** Lets `recheck(owner)` skip other registers. Without it, loading a long history checks every waiting record after every proof. */
+  readonly registerOf?: (record: SignedRecord) => MemberId | undefined;
 }
 
 /** A view of the roots alone. Throws on roots that overlap or belong to another network. */
@@ -68,10 +70,10 @@ class View implements OwnershipView {
   /** Made when asked for, dropped when a record of that pool becomes active: asked far more often. */
   private readonly sharesOf = new Map<string, ReadonlyMap<MemberId, bigint>>();
 
-  constructor({ network, roots, certified }: ViewOptions) {
+  constructor({ network, roots, certified, registerOf }: ViewOptions) {
     this.network = network;
     this.partitions = new Partitions(roots);
-    this.records = new Records(network, this.partitions, certified);
+    this.records = new Records(network, this.partitions, certified, registerOf);
     for (const body of roots) {
       const root = this.records.addRoot(body);
       const { suspicious } = new Placement(root, root.prefix, undefined);
@@ -89,9 +91,9 @@ class View implements OwnershipView {
     return changes.result();
   }
 
-  recheck(): ViewChange {
+  recheck(owner?: MemberId): ViewChange {
     const changes = new Changes();
-    this.records.recheck((state) => this.activate(state, changes));
+    this.records.recheck((state) => this.activate(state, changes), owner);
     return changes.result();
   }
 

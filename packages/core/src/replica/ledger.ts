@@ -1,8 +1,14 @@
 // What follows from a set of entries: the view, the register book, the admissions, the pools and the rulings. The view believes
 // the certificates that the book can check, and what authorities ruled. All are functions of the set of entries alone.
 import type { Verify } from '../crypto/index.ts';
-import type { NetworkId } from '../crypto/types.ts';
-import type { MembershipEntry, RecordBody, SignedEntry, SignedRegister } from '../entries/index.ts';
+import type { MemberId, NetworkId } from '../crypto/types.ts';
+import type {
+  MembershipEntry,
+  RecordBody,
+  SignedEntry,
+  SignedRecord,
+  SignedRegister,
+} from '../entries/index.ts';
 import { Fences, isStatement } from '../fence/index.ts';
 import { Admissions, type TrustRoots } from '../membership/admissions.ts';
 import { isLevel, Levels } from '../membership/levels.ts';
@@ -10,7 +16,7 @@ import { Pools } from '../membership/pools.ts';
 import { Rulings } from '../membership/rulings.ts';
 import type { Genesis } from '../membership/types.ts';
 import { createView, type OwnershipView, type ViewChange } from '../ownership/index.ts';
-import { createRegisterBook, type RegisterBook } from '../register/index.ts';
+import { createRegisterBook, decodeProof, type RegisterBook } from '../register/index.ts';
 
 /** What a set of entries says: who owns what, who keeps whose register, who is a member, and what pools are like. */
 export interface Ledger {
@@ -41,12 +47,17 @@ export function createLedger({ network, roots, verify, trust }: LedgerOptions): 
   const { ever: authorities } = admissions.authorities;
   const registers = createRegisterBook(network, { authorities, verify });
   const certified = registers.vouchedBy.bind(registers);
-  const view = createView({ network, roots, certified });
+  const view = createView({ network, roots, certified, registerOf });
   const pools = new Pools(trust.pools, admissions.authorities, view);
   const rulings = new Rulings(admissions.authorities);
   const fences = new Fences(admissions, registers, verify);
   const levels = new Levels(trust.pools, verify);
   return { view, registers, admissions, pools, rulings, fences, levels };
+}
+
+function registerOf({ certificate }: SignedRecord): MemberId | undefined {
+  const proof = certificate && decodeProof(certificate);
+  return proof?.ok ? proof.value.owner : undefined;
 }
 
 /**
@@ -92,7 +103,7 @@ function enterProof(
   }
   if (!registers.add(entry, place)) return unchanged;
   if (registers.isGone(entry.body.owner)) fences?.recheck();
-  return view.recheck();
+  return view.recheck(entry.body.owner);
 }
 
 /** Others may be members and authorities now: who may rule, and whose orders count. */
