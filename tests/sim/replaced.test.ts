@@ -38,5 +38,6 @@ it.each([1, 2, 3])('who comes later has its share of the pool as well, seed %i',
   const inOrder = shares.map((share) => share / fair).sort((one, other) => one - other);
   expect(inOrder[members / 2 - 1]).toBeGreaterThan(0.4);
   expect(inOrder.at(-1)).toBeLessThan(6);
-  expect((entries() - before) / replaced).toBeLessThan(14);
+  // A member that leaves is a guardian of six registers, and each of them publishes a reconfiguration.
+  expect((entries() - before) / replaced).toBeLessThan(16);
 });
