@@ -15,6 +15,7 @@ export type Examples<Codes> = {
 
 const [member, pool, prefix] = ['birch', 'default', '10.244.1.0/26'];
 const block = { pool, prefix };
+const surveyed = { pool, free: 0, isRestricted: false, members: [member] };
 const members = ['birch', 'cedar'];
 const counts = { quorum: 3, guardians: 4, reachable: 2 };
 const seenBy = ['cedar', 'elm'];
@@ -98,6 +99,13 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'no-quorum': [{ pool, free: 0 }],
     storage: [{ pool, free: 0 }],
     migration: [{ pool, free: 0 }],
+    full: [false, true].map((isRestricted) => ({ pool, free: 0, isRestricted })),
+    stranded: [
+      { ...surveyed, stranded: 14, held: 0 },
+      { ...surveyed, stranded: 0, held: 1 },
+    ],
+    cooldown: [{ ...surveyed, cooling: 25, seconds: 22 }],
+    'owners-unreachable': [surveyed],
   },
   pieces: { fragmented: [{ pool, fragments: 3000 }] },
   acknowledgement: {

@@ -3,7 +3,7 @@
 // runtime then repeats the call, as runtimes do.
 
 import { must } from '@hedgerow/core';
-import { formatAddress } from '@hedgerow/core/address';
+import { type Cidr, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import {
   attach,
@@ -26,6 +26,7 @@ import {
   sweep,
 } from '@hedgerow/core/claims';
 import type { BlockUsage } from '@hedgerow/core/cluster';
+import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
@@ -95,6 +96,10 @@ export class ClaimsRunDir implements RunDir {
     if (this.polls % sweepEvery === 0)
       sweep(this.files, this.place, { wallMs: this.parts.wallMs() });
     return this.events.splice(0);
+  }
+
+  stock(pool: string, excluded: readonly Cidr[]): readonly BlockStock[] {
+    return blockStock(this.files, this.place, pool, excluded.map(prefixOf), this.parts.wallMs());
   }
 
   agentStarted(): readonly BlockUsage[] {

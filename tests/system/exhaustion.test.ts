@@ -4,7 +4,6 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer } from '../support/cni.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
-import { until } from '../support/until.ts';
 
 /** 4 blocks of 4 addresses; network, gateway and broadcast are nobody's. */
 const pool = 'default=10.79.0.0/28,block=30,gateway=10.79.0.1';
@@ -28,7 +27,7 @@ beforeEach(async () => {
 });
 afterEach(() => cleanup.run());
 
-it('gives the last address to one of two that race for it, and says to the other who has how much', async () => {
+it('gives the last address to one of two that race for it, and tells the other that the pool is full', async () => {
   const given: string[] = [];
   let last: readonly CniAnswer[] = [];
   for (let round = 0; given.length < usable; round++) {
@@ -43,15 +42,10 @@ it('gives the last address to one of two that race for it, and says to the other
   expect(last.map(({ ok }) => ok).sort()).toEqual([false, true]);
   expect(last.find(({ ok }) => !ok)?.answer).toMatchObject({ cniVersion: '1.0.0', code: 11 });
 
-  for (const [at, node] of nodes.entries()) {
-    const other = nodes[1 - at]?.place.name;
-    const error = await until('the donor has said what it has', async () => {
-      const refused = await node.cni('ADD', 'one-too-many', { waitMs: 300 });
-      expect(refused).toMatchObject({ ok: false, answer: { code: 11 } });
-      return refused.answer?.details?.includes(` has 0 blocks free`) && refused.answer;
-    });
-    expect(error.details).toContain(`${other} has 0 blocks free: nothing left in reserve`);
-    expect((await node.cli('status')).stdout).toContain(`${other} has 0 blocks free`);
+  for (const node of nodes) {
+    const { answer } = await node.cni('ADD', 'one-too-many');
+    expect(answer).toMatchObject({ code: 11, msg: expect.stringMatching(/^pool full/) });
+    expect((await node.cli('status')).stdout).toContain('the pool is full');
   }
   const held = await Promise.all(
     nodes.map((node) => node.json<readonly { address: string }[]>('addr', 'ls')),

@@ -10,6 +10,7 @@ import { ordering } from './ordering.ts';
 import { recovering } from './recovering.ts';
 import { registers } from './registers.ts';
 import { restricting } from './restricting.ts';
+import { starvation } from './starvation.ts';
 import type { Mutant } from './types.ts';
 import { views } from './views.ts';
 
@@ -28,4 +29,5 @@ export const mutants: readonly Mutant[] = [
   ...restricting,
   ...advising,
   ...offline,
+  ...starvation,
 ];

@@ -12,6 +12,7 @@ import { replacing } from './replacing.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
 import { gaveWay } from './ruled.ts';
 import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
+import { starving } from './starving.ts';
 import { acceptedThenGone, droppedUntold } from './untold.ts';
 
 /** Forgotten by mistake, without containers: it may give no addresses once it has heard of it. */
@@ -148,6 +149,7 @@ function oneIsNotReady(all: Testing): string | undefined {
 
 /** By name. Where the original plays, nothing is wrong: a test sees to that. */
 export const situations = {
+  ...starving,
   wronglyForgotten,
   cutFromOperator,
   cutFromHeir,

@@ -11,6 +11,7 @@ import { meshFrom } from './meshMix.ts';
 import { migrationFrom, nightlyRun } from './nightlyMix.ts';
 import { offlineFrom } from './offlineMix.ts';
 import { outageFrom } from './outageMix.ts';
+import { scarceFrom } from './scarceMix.ts';
 import { smallFrom } from './smallMix.ts';
 
 /** A seed that violated an invariant. */
@@ -43,6 +44,7 @@ const turns = [
   meshFrom,
   outageFrom,
   offlineFrom,
+  scarceFrom,
 ];
 
 /** How many seeds are examined for missing faults before the search gives up. */

@@ -15,6 +15,7 @@ import { migrationRun } from '../migrationMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
 import { offlineFrom, withOffline } from './offlineMix.ts';
 import { outageFrom, outageRun } from './outageMix.ts';
+import { scarceFrom, scarceRun, scarceTo } from './scarceMix.ts';
 import { smallFrom, smallRun } from './smallMix.ts';
 
 /** Seeds from this one on run a migration from another allocator. */
@@ -104,6 +105,7 @@ export function nightlyRun(seed: number): {
   readonly script: Script;
   readonly options: ClusterOptions;
 } {
+  if (seed >= scarceFrom && seed < scarceTo) return scarceRun(seed);
   if (seed >= offlineFrom) {
     const at = seed - offlineFrom;
     const from = [smallFrom, 0, smallFrom, migrationFrom, smallFrom][at % 5] as number;

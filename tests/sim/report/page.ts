@@ -11,6 +11,7 @@ import { offlineFrom } from './offlineMix.ts';
 import { outageFrom } from './outageMix.ts';
 import { conditionNames, timeText } from './picture.ts';
 import { type MutantResult, mutantsSection } from './protocolMutants.ts';
+import { scarceFrom } from './scarceMix.ts';
 import { withSection } from './section.ts';
 import { smallFrom } from './smallMix.ts';
 import type { Speed, StepCost } from './speed.ts';
@@ -60,7 +61,7 @@ function runSection(swarm: Swarm): readonly string[] {
       ({ seed, violation }) => `- seed ${seed}: ${violation.invariant}: ${violation.message}`,
     ),
     '',
-    'The seeds come from six mixes in turn. When the time is up, only seeds that enable a missing fault run, until every fault has occurred.',
+    'The seeds come from these mixes in turn. When the time is up, only seeds that enable a missing fault run, until every fault has occurred.',
     '`npm run sim -- --night --seed N` repeats one.',
     '',
     table(
@@ -94,6 +95,11 @@ const mixes = [
     'offline',
     offlineFrom,
     'a general, small or migration run of at most 30 min, with offline blocks and reboots while cut off',
+  ],
+  [
+    'scarce',
+    scarceFrom,
+    '3 to 17 nodes for 10 min, with a pool or range of 9 to 51 addresses, which containers use up afterwards',
   ],
 ] as const;
 

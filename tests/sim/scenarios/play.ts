@@ -19,7 +19,7 @@ import {
 
 /** Lines of the history that a scenario does not show: they would hide what matters. */
 const noise =
-  / gets (sync|gossip|hello|request|refusal|register|heartbeat|collect)| repeats | owns \[[^\]]*\]$/;
+  / gets (sync|gossip|hello|request|refusal|survey|stock|register|heartbeat|collect)| repeats | owns \[[^\]]*\]$/;
 
 /** The text of a scenario with the output that it has now. */
 export function playScenario(text: string): string {

@@ -4,14 +4,17 @@ import { contains, enclosingPrefix, type Prefix } from '@hedgerow/core/address';
 import { checkRequested } from '@hedgerow/core/book';
 import {
   type AttachContext,
+  type AttachRefusal,
   attach,
   checkPlain,
+  isRunning,
   type OpenPool,
   type PoolWish,
   takeBack,
   wayToAttachment,
   wayToBlocks,
 } from '@hedgerow/core/claims';
+import { shortageFor } from '@hedgerow/core/internal/noSpace';
 import { addAnswer } from '../contract/answer.ts';
 import { readNames } from '../contract/containerName.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
@@ -31,6 +34,8 @@ import { waiter } from './waiter.ts';
 
 /** So long an ADD waits for a block of a pool that has a fallback. Milliseconds. */
 const fallbackWaitMs = 250;
+/** The same if blocks of that pool normally come from other nodes. The wait ends earlier when none has any. */
+const onDemandWaitMs = 2_000;
 
 /** For each address of an ADD, the wishes that are tried in turn. */
 type Chains = readonly (readonly PoolWish[])[];
@@ -73,11 +78,12 @@ export const add: Verb = (request) => {
     },
     ...names.value,
   };
+  const startMs = port.wallMs();
   const held = attachFirst(context, wishes.value, () =>
-    waiter(port, place, Math.min(ipam.value.waitMs, fallbackWaitMs), agent),
+    briefWaiter(request, entered.value, wishes.value, ipam.value),
   );
   noteAdd(request, place, held.ok);
-  if (!held.ok) return refusalOf(port, place, held.error, wishes.value[0]?.[0]?.excluded);
+  if (!held.ok) return refused(request, entered.value, held.error, wishes.value, startMs);
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
   const given = held.value.flatMap((one) => {
     const pool = now.get(one.pool);
@@ -85,6 +91,33 @@ export const add: Verb = (request) => {
   });
   return ok(addAnswer(version, given, ipam.value));
 };
+
+/** The waiter for pools that have a fallback. */
+function briefWaiter(
+  { port }: Request,
+  { place, agent }: Entered,
+  chains: Chains,
+  ipam: IpamConfig,
+): AttachContext['waitForSpace'] {
+  const isOnDemand = chains
+    .flatMap((chain) => chain.slice(0, -1))
+    .some(({ pool }) => agent?.pools[pool.name]?.isOnDemand === true);
+  const mostMs = isOnDemand && isRunning(port, agent) ? onDemandWaitMs : fallbackWaitMs;
+  return waiter(port, place, Math.min(ipam.waitMs, mostMs), agent, true);
+}
+
+/** The answer to an ADD that began at `startMs` by the wall clock and got no address. */
+function refused(
+  { port }: Request,
+  { place }: Entered,
+  error: AttachRefusal,
+  chains: Chains,
+  startMs: number,
+): CniResult<never> {
+  const wish = chains.flat().find(({ pool, requested }) => pool.name === error.pool && !requested);
+  const shortage = wish && shortageFor(port, place, wish, startMs);
+  return refusalOf(port, place, error, chains[0]?.[0]?.excluded, shortage);
+}
 
 /** For each chosen pool its wish, then those of its fallbacks. A requested address leaves only the wish of its own pool. */
 function makeWishes(

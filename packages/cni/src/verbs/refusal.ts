@@ -38,18 +38,19 @@ export function orHeld(
   );
 }
 
-/** `excluded`: what the network would not take. */
+/** `excluded`: what the network would not take. `shortage`: what the agent found on other nodes. */
 export function refusalOf(
   port: Port,
   place: RunPlace,
   refused: AttachRefusal,
   excluded: readonly Prefix[] = [],
+  shortage?: string,
 ): Refused {
   switch (refused.code) {
     case 'no-space': {
       const { pool = '', message } = refused;
       const why = whyNoSpace(port, place, pool, excluded);
-      return cniError('tryAgain', noSpaceMessage(port, place, pool, message), why);
+      return cniError('tryAgain', noSpaceMessage(port, place, pool, message, shortage), why);
     }
     case 'cancelled':
       return cniError('tryAgain', refused.message, 'nothing was allocated; repeat the ADD');

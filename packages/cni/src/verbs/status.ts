@@ -1,6 +1,6 @@
 /**
  * STATUS: can this node give addresses? Polled every few seconds; an error makes a whole Kubernetes node not ready, and
- * after some minutes its pods are evicted. So a node that is merely full is fine unless `notReadyWhenFull` says otherwise,
+ * after some minutes its pods are evicted. So a node that is merely full, or gets its blocks on demand, is fine unless `notReadyWhenFull` says otherwise,
  * and so is one whose agent is down for a while: it gives addresses all the same.
  */
 import { ok } from '@hedgerow/core';
@@ -132,7 +132,8 @@ function checkPool(
   const tidied = unmarked && unmarkedText(unmarked.block);
   const details =
     tidied ?? (why || 'the agent is requesting one from other nodes; see `hedgerow status`');
-  if (open.length === 0)
+  const isOnDemand = agent?.pools[pool.name]?.isOnDemand === true && unmarked === undefined;
+  if (open.length === 0 && !isOnDemand)
     return cniError('notAvailable', `this node has no block of pool ${pool.name}`, details);
   if (!options.notReadyWhenFull) return ok(undefined);
   const areFull = open.every(({ block, used }) =>

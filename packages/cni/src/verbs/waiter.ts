@@ -7,25 +7,30 @@ import {
   newBlockMs,
   type PoolWish,
   type RunPlace,
-  renewWishMs,
   type Shortage,
 } from '@hedgerow/core/claims';
+import { isLasting, renewMsOf, shortageFor } from '@hedgerow/core/internal/noSpace';
 import type { Port } from '../port.ts';
 
 const firstPauseMs = 2;
 const longestPauseMs = 50;
+/** The agent needs at least this long to ask other nodes and report their answers. */
+const surveyMs = 20;
 
 /**
  * Gives a function that waits a little and says true, or false when `waitMs` have passed in all, over all
- * pools of one ADD. Where addresses rest it says false as soon as no new block is to be expected.
+ * pools of one ADD. Where addresses rest it says false as soon as no new block is to be expected. It also says false once
+ * the agent has found that no other node has a block to spare. `hasFallback`: it does not wait for a cooldown or an unreachable node either.
  */
 export function waiter(
   port: Port,
   place: RunPlace,
   waitMs: number,
   agent: AgentFile | undefined,
+  hasFallback = false,
 ): (wish: PoolWish, shortage: Shortage) => boolean {
   const startMs = port.nowMs();
+  const startWallMs = port.wallMs();
   let pauseMs = firstPauseMs;
   const renewAt = new Map<string, number>();
   const mayGrow = (pool: string): boolean =>
@@ -36,11 +41,16 @@ export function waiter(
     if (waitedMs >= (renewAt.get(pool.name) ?? 0)) {
       const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
       askForBlock(port.files, place, pool.name, { excluded: near, requested });
-      renewAt.set(pool.name, waitedMs + renewWishMs);
+      renewAt.set(pool.name, waitedMs + renewMsOf(pool));
     }
     const rested = mayGrow(pool.name) ? newBlockMs : 0;
     const limitMs = resting > 0 ? Math.min(waitMs, rested) : waitMs;
     if (waitedMs >= limitMs) return false;
+    const isSurveyed = requested === undefined && waitedMs >= surveyMs;
+    const shortage = isSurveyed
+      ? shortageFor(port, place, { pool, excluded }, startWallMs)
+      : undefined;
+    if (hasFallback ? shortage !== undefined : isLasting(shortage)) return false;
     const pause = Math.min(pauseMs, limitMs - waitedMs);
     port.sleepMs(pause);
     pauseMs = Math.min(longestPauseMs, pauseMs * 1.25);

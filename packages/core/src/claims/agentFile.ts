@@ -51,6 +51,20 @@ interface PoolNote {
   readonly reason?: string;
   /** True if the node cannot open a block even though the pool may have space, for example without a quorum. */
   readonly isBlocked?: boolean;
+  /** True if it is normal for this node to have no block of the pool: it gets one when a container needs it. */
+  readonly isOnDemand?: boolean;
+  /** Set if no other node has a block for the last container that waited. */
+  readonly shortage?: PoolShortage;
+}
+
+/** The result of asking the pool's owners. */
+export interface PoolShortage {
+  /** `full`, `stranded`, `cooldown` or `unreachable`. */
+  readonly kind: string;
+  /** When the agent began to ask, in wall-clock milliseconds. */
+  readonly checkedMs: number;
+  /** Identifies the exclusions of the container's network. */
+  readonly wish: string;
 }
 
 /** At most so many bytes are read. What is written stays far below, however much there is to say. */
@@ -172,12 +186,22 @@ function poolsOf(value: unknown): AgentFile['pools'] {
   const pools: Record<string, PoolNote> = {};
   if (typeof value !== 'object' || value === null) return pools;
   for (const [name, pool] of Object.entries(value)) {
-    const note = pool as { reason?: unknown; isBlocked?: unknown } | null;
+    const note = pool as Partial<Record<keyof PoolNote, unknown>> | null;
     const reason = textOf(note?.reason);
-    const flags = note?.isBlocked === true ? { isBlocked: true } : {};
+    const flags = {
+      ...(note?.isBlocked === true ? { isBlocked: true } : {}),
+      ...(note?.isOnDemand === true ? { isOnDemand: true } : {}),
+      ...shortageOf(note?.shortage),
+    };
     pools[name] = reason === '' ? flags : { reason, ...flags };
   }
   return pools;
+}
+
+function shortageOf(value: unknown): Pick<PoolNote, 'shortage'> {
+  if (typeof value !== 'object' || value === null) return {};
+  const { kind, checkedMs, wish } = value as Partial<Record<keyof PoolShortage, unknown>>;
+  return { shortage: { kind: textOf(kind), checkedMs: numberOf(checkedMs), wish: textOf(wish) } };
 }
 
 function textOf(value: unknown): string {

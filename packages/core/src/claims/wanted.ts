@@ -14,6 +14,7 @@ import {
 import type { Address, Cidr, Prefix } from '../address/types.ts';
 import { hashOf } from './hashOf.ts';
 import { isPoolName, type RunPlace, wantedPath } from './layout.ts';
+import type { OpenPool } from './poolFile.ts';
 import type { FileError, FileErrorCode, Files } from './types.ts';
 
 /** What somebody waits for. */
@@ -32,6 +33,17 @@ export interface FoundWish extends SpaceWish {
 
 /** A wish is renewed this often, in case that the agent restarted and forgot it. Milliseconds. */
 export const renewWishMs = 1_000;
+/** The same where a block has so few addresses that other containers may take all of one that arrives. */
+const renewInTinyMs = 100;
+
+/** How often a wish in this pool is renewed. Milliseconds. */
+export function renewMsOf({
+  prefix,
+  blockLength,
+}: Pick<OpenPool, 'prefix' | 'blockLength'>): number {
+  return bitsOf(prefix.family) - blockLength <= 4 ? renewInTinyMs : renewWishMs;
+}
+
 /** So long an agent may take to open a block before an address is given that rests. It mostly takes a few milliseconds. */
 export const newBlockMs = 100;
 
@@ -64,6 +76,11 @@ export function askForBlock(
   if (error !== 'EEXIST') return error;
   files.unlink(path);
   return files.symlink(target, path);
+}
+
+/** A short name for what a wish excludes, the same in the plugin and in the agent. */
+export function wishId(excluded: readonly Prefix[]): string {
+  return hashOf(excludedText(excluded));
 }
 
 function textOf(address: Address): string {

@@ -1,5 +1,6 @@
 /** Why no address was free, with all that is known about the reason: looked up once an ADD found none. */
-import { sizeOf, subtract } from '../address/index.ts';
+
+import { overlaps, sizeOf, subtract } from '../address/index.ts';
 import { prefixesOf } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
 import { withheldSpans } from '../book/automatic.ts';
@@ -12,6 +13,7 @@ import { unmarkedBlocks, unmarkedText } from './marks.ts';
 import { readPools } from './openPools.ts';
 import { type OpenPool, withoutFence } from './poolFile.ts';
 import { allocatesNothing } from './restricted.ts';
+import { wishId } from './wanted.ts';
 
 /** What mends a block whose links were removed. The agent finds it too, and says so until then. */
 export const rebootAdvice: string =
@@ -43,13 +45,44 @@ export function whyNoSpace(
 
 /**
  * The first line of the refusal of an ADD that found no address. It replaces `message`, which suggests a full pool, if the agent is
- * not ready or cannot open blocks.
+ * not ready or cannot open blocks. `shortage`: see `shortageFor`.
  */
-export function noSpaceMessage(host: Host, place: RunPlace, pool: string, message: string): string {
+export function noSpaceMessage(
+  host: Host,
+  place: RunPlace,
+  pool: string,
+  message: string,
+  shortage?: string,
+): string {
+  if (shortage === 'full') return `pool full: no free address in pool ${pool} on any node`;
   const agent = readAgent(host, place);
   const file = agent.ok ? agent.value : undefined;
   const isBlocked = file !== undefined && (!file.ready || file.pools[pool]?.isBlocked === true);
   return isBlocked ? `this node cannot open a block of pool ${pool}` : message;
+}
+
+/**
+ * Why no other node has a block for this wish, if the agent began to ask them after `sinceMs` by the wall clock. An earlier answer
+ * does not count: a container may have stopped since.
+ */
+export function shortageFor(
+  host: Host,
+  place: RunPlace,
+  { pool, excluded }: { readonly pool: OpenPool; readonly excluded: readonly Prefix[] },
+  sinceMs: number,
+): string | undefined {
+  const agent = readAgent(host, place);
+  const shortage = agent.ok ? agent.value?.pools[pool.name]?.shortage : undefined;
+  if (shortage === undefined) return undefined;
+  const { kind, checkedMs, wish } = shortage;
+  if (checkedMs < sinceMs || checkedMs > host.wallMs()) return undefined;
+  const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
+  return wish === wishId(near) ? kind : undefined;
+}
+
+/** True for a shortage that waiting does not end. */
+export function isLasting(shortage: string | undefined): boolean {
+  return shortage === 'full' || shortage === 'stranded';
 }
 
 /** Addresses of a block that no container has: network, gateway, broadcast. */

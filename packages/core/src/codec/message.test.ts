@@ -8,6 +8,11 @@ import { must } from '../result.ts';
 import { ballot, signature } from './estates.fixture.ts';
 import { bytesOf, decodeMessage, encodeMessage, maxFrameBytes, maxSyncIds } from './index.ts';
 
+const blocks = fc.subarray([
+  '10.0.0.0/26',
+  '10.0.0.200/32',
+  'fd00::/122',
+] as const satisfies unknown[]);
 const base58 = '123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz';
 const member = fc
   .string({ unit: fc.constantFrom(...base58), minLength: 44, maxLength: 44 })
@@ -122,6 +127,25 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
     { requiredKeys: ['type', 'counter'] },
   ),
   resend: fc.record({ type: fc.constant('resend'), after: counter }),
+  survey: fc.record({
+    type: fc.constant('survey'),
+    pool: fc.constant('default'),
+    id: counter,
+    excluded: blocks,
+  }),
+  stock: fc.record({
+    type: fc.constant('stock'),
+    pool: fc.constant('default'),
+    id: counter,
+    reserve: blocks,
+    idle: blocks,
+    moving: counter,
+    cooling: counter,
+    cooldownMs: counter,
+    stranded: counter,
+    held: counter,
+    owned: counter,
+  }),
   syncHash: fc.record({ type: fc.constant('syncHash'), hash }),
   syncVector: fc.record({
     type: fc.constant('syncVector'),

@@ -2,7 +2,12 @@
 // meaning gets a new protocol id, never a field that old members silently drop.
 import * as z from 'zod';
 import type { Errand, ErrandResult, Message, RefusalReason } from '../cluster/contract/index.ts';
-import { maxCounted, maxHoldDowns } from '../cluster/contract/index.ts';
+import {
+  maxCounted,
+  maxHoldDowns,
+  maxOffers,
+  maxSurveyExcluded,
+} from '../cluster/contract/index.ts';
 import { digestLength, toHex } from '../crypto/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
@@ -102,6 +107,26 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     inCounter: counter,
     denies: z.exactOptional(counter),
     block: z.exactOptional(prefix),
+    isWaiting: z.exactOptional(z.literal(true)),
+  }),
+  z.strictObject({
+    type: z.literal('survey'),
+    pool,
+    id: counter,
+    excluded: z.array(prefix).max(maxSurveyExcluded),
+  }),
+  z.strictObject({
+    type: z.literal('stock'),
+    pool,
+    id: counter,
+    reserve: z.array(prefix).max(maxOffers),
+    idle: z.array(prefix).max(maxOffers),
+    moving: counter,
+    cooling: counter,
+    cooldownMs: counter,
+    stranded: counter,
+    held: counter,
+    owned: counter,
   }),
   z.strictObject({
     type: z.literal('grant'),

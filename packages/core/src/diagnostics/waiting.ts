@@ -28,6 +28,9 @@ type Request = Shortage & {
   readonly answers: readonly (Peer & Detail & { readonly freeBlocks?: number })[];
 };
 
+/** The result of a survey. `isRestricted`: the container's network excludes addresses, which were not counted. */
+type Surveyed = Shortage & { readonly isRestricted: boolean };
+
 type RouteArguments = {
   prefix: Detail & { readonly prefix: string };
   several: Detail & { readonly count: number };
@@ -58,7 +61,16 @@ export interface WaitingArguments {
     'all-moved': None;
   };
   words: { 'no-announcement': Members };
-  space: { requesting: Request; 'no-quorum': Shortage; storage: Shortage; migration: Shortage };
+  space: {
+    requesting: Request;
+    'no-quorum': Shortage;
+    storage: Shortage;
+    migration: Shortage;
+    full: Surveyed;
+    stranded: Surveyed & Members & { readonly stranded: number; readonly held: number };
+    cooldown: Surveyed & Members & { readonly cooling: number; readonly seconds: number };
+    'owners-unreachable': Surveyed & Members;
+  };
   pieces: { fragmented: { readonly pool: string; readonly fragments: number } };
   acknowledgement: {
     grant: Peer & Block & { readonly counter: number; readonly isConnected: boolean };
@@ -128,6 +140,22 @@ function request(args: Request): string {
   }
   if (donors === 'unreachable') return `${facts}. Check the network with \`hedgerow doctor\``;
   return `${facts}. If this lasts, stop containers or add addresses with \`hedgerow pool add\``;
+}
+
+function addresses(count: number): string {
+  return count === 1 ? '1 free address is' : `${count} free addresses are`;
+}
+
+function strandedText({ members, stranded, held }: WaitingArguments['space']['stranded']): string {
+  const places = [
+    ...(stranded === 0 ? [] : [`${addresses(stranded)} stranded in partly used blocks`]),
+    ...(held === 0
+      ? []
+      : [
+          `${addresses(held)} in blocks that cannot be granted now (offline, in hold-down, reserved for a name, or on a node that cannot write)`,
+        ]),
+  ].join(' and ');
+  return `no block can move to this node: ${places}, on ${names(members)}. Start the container there, or add addresses with \`hedgerow pool add\``;
 }
 
 function unacknowledged(member: string, isConnected: boolean): string {
@@ -262,6 +290,13 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
       requesting: request,
+      full: ({ isRestricted }) =>
+        `the pool is full: every address${isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or add addresses with \`hedgerow pool add\``,
+      stranded: strandedText,
+      cooldown: ({ cooling, members, seconds }) =>
+        `no address is available yet: ${addresses(cooling)} in cooldown on ${names(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with the pool's \`rest\``,
+      'owners-unreachable': ({ members }) =>
+        `no reachable member has a block to spare, and the rest of the pool belongs to ${names(members)}, which this node cannot reach. Restore the connection, or run \`hedgerow forget NAME\` for a node that is permanently off`,
       'no-quorum': ({ free }) =>
         `the open blocks of this node are ${free === 0 ? 'full' : 'almost full'}, and it cannot open another without a quorum of its guardians. Run \`hedgerow doctor\` for the recovery steps`,
       migration: (args) =>

@@ -22,12 +22,11 @@ import {
   readAgent,
   readPools,
   rebootAdvice,
-  renewWishMs,
   wayToAttachment,
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
-import { noSpaceMessage } from '@hedgerow/core/internal/noSpace';
+import { isLasting, noSpaceMessage, renewMsOf, shortageFor } from '@hedgerow/core/internal/noSpace';
 import {
   allocationOf,
   attachmentOf,
@@ -95,14 +94,12 @@ export async function allocate(
     named,
   };
   const startMs = performance.now();
-  let renewAtMs = startMs;
+  const waiting = { sinceWallMs: ground.host.wallMs(), renewAtMs: new Map<string, number>() };
   for (;;) {
     if (signal?.aborted) return aborted();
     const waitedMs = performance.now() - startMs;
-    const asks = performance.now() >= renewAtMs;
-    if (asks) renewAtMs += renewWishMs;
     const takesResting = waitedMs >= Math.min(waitMs, newBlockMs);
-    const tried = attempt(ground, asked, { takesResting, asks });
+    const tried = attempt(ground, asked, takesResting, waiting);
     if (tried.ok) return tried;
     if (!tried.mayCome || waitedMs >= waitMs) return { ok: false, error: tried.error };
     // An abort shows at the next look.
@@ -114,12 +111,29 @@ function aborted(): Refused {
   return refuse('aborted', 'The caller stopped waiting for an address; nothing was allocated.');
 }
 
-/** `asks`: for a block, where that may help. */
-function attempt(
-  ground: Ground,
-  asked: Asked,
-  { takesResting, asks }: { readonly takesResting: boolean; readonly asks: boolean },
-): Tried {
+/** Since when a call waits, and when it next asks for a block of each pool. */
+interface Waiting {
+  readonly sinceWallMs: number;
+  readonly renewAtMs: Map<string, number>;
+}
+
+/** Asks for a block where that is due. Returns what the agent has found on other nodes since the call began. */
+function ask(
+  { host }: Ground,
+  place: RunPlace,
+  wish: PoolWish,
+  { sinceWallMs, renewAtMs }: Waiting,
+): string | undefined {
+  const { pool, excluded, requested } = wish;
+  if (performance.now() >= (renewAtMs.get(pool.name) ?? 0)) {
+    const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
+    askForBlock(host.files, place, pool.name, { excluded: near, requested });
+    renewAtMs.set(pool.name, performance.now() + renewMsOf(pool));
+  }
+  return requested === undefined ? shortageFor(host, place, wish, sinceWallMs) : undefined;
+}
+
+function attempt(ground: Ground, asked: Asked, takesResting: boolean, waiting: Waiting): Tried {
   const { host } = ground;
   const found = lookUp(ground, asked);
   if (!found.ok) return { ...told(found.error), mayCome: later.has(found.error.code) };
@@ -127,6 +141,7 @@ function attempt(
   const wishes = wishesOf(ground, pools, asked);
   if (!wishes.ok) return { ...wishes, mayCome: false };
   let mayCome = false;
+  let shortage: string | undefined;
   const held = attach(
     {
       files: host.files,
@@ -139,16 +154,15 @@ function attempt(
       newAdd: () => randomBytes(16).toString('hex'),
       wallMs: host.wallMs,
       takesResting,
-      waitForSpace: ({ pool, excluded, requested }) => {
-        mayCome = true;
-        const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
-        if (asks) askForBlock(host.files, place, pool.name, { excluded: near, requested });
+      waitForSpace: (wish) => {
+        shortage = ask(ground, place, wish, waiting);
+        mayCome = !takesResting || !isLasting(shortage);
         return false;
       },
     },
     wishes.value,
   );
-  if (!held.ok) return { ...whyNot(ground, place, held.error, asked.excluded), mayCome };
+  if (!held.ok) return { ...whyNot(ground, place, held.error, asked.excluded, shortage), mayCome };
   const given = held.value.flatMap(({ address }, at) => {
     const pool = pools[at];
     return pool === undefined ? [] : [allocationOf(pool, address)];
@@ -203,12 +217,13 @@ function whyNot(
   place: RunPlace,
   refused: AttachRefusal,
   excluded: readonly Prefix[],
+  shortage: string | undefined,
 ): Refused {
   const { code, message, pool = '' } = refused;
   switch (code) {
     case 'no-space': {
       const why = whyNoSpace(host, place, pool, excluded);
-      return refuse(code, `${noSpaceMessage(host, place, pool, message)}: ${why}`);
+      return refuse(code, `${noSpaceMessage(host, place, pool, message, shortage)}: ${why}`);
     }
     case 'tidied':
       return refuse(code, `${message}: ${rebootAdvice}`);

@@ -71,7 +71,7 @@ export function createHeartbeat(
     ready: false,
     confirmed: false,
     reasons: [startingReason],
-    pools: {},
+    pools: onDemandBefore(files, root, identity),
   };
   let { wasReady, ...limit } = before(files, root, identity);
   let writtenAt = Number.NEGATIVE_INFINITY;
@@ -136,6 +136,19 @@ function isPast({ confirmedSeconds, forgetRestMs = 0 }: Limit, nowSeconds: numbe
 function offlineLimit(leftMs: number, nowSeconds: number): Limit {
   if (leftMs < 1) return { confirmedSeconds: 0, forgetRestMs: 1, isOffline: true };
   return { confirmedSeconds: nowSeconds, forgetRestMs: 2 * Math.floor(leftMs), isOffline: true };
+}
+
+/** A restart must not make a node unready that has no block of a small pool. */
+function onDemandBefore(
+  files: Files,
+  root: string,
+  { member, bootId }: HeartbeatIdentity,
+): AgentFile['pools'] {
+  const read = readAgentFile(files, root);
+  if (typeof read === 'string' || !read.ok) return {};
+  if (read.value.bootId !== bootId || read.value.member !== member) return {};
+  const names = Object.keys(read.value.pools).filter((name) => read.value.pools[name]?.isOnDemand);
+  return Object.fromEntries(names.map((name) => [name, { isOnDemand: true }]));
 }
 
 /**

@@ -4,9 +4,11 @@
  * Allocation never comes through here: plugins claim addresses in the directory by themselves.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { type Cidr, prefixOf } from '@hedgerow/core/address';
 import { defaultRestMs, type Files, runPlace, type SpaceWish } from '@hedgerow/core/claims';
 import { type BlockUsage, usageEveryMs } from '@hedgerow/core/cluster';
 import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
+import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import { addressesSeen, machineNamespaces, type Namespaces } from '../leaks/index.ts';
 import type { GcReport } from '../report/index.ts';
@@ -77,6 +79,8 @@ export interface RunDirectory extends RunAddresses {
   close(block: BlockRef): void;
   /** Takes a block out once it is empty and rested; answered by `withdrawn`, or `published` when it is in use. */
   withdraw(block: BlockRef): void;
+  /** The free addresses in a pool's blocks right now, for a network that excludes these prefixes. */
+  stock(pool: string, excluded: readonly Cidr[]): readonly BlockStock[];
   /** For agent.json: what a plugin that found nothing tells. */
   setReadiness(readiness: Readiness): void;
   /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
@@ -159,6 +163,7 @@ function start(
     reopen: followed(keeper.reopen, lookSoon),
     close: followed(keeper.close, lookSoon),
     withdraw: keeper.withdraw,
+    stock: stockIn(context),
     setReadiness: heartbeat.set,
     hasExpired: heartbeat.hasExpired,
     ...createRunAddresses(files, place, namespaces),
@@ -174,6 +179,10 @@ function start(
       heartbeat.stop(why);
     },
   };
+}
+
+function stockIn({ files, place, wallMs }: BlockContext): RunDirectory['stock'] {
+  return (pool, excluded) => blockStock(files, place, pool, excluded.map(prefixOf), wallMs());
 }
 
 function lossOf(

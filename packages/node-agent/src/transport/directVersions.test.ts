@@ -26,6 +26,12 @@ it('speaks the version of the last release', () => {
   expect(directVersions.map(({ version }) => version)).toContain(9);
 });
 
+it('sends a released agent no survey, and a request without the field that it would refuse', () => {
+  const request = { type: 'request', pool: 'p', length: 32, needed: true, inCounter: 0 } as const;
+  expect(version9.encode({ ...request, isWaiting: true })).toEqual(encodeMessage(request));
+  expect(version9.encode({ type: 'survey', pool: 'p', id: 1, excluded: [] })).toBeUndefined();
+});
+
 it.each(['upgraded', 'released'])(
   'an upgraded and a released agent use the released version when the %s one dials',
   async (dialler) => {

@@ -37,15 +37,26 @@ const typesOfVersion9: ReadonlySet<string> = new Set([
   'censusAnswer',
 ]);
 
+/** Without the fields that later versions added. */
+function inVersion9(message: Message): Message {
+  if (message.type !== 'request') return message;
+  const { isWaiting: _, ...request } = message;
+  return request;
+}
+
 /** Released with 45f18412. */
 export const version9: DirectVersion = {
   version: 9,
-  encode: (message) => (typesOfVersion9.has(message.type) ? encodeMessage(message) : undefined),
+  encode: (message) =>
+    typesOfVersion9.has(message.type) ? encodeMessage(inVersion9(message)) : undefined,
   decode: decodeMessage,
 };
+
+/** Adds `survey`, `stock` and `request.isWaiting`. */
+const version10: DirectVersion = { version: 10, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */
 export type DirectVersions = readonly [DirectVersion, ...DirectVersion[]];
 
 /** The versions that this program speaks. */
-export const directVersions: DirectVersions = [version9];
+export const directVersions: DirectVersions = [version10, version9];

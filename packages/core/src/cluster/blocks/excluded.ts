@@ -6,6 +6,7 @@ import { type Estate, without } from '../../estate/index.ts';
 import type { Input } from '../contract/index.ts';
 import { type NodeState, type Turn, unusableIn } from '../state/index.ts';
 import { shut } from './shut.ts';
+import { withoutUnusable } from './usable.ts';
 import { writable } from './writable.ts';
 
 type Pools = NodeState['pools'];
@@ -21,7 +22,7 @@ const usable = new WeakMap<Holdings, Exclusions & { readonly holdings: Holdings 
  * to who needs space. They stay with their owner, for whenever they are excluded no more. The same holds for blocks that are
  * withheld whole: a recipient might not know of the machines that use them.
  */
-export function withoutExcluded({ pools, withheld }: Exclusions, estate: Estate): Estate {
+export function withoutForbidden({ pools, withheld }: Exclusions, estate: Estate): Estate {
   const excluded = wholes.get(pools) ?? excludedWhole(pools);
   wholes.set(pools, excluded);
   if (excluded.length === 0 && withheld === undefined) return estate;
@@ -34,6 +35,11 @@ export function withoutExcluded({ pools, withheld }: Exclusions, estate: Estate)
   );
   usable.set(estate.holdings, { pools, ...(withheld && { withheld }), holdings });
   return { ...estate, holdings };
+}
+
+/** The same, and without the blocks that serve only requested addresses, or none. */
+export function withoutExcluded(state: Exclusions, estate: Estate): Estate {
+  return withoutUnusable(state, withoutForbidden(state, estate));
 }
 
 function excludedWhole(pools: Pools): readonly (readonly [string, Prefix])[] {

@@ -5,7 +5,7 @@
  * Never: open a block without the proof of a durable write, or its offline mark.
  */
 export { certain, grantable, usableEstate, watchDisputes } from './disputes.ts';
-export { onWithheld, recount, withoutExcluded } from './excluded.ts';
+export { onWithheld, recount, withoutExcluded, withoutForbidden } from './excluded.ts';
 export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
 export {
   freeCommitted,
@@ -21,5 +21,6 @@ export {
 export { endWiped, quarantine } from './quarantine.ts';
 export { leastRestMs, postpone, restsDue, valueChanged } from './rests.ts';
 export { rulingsDue } from './rulings.ts';
-export { isServing, shut, shutAll, shutEmptiest, shutEmpty } from './shut.ts';
+export { isClosable, isServing, shut, shutAll, shutEmptiest, shutEmpty } from './shut.ts';
+export { capacityOf, sharesIn, sizeIn, usableShares } from './usable.ts';
 export { noteOpened, noteReleased, noteUse, noteWiped, noteWithdrawn } from './usage.ts';

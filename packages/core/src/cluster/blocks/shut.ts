@@ -59,7 +59,7 @@ export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void
 
 /**
  * Shuts the block of a pool that is empty for longest. Of those that were opened for a container only what has been open for `openMs`. The
- * last one stays: a node without any is not ready.
+ * last one stays: it moves only when a requester names it (`isClosable`).
  */
 export function shutEmptiest(turn: Turn, pool: string, openMs: number): void {
   const [first] = emptyOf(turn, pool, openMs).sort((a, b) => a.emptySinceMs - b.emptySinceMs);
@@ -75,6 +75,16 @@ export function shutEmpty(
 ): void {
   const isEmpty = emptyOf(turn, pool, openMs).some((block) => block.prefix === prefix);
   if (isEmpty && (isReplaced || countOpen(turn, pool) > 1)) shut(turn, 'spare', pool, prefix);
+}
+
+/** A block stays open for at least this long, so that the container it was opened for can take an address. Milliseconds. */
+const leastOpenMs = 500;
+
+/** True for an open block that may close for another node's container, provided that it is empty. It may be the last one. */
+export function isClosable({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
+  const block = state.blocks.get(blockKey(pool, prefix));
+  if (block?.phase !== 'open' || isMarkedOffline(state, pool, prefix)) return false;
+  return env.nowMs - block.openedAtMs >= leastOpenMs;
 }
 
 function countOpen({ state }: Turn, pool: string): number {

@@ -14,12 +14,16 @@ export {
   maxChanges,
   maxCounted,
   maxHoldDowns,
+  maxOffers,
+  maxSurveyExcluded,
   mostHoldings,
   type Piece,
+  type Stock,
 } from './messages.ts';
 export { completeTuning, defaultTuning, type Tuning } from './tuning.ts';
 export type {
   Alarm,
+  BlockStock,
   BlockUsage,
   ClusterEvent,
   Effect,

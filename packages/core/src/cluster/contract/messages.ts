@@ -28,6 +28,30 @@ export type RefusalReason =
   | 'unknown-pool'
   | 'not-ready';
 
+/** What an owner has for a container that waits on another node. The counts are free addresses that it cannot offer. */
+export interface Stock {
+  /** Blocks that it would grant: from its reserve, and open ones that no container uses. */
+  readonly reserve: readonly Cidr[];
+  readonly idle: readonly Cidr[];
+  /** In empty blocks that are being opened or closed. */
+  readonly moving: number;
+  /** In empty blocks that are in cooldown. The first of these blocks can move after `cooldownMs`. */
+  readonly cooling: number;
+  readonly cooldownMs: number;
+  /** In blocks that containers use. */
+  readonly stranded: number;
+  /** In offline or disputed blocks, in the hold-down, or anywhere while the owner cannot grant. */
+  readonly held: number;
+  /** All addresses of the pool that it owns, free or not. */
+  readonly owned: number;
+}
+
+/** Most blocks of each kind in one `stock`. */
+export const maxOffers = 16;
+
+/** Most prefixes that one `survey` excludes. */
+export const maxSurveyExcluded = 512;
+
 /** Messages of the direct protocol. Receivers check every field; a stranger's never arrive. */
 export type Message =
   /** First on every connection, both ways. */
@@ -68,7 +92,18 @@ export type Message =
       readonly denies?: number;
       /** This very block: somebody there wants an address of it. */
       readonly block?: Cidr;
+      /** With `block`: a container waits for it. If it is open and unused, A closes it and grants it without another request. */
+      readonly isWaiting?: true;
     }
+  /** A container waits on B for an address outside `excluded`: what could A spare? Changes nothing. */
+  | {
+      readonly type: 'survey';
+      readonly pool: string;
+      readonly id: number;
+      readonly excluded: readonly Cidr[];
+    }
+  /** The answer to the survey with this id. */
+  | ({ readonly type: 'stock'; readonly pool: string; readonly id: number } & Stock)
   | {
       readonly type: 'grant';
       readonly record: SignedRecord;

@@ -1,6 +1,7 @@
 /** What happens to a node and what it does: the contract between the reducer and the shell that runs it. */
 
 import type { Cidr } from '../../address/types.ts';
+import type { BlockStock } from '../../claims/stock.ts';
 import type { SpaceWish } from '../../claims/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
@@ -14,6 +15,7 @@ import type { Versioned } from '../../register/types.ts';
 import type { Replica, Update } from '../../replica/types.ts';
 import type { Message, Piece } from './messages.ts';
 
+export type { BlockStock } from '../../claims/stock.ts';
 export type { FreeHint, Message, RefusalReason } from './messages.ts';
 
 /** What the world gives to a step. Core has no clock and no randomness of its own. */
@@ -106,7 +108,13 @@ export type Input =
   | { readonly type: 'connected'; readonly peer: MemberId }
   /** `isSilent`: the connection did not end, but nothing came over it any more. That member may hang, or its link be broken. */
   | { readonly type: 'disconnected'; readonly peer: MemberId; readonly isSilent?: boolean }
-  | { readonly type: 'message'; readonly from: MemberId; readonly message: Message }
+  | {
+      readonly type: 'message';
+      readonly from: MemberId;
+      readonly message: Message;
+      /** With a `survey`: the pool's blocks as the run directory has them now. Default: the last `usage` counts, and no cooldown is known. */
+      readonly blocks?: readonly BlockStock[];
+    }
   | { readonly type: 'gossip'; readonly update: Update; readonly from: MemberId }
   /** What this node says of itself (name, addresses) when it differs from what the set has. */
   | {

@@ -9,7 +9,7 @@ import { prefixOf, sizeOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { isTradedOut, mayTrade } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { freeCommitted } from '../blocks/index.ts';
+import { capacityOf, freeCommitted, usableShares } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { isInReach, livingMembers, ownersOf } from '../members/index.ts';
 import { firstLookEndsMs } from '../replication/index.ts';
@@ -81,12 +81,14 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
 }
 
 /**
- * The fair share: the pool by the number of members that there are now, a block at least. Who has next to nothing asks for as much as
+ * The fair share: the usable blocks by the number of members that there are now, a block at least. Who has next to nothing asks for as much as
  * who has plenty: were it little at a time, all would have crumbs in the end, and each of these takes a record whenever its owner changes.
  */
 function wantedLength(turn: Turn, pool: Pool): number {
   const members = Math.max(2, livingMembers(turn).length, ownersOf(turn, pool.name).length);
-  const fair = prefixOf(pool.prefix).length + Math.ceil(Math.log2(members));
+  const usableLength =
+    pool.blockLength - Math.ceil(Math.log2(Math.max(1, capacityOf(pool).blocks)));
+  const fair = usableLength + Math.ceil(Math.log2(members));
   return Math.min(pool.blockLength, fair);
 }
 
@@ -130,7 +132,7 @@ function pickDonor(turn: Turn, pool: Pool, round: Round): MemberId | undefined {
   const all = ownersOf(turn, pool.name);
   const far = (member: MemberId): boolean =>
     member !== state.member && !registers.isGone(member) && mayAsk(member);
-  const shares = env.replica.view.shares(pool.name);
+  const shares = usableShares(env.replica.view, pool);
   const plenty = 2n * sizeOf({ ...prefixOf(pool.prefix), length: round.length });
   const hasPlenty = (member: MemberId): boolean => (shares.get(member) ?? 0n) >= plenty;
   return (
@@ -150,7 +152,7 @@ function drawByShare(
   members: Iterable<MemberId>,
   mayAsk: (member: MemberId) => boolean,
 ): MemberId | undefined {
-  const shares = env.replica.view.shares(pool.name);
+  const shares = usableShares(env.replica.view, pool);
   const open: MemberId[] = [];
   const weights: number[] = [];
   let sum = 0;
@@ -232,6 +234,13 @@ export function endPause({ state, env }: Turn, pool?: string): void {
     demand.pausedUntilMs = Math.min(demand.pausedUntilMs, env.nowMs);
     if (pool !== undefined) demand.inVain = 0;
   }
+}
+
+/** A container has begun to wait: the next round starts at once, and the pauses grow from the shortest again. */
+export function resetPause(turn: Turn, pool: string): void {
+  const demand = demandOf(turn.state, pool);
+  demand.pauseMs = 0;
+  demand.pausedUntilMs = 0;
 }
 
 /** The connection to a member is gone: its answer is not waited for. */

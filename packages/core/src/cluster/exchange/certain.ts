@@ -4,22 +4,23 @@ import type { Cidr } from '../../address/types.ts';
 import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { heldPrefixes, reserveBlocks, reservedBlock } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { grantable, shutEmpty, withoutExcluded } from '../blocks/index.ts';
+import { grantable, shutEmpty, withoutExcluded, withoutForbidden } from '../blocks/index.ts';
 import { maxCounted } from '../contract/index.ts';
 import { isInReach } from '../members/index.ts';
 import { estateOf, send, type Turn } from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
 import { graceMs } from './scarce.ts';
 
-/** Asks whoever has this block for it. */
-export function askForThis(turn: Turn, pool: Pool, block: Cidr): void {
+/** Asks the owner of this block for it. `isWaiting`: the owner offered it for a container that waits. */
+export function askForThis(turn: Turn, pool: Pool, block: Cidr, isWaiting = false): void {
   const { state, env } = turn;
   const owned = env.replica.view.lookup(pool.name, block);
   if (owned === undefined || owned.disputed || owned.owner === state.member) return;
   if (!isInReach(turn, owned.owner)) return;
   const inCounter = acceptedFrom(state, owned.owner);
   const { name, blockLength: length } = pool;
-  send(turn, owned.owner, { type: 'request', pool: name, length, needed: true, inCounter, block });
+  const request = { type: 'request', pool: name, length, needed: true, inCounter, block } as const;
+  send(turn, owned.owner, isWaiting ? { ...request, isWaiting } : request);
 }
 
 /** Why this very block is not given, if anything speaks against it. An open one that nobody uses is closed, and given when it is asked for again. */
@@ -31,11 +32,12 @@ export function whyNotThis(
   const { state, env } = turn;
   const estate = estateOf(state);
   const prefix = prefixOf(block);
-  const usable = withoutExcluded(state, grantable(state, env.replica.view, estate));
+  const usable = withoutForbidden(state, grantable(state, env.replica.view, estate));
   const isBlock = prefix.length === pool.blockLength;
   if (!isBlock) return grantRefusal('no-reserve', 'not-a-block', {});
   if (reservedBlock(usable, pool, prefix) === undefined) {
-    const hasReserve = reserveBlocks(usable.holdings, pool.name, pool.blockLength) > 0;
+    const hasReserve =
+      reserveBlocks(withoutExcluded(state, usable).holdings, pool.name, pool.blockLength) > 0;
     shutEmpty(turn, { pool: pool.name, prefix: block }, graceMs, hasReserve);
     return grantRefusal('no-reserve', 'in-use', {});
   }

@@ -8,7 +8,7 @@
  *  4. A grant to it is on its way: that is sent again. There is one at a time for each asker and pool.
  *  5. The asker has its quota, this node has dealt with too many members or signed too much, or too many requests came:
  *     refused.
- *  6. It asks for a certain block: that is given if it is in reserve here.
+ *  6. It asks for a certain block: that is given if it is in reserve here. For a waiting container an idle open block is closed first.
  *  7. A grant is queued. It is sent once it is stored. Where nothing is left for somebody whose container waits, an empty block is
  *     closed for it: see `scarce.ts`.
  *
@@ -16,24 +16,28 @@
  * has beyond its own. Otherwise the last free blocks of a pool would go round among members for ever, a record each time.
  */
 
+import { prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm, type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { acknowledgedCounter, mayTrade, mostTraded } from '../../estate/index.ts';
 import { mayReceive } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { isHalfFull } from '../../replica/limits.ts';
-import type { Message, RefusalReason } from '../contract/index.ts';
+import { isClosable, shut } from '../blocks/index.ts';
+import type { Message, Piece, RefusalReason } from '../contract/index.ts';
 import { isGivenUp } from '../guarding/index.ts';
 import { readOwn } from '../register/index.ts';
 import type { Intent } from '../state/index.ts';
-import { estateOf, raise, send, type Turn, watermarksOf } from '../state/index.ts';
+import { blockKey, estateOf, raise, send, type Turn, watermarksOf } from '../state/index.ts';
 import { intend, isOutstanding } from '../writes/index.ts';
 import { whyNotThis } from './certain.ts';
 import { hintFor } from './hint.ts';
 import { onAck, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
 import { withinQuota } from './quota.ts';
-import { isHungry, isScarce, makeRoom } from './scarce.ts';
+import { isHungry, isScarce, makeRoom, noteScarce } from './scarce.ts';
+import { writable } from './writable.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
 type Why = Diagnostic<RefusalReason>;
@@ -70,16 +74,8 @@ export function onRequest(turn: Turn, from: MemberId, message: Request): void {
   const pool = state.pools.get(message.pool);
   if (pool === undefined)
     return refuse(grantRefusal('unknown-pool', 'name', { pool: message.pool }));
-  const isReady = state.booted && !state.quarantined && !state.isLeaving;
-  if (!isReady || state.retryAtMs !== undefined) {
-    return refuse(grantRefusal('not-ready', 'donor', {}));
-  }
-  if (turn.env.replica.registers.isGone(from) || isGivenUp(state, from)) {
-    return refuse(grantRefusal('not-ready', 'requester-removed', {}));
-  }
-  if (!mayReceive(state.fences?.get(pool.name), from)) {
-    return refuse(grantRefusal('not-ready', 'fence-unconfirmed', {}));
-  }
+  const unready = whyNotReady(turn, from, pool.name);
+  if (unready !== undefined) return refuse(unready);
   if (
     state.register.proposing !== undefined &&
     message.inCounter > (estateOf(state).out[from] ?? 0)
@@ -101,17 +97,55 @@ export function onRequest(turn: Turn, from: MemberId, message: Request): void {
     return refuse(grantRefusal('quota', 'published', {}));
   }
   const { block } = message;
+  const isWaiting = block !== undefined && message.isWaiting === true;
   const asked = block === undefined ? message.length : pool.blockLength;
-  const length = withinQuota(turn, from, pool, asked);
+  const length = withinQuota(turn, from, pool, asked, isWaiting);
   if (length === undefined) return refuse(grantRefusal('quota', 'pool', {}));
-  const kept = block === undefined ? undefined : whyNotThis(turn, pool, block);
+  const closes = isWaiting && isClosable(turn, pool.name, block);
+  const kept = block === undefined || closes ? undefined : whyNotThis(turn, pool, block);
   if (kept !== undefined) return refuse(kept);
-  if (!takeToken(turn, from)) return refuse(grantRefusal('too-fast', 'rate-limit', {}));
+  if (!takeToken(turn, from, isWaiting ? waitingCost : 1))
+    return refuse(grantRefusal('too-fast', 'rate-limit', {}));
+  if (closes) return promise(turn, from, pool, block);
   const grant = { kind: 'grant' as const, to: from, pool: pool.name, length };
   if (block !== undefined) return intend(turn, { ...grant, minLeft: 0, prefix: block });
   if (isHungry(pool, message.length) && hintFor(turn, pool.name, from).left === 0)
-    makeRoom(turn, pool.name);
+    makeRoom(turn, pool.name, from);
   intend(turn, { ...grant, minLeft: keptBack(turn, pool, message) });
+}
+
+/** Case 1. */
+function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): Why | undefined {
+  const isReady = state.booted && !state.quarantined && !state.isLeaving;
+  if (!isReady || state.retryAtMs !== undefined) return grantRefusal('not-ready', 'donor', {});
+  if (env.replica.registers.isGone(to) || isGivenUp(state, to))
+    return grantRefusal('not-ready', 'requester-removed', {});
+  if (mayReceive(state.fences?.get(pool), to)) return undefined;
+  return grantRefusal('not-ready', 'fence-unconfirmed', {});
+}
+
+/** A block that takes longer than this to close stays in the reserve: the container has stopped waiting. Milliseconds. */
+const promiseMs = 5_000;
+
+/** Closes an open block for a container that waits on another node. The run directory keeps it open if it is in use. */
+function promise(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
+  writable(turn.state).promised?.set(blockKey(name, block), { to, atMs: turn.env.nowMs });
+  noteScarce(turn, name);
+  shut(turn, 'spare', name, block);
+}
+
+/**
+ * The run directory has answered about a block. If it was promised and `isReleased`, the grant goes into the same write as the
+ * release, so that this node cannot open it again in between.
+ */
+export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boolean): void {
+  const { promised } = writable(turn.state);
+  const { to, atMs = 0 } = promised?.get(blockKey(pool, prefix)) ?? {};
+  promised?.delete(blockKey(pool, prefix));
+  if (to === undefined || turn.env.nowMs - atMs >= promiseMs) return;
+  const why = isReleased ? whyNotReady(turn, to, pool) : grantRefusal('no-reserve', 'in-use', {});
+  if (why !== undefined) return refuseRequest(turn, to, { pool, block: prefix }, why);
+  intend(turn, { kind: 'grant', to, pool, length: prefixOf(prefix).length, minLeft: 0, prefix });
 }
 
 /** Blocks of reserve that stay here: all of them while others wait for a single address, and this one does not. */
@@ -158,11 +192,14 @@ function checkCounters(
 /** After so many grants to one member the next ones take longer: four times as long at twice the number. */
 const mostAtFullPace = 1_000;
 
+/** What a block for a waiting container costs in tokens. With single-address blocks, each container may need a grant. */
+const waitingCost = 1 / 4;
+
 /**
  * Each grant is an entry that this node signs, and 262,144 are all that it may publish in its life: at 120 a minute one member
- * would use them up in a day and a half. This way it gets some 8,000 in a day, and 57,000 in a year.
+ * would use them up in a day and a half. This way it gets some 8,000 in a day, and 57,000 in a year, or 1.6 times as many at `waitingCost`.
  */
-function takeToken(turn: Turn, from: MemberId): boolean {
+function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   const { env } = turn;
   const { grantBurst, grantsPerMinute } = turn.state.tuning;
   const partner = partnerOf(turn, from);
@@ -171,7 +208,7 @@ function takeToken(turn: Turn, from: MemberId): boolean {
   const refill = ((env.nowMs - partner.tokensAtMs) / 60_000) * perMinute;
   partner.tokens = Math.min(grantBurst, partner.tokens + refill);
   partner.tokensAtMs = env.nowMs;
-  if (partner.tokens < 1) return false;
-  partner.tokens -= 1;
+  if (partner.tokens < cost) return false;
+  partner.tokens -= cost;
   return true;
 }

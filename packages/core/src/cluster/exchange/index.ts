@@ -11,13 +11,15 @@ export {
   endPause,
   forgetAnswers,
   onRefusal,
+  resetPause,
   roundSucceeded,
   roundsDue,
 } from './asker.ts';
 export { askForThis } from './certain.ts';
-export { onRequest, refuseGrant } from './donor.ts';
+export { keepPromise, onRequest, refuseGrant } from './donor.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
 export { dropPastPartners } from './partners.ts';
 export { pruneDue } from './prune.ts';
 export { isScarce } from './scarce.ts';
+export { blocksFor, bounded, onSurvey, stockOf } from './stock.ts';
 export { acknowledge, dropPassedOn, isTakeable, onGrant, retryWaiting } from './taker.ts';

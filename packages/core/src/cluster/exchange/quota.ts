@@ -1,25 +1,34 @@
 /** How much of a pool one member may own: a stolen one that asks for ever leaves something for the others. */
-import { bitsOf, prefixOf, sizeOf } from '../../address/index.ts';
+import { bitsOf, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
+import { capacityOf, usableShares } from '../blocks/index.ts';
 import type { Turn } from '../state/index.ts';
+
+/** One node can run containers on all addresses of a pool up to this size. */
+const oneNodePool = 1024;
 
 /**
  * The prefix length of the largest piece, at most as large as was asked for, with which `member` stays within its share;
- * undefined where it has that share. Who lacks less than a block of it gets a block. As this node's view has it.
+ * undefined where it has that share. Who lacks less than a block of it gets a block. As this node's view has it, and
+ * counting usable blocks only. `isWaiting`: a container waits, which the default quota does not prevent in a pool that one node could fill.
  */
 export function withinQuota(
   { state, env }: Turn,
   member: MemberId,
   pool: Pool,
   length: number,
+  isWaiting = false,
 ): number | undefined {
   const quota = pool.quota === undefined ? state.tuning.quota : pool.quota / 100;
   if (quota >= 1) return length;
-  const prefix = prefixOf(pool.prefix);
-  const left =
-    Number(sizeOf(prefix)) * quota - Number(env.replica.view.shares(pool.name).get(member) ?? 0n);
+  const { blocks, addresses } = capacityOf(pool);
+  const isDefault = (): boolean => pool.quota === undefined && state.said.quota === undefined;
+  if (blocks === 0 || (isWaiting && addresses <= oneNodePool && isDefault())) return length;
+  const bits = bitsOf(prefixOf(pool.prefix).family);
+  const owned = Number(usableShares(env.replica.view, pool).get(member) ?? 0n);
+  const left = blocks * 2 ** (bits - pool.blockLength) * quota - owned;
   if (left <= 0) return undefined;
-  const most = bitsOf(prefix.family) - Math.floor(Math.log2(left));
+  const most = bits - Math.floor(Math.log2(left));
   return Math.min(pool.blockLength, Math.max(length, most));
 }

@@ -8,6 +8,7 @@
  * Example: three nodes, 128 addresses, 120 containers. Each node would keep 16 addresses free, so the 8 that are left belong to whom
  * they were given last, and a container on another node waits for ever.
  */
+import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { hasOpen, shutEmptiest } from '../blocks/index.ts';
 import type { Demand, NodeState, ReadOnly, Turn } from '../state/index.ts';
@@ -33,8 +34,8 @@ export function foundNothing({ pausesAll, answers }: ReadOnly<Demand>): boolean 
 }
 
 /**
- * True for a node that has got no block for some rounds. Example: the first node of a cluster opened all of a small pool. The others are not
- * ready, and Kubernetes starts nothing on a node that is not: so no container would ever wait there.
+ * True for a node that has got no block for some rounds. Example: the first node of a cluster opened all of a small pool. The others could
+ * start no container while their agents are down.
  */
 export function isLeftOut({ state }: Turn, pool: Pool, pauseMs: number): boolean {
   return pauseMs >= state.tuning.roundPauseMaxMs / 8 && !hasOpen(state, pool);
@@ -51,8 +52,14 @@ export function noteScarce({ state, env }: Turn, pool: string): void {
   writable(state).scarceUntilMs.set(pool, untilMs);
 }
 
-/** Closes an empty block for who is hungry. Where there is one no container of this node waits. */
-export function makeRoom(turn: Turn, pool: string): void {
+/**
+ * Closes an empty block for a starved member, unless it sends surveys: then it names the one block that it needs, and every other
+ * donor would close one for nothing.
+ */
+export function makeRoom(turn: Turn, pool: string, member: MemberId): void {
+  const { state, env } = turn;
+  const { surveyedAtMs = Number.NEGATIVE_INFINITY } = state.partners.get(member) ?? {};
   noteScarce(turn, pool);
-  shutEmptiest(turn, pool, graceMs);
+  if (env.nowMs - surveyedAtMs >= 2 * state.tuning.roundPauseMaxMs)
+    shutEmptiest(turn, pool, graceMs);
 }

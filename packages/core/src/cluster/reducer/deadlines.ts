@@ -5,6 +5,7 @@ import type { Env } from '../contract/index.ts';
 import { mayResend } from '../exchange/index.ts';
 import { firstLookEndsMs, tellAllMs } from '../replication/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
+import { searchesWakeMs } from '../supply/index.ts';
 import { registersWakeMs } from './timetable.ts';
 
 /** The earliest deadline, monotonic milliseconds; never in the past by more than the step itself. */
@@ -15,7 +16,7 @@ export function nextWakeMs(state: NodeState, env: Env): number {
   if (!state.booted) {
     return Math.max(least, Math.min(registersMs, env.nowMs + state.tuning.persistRetryMs));
   }
-  let atMs = Math.min(state.syncAtMs, registersMs);
+  let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   const firstLookMs = firstLookEndsMs(state) ?? 0;

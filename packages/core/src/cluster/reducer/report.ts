@@ -4,13 +4,21 @@ import { type Allocation, alarm, waiting } from '../../diagnostics/index.ts';
 import { type Holding, isTradedOut, mostTraded, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
-import { freeCommitted, isServing } from '../blocks/index.ts';
+import { capacityOf, freeCommitted, isServing } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
 import { hearers } from '../recovery/index.ts';
 import { canTake, guardiansOf, isConfirmed, missingGuardians } from '../register/index.ts';
-import type { BlockPhase, Demand, Peer, ReadOnly, RecoveryCase } from '../state/index.ts';
+import type {
+  BlockPhase,
+  Demand,
+  Peer,
+  ReadOnly,
+  RecoveryCase,
+  Search,
+  Shortage,
+} from '../state/index.ts';
 import {
   estateOf,
   isMarkedOffline,
@@ -27,7 +35,8 @@ export function phaseOf(state: NodeState, knownMembers: number): Phase {
   if (state.quarantined && !servesOn(state)) return 'quarantined';
   if (state.isLeaving) return 'leaving';
   if (isServingOffline(state)) return 'isolated';
-  if (!state.booted || ![...state.blocks.values()].some(isOurs)) return 'joining';
+  const needsNone = [...state.pools.keys()].every((pool) => state.onDemand?.has(pool));
+  if (!state.booted || !(needsNone || [...state.blocks.values()].some(isOurs))) return 'joining';
   const isAlone = ![...state.peers.values()].some((peer) => peer.connected);
   return isAlone && knownMembers > 1 ? 'isolated' : 'ready';
 }
@@ -186,16 +195,21 @@ function waitingToForget(
 
 function waitingForSpace(
   state: NodeState,
-  env: Knowledge['env'] | undefined,
+  env: Pick<Env, 'replica' | 'nowMs'> | undefined,
   name: string,
   demand: ReadOnly<Demand>,
 ): readonly Waiting[] {
   const pool = state.pools.get(name);
   // A start asks nobody for space, and blocks that it found serve meanwhile.
   if (pool === undefined || state.isLeaving || !state.booted) return [];
-  const { round, answers } = demand;
+  const { round } = demand;
   const free = freeCommitted(state, pool);
-  const isShort = state.wanted.has(name) || free < watermarksOf(state, pool).lowFree;
+  const searches = [...(state.searches?.values() ?? [])].filter((each) => each.pool === name);
+  const latest = searches.sort((a, b) => a.wishedAtMs - b.wishedAtMs).at(-1);
+  const isLow =
+    state.wanted.has(name) || latest !== undefined || free < watermarksOf(state, pool).lowFree;
+  const isShort =
+    capacityOf(pool).blocks > 0 && (getsOnDemand(state, name) ? isHindered(state, latest) : isLow);
   // Only a reserve is missing: that a small pool has none for everybody harms nobody.
   if (!isShort) return [];
   if ([...state.alarms.values()].some(({ code }) => code === 'storage'))
@@ -204,6 +218,8 @@ function waitingForSpace(
   if (state.fences?.get(name)?.state === 'open')
     return [waiting('space', 'migration', { pool: name, free })];
   const connected = [...state.peers.values()].some((peer) => peer.connected);
+  if (latest?.shortage !== undefined && (connected || latest.shortage.kind !== 'unreachable'))
+    return [waitingInVain(latest, latest.shortage, free, env?.nowMs)];
   const owners = env?.replica.view.shares(name);
   const ownsAll = owners?.size === 1 && owners.has(state.member);
   const others = connected ? 'reachable' : 'unreachable';
@@ -214,11 +230,55 @@ function waitingForSpace(
       donors: ownsAll ? 'none' : others,
       ...(round?.asked === undefined ? {} : { asking: round.asked }),
       ...(isTradedOut(estateOf(state)) ? { partnerLimit: mostTraded } : {}),
-      answers: [...answers].map(([member, { left, message: detail }]) =>
-        left === undefined ? { member, detail } : { member, detail, freeBlocks: left },
-      ),
+      answers: answersOf(demand, latest),
     }),
   ];
+}
+
+/** True for a small pool that this node shares with others: having few free addresses of it, or none, is normal. */
+function getsOnDemand({ small, onDemand, peers }: NodeState, pool: string): boolean {
+  return small?.has(pool) === true && onDemand?.has(pool) === true && peers.size > 0;
+}
+
+/** True if a container waits, and not just for the moment that a block takes to arrive. */
+function isHindered(state: NodeState, search: ReadOnly<Search> | undefined): boolean {
+  if (search === undefined) return false;
+  const { shortage, hasSilent, slow } = search;
+  return (
+    shortage !== undefined ||
+    hasSilent ||
+    slow.size > 0 ||
+    !canTake(state) ||
+    state.retryAtMs !== undefined
+  );
+}
+
+/** Why donors granted nothing, in the last round or after an offer. */
+function answersOf({ answers }: ReadOnly<Demand>, search: ReadOnly<Search> | undefined) {
+  const refused = [...(search?.slow ?? [])].map(([member, detail]) => ({ member, detail }));
+  const others = [...answers].filter(([member]) => !search?.slow.has(member));
+  return [
+    ...refused,
+    ...others.map(([member, { left, message: detail }]) =>
+      left === undefined ? { member, detail } : { member, detail, freeBlocks: left },
+    ),
+  ];
+}
+
+/** What the last survey found. */
+function waitingInVain(
+  { pool, excluded }: ReadOnly<Search>,
+  { kind, members, stranded, held, cooling, cooldownMs = 0, atMs }: Shortage,
+  free: number,
+  nowMs: number = atMs,
+): Waiting {
+  const about = { pool, free, isRestricted: excluded.length > 0 };
+  if (kind === 'full') return waiting('space', 'full', about);
+  if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...about, members });
+  if (kind === 'stranded')
+    return waiting('space', 'stranded', { ...about, members, stranded, held });
+  const seconds = Math.max(0, Math.ceil((atMs + cooldownMs - nowMs) / 1000));
+  return waiting('space', 'cooldown', { ...about, members, cooling, seconds });
 }
 
 /** All alarms that stand, with the number of addresses that are in use at this moment. */

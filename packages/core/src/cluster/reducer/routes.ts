@@ -3,12 +3,13 @@ import type { MemberId } from '../../crypto/types.ts';
 import { endWiped, onWithheld, openingDue } from '../blocks/index.ts';
 import { answerOwn, onCensus, onCensusAnswer, onGiveUp } from '../census/index.ts';
 import { persisted, persistFailed } from '../commit/index.ts';
-import type { Input } from '../contract/index.ts';
+import type { Input, Message } from '../contract/index.ts';
 import {
   onAck,
   onGrant,
   onRefusal,
   onRequest,
+  onSurvey,
   resendDue,
   resendTo,
   roundsDue,
@@ -52,8 +53,10 @@ import {
 } from '../replication/index.ts';
 import type { Local, Turn } from '../state/index.ts';
 import {
+  onOfferRefused,
   onOfflineStored,
   onPublished,
+  onStock,
   onUsage,
   onWanted,
   onWiped,
@@ -177,15 +180,13 @@ function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void
     case 'hello':
       return onHello(turn, from, message);
     case 'request':
-      return onRequest(turn, from, message);
     case 'grant':
-      return onGrant(turn, from, message);
     case 'refusal':
-      return onRefusal(turn, from, message);
+    case 'survey':
+    case 'stock':
     case 'ack':
-      return onAck(turn, from, message);
     case 'resend':
-      return resendTo(turn, from, message.after);
+      return onExchange(turn, input, message);
     case 'syncHash':
       return compareWith(turn, from, message.hash);
     case 'syncVector':
@@ -219,6 +220,32 @@ function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void
       return answerOwn(turn, onCensus(turn, from, message));
     case 'censusAnswer':
       return onCensusAnswer(turn, from, message);
+  }
+}
+
+type ExchangeType = 'request' | 'grant' | 'refusal' | 'survey' | 'stock' | 'ack' | 'resend';
+
+function onExchange(
+  turn: Turn,
+  { from, blocks }: Extract<Input, { type: 'message' }>,
+  message: Extract<Message, { type: ExchangeType }>,
+): void {
+  switch (message.type) {
+    case 'request':
+      return onRequest(turn, from, message);
+    case 'grant':
+      return onGrant(turn, from, message);
+    case 'refusal':
+      onRefusal(turn, from, message);
+      return onOfferRefused(turn, from, message);
+    case 'survey':
+      return onSurvey(turn, from, message, blocks);
+    case 'stock':
+      return onStock(turn, from, message);
+    case 'ack':
+      return onAck(turn, from, message);
+    case 'resend':
+      return resendTo(turn, from, message.after);
   }
 }
 

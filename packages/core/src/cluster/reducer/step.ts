@@ -29,7 +29,7 @@ import {
   takeBackGiven,
 } from '../register/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
-import { ensureAll, offlineMarksDue, offlineUseDue } from '../supply/index.ts';
+import { ensureAll, offlineMarksDue, offlineUseDue, smallPoolsDue } from '../supply/index.ts';
 import { nextWakeMs } from './deadlines.ts';
 import { hear } from './happenings.ts';
 import { revokedDue } from './revoked.ts';
@@ -166,5 +166,6 @@ function needsUpkeep(input: Input): boolean {
 function upkeep(turn: Turn): void {
   announce(turn, !turn.state.booted && !canTake(turn.state));
   if (turn.state.booted) ensureAll(turn);
+  else smallPoolsDue(turn);
   leaveDue(turn);
 }

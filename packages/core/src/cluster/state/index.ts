@@ -28,6 +28,9 @@ export {
   type Peer,
   type PeerCounters,
   type Round,
+  type Search,
+  type Shortage,
+  type Survey,
   type Wish,
 } from './parts.ts';
 export { sliceOf } from './sliceOf.ts';

@@ -5,7 +5,7 @@ import type { SignedEntry } from '../../entries/types.ts';
 import type { Change, Estate, Guardian } from '../../estate/index.ts';
 import type { DecidedCell, SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import type { Message, OfflineMarks, Piece } from '../contract/index.ts';
+import type { Message, OfflineMarks, Piece, Stock } from '../contract/index.ts';
 import type { Proposing } from './cases.ts';
 
 /** Something that wants to be written. Grants are worked out against the estate of that moment. */
@@ -227,6 +227,52 @@ export interface Partner {
   askedAgainAtMs: number;
   /** It counts more grants than this node's register: the guardians were asked again since it said so. */
   isDoubtRead: boolean;
+  /** When it last sent a survey. */
+  surveyedAtMs?: number;
+}
+
+/** The search for an address for waiting containers with the same exclusions. Times are monotonic milliseconds. */
+export interface Search {
+  readonly pool: string;
+  readonly excluded: readonly Cidr[];
+  wishedAtMs: number;
+  /** Another survey is needed: a wish came after the last one began, or that one had no conclusion. */
+  isRepeated: boolean;
+  /** No survey begins before this time. */
+  nextAtMs: number;
+  survey?: Survey | undefined;
+  /** The conclusion of the last survey. */
+  shortage?: Shortage | undefined;
+  /** An owner in reach did not answer a survey in time. */
+  hasSilent: boolean;
+  /** Donors that offered a block and did not grant it, with the reason. Their offers come last. */
+  readonly slow: Map<MemberId, string>;
+}
+
+/** One question to the owners of a pool. */
+export interface Survey {
+  readonly id: number;
+  readonly startedMs: number;
+  readonly startedWallMs: number;
+  readonly excluded: readonly Cidr[];
+  readonly unasked: MemberId[];
+  /** When each owner was asked. */
+  readonly asked: Map<MemberId, number>;
+  readonly answers: Map<MemberId, Stock>;
+  /** Offered blocks that have not been requested. The lowest rank is requested first. */
+  offers: { readonly donor: MemberId; readonly block: Cidr; readonly rank: number }[];
+}
+
+/** Why no owner offered a block. The counts are the sums of those in `Stock`. */
+export interface Shortage extends Pick<Stock, 'cooling' | 'stranded' | 'held'> {
+  readonly kind: 'full' | 'stranded' | 'cooldown' | 'unreachable';
+  /** The members that have those addresses, or that are unreachable. */
+  readonly members: readonly MemberId[];
+  /** When the survey began, by the wall clock, and when it ended, by the monotonic one. */
+  readonly checkedWallMs: number;
+  readonly atMs: number;
+  /** From `atMs` until the first block can move. */
+  readonly cooldownMs?: number;
 }
 
 /** What somebody who waits cannot use. */

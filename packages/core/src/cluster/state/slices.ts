@@ -28,6 +28,7 @@ import type {
   Pace,
   Partner,
   Peer,
+  Search,
   Wish,
 } from './parts.ts';
 
@@ -174,6 +175,8 @@ export interface Slices {
     readonly waitingFrom: Set<MemberId>;
     /** Until when space is scarce, by pool. */
     readonly scarceUntilMs: Map<string, number>;
+    /** Blocks that are being closed for another node's container, by `blockKey`. */
+    readonly promised?: Map<string, { readonly to: MemberId; readonly atMs: number }>;
   };
   readonly supply: {
     /** Absent on a node that neither wants nor has offline blocks. */
@@ -182,11 +185,22 @@ export interface Slices {
     readonly wanted: Set<string>;
     /** What the last of them cannot use, by pool. */
     readonly wishes: Map<string, Wish>;
-    /** Blocks of requested addresses that others have, by `blockKey`, and when they were asked for. */
+    /** Blocks of requested addresses that others have, by `blockKey`, and when they were asked for. `donor` offered it in a survey. */
     readonly sought: Map<
       string,
-      { readonly pool: Pool; readonly block: Cidr; readonly atMs: number }
+      {
+        readonly pool: Pool;
+        readonly block: Cidr;
+        readonly atMs: number;
+        readonly donor?: MemberId;
+      }
     >;
+    /** By pool and exclusions. */
+    readonly searches?: Map<string, Search>;
+    /** The small pools, each with the number of free addresses that this node keeps open by default. */
+    readonly small?: Map<string, number>;
+    /** Pools of which this node needs no block to be ready. */
+    readonly onDemand?: Set<string>;
     /** How fast addresses are taken, by pool. */
     readonly paces: Map<string, Pace>;
   };

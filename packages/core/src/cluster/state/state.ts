@@ -104,8 +104,7 @@ export function createNode(options: NodeOptions): NodeState {
     nextWrite: 1,
     retryAtMs: undefined,
     blocks: new Map(),
-    demands: new Map(genesis.pools.map((pool) => [pool.name, newDemand()])),
-    scarceUntilMs: new Map(),
+    ...nothingTraded(genesis),
     ...nobodyMet(),
     ...smallCluster(),
     alarms: new Map(),
@@ -120,9 +119,23 @@ export function createNode(options: NodeOptions): NodeState {
   };
 }
 
+/** No space was requested or promised yet. */
+function nothingTraded({ pools }: Genesis): Omit<Slices['exchange'], 'partners' | 'waitingFrom'> {
+  const demands = new Map(pools.map((pool) => [pool.name, newDemand()]));
+  return { demands, scarceUntilMs: new Map(), promised: new Map() };
+}
+
 /** Nobody wants any addresses yet. */
 function noWishes(): Slices['supply'] {
-  return { wanted: new Set(), wishes: new Map(), sought: new Map(), paces: new Map() };
+  return {
+    wanted: new Set(),
+    wishes: new Map(),
+    sought: new Map(),
+    searches: new Map(),
+    small: new Map(),
+    onDemand: new Set(),
+    paces: new Map(),
+  };
 }
 
 /** A node keeps no register of others yet. */
@@ -215,14 +228,15 @@ export function newDemand(): Demand {
   };
 }
 
-/** How much this node keeps at hand of a pool: as it was told, else as the pool says, else as by default. */
+/** How much this node keeps at hand of a pool: as it was told, else as the pool says, else as by default, which is less in a small pool. */
 export function watermarksOf(
-  { said, tuning }: Pick<NodeState, 'said' | 'tuning'>,
+  { said, tuning, small }: Pick<NodeState, 'said' | 'tuning' | 'small'>,
   pool: Pool,
 ): Pick<Tuning, 'lowFree' | 'highFree' | 'reserveBlocks'> {
+  const spares = small?.get(pool.name) ?? Number.POSITIVE_INFINITY;
   return {
-    lowFree: said.lowFree ?? pool.lowFree ?? tuning.lowFree,
-    highFree: said.highFree ?? pool.highFree ?? tuning.highFree,
+    lowFree: said.lowFree ?? pool.lowFree ?? Math.min(spares, tuning.lowFree),
+    highFree: said.highFree ?? pool.highFree ?? Math.min(2 * spares, tuning.highFree),
     reserveBlocks: said.reserveBlocks ?? pool.reserveBlocks ?? tuning.reserveBlocks,
   };
 }

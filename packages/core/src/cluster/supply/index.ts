@@ -1,6 +1,6 @@
 /**
- * Owns: how much spare space this node keeps, and its offline blocks.
- * May call: blocks, exchange, register, writes.
+ * Owns: how much spare space this node keeps, the search for a waiting container's address, and its offline blocks.
+ * May call: blocks, exchange, members, register, writes.
  * Tells by: the effect `persistOffline`.
  * Never: ask for what is at hand.
  */
@@ -12,6 +12,8 @@ export {
 } from './offlineMarks.ts';
 export { isServingOffline, offlineBlocksOf, offlineTerm, offlineUseDue } from './offlineUse.ts';
 export { usageEveryMs } from './pace.ts';
+export { onOfferRefused, onStock, searchesWakeMs } from './search.ts';
+export { smallPoolsDue } from './small.ts';
 export { isCrumbled } from './sought.ts';
 export {
   ensureAll,

@@ -7,7 +7,7 @@ import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
 import { type Estate, reservedBlock } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { usableEstate } from '../blocks/index.ts';
+import { certain, withoutForbidden } from '../blocks/index.ts';
 import { mostHoldings } from '../contract/index.ts';
 import { askForThis } from '../exchange/index.ts';
 import { blockKey, estateOf, type Intent, mayOpen, type Turn } from '../state/index.ts';
@@ -32,6 +32,7 @@ export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boole
 export function seek(turn: Turn, pool: Pool, requested: Cidr): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving || isCrumbled(estateOf(state), pool)) return;
+  if (pool.disabled === true) return;
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
   if (openThis(turn, pool, block) || state.quarantined) return;
   writable(state).sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
@@ -50,7 +51,7 @@ export function soughtDue(turn: Turn): void {
 /** True where the block is opened now. */
 function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
   const { state, env } = turn;
-  const usable = usableEstate(state, env.replica.view, estateOf(state));
+  const usable = withoutForbidden(state, certain(state, env.replica.view, estateOf(state)));
   if (reservedBlock(usable, pool, prefixOf(block)) === undefined) return false;
   // After a reboot many containers may ask at once, each for the address that it had: one write opens all these blocks.
   const isAsked = (intent: Intent): boolean =>

@@ -2,13 +2,14 @@
  * Space for a node whose reserve is all fenced. A donor does not know what is fenced for the requester, so the requester names a
  * block, as it does for a requested address.
  */
-import { bitsOf, formatPrefix, type Prefix, prefixOf, sizeOf } from '../../address/index.ts';
+import { bitsOf, formatPrefix, type Prefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { type Fence, minus, within } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
+import { capacityOf } from '../blocks/index.ts';
 import { fencedIn, type Turn } from '../state/index.ts';
 import { seek } from './sought.ts';
-import { helps } from './wishes.ts';
+import { helps, isConfined } from './wishes.ts';
 
 /** Between two requests. Milliseconds. */
 const pauseMs = 200;
@@ -29,7 +30,11 @@ export function seekUnfenced(
   const { state } = turn;
   if (isPausing(turn, pool)) return;
   const whole = prefixOf(pool.prefix);
-  const unusable = [...excluded, ...(pool.exclude ?? []).map(prefixOf)];
+  const unusable = [
+    ...excluded,
+    ...(pool.exclude ?? []).map(prefixOf),
+    ...capacityOf(pool).unusable,
+  ];
   const isWanted = state.wanted.has(pool.name);
   const own = within(whole, fence.own).filter(
     ({ length }) => isWanted || length <= pool.blockLength,
@@ -42,7 +47,7 @@ export function seekUnfenced(
 }
 
 /**
- * The same for a waiting ADD whose network uses less than half of the pool, such as one node's former subnet. An ordinary
+ * The same for a waiting ADD whose network uses less than half of the pool, if owners do not answer surveys. An ordinary
  * request brings a block of that part only by chance. `hasReserve`: the node has spare blocks and the network excludes them all, so
  * it asks in this way however much of the pool the network uses.
  */
@@ -53,12 +58,10 @@ export function seekConfined(
   hasReserve: boolean,
 ): void {
   if (excluded.length === 0 || isPausing(turn, pool)) return;
-  const whole = prefixOf(pool.prefix);
-  const allowed = minus([whole], excluded);
-  if (2n * allowed.reduce((sum, each) => sum + sizeOf(each), 0n) >= sizeOf(whole) && !hasReserve)
-    return;
+  if (!isConfined(pool, excluded) && !hasReserve) return;
+  const allowed = minus([prefixOf(pool.prefix)], excluded);
   const unusable = [...excluded, ...fencedIn(turn.state, pool.name)];
-  const block = draw(turn, pool, minus(allowed, (pool.exclude ?? []).map(prefixOf)), unusable);
+  const block = draw(turn, pool, minus(allowed, capacityOf(pool).unusable), unusable);
   if (block !== undefined) seek(turn, pool, block);
 }
 

@@ -3,7 +3,7 @@
  * the reserve runs low, withdraws blocks that stay empty.
  *
  * Guarantees: one wish leads to one block, however often it is repeated; a block is withdrawn only while
- * `highFree` free addresses and the low mark remain without it, or somebody waits for space that is scarce (`exchange/scarce.ts`).
+ * `highFree` free addresses and the low mark remain without it, or it has no usable address, or somebody waits for space that is scarce (`exchange/scarce.ts`).
  * The pace of ADDs raises the low mark, up to `highFree`, for blocks that are at hand in reserve; others are asked for no more than
  * without it.
  */
@@ -13,6 +13,7 @@ import { alarm } from '../../diagnostics/index.ts';
 import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
+  capacityOf,
   freeCommitted,
   hasOpen,
   noteOpened,
@@ -21,14 +22,19 @@ import {
   noteWithdrawn,
   quarantine,
   shut,
-  usableEstate,
 } from '../blocks/index.ts';
 import type { Input } from '../contract/index.ts';
-import { askForSpace, endPause, forgetAnswers, isScarce as isScarceIn } from '../exchange/index.ts';
-import type { Intent, Pace, Turn } from '../state/index.ts';
+import {
+  askForSpace,
+  blocksFor,
+  endPause,
+  forgetAnswers,
+  isScarce as isScarceIn,
+  keepPromise,
+} from '../exchange/index.ts';
+import type { Pace, Turn } from '../state/index.ts';
 import {
   blockKey,
-  estateOf,
   fencedIn,
   idlePace,
   isMarkedOffline,
@@ -36,26 +42,29 @@ import {
   type NodeState,
   watermarksOf,
 } from '../state/index.ts';
-import { intend, isOnItsWay } from '../writes/index.ts';
+import { intend } from '../writes/index.ts';
 import { lacksOffline, release } from './offlineMarks.ts';
 import { leadMs, lowMark, quicken } from './pace.ts';
+import { beginSearch, isSearching, searchesDue } from './search.ts';
+import { onDemandDue, smallPoolsDue } from './small.ts';
 import { seek, soughtDue } from './sought.ts';
 import { seekConfined, seekUnfenced } from './unfenced.ts';
-import { excludedOf, hasPlenty, helps, noteWish, pickFor } from './wishes.ts';
+import {
+  batchOf,
+  excludedOf,
+  freeFor,
+  hasPlenty,
+  helps,
+  isCommitting,
+  isConfined,
+  noteWish,
+  pickFor,
+  spareOf,
+} from './wishes.ts';
 import { writable } from './writable.ts';
 
 /** A wish that arrives this soon after a block was opened has not seen that block yet. */
 const freshMs = 1_000;
-
-function isCommitting(state: NodeState, pool: string): boolean {
-  const commits = (intent: Intent): boolean =>
-    intent.kind === 'change' && intent.change.kind === 'commit' && intent.change.pool === pool;
-  if (isOnItsWay(state, commits)) return true;
-  for (const block of state.blocks.values()) {
-    if (block.phase === 'opening' && block.pool === pool) return true;
-  }
-  return false;
-}
 
 /** Why a block is opened. `isFree`: few addresses are free, so a block is of use even if it has none outside `excluded`. */
 interface Occasion {
@@ -84,13 +93,16 @@ function nextBlock(
 function ensureSpace(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving) return;
+  onDemandDue(turn, pool);
+  if (capacityOf(pool).blocks === 0) return forgetAnswers(turn, pool.name);
   if (isCommitting(state, pool.name)) return;
-  const usable = usableEstate(state, env.replica.view, estateOf(state));
+  const usable = spareOf(turn);
   const excluded = excludedOf(state, pool.name, env.nowMs);
   const free = freeCommitted(state, pool);
   const marks = watermarksOf(state, pool);
   const isScarce = isScarceIn(state, pool.name, env.nowMs);
-  const isNeedy = state.wanted.has(pool.name) || !hasOpen(state, pool);
+  const isWanted = state.wanted.has(pool.name);
+  const isNeedy = isWanted || !hasOpen(state, pool);
   const isShort = isNeedy || (free < marks.lowFree && !isScarce);
   const isBrisk = free < lowMark(paceOf(state, pool.name), marks, env.nowMs) && !isScarce;
   const isFree = excluded.length > 0 && free < marks.lowFree;
@@ -98,18 +110,19 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   const isDue = isShort || isBrisk || needsOffline;
   const block = nextBlock(state, usable, pool, { excluded, isDue, isFree });
   const left = reserveBlocks(usable.holdings, pool.name, pool.blockLength);
-  if (block !== undefined) {
-    intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
-  }
+  if (block !== undefined) commit(turn, usable, pool, block, excluded);
   // Its run directory was wiped: it goes on with what it has.
   if (state.quarantined) return;
   const isLacking = isShort && block === undefined;
   const fence = state.fences?.get(pool.name);
   const isFenced = fence?.state === 'open' && hasOpen(state, pool);
   if (isLacking && isFenced) seekUnfenced(turn, pool, fence, excluded);
-  if (isLacking && !isFenced) seekConfined(turn, pool, excluded, left > 0);
-  const needed = isLacking && !isFenced && (excluded.length === 0 || !hasPlenty(usable, pool));
-  const isLow = (block === undefined ? left : left - 1) < marks.reserveBlocks && !isScarce;
+  const asks = isLacking && !isFenced && !isLeftToSearch(state, pool, excluded, left > 0);
+  if (asks) seekConfined(turn, pool, excluded, left > 0);
+  const needed = asks && (excluded.length === 0 || !hasPlenty(usable, pool));
+  const isBare = isLacking && left === 0 && !hasOpen(state, pool);
+  const isLow =
+    (isBare || (block === undefined ? left : left - 1) < marks.reserveBlocks) && !isScarce;
   const isChoosy = needed && excluded.length > 0;
   // Under a fence, what arrives may be fenced too.
   const isOut = needsOffline && left === 0 && fencedIn(state, pool.name).length === 0;
@@ -117,9 +130,43 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   else forgetAnswers(turn, pool.name);
 }
 
+/** Opens a block, and if no address is free as many more as `batchOf` says. */
+function commit(
+  turn: Turn,
+  usable: Estate,
+  pool: Pool,
+  first: Cidr,
+  excluded: readonly Prefix[],
+): void {
+  const { state } = turn;
+  const isOut = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
+  const count = isOut ? batchOf(turn, pool) : 1;
+  const unusable = [...excluded, ...fencedIn(state, pool.name)];
+  const more = count > 1 ? blocksFor(usable, pool, unusable, count) : [];
+  for (const block of new Set([first, ...more]))
+    intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
+}
+
+/**
+ * True where rounds of requests would take blocks that others need, or bring blocks that the waiting container cannot use.
+ * `hasReserve`: the node has spare blocks, and none of them helps.
+ */
+function isLeftToSearch(
+  state: NodeState,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  hasReserve: boolean,
+): boolean {
+  if (state.small?.has(pool.name))
+    return !state.wanted.has(pool.name) || isSearching(state, pool.name);
+  return isSearching(state, pool.name) && (hasReserve || isConfined(pool, excluded));
+}
+
 /** `ensureSpace` for every pool, and what certain addresses need. */
 export function ensureAll(turn: Turn): void {
+  smallPoolsDue(turn);
   soughtDue(turn);
+  searchesDue(turn);
   for (const pool of turn.state.pools.values()) ensureSpace(turn, pool);
 }
 
@@ -130,26 +177,13 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   if (pool === undefined) return;
   if (input.requested !== undefined) return seek(turn, pool, input.requested);
   const { excluded = [] } = input;
-  const hasSpace = excluded.length > 0 || freeCommitted(state, pool) > 0;
-  if (hasFresh(state, pool, excluded.map(prefixOf), env.nowMs) && hasSpace) return;
+  if (capacityOf(pool).blocks === 0) return;
+  if (freeFor(state, pool, excluded.map(prefixOf), env.nowMs - freshMs) > 0) return;
   if (!state.wanted.has(pool.name)) endPause(turn, pool.name);
   writable(state).wanted.add(pool.name);
   noteWish(state, pool.name, excluded, env.nowMs);
+  beginSearch(turn, pool, excluded);
   ensureSpace(turn, pool);
-}
-
-/** True when a block was opened a moment ago that has an address outside of these prefixes. */
-function hasFresh(
-  state: NodeState,
-  pool: Pool,
-  excluded: readonly Prefix[],
-  nowMs: number,
-): boolean {
-  for (const block of state.blocks.values()) {
-    if (block.pool !== pool.name || block.phase !== 'open') continue;
-    if (nowMs - block.openedAtMs < freshMs && helps(pool, block.prefix, excluded)) return true;
-  }
-  return false;
 }
 
 /** The run directory's count of what is used. A block that is not listed is empty. */
@@ -169,6 +203,7 @@ function paceOf(state: NodeState, pool: string): Pace {
 export function onPublished(turn: Turn, input: Extract<Input, { type: 'published' }>): void {
   const { state, env } = turn;
   const { pool: name, prefix } = input;
+  keepPromise(turn, input, false);
   if (!noteOpened(turn, name, prefix)) return;
   const pool = state.pools.get(name);
   if (pool !== undefined && !helps(pool, prefix, excludedOf(state, name, env.nowMs))) return;
@@ -195,7 +230,7 @@ export function withdrawDue(turn: Turn): void {
       if (isMarkedOffline(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const rest = free - block.usable;
-      if (rest < least) continue;
+      if (rest < least && helps(pool, block.prefix, [])) continue;
       free = rest;
       shut(turn, 'spare', pool.name, block.prefix);
     }
@@ -204,8 +239,9 @@ export function withdrawDue(turn: Turn): void {
 
 /** A withdrawn block is gone from the run directory: it goes back to reserve, if it is this node's. */
 export function onWithdrawn(turn: Turn, input: Extract<Input, { type: 'withdrawn' }>): void {
-  if (!noteWithdrawn(turn, input.pool, input.prefix)) return;
-  release(turn, { pool: input.pool, prefix: input.prefix });
+  const isOwn = noteWithdrawn(turn, input.pool, input.prefix);
+  if (isOwn) release(turn, { pool: input.pool, prefix: input.prefix });
+  keepPromise(turn, input, isOwn);
 }
 
 /** Somebody wiped the run directory, or links in it, while containers may live: that block stops, and the alarm says so. */

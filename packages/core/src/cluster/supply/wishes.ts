@@ -4,12 +4,15 @@
  * Guarantee: no block is opened for a wish that has no address for it. Example: a network excludes half of a pool.
  * Opening the next block, and the next, would never help it, and leave nothing to others.
  */
-import { prefixOf } from '../../address/index.ts';
+import { prefixOf, sizeNumber } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
+import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, pickCommit, pickOutside, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import type { NodeState, Wish } from '../state/index.ts';
+import { capacityOf, usableEstate } from '../blocks/index.ts';
+import { estateOf, type Intent, type NodeState, type Turn, type Wish } from '../state/index.ts';
+import { isOnItsWay } from '../writes/index.ts';
 import { writable } from './writable.ts';
 
 /** A plugin that waits says so once a second: a wish that was not repeated for this long is over. */
@@ -39,7 +42,7 @@ export function excludedOf(state: NodeState, pool: string, nowMs: number): reado
 
 /** True when a block has an address outside of these prefixes, whether or not it is free. */
 export function helps(pool: Pool, block: Cidr, excluded: readonly Prefix[]): boolean {
-  return excluded.length === 0 || usableCount(bookPool(pool), prefixOf(block), excluded) > 0;
+  return usableCount(bookPool(pool), prefixOf(block), excluded) > 0;
 }
 
 /** The next block to open for a wish. */
@@ -54,6 +57,66 @@ export function pickFor(estate: Estate, pool: Pool, excluded: readonly Prefix[])
  * have more use for it.
  */
 export function hasPlenty(estate: Estate, pool: Pool): boolean {
-  const blocks = 2 ** Math.min(1000, pool.blockLength - prefixOf(pool.prefix).length);
+  const { blocks } = capacityOf(pool);
   return reserveBlocks(estate.holdings, pool.name, pool.blockLength) >= blocks / 2;
+}
+
+/** True if the exclusions leave less than half of the pool's usable blocks. An ordinary request then helps only by chance. */
+export function isConfined(pool: Pool, excluded: readonly Prefix[]): boolean {
+  if (excluded.length === 0) return false;
+  const left = usableBlocks(bookPool(pool), excluded).reduce(
+    (sum, { length }) => sum + 2 ** (pool.blockLength - length),
+    0,
+  );
+  return 2 * left < capacityOf(pool).blocks;
+}
+
+/** What this node may open for any container. */
+export function spareOf({ state, env }: Turn): Estate {
+  return usableEstate(state, env.replica.view, estateOf(state));
+}
+
+/** At least this many addresses outside `excluded` are free in blocks that are open or about to be, and were opened after `sinceMs`. */
+export function freeFor(
+  state: NodeState,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  sinceMs: number = Number.NEGATIVE_INFINITY,
+): number {
+  const book = bookPool(pool);
+  let free = 0;
+  for (const { pool: name, prefix, phase, usable, used, openedAtMs } of state.blocks.values()) {
+    if (name !== pool.name || (phase !== 'open' && phase !== 'opening')) continue;
+    if (usable <= used || openedAtMs <= sinceMs) continue;
+    free += Math.max(0, Math.min(usable, usableCount(book, prefixOf(prefix), excluded)) - used);
+  }
+  return free;
+}
+
+/** True while a block of the pool is being committed or opened. */
+export function isCommitting(state: NodeState, pool: string): boolean {
+  const commits = (intent: Intent): boolean =>
+    intent.kind === 'change' && intent.change.kind === 'commit' && intent.change.pool === pool;
+  if (isOnItsWay(state, commits)) return true;
+  for (const block of state.blocks.values()) {
+    if (block.phase === 'opening' && block.pool === pool) return true;
+  }
+  return false;
+}
+
+/** Blocks are opened or requested together only up to this many addresses. */
+const maxBatch = 16;
+/** Blocks that were opened this recently and are in use show how many containers are starting. Milliseconds. */
+const burstMs = 1_000;
+
+/**
+ * How many blocks to get for a wish. A wish does not say how many containers wait, so the node gets as many as were just taken.
+ * With single-address blocks the number doubles while a burst lasts.
+ */
+export function batchOf({ state, env }: Turn, pool: Pool): number {
+  const most = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
+  let taken = 0;
+  for (const { pool: name, used, openedAtMs } of state.blocks.values())
+    if (name === pool.name && used > 0 && env.nowMs - openedAtMs < burstMs) taken += 1;
+  return Math.max(1, Math.min(most, taken));
 }

@@ -11,6 +11,7 @@ import { noFalseAlarm } from './noFalseAlarm.ts';
 import { noStorm } from './noStorm.ts';
 import { notExcluded } from './notExcluded.ts';
 import { notFenced } from './notFenced.ts';
+import { notStarved } from './notStarved.ts';
 import { offlineBounded, offlineKept } from './offlineSafe.ts';
 import { offlineServed } from './offlineServed.ts';
 import { ownedOnce } from './ownedOnce.ts';
@@ -42,6 +43,7 @@ export function allCheckers(): readonly Checker[] {
     noFalseAlarm(),
     convergence(),
     served(),
+    notStarved(),
     offlineServed(),
     reclaimed(),
     quiet(),

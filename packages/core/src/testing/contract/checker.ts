@@ -8,7 +8,7 @@ import type { Machine, World } from './world.ts';
  * undefined. Hooks must be fast and free of side effects.
  */
 export interface Checker {
-  /** `S1` to `S11`, `L1` to `L7`, or a name of your own. */
+  /** `S1` to `S11`, `L1` to `L8`, or a name of your own. */
   readonly invariant: string;
   /** The invariant in one sentence. */
   readonly says: string;

@@ -60,6 +60,8 @@ export interface ClusterOptions {
    * when the faults end (`early`), or after the other invariants have been checked (`late`). Default: none.
    */
   readonly operator?: 'early' | 'late';
+  /** Ends the run with containers that use up the pools, stop, and start on other nodes (L8). For pools of a few hundred addresses. */
+  readonly fillsPools?: boolean;
   /** Records a readable trace of all events. */
   readonly isTraced?: boolean;
   /** Invariants whose violation does not end the run, for scenarios that show a known limit. */

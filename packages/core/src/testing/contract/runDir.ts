@@ -1,6 +1,6 @@
 /** What a simulated node wants of its run directory. A model stands behind it, or the real claim algorithms. */
 import type { Cidr } from '../../address/types.ts';
-import type { BlockUsage } from '../../cluster/contract/index.ts';
+import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Disk } from './disk.ts';
 import type { Space } from './space.ts';
@@ -64,6 +64,8 @@ export interface RunDir {
   ): void;
   /** Agent: moves blocks towards their target states, and returns the changes. */
   poll(nowMs: number): readonly RunEvent[];
+  /** Agent: the free addresses in a pool's blocks right now, outside `excluded`. Without it, surveys are answered from the last poll. */
+  stock?(pool: string, excluded: readonly Cidr[], nowMs: number): readonly BlockStock[];
   /** A new agent process opens the same directory and block journal. Returns the blocks that it finds. */
   agentStarted(): readonly BlockUsage[];
   /** Agent: sets the pool properties that plugins use from their next call. */

@@ -88,6 +88,8 @@ export interface Machine {
   changeClock(rate: number, aheadMs: number): void;
   /** Makes the agent poll its run directory within this many milliseconds. */
   pollSoon(withinMs: number): void;
+  /** @internal Makes the agent poll its run directory at once. */
+  look?: () => void;
   /** @internal What it announces of itself. */
   announcement(): Extract<Input, { type: 'announce' }>['body'];
 }

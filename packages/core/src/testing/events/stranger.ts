@@ -67,6 +67,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
       vector: cluster.replicas.vectorOf(new Map()),
       reply: true,
     },
+    ...aboutSurvey(cluster.poolNames[0] ?? ''),
     syncUpdate: { type: 'syncUpdate', update, more: true },
     syncSlice: { type: 'syncSlice', slice: '', hashes: Array(16).fill(zeros) },
     syncIds: { type: 'syncIds', slice: '', ids: [], reply: true },
@@ -124,4 +125,12 @@ function plain(_key: string, value: unknown): unknown {
   if (value instanceof Map || value instanceof Set) return [...value];
   if (value instanceof Uint8Array) return toHex(value);
   return typeof value === 'bigint' ? `${value}` : value;
+}
+
+function aboutSurvey(pool: string): Record<'survey' | 'stock', Message> {
+  const counts = { moving: 0, cooling: 0, cooldownMs: 0, stranded: 0, held: 0, owned: 0 };
+  return {
+    survey: { type: 'survey', pool, id: 0, excluded: [] },
+    stock: { type: 'stock', pool, id: 0, reserve: [], idle: [], ...counts },
+  };
 }

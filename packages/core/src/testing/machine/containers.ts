@@ -91,6 +91,7 @@ export class SimContainers implements Containers {
     const pools = this.networkOf(id);
     const addresses = mayGet ? node.run.add(id, pools, cluster.nowMs) : undefined;
     if (addresses !== undefined) return this.got(id, addresses);
+    node.look?.();
     for (const pool of pools) node.take({ type: 'wanted', pool });
     if (cluster.nowMs >= untilMs || isTakenOff) {
       this.failures += 1;

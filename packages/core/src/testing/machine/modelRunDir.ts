@@ -4,7 +4,7 @@ import { prefixesOf } from '../../address/spans.ts';
 import type { Cidr } from '../../address/types.ts';
 import { withheldSpans } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
-import type { BlockUsage } from '../../cluster/contract/index.ts';
+import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { BlockRange, RunDir, RunDirParts, RunEvent, Space } from '../contract/index.ts';
 import { advance, type Goal, isDoubtful, type ModelBlock, restMs } from './modelBlocks.ts';
@@ -89,6 +89,20 @@ export class ModelRunDir implements RunDir {
       events.push({ type: 'usage', blocks: this.usage() });
     }
     return events;
+  }
+
+  stock(pool: string, excluded: readonly Cidr[], nowMs: number): readonly BlockStock[] {
+    const ranges = excluded.map((prefix) => this.space.numbersOf(pool, prefix));
+    return this.directories
+      .filter((each) => each.pool === pool && each.where !== 'absent')
+      .map(({ block, prefix, used, untilMs, freedMs }) => {
+        const free = this.space
+          .addressesOf(block)
+          .filter((address) => untilMs[address & 255] !== taken && !this.isExcluded(address))
+          .filter((address) => !ranges.some(({ from, to }) => address >= from && address < to));
+        const cooldownMs = used > 0 ? 0 : Math.max(0, freedMs + restMs - nowMs);
+        return { prefix, used, free: free.length, cooldownMs };
+      });
   }
 
   agentStarted(): readonly BlockUsage[] {

@@ -193,6 +193,9 @@ export class SimNode implements Machine {
   }
 
   pollSoon(withinMs: number): void {
+    // Blocks usually open and close at the next poll, which leaves time for crashes. In a small pool a container's wait depends on it.
+    if (this.isPolling && withinMs < 100 && this.state?.small?.size)
+      this.cluster.after(withinMs, () => this.look?.());
     if (this.isPolling || !this.isUp) return;
     this.isPolling = true;
     const { life } = this;
@@ -214,6 +217,20 @@ export class SimNode implements Machine {
     if (this.run.isWaiting) this.pollSoon(1_000);
   }
 
+  /** The agent looks into its run directory before it answers a survey. */
+  private withStock(input: Input): Input {
+    if (input.type !== 'message' || input.message.type !== 'survey') return input;
+    const { pool, excluded } = input.message;
+    const blocks =
+      this.state?.pools.has(pool) && this.run.stock?.(pool, excluded, this.cluster.nowMs);
+    return blocks ? { ...input, blocks } : input;
+  }
+
+  /** @internal The agent counts what is used before it takes a wish. */
+  look?: () => void = () => {
+    if (this.isUp) for (const event of this.run.poll(this.cluster.nowMs)) this.take(event);
+  };
+
   private step(running: Running, input: Input): void {
     const { cluster } = this;
     const stoodMs = this.clock.localMs(cluster.nowMs) - running.env.nowMs;
@@ -225,7 +242,7 @@ export class SimNode implements Machine {
     cluster.stepping(this, what);
     let effects: readonly Effect[];
     try {
-      effects = step(running.state, input, running.env).effects;
+      effects = step(running.state, this.withStock(input), running.env).effects;
     } catch (error) {
       cluster.violated('own', `${this.name} threw at ${what}: ${(error as Error).stack}`);
       return;

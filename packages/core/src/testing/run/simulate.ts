@@ -13,6 +13,7 @@ import type {
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
 import { type ActionSource, listedActions, randomActions } from './actions.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
+import { fillPools } from './fill.ts';
 import { followAdvice } from './operator.ts';
 
 /** The result of a run. */
@@ -90,7 +91,7 @@ function run(script: Script, options: ClusterOptions, played: Played | undefined
   const lastsMs = Math.min(script.lastsMs, untilMs);
   const play = { faultEvents, source, lastsMs, maxSteps, played: played?.actions };
   if (playAll(cluster, play) && untilMs >= script.lastsMs)
-    finish(cluster, stormSteps(script), options.operator);
+    finish(cluster, stormSteps(script), options);
   if (cluster.steps >= stormSteps(script)) {
     cluster.violated('L4', `${cluster.steps} steps in ${cluster.nowMs / 1000} seconds: a storm`);
   }
@@ -132,7 +133,7 @@ function reclaimDueMs({ nodes }: Cluster): number {
 }
 
 /** Healing, a time to settle, a wish on each node, and a time of quiet. */
-function finish(cluster: Cluster, most: number, operator: ClusterOptions['operator']): void {
+function finish(cluster: Cluster, most: number, { operator, fillsPools }: ClusterOptions): void {
   cluster.heal();
   if (operator === 'early') followAdvice(cluster, most);
   if (!cluster.runUntil(cluster.nowMs + reclaimDueMs(cluster) + settleMs, most)) return;
@@ -144,8 +145,9 @@ function finish(cluster: Cluster, most: number, operator: ClusterOptions['operat
   cluster.quiet = { sent: cluster.links.sent, steps: cluster.steps, sinceMs: cluster.nowMs };
   if (!cluster.runUntil(cluster.nowMs + settleMs / 2, most)) return;
   cluster.settled();
-  if (operator !== 'late') return;
-  // The operator's commands cause writes, which the quiet period forbids.
+  if (operator !== 'late' && fillsPools !== true) return;
+  // The operator's commands and new containers cause writes, which the quiet period forbids.
   cluster.quiet = undefined;
-  followAdvice(cluster, most);
+  if (operator === 'late') followAdvice(cluster, most);
+  if (fillsPools === true) fillPools(cluster, most);
 }

@@ -39,6 +39,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   encoding: undefined,
   runDir: undefined,
   operator: undefined,
+  fillsPools: undefined,
   isTraced: undefined,
   tolerated: undefined,
   maxSteps: ['whole number', 1],

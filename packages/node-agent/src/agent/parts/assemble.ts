@@ -48,7 +48,7 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   const pools = poolsHere(known, register.value.estate.holdings);
   const runDirectory = openRunDirectory({ options, log, name, pools, state, shell, bootId });
   if (!runDirectory.ok) return runDirectory;
-  const entrance = { state, env, shell, log };
+  const entrance = { state, env, shell, log, stock: runDirectory.value.stock };
   const preSharedKeys = PreSharedKeys.open(entrance);
   if (!preSharedKeys.ok) return preSharedKeys;
   const transport = await openTransport(options, entrance, preSharedKeys.value, {

@@ -11,6 +11,7 @@ import {
   type Routes,
   tableOf,
 } from '../../routes/index.ts';
+import type { RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import {
   createTransport,
@@ -45,11 +46,11 @@ interface Callers {
 /** The connections to other members: what comes in goes to the shell. */
 export async function openTransport(
   options: AgentOptions,
-  entrance: Entrance & { readonly shell: Shell },
+  entrance: Entrance & Pick<RunDirectory, 'stock'> & { readonly shell: Shell },
   preSharedKeys: PreSharedKeys,
   { onConnected, onAsked, onAskedAlarms, onOrdered }: Callers,
 ): Promise<Transport> {
-  const { state, env, shell, log } = entrance;
+  const { state, env, shell, log, stock } = entrance;
   const { network, bootstrap } = state.store.identity;
   const advertise = options.advertise ?? [];
   const mayPublish = createAllowance(env, log);
@@ -89,7 +90,12 @@ export async function openTransport(
       onMessage: (from, message) => {
         // Of a grant this node publishes the record.
         if (('update' in message || message.type === 'grant') && !mayPublish(from)) return;
-        shell.dispatch({ type: 'message', from, message });
+        const input = { type: 'message', from, message } as const;
+        // The last count may be a second old, and a pool must not be called full if a container has just stopped.
+        const isSurvey = message.type === 'survey' && shell.state.pools.has(message.pool);
+        shell.dispatch(
+          isSurvey ? { ...input, blocks: stock(message.pool, message.excluded) } : input,
+        );
       },
       checkGossip: (from, update) => (mayPublish(from) ? shell.offer(update, from) : 'ignore'),
     },

@@ -39,6 +39,7 @@ import { membershipWarnings } from './membershipWarnings.ts';
 import { migrationsInForce } from './migrations.ts';
 import { offlineStatus, waitingForOffline } from './offline.ts';
 import { silentFor } from './silence.ts';
+import { supplyNote } from './supplyNote.ts';
 
 /** What `hedgerow status` shows. `among`: of its peers only these are wanted. */
 export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
@@ -248,7 +249,8 @@ export function readinessOf({ pools: all, shell }: Parts, status: Status): Readi
     const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);
     const reason = stop || space?.message;
     const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
-    pools[name] = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
+    const why = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
+    pools[name] = { ...why, ...supplyNote(shell.state, name) };
   }
   const ready = givesAddresses(status.state);
   const confirmed = areBlocksConfirmed(shell.state);

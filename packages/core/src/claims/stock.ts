@@ -1,0 +1,73 @@
+/** The free addresses in a pool's blocks, counted exactly: what the agent tells another node whose container waits. */
+import { formatPrefix } from '../address/index.ts';
+import type { Cidr, Prefix } from '../address/types.ts';
+import { blockOf, candidates, usableCount } from '../book/index.ts';
+import { fullnessBy, type SearchArea } from './capacity.ts';
+import { addressName, blockPath, parseAddressName, poolPath, type RunPlace } from './layout.ts';
+import { readPools } from './openPools.ts';
+import { restLeft } from './resting.ts';
+import type { Files } from './types.ts';
+import { blockUsage, type PublishedBlock } from './usage.ts';
+
+/** One block as the run directory has it right now. */
+export interface BlockStock {
+  readonly prefix: Cidr;
+  readonly used: number;
+  /** Addresses that are not allocated and that the network may use, including those in cooldown. */
+  readonly free: number;
+  /** For an empty block: milliseconds until the last cooldown in it ends. Otherwise 0. */
+  readonly cooldownMs: number;
+}
+
+/** All blocks of a pool, for a network that excludes `excluded`. Blocks that cannot be read are left out. */
+export function blockStock(
+  files: Files,
+  place: RunPlace,
+  name: string,
+  excluded: readonly Prefix[],
+  wallMs: number,
+): readonly BlockStock[] {
+  const read = readPools(files, place, [name], undefined);
+  const pool = read.ok ? read.value[0] : undefined;
+  const blocks = blockUsage(files, place, name);
+  if (pool === undefined || typeof blocks === 'string') return [];
+  const area = { files, place, pool, excluded };
+  const cooldowns = cooldownsOf(area, blocks, wallMs);
+  return blocks.map((each) => ({
+    prefix: formatPrefix(each.block),
+    used: each.used,
+    free: freeIn(area, each),
+    cooldownMs: cooldowns.get(each.block.value) ?? 0,
+  }));
+}
+
+function freeIn(search: SearchArea, { block, area, used }: PublishedBlock): number {
+  const { files, place, pool, excluded } = search;
+  if (used === 0) return usableCount(pool, block, excluded);
+  if (fullnessBy(used, block, search) === 'full') return 0;
+  const names = files.readdir(blockPath(place, pool.name, area, block));
+  const taken = new Set(typeof names === 'string' ? [] : names);
+  return [...candidates(pool, block, excluded)].filter((each) => !taken.has(addressName(each)))
+    .length;
+}
+
+/** The longest cooldown in each empty block, by the block's first address. */
+function cooldownsOf(
+  { files, place, pool }: SearchArea,
+  blocks: readonly PublishedBlock[],
+  wallMs: number,
+): ReadonlyMap<bigint, number> {
+  const longest = new Map(
+    blocks.flatMap(({ block, used }) => (used > 0 ? [] : [[block.value, 0]])),
+  );
+  const names = longest.size === 0 ? [] : files.readdir(`${poolPath(place, pool.name)}/resting`);
+  for (const name of typeof names === 'string' ? [] : names) {
+    const address = parseAddressName(name);
+    if (address === undefined) continue;
+    const { value } = blockOf(pool, address);
+    const known = longest.get(value);
+    if (known !== undefined)
+      longest.set(value, Math.max(known, restLeft(files, place, pool, address, wallMs)));
+  }
+  return longest;
+}

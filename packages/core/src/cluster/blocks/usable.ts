@@ -1,0 +1,93 @@
+/**
+ * The part of a pool that is allocated automatically. Members own the whole prefix, but a block without such an address is opened
+ * only for a requested address, and does not count towards a member's share.
+ */
+import { covers, prefixOf, sizeOf, subtract } from '../../address/index.ts';
+import { countSpans } from '../../address/spans.ts';
+import type { Prefix } from '../../address/types.ts';
+import { automaticIn, usableBlocks } from '../../book/automatic.ts';
+import { bookPool } from '../../book/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { type Estate, without } from '../../estate/index.ts';
+import type { OwnershipView } from '../../ownership/types.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { NodeState } from '../state/index.ts';
+
+type Holdings = Estate['holdings'];
+type Shares = ReadonlyMap<MemberId, bigint>;
+
+/** How much of a pool is allocated automatically. */
+export interface Capacity {
+  /** The blocks that have such an address, and the others, as merged prefixes. */
+  readonly usable: readonly Prefix[];
+  readonly unusable: readonly Prefix[];
+  readonly blocks: number;
+  readonly addresses: number;
+}
+
+/** Pools, holdings and shares are immutable, and most steps ask about them. */
+const capacities = new WeakMap<Pool, Capacity>();
+const trimmed = new WeakMap<Holdings, { readonly pools: object; readonly holdings: Holdings }>();
+const counted = new WeakMap<Shares, { readonly pool: Pool; readonly shares: Shares }>();
+
+/** The capacity of a pool. A disabled pool has none. */
+export function capacityOf(pool: Pool): Capacity {
+  const known = capacities.get(pool);
+  if (known !== undefined) return known;
+  const book = bookPool(pool);
+  const usable = usableBlocks(book);
+  const capacity = {
+    usable,
+    unusable: subtract(book.prefix, usable),
+    blocks: usable.reduce((sum, { length }) => sum + 2 ** (pool.blockLength - length), 0),
+    addresses: Number(countSpans(automaticIn(book, book.prefix))),
+  };
+  capacities.set(pool, capacity);
+  return capacity;
+}
+
+/** The estate without the unusable blocks of all pools. */
+export function withoutUnusable({ pools }: Pick<NodeState, 'pools'>, estate: Estate): Estate {
+  const known = trimmed.get(estate.holdings);
+  let holdings = known?.pools === pools ? known.holdings : undefined;
+  if (holdings === undefined) {
+    holdings = estate.holdings;
+    for (const pool of pools.values())
+      for (const prefix of capacityOf(pool).unusable)
+        holdings = without(holdings, pool.name, prefix);
+    trimmed.set(estate.holdings, { pools, holdings });
+  }
+  return holdings === estate.holdings ? estate : { ...estate, holdings };
+}
+
+/** How many addresses in usable blocks each member owns, as the view has it. */
+export function usableShares(view: OwnershipView, pool: Pool): Shares {
+  const all = view.shares(pool.name);
+  const { usable, unusable } = capacityOf(pool);
+  if (unusable.length === 0) return all;
+  const known = counted.get(all);
+  if (known?.pool === pool) return known.shares;
+  const shares = sharesIn(view, pool, usable);
+  counted.set(all, { pool, shares });
+  return shares;
+}
+
+/** How many addresses of these disjoint prefixes each member owns. Members that own none are left out. */
+export function sharesIn(view: OwnershipView, pool: Pool, area: readonly Prefix[]): Shares {
+  const shares = new Map<MemberId, bigint>();
+  for (const { owner, prefix } of view.pieces(pool.name)) {
+    const size = sizeIn(prefixOf(prefix), area);
+    if (size > 0n) shares.set(owner, (shares.get(owner) ?? 0n) + size);
+  }
+  return shares;
+}
+
+/** How many addresses of a prefix lie in these disjoint prefixes. */
+export function sizeIn(prefix: Prefix, area: readonly Prefix[]): bigint {
+  let size = 0n;
+  for (const part of area) {
+    if (covers(part, prefix)) return sizeOf(prefix);
+    if (covers(prefix, part)) size += sizeOf(part);
+  }
+  return size;
+}

@@ -1,0 +1,128 @@
+/**
+ * The owner's side of a survey: what this node could spare for a container that waits on another node, and where its other free
+ * addresses are. Answering changes nothing. The requester then asks for one of the offered blocks by name (`certain.ts`).
+ */
+import { prefixOf, sizeOf } from '../../address/index.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
+import { usableBlocks } from '../../book/automatic.ts';
+import { bookPool, usableCount } from '../../book/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import { grantable, isClosable, sizeIn, withoutExcluded } from '../blocks/index.ts';
+import { type BlockStock, type Message, maxOffers, type Stock } from '../contract/index.ts';
+import { canTake } from '../register/index.ts';
+import type { NodeState, Turn } from '../state/index.ts';
+import { estateOf, isMarkedOffline, send } from '../state/index.ts';
+import { partnerOf } from './partners.ts';
+
+type Survey = Extract<Message, { type: 'survey' }>;
+type Block = NonNullable<ReturnType<NodeState['blocks']['get']>>;
+type Place = 'idle' | 'moving' | 'cooling' | 'stranded' | 'held';
+
+/** Answers a survey. `seen`: the pool's blocks as the run directory has them right now. */
+export function onSurvey(
+  turn: Turn,
+  from: MemberId,
+  { pool: name, id, excluded }: Survey,
+  seen?: readonly BlockStock[],
+): void {
+  const pool = turn.state.pools.get(name);
+  if (pool === undefined || !turn.state.booted) return;
+  partnerOf(turn, from).surveyedAtMs = turn.env.nowMs;
+  const stock = stockOf(turn, pool, excluded.map(prefixOf), seen);
+  send(turn, from, { type: 'stock', pool: name, id, ...stock });
+}
+
+/** This node's free addresses outside `excluded`. Without `seen` it goes by the last count, which may be a second old. */
+export function stockOf(
+  turn: Turn,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  seen: readonly BlockStock[] = [],
+): Stock {
+  const { state, env } = turn;
+  const estate = estateOf(state);
+  const mayGrant = !state.quarantined && !state.isLeaving && canTake(state);
+  const { idle, ...counts } = stockInBlocks(turn, pool, excluded, seen, mayGrant);
+  const spare = withoutExcluded(state, grantable(state, env.replica.view, estate));
+  const area = usableBlocks(bookPool(pool), excluded);
+  const waiting = [
+    ...ofUse(estate.holdings, pool.name, 'resting'),
+    ...(mayGrant ? [] : ofUse(spare.holdings, pool.name, 'reserve')),
+  ].reduce((sum, { prefix }) => sum + sizeIn(prefixOf(prefix), area), 0n);
+  const owned = estate.holdings
+    .filter((holding) => holding.pool === pool.name)
+    .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
+  return {
+    ...counts,
+    reserve: mayGrant ? blocksFor(spare, pool, excluded, maxOffers) : [],
+    idle: idle.slice(0, maxOffers),
+    held: bounded(waiting + BigInt(counts.held)),
+    owned: bounded(owned),
+  };
+}
+
+/** A count as messages carry it. */
+export function bounded(count: bigint): number {
+  return Math.min(Number(count), Number.MAX_SAFE_INTEGER);
+}
+
+/** Up to `most` blocks of the reserve that have an address outside `excluded`, from the smallest prefixes first. */
+export function blocksFor(
+  estate: Estate,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  most: number,
+): readonly Cidr[] {
+  const book = bookPool(pool);
+  const blocks: Cidr[] = [];
+  for (let left = estate; blocks.length < most; ) {
+    const block = pickOutside(left, pool, excluded, (at) => usableCount(book, at, excluded) > 0);
+    if (block === undefined) break;
+    blocks.push(block);
+    left = { ...left, holdings: without(left.holdings, pool.name, prefixOf(block)) };
+  }
+  return blocks;
+}
+
+function stockInBlocks(
+  turn: Turn,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  seen: readonly BlockStock[],
+  mayGrant: boolean,
+): Omit<Stock, 'reserve' | 'owned'> {
+  const book = bookPool(pool);
+  const byPrefix = new Map(seen.map((each) => [each.prefix, each]));
+  const counts = { moving: 0, cooling: 0, stranded: 0, held: 0 };
+  const idle: Block[] = [];
+  const cooldowns: number[] = [];
+  for (const block of turn.state.blocks.values()) {
+    if (block.pool !== pool.name || block.phase === 'lost') continue;
+    const { prefix, used } = block;
+    const now = byPrefix.get(prefix) ?? {
+      prefix,
+      used,
+      free: Math.min(block.usable, usableCount(book, prefixOf(prefix), excluded)) - used,
+      cooldownMs: 0,
+    };
+    if (now.free <= 0) continue;
+    const place = mayGrant ? placeOf(turn, block, now) : 'held';
+    if (place === 'idle') idle.push(block);
+    else counts[place] += now.free;
+    if (place === 'cooling') cooldowns.push(Math.ceil(now.cooldownMs));
+  }
+  idle.sort((a, b) => (a.emptySinceMs ?? turn.env.nowMs) - (b.emptySinceMs ?? turn.env.nowMs));
+  const cooldownMs = cooldowns.length === 0 ? 0 : Math.min(...cooldowns);
+  return { ...counts, cooldownMs, idle: idle.map(({ prefix }) => prefix) };
+}
+
+/** Under which heading the free addresses of a block count. */
+function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Place {
+  const { pool, prefix, phase } = block;
+  if (phase === 'closed' || isMarkedOffline(turn.state, pool, prefix)) return 'held';
+  if (used > 0) return 'stranded';
+  if (cooldownMs > 0) return 'cooling';
+  return isClosable(turn, pool, prefix) ? 'idle' : 'moving';
+}

@@ -1,0 +1,251 @@
+/**
+ * The search for an address while a container waits and this node has none for it, open or in reserve.
+ *
+ * The node surveys the owners of the blocks that the container could use, and requests one of the blocks that they offer. If none
+ * offers any, their answers say why (`shortage.ts`).
+ *
+ * Guarantee: an open block changes owner this way only for a container that waits, so blocks do not circulate in a full pool.
+ */
+import { formatPrefix, mergePrefixes, prefixOf } from '../../address/index.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
+import { usableBlocks } from '../../book/automatic.ts';
+import { bookPool } from '../../book/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import type { Pool } from '../../pool/types.ts';
+import { capacityOf, sharesIn } from '../blocks/index.ts';
+import { type Message, maxSurveyExcluded } from '../contract/index.ts';
+import { askForThis, resetPause } from '../exchange/index.ts';
+import { isInReach, isReachable } from '../members/index.ts';
+import { canTake } from '../register/index.ts';
+import type { NodeState, Search, Survey, Turn } from '../state/index.ts';
+import { blockKey, mayOpen, send, unusableIn } from '../state/index.ts';
+import { shortageOf } from './shortage.ts';
+import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor, spareOf } from './wishes.ts';
+import { writable } from './writable.ts';
+
+/** A plugin that waits repeats its wish within this time. Milliseconds. */
+const liveMs = 1_000;
+/** `status` shows the result of a search for this long after the last wish. */
+const keepMs = 30_000;
+/** Offers are collected for at most this long before one is chosen. An ordinary request gets the same head start. */
+const gatherMs = 100;
+/** An owner that has not answered by then may be too old for surveys, so ordinary requests go out as well. */
+const silentMs = 250;
+/** Unanswered questions at a time: in a large cluster each needs a connection. */
+const maxOutstanding = 16;
+/** Owners that one survey asks. */
+const maxSurveyed = 256;
+
+/** A container waits for an address outside `excluded`. */
+export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly Cidr[]): void {
+  const { searches } = writable(state);
+  // Under a fence the requester names the block itself: see `unfenced.ts`.
+  if (state.fences?.get(pool.name)?.state === 'open' || capacityOf(pool).blocks === 0) return;
+  const key = [pool.name, ...excluded].join(' ');
+  const known = searches?.get(key);
+  if (known !== undefined) {
+    known.wishedAtMs = env.nowMs;
+    known.isRepeated = true;
+    return;
+  }
+  const isFirst = state.small?.has(pool.name) || isConfined(pool, excluded.map(prefixOf));
+  searches?.set(key, {
+    pool: pool.name,
+    excluded,
+    wishedAtMs: env.nowMs,
+    isRepeated: true,
+    nextAtMs: env.nowMs + (isFirst ? 0 : gatherMs),
+    hasSilent: false,
+    slow: new Map(),
+  });
+}
+
+/** True while a search in this pool runs and all owners in reach answer it. */
+export function isSearching({ searches }: NodeState, pool: string): boolean {
+  const all = [...(searches?.values() ?? [])].filter((search) => search.pool === pool);
+  return all.length > 0 && !all.some(({ hasSilent }) => hasSilent);
+}
+
+/** Moves every search on, and ends those that are served or were not repeated. */
+export function searchesDue(turn: Turn): void {
+  const { state, env } = turn;
+  const { searches, wanted } = writable(state);
+  for (const [key, search] of searches ?? []) {
+    const pool = state.pools.get(search.pool);
+    const excluded = search.excluded.map(prefixOf);
+    const isOver = !mayOpen(state) || state.isLeaving || env.nowMs - search.wishedAtMs >= keepMs;
+    if (pool !== undefined && !isOver && freeFor(state, pool, excluded) === 0) {
+      advance(turn, pool, search, [...excluded, ...unusableIn(state, pool.name)]);
+      continue;
+    }
+    searches?.delete(key);
+    // A small pool has no block to spare for a container that has stopped waiting.
+    if (state.small?.has(search.pool)) wanted.delete(search.pool);
+  }
+}
+
+/** When a search needs another look. */
+export function searchesWakeMs({ searches }: NodeState, nowMs: number): number {
+  let atMs = Number.POSITIVE_INFINITY;
+  for (const { survey, wishedAtMs, nextAtMs } of searches?.values() ?? []) {
+    const isLive = nextAtMs > nowMs && nextAtMs - wishedAtMs < liveMs;
+    if (survey !== undefined) atMs = Math.min(atMs, nowMs + gatherMs / 2);
+    else atMs = Math.min(atMs, isLive ? nextAtMs : wishedAtMs + keepMs);
+  }
+  return atMs;
+}
+
+function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Prefix[]): void {
+  const { state, env } = turn;
+  const isLive = env.nowMs - search.wishedAtMs < liveMs;
+  const isDue = isLive && env.nowMs >= search.nextAtMs && search.isRepeated;
+  if (search.survey === undefined && !isDue) return;
+  const isComing =
+    isCommitting(state, pool.name) || pickFor(spareOf(turn), pool, excluded) !== undefined;
+  if (isComing || state.quarantined || !canTake(state)) {
+    search.survey = undefined;
+    search.shortage = undefined;
+    return;
+  }
+  search.survey ??= newSurvey(turn, pool, search, excluded);
+  const { survey } = search;
+  if (survey.offers.length > 0) search.shortage = undefined;
+  const unanswered = watchSilence(turn, search, survey);
+  const isGathered = unanswered === 0 || env.nowMs - survey.startedMs >= gatherMs;
+  const isRequesting = isGathered && request(turn, pool, search, survey, excluded);
+  if (isRequesting || survey.offers.length > 0) return;
+  if (askMore(turn, pool, survey, maxOutstanding - unanswered) || unanswered > 0) return;
+  search.survey = undefined;
+  search.shortage = shortageOf(turn, pool, survey, excluded);
+  search.isRepeated ||= search.shortage === undefined;
+  search.nextAtMs = env.nowMs + pauseAfter(search, survey);
+}
+
+/** Longer where more owners were asked, and while nothing can come before a cooldown ends. */
+function pauseAfter({ shortage }: Search, { asked }: Survey): number {
+  const leastMs = gatherMs + 5 * asked.size;
+  return Math.max(leastMs, Math.min(shortage?.cooldownMs ?? 0, liveMs / 2));
+}
+
+function newSurvey(turn: Turn, pool: Pool, search: Search, excluded: readonly Prefix[]): Survey {
+  const { state, env } = turn;
+  const area = usableBlocks(bookPool(pool), excluded);
+  const owners = [...sharesIn(env.replica.view, pool, area).keys()].filter(
+    (member) => member !== state.member,
+  );
+  // Connected owners first, and otherwise at random.
+  const unasked = owners
+    .filter((member) => isInReach(turn, member))
+    .map((member) => ({ member, rank: env.random() - Number(isReachable(state, member)) }))
+    .sort((a, b) => a.rank - b.rank)
+    .slice(0, maxSurveyed)
+    .map(({ member }) => member);
+  search.isRepeated = false;
+  return {
+    id: Math.floor(env.random() * 2 ** 32),
+    startedMs: env.nowMs,
+    startedWallMs: env.wallMs ?? 0,
+    excluded: mergePrefixes(excluded).slice(0, maxSurveyExcluded).map(formatPrefix),
+    unasked,
+    asked: new Map(),
+    answers: new Map(),
+    offers: [],
+  };
+}
+
+/** How many owners may still answer. */
+function watchSilence(turn: Turn, search: Search, { asked, answers }: Survey): number {
+  const { state, env } = turn;
+  const waitedMs = [...asked].flatMap(([member, atMs]) =>
+    answers.has(member) ? [] : [env.nowMs - atMs],
+  );
+  if (!search.hasSilent && waitedMs.some((ms) => ms >= silentMs)) {
+    search.hasSilent = true;
+    resetPause(turn, search.pool);
+  }
+  return waitedMs.filter((ms) => ms < state.tuning.requestTimeoutMs).length;
+}
+
+function askMore(turn: Turn, { name: pool }: Pool, survey: Survey, most: number): boolean {
+  const next = survey.unasked.splice(0, most);
+  for (const member of next) {
+    survey.asked.set(member, turn.env.nowMs);
+    send(turn, member, { type: 'survey', pool, id: survey.id, excluded: survey.excluded });
+  }
+  return next.length > 0;
+}
+
+/** Requests offered blocks until enough are on their way. True while any is. */
+function request(
+  turn: Turn,
+  pool: Pool,
+  { slow }: Search,
+  survey: Survey,
+  excluded: readonly Prefix[],
+): boolean {
+  const { state, env } = turn;
+  const { sought } = writable(state);
+  let coming = 0;
+  for (const { pool: other, block, donor, atMs } of sought.values()) {
+    if (other.name !== pool.name || donor === undefined || !helps(pool, block, excluded)) continue;
+    if (env.nowMs - atMs < state.tuning.requestTimeoutMs) coming += 1;
+    else slow.set(donor, 'no answer');
+  }
+  // Reserve first: an idle block is some node's spare.
+  const cost = ({ donor, rank }: Survey['offers'][number]): number =>
+    rank + (slow.has(donor) ? 2 : 0);
+  survey.offers.sort((a, b) => cost(b) - cost(a));
+  while (coming < batchOf(turn, pool)) {
+    const { donor, block } = survey.offers.pop() ?? {};
+    if (donor === undefined || block === undefined) break;
+    const key = blockKey(pool.name, block);
+    if (sought.has(key) || !helps(pool, block, excluded)) continue;
+    sought.set(key, { pool, block, donor, atMs: env.nowMs });
+    askForThis(turn, pool, block, true);
+    coming += 1;
+  }
+  return coming > 0;
+}
+
+/** An owner answered a survey. */
+export function onStock(
+  turn: Turn,
+  from: MemberId,
+  stock: Extract<Message, { type: 'stock' }>,
+): void {
+  const { state, env } = turn;
+  for (const { pool, survey } of writable(state).searches?.values() ?? []) {
+    if (pool !== stock.pool || survey?.id !== stock.id) continue;
+    if (!survey.asked.has(from) || survey.answers.has(from)) continue;
+    survey.answers.set(from, stock);
+    for (const [rank, blocks] of [stock.reserve, stock.idle].entries()) {
+      // At random, so that nodes which search at the same time choose different blocks.
+      for (const block of blocks.filter((each) => isOwner(turn, from, pool, each)))
+        survey.offers.push({ donor: from, block, rank: rank + env.random() });
+    }
+  }
+  searchesDue(turn);
+}
+
+/** A Byzantine member could otherwise fill the search with offers of what is not its own. */
+function isOwner({ state, env }: Turn, member: MemberId, pool: string, block: Cidr): boolean {
+  const isBlock = prefixOf(block).length === state.pools.get(pool)?.blockLength;
+  return isBlock && env.replica.view.lookup(pool, block)?.owner === member;
+}
+
+/** A donor refused a block that it had offered. Unless only that block is gone, its other offers are void too. */
+export function onOfferRefused(
+  turn: Turn,
+  from: MemberId,
+  { pool, block, reason, message }: Extract<Message, { type: 'refusal' }>,
+): void {
+  const { sought, searches } = writable(turn.state);
+  if (block === undefined || sought.get(blockKey(pool, block))?.donor !== from) return;
+  sought.delete(blockKey(pool, block));
+  for (const { pool: name, survey, slow } of searches?.values() ?? []) {
+    if (name !== pool || survey === undefined || reason === 'no-reserve') continue;
+    survey.offers = survey.offers.filter(({ donor }) => donor !== from);
+    slow.set(from, message);
+  }
+  searchesDue(turn);
+}

@@ -1,0 +1,42 @@
+/**
+ * Small pools: those that cannot give every member its usual spare addresses. A node keeps few spares of such a pool, and asks
+ * for more than other nodes' surplus only while a container waits. Having no block of it is normal.
+ *
+ * Example: 51 addresses and 12 members. At the default of 16 free addresses each, three members would open the whole pool.
+ */
+import type { Pool } from '../../pool/types.ts';
+import { capacityOf, hasOpen } from '../blocks/index.ts';
+import { isScarce } from '../exchange/index.ts';
+import type { Turn } from '../state/index.ts';
+import { writable } from './writable.ts';
+
+/** All members together keep at most this share of a small pool open as spares, or one block each. */
+const spareShare = 1 / 4;
+
+/** Decides which pools are small for the present number of members. */
+export function smallPoolsDue({ state, env }: Turn): void {
+  const members = Math.max(1, env.replica.present.size);
+  const { small } = writable(state);
+  for (const pool of state.pools.values()) {
+    const { blocks, addresses } = capacityOf(pool);
+    const spares = Math.max(1, Math.floor((addresses * spareShare) / members));
+    const isDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
+    if (blocks < members || (isDefault && spares < state.tuning.lowFree))
+      small?.set(pool.name, spares);
+    else small?.delete(pool.name);
+  }
+}
+
+/**
+ * Decides whether this node is ready without a block of the pool. It is if the pool is small or has no reserve left, because a block
+ * then comes only for a waiting container, and Kubernetes starts none on a node that is not ready. A joining node first asks once.
+ */
+export function onDemandDue({ state, env }: Turn, pool: Pool): void {
+  const { onDemand } = writable(state);
+  const { round, answers = [] } = state.demands.get(pool.name) ?? {};
+  const wasRefused = round === undefined && [...answers.values()].some(({ isDry }) => isDry);
+  if (capacityOf(pool).blocks === 0 || isScarce(state, pool.name, env.nowMs))
+    onDemand?.add(pool.name);
+  else if (!state.small?.has(pool.name)) onDemand?.delete(pool.name);
+  else if (wasRefused || hasOpen(state, pool)) onDemand?.add(pool.name);
+}

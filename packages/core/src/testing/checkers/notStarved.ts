@@ -1,0 +1,126 @@
+/** L8: a container gets an address if any node has a block to spare, and a pool is called full only if it is. */
+import { prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { usableBlocks } from '../../book/automatic.ts';
+import { bookPool } from '../../book/index.ts';
+import { sizeIn, withoutForbidden } from '../../cluster/blocks/index.ts';
+import { estateOf, isMarkedOffline, type NodeState } from '../../cluster/state/index.ts';
+import { ofUse } from '../../estate/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
+
+/** After the last fault, connections and registers get this long to recover. Milliseconds. */
+const calmMs = 120_000;
+/** The plugin's wait, less the time between two of its tries. */
+const patienceMs = 4_500;
+/** Wishes at most this far apart are one wait. */
+const gapMs = 1_100;
+
+/** Wishes of one node without a success, and the blocks that were available at each of them. */
+interface Wait {
+  readonly sinceMs: number;
+  readonly lastMs: number;
+  readonly available: readonly string[];
+}
+
+/** Applies once the faults have ended. An address in cooldown, in a partly used block or in an offline block is not available. */
+export function notStarved(): Checker {
+  const waits = new Map<Machine, Map<string, Wait>>();
+  const judged = new WeakSet<object>();
+  let freedMs = Number.NEGATIVE_INFINITY;
+  return {
+    invariant: 'L8',
+    says: 'a container gets an address if any node has a block to spare',
+    claimed: (node) => void waits.delete(node),
+    freed({ cluster }) {
+      freedMs = cluster.nowMs;
+    },
+    stepped(node, input) {
+      const { cluster, state } = node;
+      const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = cluster;
+      if (nowMs - healedAtMs < calmMs || state === undefined) return undefined;
+      if (input.type === 'message' && input.message.type === 'stock')
+        return nowMs - freedMs < gapMs ? undefined : falselyFull(node, state, judged);
+      if (input.type !== 'wanted' || input.requested !== undefined) return undefined;
+      const ofNode = waits.get(node) ?? new Map<string, Wait>();
+      waits.set(node, ofNode);
+      const now = availableTo(node, input.pool, input.excluded ?? []);
+      const before = ofNode.get(input.pool);
+      const still = before?.available.filter((each) => now.includes(each)) ?? [];
+      const isSame = before !== undefined && nowMs - before.lastMs <= gapMs && still.length > 0;
+      const wait = isSame ? { ...before, available: still } : { sinceMs: nowMs, available: now };
+      ofNode.set(input.pool, { ...wait, lastMs: nowMs });
+      if (nowMs - wait.sinceMs < patienceMs) return undefined;
+      return `a container on ${node.name} waits in vain for an address of ${input.pool}, and ${still[0]}`;
+    },
+  };
+}
+
+/** The blocks that could move to a node which has no free address and may receive space. */
+function availableTo(node: Machine, name: string, excluded: readonly Cidr[]): readonly string[] {
+  const { cluster, state, member, run } = node;
+  const pool = state?.pools.get(name);
+  if (state === undefined || pool === undefined || !isHealthy(node)) return [];
+  if (hasNoGuardians(cluster, member) || state.fences?.get(name) !== undefined) return [];
+  if (pool.quota !== undefined || state.said.quota !== undefined) return [];
+  if (run.stock?.(name, excluded, cluster.nowMs).some(({ free }) => free > 0) !== false) return [];
+  return cluster.nodes
+    .filter((other) => isHealthy(other) && !givesWhatIsThere(cluster, other.member, member))
+    .flatMap((other) => [...reserveOf(other, pool, excluded), ...idleOf(other, pool, excluded)]);
+}
+
+function isHealthy({ cluster, member, state }: Machine): boolean {
+  if (state?.booted !== true || state.quarantined || state.isLeaving) return false;
+  if (cluster.liars.has(member) || cluster.nodesOf(member).length > 1) return false;
+  return !hasNoQuorum(cluster, member);
+}
+
+function reserveOf(
+  { name, state, cluster }: Machine,
+  pool: Pool,
+  excluded: readonly Cidr[],
+): readonly string[] {
+  if (state === undefined) return [];
+  const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
+  return ofUse(withoutForbidden(state, estateOf(state)).holdings, pool.name, 'reserve')
+    .filter(({ prefix }) => sizeIn(prefixOf(prefix), area) > 0n)
+    .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
+    .map(({ prefix }) => `${name} has ${prefix} in reserve`);
+}
+
+function idleOf(
+  { name, state, cluster, run }: Machine,
+  pool: Pool,
+  excluded: readonly Cidr[],
+): readonly string[] {
+  if (state === undefined) return [];
+  return (run.stock?.(pool.name, excluded, cluster.nowMs) ?? [])
+    .filter(({ used, free, cooldownMs }) => used === 0 && free > 0 && cooldownMs === 0)
+    .filter(({ prefix }) => !isMarkedOffline(state, pool.name, prefix))
+    .filter(({ prefix }) => !cluster.isTainted(pool.name, prefix))
+    .map(({ prefix }) => `${name} has ${prefix} open and unused`);
+}
+
+function falselyFull(
+  { cluster, name }: Machine,
+  state: NodeState,
+  judged: WeakSet<object>,
+): string | undefined {
+  if (cluster.liars.size > 0) return undefined;
+  for (const { pool: named, excluded, shortage } of state.searches?.values() ?? []) {
+    const pool = state.pools.get(named);
+    if (shortage?.kind !== 'full' || judged.has(shortage) || pool === undefined) continue;
+    judged.add(shortage);
+    const other = cluster.nodes
+      .filter(isHealthy)
+      .find(
+        (each) =>
+          reserveOf(each, pool, excluded).length > 0 ||
+          each.run.stock?.(named, excluded, cluster.nowMs).some(({ free }) => free > 0),
+      );
+    if (other !== undefined)
+      return `${name} calls ${named} full, and ${other.name} has a free address`;
+  }
+  return undefined;
+}

@@ -1,0 +1,30 @@
+/** The last phase of a run with `fillsPools`: containers use up the pools, half of them stop, and as many start on other nodes. */
+import { Random } from '../chance/index.ts';
+import type { World } from '../contract/index.ts';
+
+/** Longer than a container's wait, and than a cooldown. Milliseconds. */
+const waitMs = 5_500;
+const cooldownMs = 31_000;
+/** Enough for pools of a few hundred addresses. */
+const maxWaves = 60;
+
+/** Plays that phase. The checkers judge each wait. */
+export function fillPools(cluster: World, maxSteps: number): void {
+  const random = new Random(cluster.seed, 21);
+  const pass = (ms: number): boolean => cluster.runUntil(cluster.nowMs + ms, maxSteps);
+  const nodes = cluster.nodes.filter(({ isUp }) => isUp);
+  const running = (): number =>
+    nodes.reduce((sum, { containers }) => sum + containers.running.length, 0);
+  const fill = (): void => {
+    for (let waves = 0, before = -1; waves < maxWaves && running() > before; waves += 1) {
+      before = running();
+      for (let count = 1 + random.below(12); count > 0; count -= 1)
+        nodes[random.below(nodes.length)]?.containers.add();
+      if (!pass(waitMs)) return;
+    }
+  };
+  fill();
+  for (let count = running() / 2; count > 0; count -= 1)
+    nodes[random.below(nodes.length)]?.containers.del(random.below(1024));
+  if (pass(cooldownMs)) fill();
+}

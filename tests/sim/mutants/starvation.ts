@@ -1,0 +1,116 @@
+// Mutants of the search for a waiting container's address, and of small pools.
+import type { Situation } from './situations.ts';
+import type { Mutant } from './types.ts';
+
+const one = (
+  situation: Situation,
+  name: string,
+  says: string,
+  file: string,
+  search: string,
+  replace: string,
+): Mutant => ({
+  name,
+  says,
+  situation,
+  patches: [{ file: `cluster/${file}.ts`, search, replace }],
+});
+
+export const starvation: readonly Mutant[] = [
+  one(
+    'fewBlocks',
+    'idleNotOffered',
+    'a node offers no open block to a waiting container',
+    'exchange/stock',
+    'idle: idle.slice(0, maxOffers),',
+    'idle: [],',
+  ),
+  one(
+    'fewBlocks',
+    'strandedIsFull',
+    'a pool with stranded addresses is called full',
+    'supply/shortage',
+    'if (members.length > 0) return',
+    'if (members.length < 0) return',
+  ),
+  one(
+    'fewBlocks',
+    'unreadyWithoutBlock',
+    'a node without a block of a small pool is not ready',
+    'supply/watermarks',
+    '  onDemandDue(turn, pool);',
+    '',
+  ),
+  one(
+    'lanSlice',
+    'smallPoolHoarded',
+    'nodes keep the usual spares of a small pool',
+    'state/state',
+    'Math.min(spares, tuning.lowFree)',
+    'tuning.lowFree',
+  ),
+  one(
+    'lanSlice',
+    'cooldownOffered',
+    'a block in cooldown is offered',
+    'exchange/stock',
+    "if (cooldownMs > 0) return 'cooling';",
+    '',
+  ),
+  one(
+    'allOnOne',
+    'quotaStarves',
+    'the default quota keeps one node from using a whole small pool',
+    'exchange/quota',
+    'oneNodePool = 1024',
+    'oneNodePool = 0',
+  ),
+  one(
+    'allOnOne',
+    'oneBlockAtATime',
+    'a burst of containers gets one block at a time',
+    'supply/wishes',
+    'Math.min(most, taken)',
+    'Math.min(most, taken, 1)',
+  ),
+  one(
+    'allOnOne',
+    'waitingAtFullCost',
+    'the rate limit stops a burst of single-address grants',
+    'exchange/donor',
+    'waitingCost = 1 / 4',
+    'waitingCost = 1',
+  ),
+  one(
+    'lastCutOff',
+    'fullWithoutAllOwners',
+    'a pool is called full although an owner did not answer',
+    'supply/shortage',
+    'if (missing.length > 0) return',
+    'if (missing.length < 0) return',
+  ),
+  one(
+    'narrowNetwork',
+    'surveyIgnoresNetwork',
+    "owners offer blocks that the container's network excludes",
+    'exchange/stock',
+    'stockOf(turn, pool, excluded.map(prefixOf), seen)',
+    'stockOf(turn, pool, [], [])',
+  ),
+  one(
+    'offlineStays',
+    'offlineCalledFull',
+    'free addresses in offline blocks are not reported',
+    'supply/shortage',
+    'stranded + held > 0',
+    'stranded > 0',
+  ),
+  one(
+    'worthless',
+    'worthlessOpened',
+    'blocks outside the ranges are opened',
+    'blocks/excluded',
+    'withoutUnusable(state, withoutForbidden(state, estate))',
+    'withoutForbidden(state, estate)',
+  ),
+];

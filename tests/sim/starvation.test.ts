@@ -1,0 +1,31 @@
+// No starvation (L8): small pools and ranges, in played situations.
+import * as testing from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { starving } from './mutants/starving.ts';
+
+it.each(Object.entries(starving))('%s', (_, situation) => {
+  expect(situation(testing)).toBeUndefined();
+});
+
+it('gets blocks from members that do not know surveys, and does not call the pool full', () => {
+  const pool = { name: 'default', prefix: '10.0.0.0/27', blockLength: 32, subnet: 'pool' } as const;
+  const cluster = new testing.Cluster(1, 3, { pools: [pool], checkers: testing.allCheckers });
+  const [upgraded, ...released] = cluster.nodes as [testing.SimNode, ...testing.SimNode[]];
+  for (const node of released) {
+    const take = node.take.bind(node);
+    node.take = (input) => {
+      if (input.type !== 'message' || input.message.type !== 'survey') take(input);
+    };
+  }
+  cluster.runUntil(300_000);
+  for (let count = 0; count < 28; count += 1) {
+    upgraded.containers.add();
+    cluster.runUntil(cluster.nowMs + 6_000);
+  }
+  // Each of the others keeps its last block.
+  expect(upgraded.containers.running.length).toBeGreaterThanOrEqual(24);
+  expect(upgraded.containers.failures).toBeGreaterThan(0);
+  const searches = [...(upgraded.state?.searches?.values() ?? [])];
+  expect(searches.map(({ shortage }) => shortage)).toEqual([undefined]);
+  expect(cluster.violation).toBeUndefined();
+});
