@@ -164,4 +164,18 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('hedgerow kuber
     expect(await renew()).toMatchObject({ code: 0 });
     expect(await roleOfCedar()).toBe('operator by an authority');
   });
+
+  it('grows a pool whose declared prefix is wider', { timeout: patienceMs }, async () => {
+    const [, birch] = nodes;
+    const pod = podFor('Deployment', 'hedgerow-manager');
+    const args = ['kubernetes', 'manage', '--pool', 'default=10.244.0.0/15,quota=50%'];
+    const { child, ended } = birch.start(pod, { ...(pod.containers[0] as Container), args });
+    const applied = until('the pool has grown, and has its quota', async () => {
+      const [pool] = JSON.parse((await cli(birch, 'pool', 'ls')).stdout);
+      return pool.quota === 50 && pool;
+    });
+    const pool = await Promise.race([applied, ended]).finally(() => child.kill('SIGKILL'));
+    expect(pool).toMatchObject({ prefix: '10.244.0.0/15', gateway: '10.244.0.1' });
+    await ended;
+  });
 });

@@ -41,6 +41,7 @@ export type {
   ForeignStatus,
   ForgetReport,
   GcReport,
+  GrowthPlan,
   GuardianStatus,
   HoldingStatus,
   JournalEntry,

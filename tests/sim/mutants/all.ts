@@ -4,6 +4,7 @@ import { believing } from './believing.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
 import { giving } from './giving.ts';
+import { growing } from './growing.ts';
 import { guardians } from './guardians.ts';
 import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
@@ -30,4 +31,5 @@ export const mutants: readonly Mutant[] = [
   ...advising,
   ...offline,
   ...starvation,
+  ...growing,
 ];

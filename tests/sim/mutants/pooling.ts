@@ -1,4 +1,4 @@
-// Situations for mutants around pools that authorities add and change.
+// Situations for mutants around pools that authorities add, change and grow.
 import type { Properties } from '@hedgerow/core/pool';
 import type { SimNode } from '@hedgerow/core/testing';
 import { at, clusterOf, minute, separate, type Testing, wait } from './stage.ts';
@@ -55,4 +55,44 @@ export function restricted(all: Testing): string | undefined {
       return `${started} containers start after ${JSON.stringify(properties)}`;
   }
   return undefined;
+}
+
+const layout = { blockLength: 28, subnet: 'pool' } as const;
+const pool = { name: 'default', prefix: '10.96.0.192/26', ...layout };
+const room = { name: 'spare', prefix: '10.96.0.0/23', ...layout };
+
+/**
+ * On the two sides of a partition: a growth, and a pool in the addresses that it takes. After that, a growth that is based on the
+ * first prefix, and one that would swallow another pool. Only the first one is carried out, and containers fill the pool.
+ */
+export function grownApart(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 3, 5, { pools: [pool], spare: room });
+  const far = [at(cluster, 3), at(cluster, 4)];
+  for (const one of far) {
+    for (const other of cluster.nodes) if (!far.includes(other)) separate(cluster, one, other);
+  }
+  const ask = (node: number, name: string, prefix: string, grows?: string): void => {
+    const entries = [cluster.replicas.want({ name, prefix, ...layout }, grows)];
+    at(cluster, node).take({ type: 'membership', entries });
+    wait(cluster, minute);
+  };
+  ask(1, 'default', '10.96.0.128/25', pool.prefix);
+  ask(3, 'inside', '10.96.0.128/26');
+  ask(3, 'default', '10.96.0.0/24', pool.prefix);
+  cluster.links.mendAll();
+  wait(cluster, 3 * minute);
+  ask(2, 'beside', '10.96.1.0/24');
+  ask(2, 'default', '10.96.0.0/23', '10.96.0.128/25');
+  for (let count = 0; count < 150; count += 1) at(cluster, count % 5).containers.add();
+  wait(cluster, minute);
+  if (cluster.violation !== undefined) return cluster.violation.message;
+  const [waiting] = at(cluster, 2).replica?.pools.wanted ?? [];
+  if (waiting !== undefined) return `the request for ${waiting.body.pool.prefix} is still accepted`;
+  const seen = cluster.nodes.map(({ replica }) =>
+    [...(replica?.pools.current.values() ?? [])]
+      .map(({ prefix, gateway }) => [prefix, gateway])
+      .join(' '),
+  );
+  const isRight = seen.every((text) => text === '10.96.0.128/25,10.96.0.193 10.96.1.0/24,');
+  return isRight ? undefined : [...new Set(seen)].join(' and ');
 }

@@ -7,7 +7,7 @@ import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { migrating } from './migrating.ts';
-import { restricted, wantedApart } from './pooling.ts';
+import { grownApart, restricted, wantedApart } from './pooling.ts';
 import { replacing } from './replacing.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
 import { gaveWay } from './ruled.ts';
@@ -170,6 +170,7 @@ export const situations = {
   forgottenStop,
   wantedApart,
   restricted,
+  grownApart,
   gaveWay,
   ...migrating,
   ...deadEnds,

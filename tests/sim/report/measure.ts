@@ -7,6 +7,7 @@ import {
   simulate,
   type Violation,
 } from '@hedgerow/core/testing';
+import { growthFrom } from './growthMix.ts';
 import { meshFrom } from './meshMix.ts';
 import { migrationFrom, nightlyRun } from './nightlyMix.ts';
 import { offlineFrom } from './offlineMix.ts';
@@ -34,6 +35,7 @@ export interface Swarm {
 /** The first seed of each mix, in the order of their turns. The general mix has the most kinds of faults. */
 const turns = [
   0,
+  growthFrom,
   smallFrom,
   0,
   migrationFrom,

@@ -12,6 +12,7 @@ import {
 } from '@hedgerow/core/testing';
 
 import { migrationRun } from '../migrationMix.ts';
+import { growthFrom, growthRun } from './growthMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
 import { offlineFrom, withOffline } from './offlineMix.ts';
 import { outageFrom, outageRun } from './outageMix.ts';
@@ -106,6 +107,7 @@ export function nightlyRun(seed: number): {
   readonly options: ClusterOptions;
 } {
   if (seed >= scarceFrom && seed < scarceTo) return scarceRun(seed);
+  if (seed >= growthFrom) return growthRun(seed);
   if (seed >= offlineFrom) {
     const at = seed - offlineFrom;
     const from = [smallFrom, 0, smallFrom, migrationFrom, smallFrom][at % 5] as number;

@@ -3,6 +3,7 @@ import { faultNames, faultTable, isSpecial } from '@hedgerow/core/testing';
 import { type CodeScore, codeMutantsSection } from './codeMutants.ts';
 import type { Convergence } from './convergence.ts';
 import { crashSection } from './crashes.ts';
+import { growthFrom } from './growthMix.ts';
 import { type Lies, liesSection } from './liesSection.ts';
 import { missingFaults, type Swarm } from './measure.ts';
 import { meshFrom } from './meshMix.ts';
@@ -90,6 +91,11 @@ const mixes = [
     'the small mix for 10 min, with power failures that kill any number of nodes. An operator then follows the advice of `status`',
   ],
   ['partial mesh', meshFrom, '14 nodes for 30 min, with refused dials and connection limits'],
+  [
+    'growth',
+    growthFrom,
+    '4 to 6 nodes for 10 min, with pools that grow and are added in one small space',
+  ],
   ['migration', migrationFrom, '2 to 6 nodes for 10 min, beside another allocator'],
   [
     'offline',

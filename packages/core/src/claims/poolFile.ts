@@ -40,6 +40,8 @@ export interface OpenPool extends BookPool {
   readonly restMs: number;
   /** So long a freed address is kept for the name that had it. Default: not at all. */
   readonly stickyMs?: number;
+  /** The prefixes that the pool had before it grew. */
+  readonly grownFrom?: readonly string[];
 }
 
 /** A file that is not ours, or one of another version. */
@@ -88,7 +90,10 @@ export function parsePoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (!isWhole(restMs, 0, maxRestMs)) return bad('restMs');
   if (stickyMs !== undefined && !isWhole(stickyMs, 0, maxStickyMs)) return bad('stickyMs');
   const sticky = stickyMs === undefined ? {} : { stickyMs };
-  const pool: OpenPool = { name, prefix: parsed.value, blockLength, subnet, restMs, ...sticky };
+  const { grownFrom } = object.value;
+  const grown = Array.isArray(grownFrom) ? { grownFrom: grownFrom.map(String) } : {};
+  const layout = { name, prefix: parsed.value, blockLength, subnet } as const;
+  const pool: OpenPool = { ...layout, restMs, ...sticky, ...grown };
   if (gateway === undefined && exclude === undefined) return ok(pool);
   const router = readGateway(gateway);
   if (router === undefined) return bad('gateway');

@@ -2,12 +2,12 @@
  * Pools that records add. An authority wants a pool; the record of whoever may add it names that wish, and has it beside it:
  * so whoever knows the record knows the pool.
  */
-import { formatPrefix } from '../address/index.ts';
+import { covers, formatPrefix, type Prefix, prefixOf, subtract } from '../address/index.ts';
 import { checkPool } from '../pool/pool.ts';
 import { ownable } from '../pool/properties.ts';
 import { membershipEntryId } from './clusterEntry.ts';
 import { decodeEntry } from './entryCodec.ts';
-import type { RecordBody, SignedAddition, SignedRecord } from './types.ts';
+import type { AdditionBody, RecordBody, SignedAddition, SignedRecord } from './types.ts';
 
 /** What certificates say: each record is asked about again and again, and never changed. */
 const known = new WeakMap<Uint8Array, SignedAddition | undefined>();
@@ -24,20 +24,30 @@ export function additionIn({ body, certificate }: SignedRecord): SignedAddition 
 function read(certificate: Uint8Array): SignedAddition | undefined {
   const entry = decodeEntry(certificate);
   if (!entry.ok || entry.value.type !== 'addition') return undefined;
-  return checkPool(entry.value.body.pool).ok ? entry.value : undefined;
+  const { pool, grows } = entry.value.body;
+  if (!checkPool(pool).ok) return undefined;
+  if (grows === undefined) return entry.value;
+  const former = prefixOf(grows);
+  const isWider = grows !== pool.prefix && covers(prefixOf(pool.prefix), former);
+  return isWider && former.length <= pool.blockLength ? entry.value : undefined;
+}
+
+/** The addresses that get an owner when this request is carried out. */
+export function addedPrefixes({ pool, grows }: AdditionBody): readonly Prefix[] {
+  return grows === undefined ? ownable(pool) : subtract(prefixOf(pool.prefix), [prefixOf(grows)]);
 }
 
 /**
- * The roots of lineage of a pool that a record adds: all of it is its writer's. They are in force with the record, and are no
- * entries of their own: nobody can publish a root that names what it adds.
+ * The roots of lineage of a pool that a record adds, or of the addresses by which it grows one: all are its writer's. They are in
+ * force with the record, and are no entries of their own: nobody can publish a root that names what it adds.
  */
 export function addedRoots(record: SignedRecord): readonly RecordBody[] {
-  const pool = additionIn(record)?.body.pool;
+  const request = additionIn(record)?.body;
   const { network, owner, adds } = record.body;
-  if (pool === undefined || adds === undefined) return [];
-  return ownable(pool).map((prefix) => ({
+  if (request === undefined || adds === undefined) return [];
+  return addedPrefixes(request).map((prefix) => ({
     network,
-    pool: pool.name,
+    pool: request.pool.name,
     prefix: formatPrefix(prefix),
     version: 1,
     owner,

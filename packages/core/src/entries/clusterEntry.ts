@@ -30,7 +30,10 @@ function canonicalBytes({ type, body }: Unsigned): Uint8Array {
   const { network, sequence } = body;
   if ('authorities' in body) return encode([type, network, sequence, body.authorities]);
   if ('properties' in body) return encode([type, network, sequence, body.pool, body.properties]);
-  if ('pool' in body) return encode([type, network, sequence, body.pool]);
+  if ('pool' in body) {
+    const growth = body.grows === undefined ? [] : [body.grows];
+    return encode([type, network, sequence, body.pool, ...growth]);
+  }
   if ('stands' in body) return encode([type, network, sequence, body.stands, body.yields]);
   if (!('role' in body)) return encode([type, network, sequence, body.member]);
   const { member, role, salt, nodeAddresses = null } = body;
@@ -71,7 +74,7 @@ export function signProperties(signer: Signer, body: PropertiesBody): SignedProp
   return { type: 'properties', body, writer: signer.member, signature };
 }
 
-/** This authority's wish for one more pool. */
+/** This authority's wish for one more pool, or for a wider one. */
 export function signAddition(signer: Signer, body: AdditionBody): SignedAddition {
   const signature = signer.sign(signingBytes({ type: 'addition', body }));
   return { type: 'addition', body, writer: signer.member, signature };

@@ -1,4 +1,5 @@
 /** The shape and the bounds of what is said of the cluster itself: who is a member, and what pools are like. */
+import { isCanonicalPrefix } from '../pool/table.ts';
 import { propertiesProblem, wholePoolProblem } from './propertiesShape.ts';
 import {
   hasExactly,
@@ -37,12 +38,14 @@ export function membershipProblem(type: unknown, body: unknown): Problem {
   const keys = typeof type === 'string' && Object.hasOwn(keysOf, type) ? keysOf[type] : undefined;
   if (keys === undefined) return 'the entry is of no known type';
   const withAddresses = type === 'admission' && isFields(body) && 'nodeAddresses' in body;
-  if (!isFields(body) || !hasExactly(body, keys, withAddresses ? 1 : 0)) {
+  const isGrowth = type === 'addition' && isFields(body) && 'grows' in body;
+  if (!isFields(body) || !hasExactly(body, keys, withAddresses || isGrowth ? 1 : 0)) {
     return `the body of an entry of type ${type} has missing or unknown fields`;
   }
   if (!matches(body.network, networkShape)) return 'the network is not a network id';
   if (!isCount(body.sequence)) return 'the sequence is not a whole number from 1 to 2^48';
   if (type === 'authorities') return authoritiesProblem(body.authorities);
+  if (isGrowth && !isCanonicalPrefix(body.grows)) return 'the former prefix is not canonical';
   if (type === 'addition') return wholePoolProblem(body.pool);
   if (type === 'properties') return propertiesProblem(body.pool, body.properties);
   if (type === 'ruling') return rulingProblem(body.stands, body.yields);

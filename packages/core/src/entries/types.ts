@@ -82,12 +82,14 @@ export interface AuthoritiesBody {
   readonly authorities: readonly MemberId[];
 }
 
-/** The wish of an authority for one more pool. It is there once whoever owns the keystone has added it: see `keystoneOf`. */
+/** The wish of an authority for one more pool, or for a wider one. It is there once whoever owns the keystone has added it: see `keystoneOf`. */
 export interface AdditionBody {
   readonly network: NetworkId;
   /** Counts wishes for a pool of this name, from 1: the highest counts until there is one. */
   readonly sequence: number;
   readonly pool: Pool;
+  /** The pool exists with this prefix, and is to grow to that of `pool`. It keeps its properties. */
+  readonly grows?: Cidr;
 }
 
 /** The word of an authority on what a pool is like from then on. */

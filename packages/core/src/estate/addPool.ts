@@ -1,6 +1,7 @@
 /**
  * One more pool. Whoever owns the keystone adds it: one change gives the keystone's holding a new record, which names the pool,
- * and puts the whole pool into the reserve. So no two additions follow from the same state of things.
+ * and puts the whole pool into the reserve. So no two additions follow from the same state of things. A pool grows in the same way,
+ * by the addresses that it did not have.
  */
 import { overlaps, prefixOf } from '../address/index.ts';
 import { addedRoots } from '../entries/addition.ts';

@@ -1,2 +1,2 @@
 /** Feature levels, for the agent: it announces its own, and refuses what other members could not read. */
-export { featureLevel, levelOfEntry, levelOfPool } from '../membership/levels.ts';
+export { featureLevel, growthLevel, levelOfEntry, levelOfPool } from '../membership/levels.ts';

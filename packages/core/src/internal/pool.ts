@@ -13,6 +13,7 @@ export {
 } from '../address/spans.ts';
 export { automaticIn, usableBlocks, withheldSpans } from '../book/automatic.ts';
 export { rangeWarnings } from '../book/rangeWarnings.ts';
+export { addedPrefixes } from '../entries/addition.ts';
 export { largeBlockLength } from '../pool/blockSize.ts';
 export { namesBlock } from '../pool/poolSpec.ts';
 export { withLiftableExclusions } from '../pool/properties.ts';

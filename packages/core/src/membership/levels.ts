@@ -19,6 +19,9 @@ import type { Pool, Properties } from '../pool/types.ts';
 /** The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing pools. */
 export const featureLevel = 1;
 
+/** The level that can read a request to grow a pool. */
+export const growthLevel = 1;
+
 /** Fixed by the release 45f18412. Any other field of a pool needs level 1. */
 const fieldsOfLevel0: ReadonlySet<string> = new Set([
   'name',
@@ -44,7 +47,8 @@ export function levelOfPool(pool: Pool | Properties): number {
 /** The lowest level that can read an entry. */
 export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
-  return entry.type === 'addition' ? levelOfPool(entry.body.pool) : 0;
+  if (entry.type !== 'addition') return 0;
+  return entry.body.grows === undefined ? levelOfPool(entry.body.pool) : growthLevel;
 }
 
 const carrier = 'feature-level';

@@ -1,5 +1,5 @@
 /**
- * Which pools there are, and what they are like: as the genesis has them, and as authorities added and changed them since.
+ * Which pools there are, and what they are like: as the genesis has them, and as authorities added, widened and changed them since.
  *
  * Guarantees: equal sets of entries give equal pools, whatever the order in which they came. No two share an address or a name:
  * of two that do the one counts whose record has the lower version, among equals the lower id. Of each property the latest
@@ -8,13 +8,19 @@
  */
 import { prefixOf } from '../address/index.ts';
 import type { MemberId } from '../crypto/types.ts';
-import type { PropertiesBody, SignedAddition, SignedProperties } from '../entries/types.ts';
+import type {
+  AdditionBody,
+  PropertiesBody,
+  SignedAddition,
+  SignedProperties,
+} from '../entries/types.ts';
 import type { Added, OwnershipView } from '../ownership/types.ts';
-import { checkPools } from '../pool/pool.ts';
 import { propertyProblem, withProperties } from '../pool/properties.ts';
 import { propertyNames } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
+import { ok, type Result } from '../result.ts';
 import type { Authorities } from './authorities.ts';
+import { afterAddition, withFormerSubnets } from './growth.ts';
 import { keepLatest, latest, type Words } from './latest.ts';
 
 /** Pools by name, in the order of the genesis, and then in that in which they were added. */
@@ -66,6 +72,22 @@ export class Pools {
     return this.#wanted;
   }
 
+  /** What a current pool would be with these properties. */
+  preview(pool: Pool, properties: Properties): Pool {
+    this.#look();
+    const declared = this.#changed(this.#born.get(pool.name) ?? pool);
+    return withFormerSubnets(withProperties(declared, properties));
+  }
+
+  /** What the pool of this request would be once it is carried out, or why it never will be. */
+  previewAddition(request: Pick<AdditionBody, 'pool' | 'grows'>): Result<Pool> {
+    this.#look();
+    const next = afterAddition([...this.#born.values()], request);
+    if (!next.ok) return next;
+    const pool = byName(next.value).get(request.pool.name) as Pool;
+    return ok(withFormerSubnets(this.#changed(pool)));
+  }
+
   /** Takes a word whose signature was checked. */
   add(entry: SignedProperties | SignedAddition): void {
     this.#spoken = undefined;
@@ -102,22 +124,24 @@ export class Pools {
     this.#spoken = authorities;
     this.#seen = seen;
     if (added.length > 0) this.#found(added);
-    const next = new Map([...this.#born].map(([name, pool]) => [name, this.#changed(pool)]));
+    const next = new Map(
+      [...this.#born].map(([name, pool]) => [name, withFormerSubnets(this.#changed(pool))]),
+    );
     if (textOf(next) !== textOf(this.#current)) this.#current = next;
     const all = [...this.#born.values()];
     this.#wanted = [...this.#wishes.keys()].sort().flatMap((name) => {
       const wish = this.#wish(name);
-      return wish !== undefined && checkPools([...all, wish.body.pool]).ok ? [wish] : [];
+      return wish !== undefined && afterAddition(all, wish.body).ok ? [wish] : [];
     });
   }
 
   /** What was added counts once its wish was that of an authority, whoever is one now: a pool never ends. */
   #found(added: readonly Added[]): void {
-    const all = [...this.#first];
+    let all = this.#first;
     for (const { addition } of [...added].sort(compareAdded)) {
-      const { pool } = addition.body;
-      if (!this.#authorities.ever.has(addition.writer) || !checkPools([...all, pool]).ok) continue;
-      all.push(pool);
+      if (!this.#authorities.ever.has(addition.writer)) continue;
+      const next = afterAddition(all, addition.body);
+      if (next.ok) all = next.value;
     }
     const born = byName(all);
     if (textOf(born) === textOf(this.#born)) return;

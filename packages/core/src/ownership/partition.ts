@@ -1,7 +1,7 @@
 // Who owns what of one pool now: records, and a binary tree over the bits of addresses. Invariants: a node has two
 // children or none; leaves are disjoint and together the base; two sibling leaves differ in record or
 // dispute, so the tree is a function of the ownership map alone, whatever led to it.
-import { bitsOf, enclosingPrefix } from '../address/index.ts';
+import { bitsOf, covers, enclosingPrefix } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, RecordKind } from '../entries/types.ts';
@@ -29,7 +29,7 @@ export interface Piece {
 export class Partition {
   readonly pool: string;
   /** The smallest prefix around all roots of lineage. */
-  readonly base: Prefix;
+  base: Prefix;
   root: PieceNode = newLeaf(undefined, false);
   /** Addresses of each owner. None is 0. */
   readonly shares: Map<Owner, bigint> = new Map();
@@ -43,6 +43,18 @@ export class Partition {
   clear(): void {
     this.root = newLeaf(undefined, false);
     this.shares.clear();
+  }
+
+  /** Widens the base until it covers this prefix, which must be of its family. Nobody owns the new addresses yet. */
+  widen(prefix: Prefix): void {
+    while (!covers(this.base, prefix)) {
+      const wider = enclosingPrefix(this.base, this.base.length - 1);
+      const [old, empty] = [this.root, newLeaf(undefined, false)];
+      const [zero, one] = wider.value === this.base.value ? [old, empty] : [empty, old];
+      const isEmpty = old.zero === undefined && old.top === undefined;
+      if (!isEmpty) this.root = { ...newLeaf(undefined, false), zero, one };
+      this.base = wider;
+    }
   }
 
   /** The piece that contains all of this prefix, which must be inside the base. */

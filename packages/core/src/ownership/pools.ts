@@ -60,6 +60,15 @@ export class Partitions {
     return [4, 6].flatMap((family) => this.#others.get(`${family} ${pool}`) ?? []);
   }
 
+  /** The pool has one more root, because it grows. False where that cannot belong to a pool of the genesis. */
+  grow(pool: string, root: Prefix): boolean {
+    const born = this.#born.get(pool);
+    if (born === undefined) return this.found(pool);
+    if (born.base.family !== root.family) return false;
+    born.widen(root);
+    return true;
+  }
+
   /** The pool has roots from now on. False for one of the genesis, which has its own. */
   found(pool: string): boolean {
     if (this.#born.has(pool)) return false;

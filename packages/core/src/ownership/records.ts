@@ -25,6 +25,7 @@ export class Records {
   private readonly partitions: Partitions;
   private readonly certified: Certified | undefined;
   private readonly registerOf: RegisterOf | undefined;
+  private readonly authorities: ReadonlySet<MemberId> | undefined;
   private readonly states = new Map<RecordId, RecordState>();
   /** Of a record that is void only its name is kept. */
   private readonly voids = new Set<RecordId>();
@@ -43,7 +44,9 @@ export class Records {
     partitions: Partitions,
     certified: Certified | undefined,
     registerOf?: RegisterOf,
+    authorities?: ReadonlySet<MemberId>,
   ) {
+    this.authorities = authorities;
     this.registerOf = registerOf;
     this.network = network;
     this.partitions = partitions;
@@ -159,7 +162,10 @@ export class Records {
 
   /** The roots of a pool that a record adds, which has just come into force: they are with it. */
   private foundedBy(record: SignedRecord): Work[] {
-    const bodies = addedRoots(record).filter(({ pool }) => this.partitions.found(pool));
+    const isGrowth = additionIn(record)?.body.grows !== undefined;
+    const bodies = addedRoots(record).filter(({ pool, prefix }) =>
+      isGrowth ? this.partitions.grow(pool, prefixOf(prefix)) : this.partitions.found(pool),
+    );
     return bodies.flatMap((body): Work[] => {
       const id = recordId(body);
       if (this.states.has(id)) return [];
@@ -215,6 +221,10 @@ export class Records {
 
   /** On whose word the record stands; undefined when its certificate is missing or proves nothing yet. */
   private authorOf(record: SignedRecord): MemberId | undefined {
+    const addition = additionIn(record);
+    // Else the keystone's owner could sign a growth itself, and take addresses that the pool already has.
+    if (addition?.body.grows !== undefined && this.authorities?.has(addition.writer) !== true)
+      return undefined;
     if (!needsCertificate(record.body.kind)) return record.writer;
     return record.certificate === undefined ? undefined : this.certified?.(record);
   }

@@ -48,6 +48,8 @@ export interface ViewOptions {
   readonly certified?: Certified;
   /** Lets `recheck(owner)` skip other registers. Without it, loading a long history checks every waiting record after every proof. */
   readonly registerOf?: (record: SignedRecord) => MemberId | undefined;
+  /** Keys that ever were authorities: a pool grows only at the request of one. Call `recheck` when there are more. Default: none. */
+  readonly authorities?: ReadonlySet<MemberId>;
 }
 
 /** A view of the roots alone. Throws on roots that overlap or belong to another network. */
@@ -70,10 +72,10 @@ class View implements OwnershipView {
   /** Made when asked for, dropped when a record of that pool becomes active: asked far more often. */
   private readonly sharesOf = new Map<string, ReadonlyMap<MemberId, bigint>>();
 
-  constructor({ network, roots, certified, registerOf }: ViewOptions) {
+  constructor({ network, roots, certified, registerOf, authorities }: ViewOptions) {
     this.network = network;
     this.partitions = new Partitions(roots);
-    this.records = new Records(network, this.partitions, certified, registerOf);
+    this.records = new Records(network, this.partitions, certified, registerOf, authorities);
     for (const body of roots) {
       const root = this.records.addRoot(body);
       const { suspicious } = new Placement(root, root.prefix, undefined);

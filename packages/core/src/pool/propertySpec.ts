@@ -25,9 +25,13 @@ export function parseProperties(
   const typed = splitSettings(texts);
   const fixed = typed.find(({ key }) => fixedKeys.includes(key.toLowerCase()));
   if (fixed !== undefined) {
+    const instead =
+      fixed.key.toLowerCase() === 'prefix'
+        ? `to widen it, run "hedgerow pool grow ${pool.name} CIDR"`
+        : 'add another pool instead';
     return badPool(
       pool.name,
-      `${fixed.key} cannot change, because allocated blocks and running containers depend on it; add another pool instead`,
+      `${fixed.key} cannot change, because allocated blocks and running containers depend on it; ${instead}`,
     );
   }
   const parsed = parseSettings(typed, poolProperties, pool);

@@ -14,6 +14,8 @@ export interface Pool {
    * block size. It never changes.
    */
   readonly ownsExcluded?: true;
+  /** The prefixes that the pool had before it grew, the earliest first. Nodes derive this; it is never signed. */
+  readonly grownFrom?: readonly Cidr[];
   /** The router that pods get instead of the pool's first usable address, or `none`: answers name no gateway. */
   readonly gateway?: AddressText | 'none';
   /** Addresses of others, which no pod may have on any network: disjoint, joined, in order. */
@@ -43,7 +45,7 @@ export interface Pool {
 /** What of a pool may change while a cluster lives. */
 export type PropertyName = Exclude<
   keyof Pool,
-  'name' | 'prefix' | 'blockLength' | 'subnet' | 'ownsExcluded'
+  'name' | 'prefix' | 'blockLength' | 'subnet' | 'ownsExcluded' | 'grownFrom'
 >;
 
 /** Some properties of a pool as they are from now on, each whole. `null`: the pool says nothing of it any more. */

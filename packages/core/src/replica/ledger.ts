@@ -47,7 +47,7 @@ export function createLedger({ network, roots, verify, trust }: LedgerOptions): 
   const { ever: authorities } = admissions.authorities;
   const registers = createRegisterBook(network, { authorities, verify });
   const certified = registers.vouchedBy.bind(registers);
-  const view = createView({ network, roots, certified, registerOf });
+  const view = createView({ network, roots, certified, registerOf, authorities });
   const pools = new Pools(trust.pools, admissions.authorities, view);
   const rulings = new Rulings(admissions.authorities);
   const fences = new Fences(admissions, registers, verify);

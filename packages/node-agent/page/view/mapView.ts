@@ -77,11 +77,12 @@ export class MapView {
     this.#watch.disconnect();
   }
 
-  /** Shows this from the next frame on. Another pool is seen as a whole at first. */
+  /** Shows this from the next frame on. Another pool, or one that has grown, is seen as a whole at first. */
   show(shown: Shown): void {
     const before = this.#shown?.scene;
     this.#shown = shown;
-    if (before?.name !== shown.scene.name) this.#lay();
+    const { name, pool } = shown.scene;
+    if (before?.name !== name || before.pool.length !== pool.length) this.#lay();
     this.draw();
   }
 

@@ -68,6 +68,7 @@ export function poolInfos(ground: Ground): Outcome<readonly OpenPoolInfo[]> {
         prefix: formatPrefix(pool.prefix),
         subnet: pool.subnet,
         gateway: gateway && formatAddress(gateway),
+        ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
       };
     }),
   );

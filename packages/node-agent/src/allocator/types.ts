@@ -75,6 +75,8 @@ export interface OpenPoolInfo {
   readonly subnet: 'pool' | 'block';
   /** The gateway, if a single one serves the whole pool. */
   readonly gateway: string | undefined;
+  /** The prefixes that the pool had before it grew. Absent if it never did. */
+  readonly grownFrom?: readonly string[];
 }
 
 /**

@@ -89,6 +89,12 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
     'planAddition',
     ['more=10.9.0.0/16', '12D3x'],
   ],
+  [
+    'GET /v1/pools/growth?pool=lan&prefix=192.0.2.0%2F23&writer=12D3x',
+    undefined,
+    'planGrowth',
+    ['lan', '192.0.2.0/23', '12D3x'],
+  ],
   ['GET /v1/migrations', undefined, 'migrations', []],
   ['POST /v1/migrations', { pool: 'lan', step: 'end' }, 'migrate', [{ pool: 'lan', step: 'end' }]],
   ['GET /v1/disputes', undefined, 'disputes', []],

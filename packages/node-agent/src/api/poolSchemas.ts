@@ -4,7 +4,7 @@ import type { PropertiesBody } from '@hedgerow/core/entries';
 import { propertySchemas } from '@hedgerow/core/internal/pool';
 import type { Pool, Properties, PropertyName } from '@hedgerow/core/pool';
 import * as z from 'zod';
-import type { AdditionPlan, PoolPlan, PoolReport } from '../report/index.ts';
+import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../report/index.ts';
 import { addressesSchema } from './schemas.ts';
 
 const layout = {
@@ -19,10 +19,13 @@ const nodeFields: readonly PropertyName[] = ['restMs', 'quota'];
 
 const poolSchema: z.ZodType<PoolReport> = z.object({
   ...layout,
-  ...propertySchemas<Omit<PoolReport, keyof typeof layout | 'kept'>>(({ schema, unset, field }) => {
-    if (unset === 'default') return schema.or(z.literal(unset));
-    return unset === undefined && !nodeFields.includes(field) ? schema.exactOptional() : schema;
-  }),
+  ...propertySchemas<Omit<PoolReport, keyof typeof layout | 'grownFrom' | 'kept'>>(
+    ({ schema, unset, field }) => {
+      if (unset === 'default') return schema.or(z.literal(unset));
+      return unset === undefined && !nodeFields.includes(field) ? schema.exactOptional() : schema;
+    },
+  ),
+  grownFrom: z.array(z.string()).exactOptional(),
   kept: addressesSchema,
 });
 
@@ -55,6 +58,21 @@ export const additionPlanSchema: z.ZodType<AdditionPlan> = z.object({
   addition: z.object({ network: z.string(), sequence: z.int().min(1), pool: newPoolSchema }),
   isAsked: z.boolean(),
   waits: z.string(),
+});
+
+/** `GET /v1/pools/growth` */
+export const growthPlanSchema: z.ZodType<GrowthPlan> = z.object({
+  addition: z.object({
+    network: z.string(),
+    sequence: z.int().min(1),
+    pool: z.object(layout),
+    grows: z.string(),
+  }),
+  isAsked: z.boolean(),
+  waits: z.string(),
+  before: poolSchema,
+  after: poolSchema,
+  warnings: z.array(z.string()),
 });
 
 /** `GET /v1/pools` */

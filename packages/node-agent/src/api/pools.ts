@@ -1,9 +1,14 @@
 /** Operations on pools. What changes one comes signed by an authority: see `POST /v1/members`. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import type { AdditionPlan, PoolPlan, PoolReport } from '../report/index.ts';
+import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../report/index.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
-import { additionPlanSchema, poolPlanSchema, poolsSchema } from './poolSchemas.ts';
+import {
+  additionPlanSchema,
+  growthPlanSchema,
+  poolPlanSchema,
+  poolsSchema,
+} from './poolSchemas.ts';
 
 /** The routes for pools. */
 export interface PoolRoutes {
@@ -13,6 +18,10 @@ export interface PoolRoutes {
     PoolPlan
   >;
   'GET /v1/pools/addition': Route<{ readonly pool: string; readonly writer: string }, AdditionPlan>;
+  'GET /v1/pools/growth': Route<
+    { readonly pool: string; readonly prefix: string; readonly writer: string },
+    GrowthPlan
+  >;
 }
 
 /** Their handlers. */
@@ -45,5 +54,16 @@ export const pools: Handlers<PoolRoutes> = {
     }),
     output: additionPlanSchema,
     run: (agent, { pool, writer }) => agent.planAddition(pool, writer),
+  },
+  'GET /v1/pools/growth': {
+    id: 'getPoolGrowth',
+    summary: 'What an authority signs to widen a pool; refused with `same` once it has that prefix',
+    input: z.strictObject({
+      pool: z.string().min(1).max(63),
+      prefix: z.string().min(1).max(128),
+      writer: z.string().min(1).max(128),
+    }),
+    output: growthPlanSchema,
+    run: (agent, { pool, prefix, writer }) => agent.planGrowth(pool, prefix, writer),
   },
 };

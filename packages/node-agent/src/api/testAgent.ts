@@ -204,6 +204,20 @@ export const testAgent: AgentHandle = {
     name === lan.name
       ? ok({ change, before: lan, after: { ...lan, routes: 'none' }, warnings: ['look'] })
       : refuse('unknown-pool', 'there is none'),
+  planGrowth: (name, prefix) =>
+    ok({
+      addition: {
+        network: 'sha256:00',
+        sequence: 1,
+        pool: { name, prefix, blockLength: lan.blockLength, subnet: 'pool' },
+        grows: lan.prefix,
+      },
+      isAsked: false,
+      waits: 'for alder',
+      before: lan,
+      after: { ...lan, prefix, grownFrom: [lan.prefix] },
+      warnings: [],
+    }),
   planAddition: (spec) =>
     spec.startsWith('lan=')
       ? refuse('same', 'it is there')

@@ -10,6 +10,7 @@ import {
   formatAddress,
   formatPrefix,
   parseAddress,
+  prefixOf,
   subtract,
 } from '@hedgerow/core/address';
 import type { Allocator, Wish } from '../allocator/index.ts';
@@ -107,7 +108,7 @@ async function give(
   const outside = isRanged ? subtract(id.prefix, [id.range]) : [];
   const stickyName = stickyNameOf(id, name, mac);
   const beganMs = performance.now();
-  const given = await allocateWithAgent(state, {
+  const given = await allocateInSubnet(state, id, {
     attachment: attachmentOf(id, mac),
     pools: [id.pool],
     exclude: [...reserved, ...(id.exclude ?? []), ...outside.map(formatPrefix)],
@@ -117,7 +118,29 @@ async function give(
   });
   noteAdd(state.allocator.runDir, { isGiven: given.ok, ms: performance.now() - beganMs });
   if (!given.ok) return given;
-  return ok({ Address: given.value[0]?.cidr ?? '', Data: {} });
+  return ok({ Address: `${given.value[0]?.address}/${id.prefix.length}`, Data: {} });
+}
+
+/** A network keeps its subnet when its pool grows, so it gets none of the pool's new addresses. */
+async function allocateInSubnet(
+  state: DriverState,
+  { pool, prefix }: PoolId,
+  wish: Wish,
+): ReturnType<Allocator['allocate']> {
+  const { allocator } = state;
+  const attempt = (): ReturnType<Allocator['allocate']> => {
+    const pools = allocator.pools();
+    const now = pools.ok ? pools.value.find(({ name }) => name === pool) : undefined;
+    const beyond = now?.grownFrom === undefined ? [] : subtract(prefixOf(now.prefix), [prefix]);
+    const exclude = [...(wish.exclude ?? []), ...beyond.map(formatPrefix)];
+    return allocateWithAgent(state, { ...wish, exclude });
+  };
+  const given = await attempt();
+  const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
+  if (!address.ok || contains(prefix, address.value)) return given;
+  // The pool grew, or the agent started, while the allocation waited.
+  const released = allocator.release({ attachment: wish.attachment });
+  return released.ok ? attempt() : released;
 }
 
 /**

@@ -5,10 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { must, ok } from '@hedgerow/core';
+import { encodeEntry, signAddition } from '@hedgerow/core/entries';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { silent } from '../agent/contract/index.ts';
 import { type Agent, createAgent, initCluster } from '../agent/index.ts';
 import { type Allocator, openAllocator } from '../allocator/index.ts';
+import { loadAuthorityKey, signerOf } from '../keys/index.ts';
 import { type Driver, startDriver } from './driver.ts';
 import { type Answer, bodies, callDriver, type FakeEngine, startEngine } from './testing.ts';
 
@@ -46,6 +48,7 @@ beforeAll(async () => {
     'kept=10.7.0.0/24,block=28,sticky=10m',
     'lan=10.8.0.0/28,block=28',
     'slice=10.5.0.0/24,range=10.5.0.200-204,static=10.5.0.9',
+    'grows=10.4.0.16/29,block=30',
     'bare=10.6.0.0/24,gateway=none',
     'blocks=10.9.0.0/24,subnet=block,block=28',
   ];
@@ -287,6 +290,26 @@ describe('an address that Docker gives back', () => {
     expect(must(podman.list())).toHaveLength(1);
     expect(held()).toEqual([address]);
     must(podman.release({ attachment: 'a' }));
+  });
+});
+
+it('keeps a network in its subnet when the pool grows, and accepts either prefix for a new one', async () => {
+  const narrow = await networkOn('10.4.0.16/29');
+  const authority = signerOf(must(loadAuthorityKey(join(stateDir, 'authority.key'))));
+  const { addition } = must(agent.planGrowth('grows', '10.4.0.0/27', authority.member));
+  must(agent.publishMembership([encodeEntry(signAddition(authority, addition))]));
+  await expect
+    .poll(() => must(docker.pools()).map(({ prefix }) => prefix), { timeout: 20_000 })
+    .toContain('10.4.0.0/27');
+  const give = async (id: string, address?: string): Promise<string | undefined> =>
+    (await call('RequestAddress', bodies.container(id, newMac(), address))).Address;
+  expect(await give(await networkOn('10.4.0.0/27'), '10.4.0.5')).toBe('10.4.0.5/27');
+  const given = [];
+  for (const id of [narrow, await networkOn('10.4.0.16/29')])
+    given.push(await give(id), await give(id));
+  for (const address of given) expect(address).toMatch(/^10\.4\.0\.(18|19|2[0-2])\/29$/);
+  expect(await call('RequestAddress', bodies.gateway(narrow))).toMatchObject({
+    Address: '10.4.0.17/29',
   });
 });
 

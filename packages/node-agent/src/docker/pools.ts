@@ -26,7 +26,10 @@ export function requestPool(
   const subnet = parseMasked(text);
   if (!subnet.ok) return subnet;
   const wanted = formatPrefix(subnet.value);
-  const pool = pools.value.find(({ prefix }) => prefix === wanted);
+  // Compose files and Swarm configurations go on naming the prefix that a pool had before it grew.
+  const pool = pools.value.find(({ prefix, grownFrom = [] }) =>
+    [prefix, ...grownFrom].includes(wanted),
+  );
   if (pool === undefined) return refuse('no-pool', whyNone(pools.value, subnet.value));
   if (pool.subnet === 'block') return refuse('blocks', noCommonSubnet(pool));
   const range = rangeIn(pool, subnet.value, textIn(said, 'SubPool'));

@@ -113,7 +113,8 @@ export function poolNews(pool: Pool): News {
   const said = poolProperties.flatMap(({ key, field, format }) =>
     pool[field] === undefined ? [] : format(pool[field]).map((text) => `${key}=${text}`),
   );
-  const now = said.join(' ') || 'all defaults';
+  const prefix = pool.grownFrom === undefined ? [] : [`prefix=${pool.prefix}`];
+  const now = [...prefix, ...said].join(' ') || 'all defaults';
   return {
     level: 'info',
     code: 'pool',

@@ -41,8 +41,20 @@ test('adds new pools, and leaves alone those that are unedited or were added by 
   ]);
 });
 
+test('grows a pool whose declared prefix is wider, and accepts one that was grown by hand', () => {
+  const wide = 'lan=192.0.2.0/23';
+  expect(must(planPools([wide], applied(lan), [existing(lan)]))).toMatchObject([{ isWider: true }]);
+  const disabled = { ...existing(lan), disabled: true } as const;
+  expect(planPools([`${wide},exclude=192.0.3.7`], applied(lan), [disabled]).ok).toBe(true);
+  const grown = { ...existing(wide), grownFrom: ['192.0.2.0/24'] };
+  expect(must(planPools([lan], applied(lan), [grown]))).toEqual([]);
+  expect(must(planPools([wide], applied(lan), [grown]))[0]).not.toHaveProperty('isWider');
+  expect(planPools([lan], applied(wide), [grown])).toMatchObject({ error: { code: 'pool-fixed' } });
+});
+
 test.each([
-  [['lan=192.0.2.0/23'], /prefix of pool lan cannot change from 192.0.2.0\/24 to 192.0.2.0\/23/],
+  [['lan=192.0.2.0/25'], /prefix of pool lan cannot change from 192.0.2.0\/24 to 192.0.2.0\/25/],
+  [['lan=192.0.2.0/23,exclude=192.0.3.7'], /prefix 192.0.2.0\/24 and disabled=true first/],
   [[`${lan},block=28`], /block size of pool lan cannot change from \/32 to \/28/],
   [[`${lan},subnet=block`], /subnet of pool lan cannot change from pool to block/],
   [['wan=192.0.2.0/24'], /cannot be removed or renamed. List it again as "lan=192.0.2.0\/24"/],

@@ -3,7 +3,7 @@
  * declaration, so it resets only what was declared before. A property that was only ever set by `hedgerow pool set` stays.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
+import { covers, formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
 import { namesBlock, poolProperties } from '@hedgerow/core/internal/pool';
 import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import type { PoolReport } from '../report/index.ts';
@@ -15,11 +15,13 @@ export interface PoolStep {
   readonly pool: Pool;
   /** Arguments for `pool set`, which may all hold already. Absent if the pool must be added. */
   readonly changes?: readonly string[];
+  /** The pool must first grow to the declared prefix. */
+  readonly isWider?: true;
 }
 
 type Existing = Pick<
   PoolReport,
-  'name' | 'prefix' | 'blockLength' | 'subnet' | 'exclude' | 'disabled'
+  'name' | 'prefix' | 'blockLength' | 'subnet' | 'exclude' | 'grownFrom' | 'range' | 'disabled'
 >;
 
 /**
@@ -59,7 +61,8 @@ export function planPools(
         ...(before.ok && before.value),
         ...(isEnabled && { disabled: now.disabled }),
       };
-      return { ...step, changes: changesOf(step.pool, former, now) };
+      const changes = changesOf(step.pool, former, now);
+      return { ...step, changes, ...(isWider(step.pool, now) ? { isWider: true as const } : {}) };
     }),
   );
 }
@@ -78,14 +81,40 @@ function fixedProblem(
     );
   }
   const fixed = [
-    ['prefix', now.prefix, pool.prefix],
     ['block size', `/${now.blockLength}`, `/${(namesBlock(spec) ? pool : now).blockLength}`],
     ['subnet', now.subnet, pool.subnet],
   ];
   const [what, from, to] = fixed.find(([, one, other]) => one !== other) ?? [];
-  if (what === undefined) return undefined;
+  if (what === undefined) return prefixProblem(now, pool, last);
   return (
     `The ${what} of pool ${now.name} cannot change from ${from} to ${to}, because allocated blocks and running pods depend on it. ` +
+    'Restore it, and add a pool with another name instead.'
+  );
+}
+
+function isWider({ prefix }: Pool, now: Existing): boolean {
+  return prefix !== now.prefix && covers(prefixOf(prefix), prefixOf(now.prefix));
+}
+
+function prefixProblem(now: Existing, pool: Pool, last: string | undefined): string | undefined {
+  const { name, prefix } = now;
+  if (pool.prefix === prefix) return undefined;
+  if (isWider(pool, now)) {
+    // The pool grows first, and gets its properties a moment later.
+    const isHeld = now.disabled === true || now.range !== undefined;
+    const excludesNew = pool.exclude?.some((each) => !covers(prefixOf(prefix), prefixOf(each)));
+    if (isHeld || !(excludesNew || pool.range || pool.static)) return undefined;
+    return (
+      `Pool ${name} would allocate any address of ${pool.prefix} before its range, static and exclude apply there. ` +
+      `Apply it with the prefix ${prefix} and disabled=true first, and then as it is now.`
+    );
+  }
+  // After `hedgerow pool grow`, a declaration may go on naming the prefix that it had.
+  const before = parsePoolSpec(last ?? '');
+  const isEdited = before.ok && before.value.prefix !== pool.prefix;
+  if (now.grownFrom?.includes(pool.prefix) && !isEdited) return undefined;
+  return (
+    `The prefix of pool ${name} cannot change from ${prefix} to ${pool.prefix}: a pool can only grow to a prefix that contains it. ` +
     'Restore it, and add a pool with another name instead.'
   );
 }

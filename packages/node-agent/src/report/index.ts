@@ -43,7 +43,7 @@ export type { MigratingMember, MigrationReport, MigrationStep } from './migratio
 export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse, UseTold } from './nodeTypes.ts';
 export { withRemainder } from './poolDrain.ts';
 export { changedPoolText, poolsText } from './poolText.ts';
-export type { AdditionPlan, PoolPlan, PoolReport } from './poolTypes.ts';
+export type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './poolTypes.ts';
 export { printable, printableText } from './printable.ts';
 export { recoveryLines } from './recoveryText.ts';
 export { smallPool } from './scattered.ts';

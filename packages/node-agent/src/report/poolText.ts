@@ -21,6 +21,7 @@ export function poolsText(pools: readonly ListedPool[]): string {
       lines[at] ?? '',
       ...settingsOf(pool, ({ listed }) => listed === 'lines').map((text) => `    ${text}`),
       ...seldomLine(pool),
+      ...(pool.grownFrom === undefined ? [] : [`    grown from ${pool.grownFrom.join(', ')}`]),
       ...remainderLines(pool).map((line) => `    ${line}`),
       ...keptLines(pool).map((line) => `    ${line}`),
     ])

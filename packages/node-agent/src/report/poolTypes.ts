@@ -10,6 +10,8 @@ export interface PoolReport {
   readonly prefix: Cidr;
   readonly blockLength: number;
   readonly subnet: 'pool' | 'block';
+  /** The prefixes that the pool had before it grew, the earliest first. Absent if it never did. */
+  readonly grownFrom?: readonly Cidr[];
   /** The containers' gateway, or `none`. Absent if each block has its own, or if the pool has only one address. */
   readonly gateway?: string;
   readonly exclude: readonly Cidr[];
@@ -58,6 +60,14 @@ export interface AdditionPlan {
   readonly isAsked: boolean;
   /** What the addition is waiting for, as a phrase that follows "it waits". */
   readonly waits: string;
+}
+
+/** What an authority signs to widen a pool, and the effect. It signs `addition` with `signAddition`. */
+export interface GrowthPlan extends AdditionPlan {
+  readonly before: PoolReport;
+  readonly after: PoolReport;
+  /** What the growth means for running containers and their networks. */
+  readonly warnings: readonly string[];
 }
 
 /** What an authority signs to change a pool, and the effect. */

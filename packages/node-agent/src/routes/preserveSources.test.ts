@@ -15,6 +15,13 @@ test('exempts traffic from each routed pool to the others of its family', () => 
   ]);
 });
 
+test('exempts traffic inside a pool that has grown', () => {
+  const grown = { ...routed('10.244.0.0/15'), grownFrom: ['10.244.0.0/16'] };
+  expect(sourceRules('0123456789', [grown])).toContain(
+    'ip saddr 10.244.0.0/15 ip daddr { 10.244.0.0/15 }',
+  );
+});
+
 test('leaves no table when no family has two routed pools', () => {
   expect(sourceRules('0123456789', [routed('10.244.0.0/16'), routed('fd00:1::/64'), lan])).toBe(
     'add table inet hedgerow_01234567\ndelete table inet hedgerow_01234567\n',

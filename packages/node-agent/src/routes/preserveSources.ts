@@ -8,7 +8,7 @@
 import { execFile } from 'node:child_process';
 import type { PoolReport } from '../report/index.ts';
 
-type Routed = Pick<PoolReport, 'prefix' | 'routes'>;
+type Routed = Pick<PoolReport, 'prefix' | 'routes' | 'grownFrom'>;
 
 interface Options {
   /** The cluster id: each cluster on a host has its own table. */
@@ -31,16 +31,22 @@ const rewriteEveryMs = 60_000;
 const masqueradeMarks = '0x6000';
 
 /**
- * The nftables transaction that replaces the table, or removes it if no two pools need it. Pools with `routes=none` are left out:
+ * The nftables transaction that replaces the table, or removes it if no pool needs it. Pools with `routes=none` are left out:
  * their machines may have no route back to a container.
  */
 export function sourceRules(network: string, pools: readonly Routed[]): string {
   const table = `inet hedgerow_${network.replace(/\W/g, '').slice(0, 8)}`;
   const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
+  // Containers from before a pool grew have a masquerading rule that exempts only its earlier prefix.
+  const grown = pools
+    .filter(({ grownFrom }) => grownFrom !== undefined)
+    .map(({ prefix }) => prefix);
   const familyOf = (prefix: string): string => (prefix.includes(':') ? 'ip6' : 'ip');
   const rules = prefixes.flatMap((prefix) => {
     const ip = familyOf(prefix);
-    const others = prefixes.filter((other) => other !== prefix && familyOf(other) === ip);
+    const others = prefixes.filter(
+      (other) => (other !== prefix || grown.includes(prefix)) && familyOf(other) === ip,
+    );
     if (others.length === 0) return [];
     const between = `${ip} saddr ${prefix} ${ip} daddr { ${others.join(', ')} }`;
     return `add rule ${table} sources ${between} meta mark & ${masqueradeMarks} == 0 snat ${ip} to ${ip} saddr`;

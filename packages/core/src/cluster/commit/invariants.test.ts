@@ -51,7 +51,7 @@ describe('an estate', () => {
 
   it.each([
     ['of another member', { ...sound, member: 'b' }, 'another member'],
-    ['outside all pools', owning(holding('10.1.0.0/24')), 'in no pool'],
+    ['in another family than its pool', owning(holding('fd00::/24')), 'in no pool'],
     ['with less than a block', owning(holding('10.0.1.0/27')), 'less than a block'],
     ['with a committed piece of two blocks', owning(holding('10.0.1.0/25', 'committed')), 'S4'],
     ['with overlaps', owning(holding('10.0.0.0/24'), holding('10.0.0.64/26')), 'overlap'],

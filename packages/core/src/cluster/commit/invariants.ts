@@ -2,7 +2,7 @@
  * What is true of a node's estate before and after each change, checked in production too: a violation is our own bug,
  * and stopping is better than handing out an address twice.
  */
-import { covers, overlaps, prefixOf } from '../../address/index.ts';
+import { overlaps, prefixOf } from '../../address/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Refusal } from '../../result.ts';
 import { blockKey, broken, estateOf, type NodeState } from '../state/index.ts';
@@ -29,7 +29,8 @@ function problemOf(state: NodeState, estate: Estate): Refusal | undefined {
     const prefix = prefixOf(holding.prefix);
     // One that was just added is not in the set yet, and one that lost against another never is: nothing opens there.
     if (pool === undefined) continue;
-    if (!covers(prefixOf(pool.prefix), prefix)) {
+    // Likewise the addresses by which a pool has just grown. Plugins skip a block outside the prefix that they know.
+    if (prefixOf(pool.prefix).family !== prefix.family) {
       return { code: 'S3', message: `${holding.prefix} is in no pool` };
     }
     if (prefix.length > pool.blockLength) {

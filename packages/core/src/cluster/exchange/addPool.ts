@@ -1,5 +1,5 @@
 /**
- * Pools that authorities want are added by the node that owns the keystone, in its own register.
+ * Pools that authorities want are added or widened by the node that owns the keystone, in its own register.
  *
  * Guarantee: no two pools that come about this way share an address or a name. The keystone has one owner at any time. Each addition
  * gives it a new record, in the same write; who has the keystone later knows that record, and all before it, since nobody takes

@@ -151,6 +151,12 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
   ),
   setOffline: special(hourly(10, 'an agent restarts with another number of offline blocks')),
   withhold: special(hourly(20, 'a node finds other machines on addresses that it owns')),
+  growPool: special(
+    hourly(
+      40,
+      'an authority requests a wider prefix for a pool through one node; it may overlap other requests',
+    ),
+  ),
 };
 
 /** The names of all faults. */

@@ -3,6 +3,7 @@ import type { Checker } from '../contract/index.ts';
 import { afterTheEnd } from './afterTheEnd.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
+import { grownSafely } from './grownSafely.ts';
 import { guarded } from './guarded.ts';
 import { keptAnswers } from './keptAnswers.ts';
 import { liveCommitted } from './liveCommitted.ts';
@@ -40,6 +41,7 @@ export function allCheckers(): readonly Checker[] {
     notExcluded(),
     withinRanges(),
     notFenced(),
+    grownSafely(),
     noFalseAlarm(),
     convergence(),
     served(),

@@ -1,4 +1,5 @@
 /** S8: nothing that a member signs takes what it did not own. */
+import { covers, prefixOf } from '../../address/index.ts';
 import { verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
@@ -96,7 +97,7 @@ export function givenByOwner(): Checker {
   };
 }
 
-/** Who adds a pool has all of it from then on, and nobody may have had any of these addresses before. */
+/** Who adds or widens a pool has all the new addresses from then on, and nobody may have had any of these addresses before. */
 function found(
   owners: Map<number, string>,
   { cluster, member, name }: Machine,
@@ -104,7 +105,9 @@ function found(
   after: Estate,
 ): string | undefined {
   for (const { pool, prefix, version } of changedHoldings(before, after).come) {
-    if (version > 1 || cluster.poolNames.includes(pool)) continue;
+    if (version > 1) continue;
+    const born = cluster.space.all.find(({ name }) => name === pool);
+    if (born !== undefined && covers(prefixOf(born.prefix), prefixOf(prefix))) continue;
     for (const block of cluster.givenUp.blocksOf([{ pool, prefix }])) {
       const owner = owners.get(block) ?? member;
       owners.set(block, owner);

@@ -60,6 +60,7 @@ export type FaultName =
   | 'exclude'
   | 'restrict'
   | 'addPool'
+  | 'growPool'
   | 'rule'
   | 'stranger'
   | 'seek'

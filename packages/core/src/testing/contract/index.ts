@@ -26,5 +26,5 @@ export type { Registers } from './registers.ts';
 export type { Replicas } from './replicas.ts';
 export type { RunDir, RunDirParts, RunEvent } from './runDir.ts';
 export type { Action, Quiet, Script, Violation } from './script.ts';
-export { type BlockRange, Space } from './space.ts';
+export { type BlockRange, liesIn, Space } from './space.ts';
 export type { Links, Machine, World } from './world.ts';

@@ -15,7 +15,7 @@ import type { RunDir, RunDirParts } from './runDir.ts';
 export interface ClusterOptions {
   /** Default: `defaultPools`. */
   readonly pools?: readonly Pool[];
-  /** Blocks outside all pools, from which authorities may add pools during the run. Default: none. */
+  /** Blocks from which authorities may add pools during the run. A pool that lies inside, with the same block size, can grow. Default: none. */
   readonly spare?: Pool;
   /** How many of the first nodes share the pools from the start. Default 1. */
   readonly founders?: number;

@@ -24,8 +24,8 @@ export interface Replicas {
   revoke(member: MemberId): readonly MembershipEntry[];
   /** An authority's word on what a pool is like from now on: later than all before. */
   change(pool: string, properties: Properties): ClusterEntry;
-  /** An authority's wish for one more pool: later than all before. */
-  want(pool: Pool): ClusterEntry;
+  /** An authority's wish for one more pool, or for a wider one that has the prefix `grows` now: later than all before. */
+  want(pool: Pool, grows?: string): ClusterEntry;
   /** An authority rules. */
   rule(body: RulingBody): ClusterEntry;
   /** An authority's word that a member is off for good. */

@@ -2,7 +2,13 @@
  * Addresses and blocks as small whole numbers, so that checkers count in arrays. Blocks of all pools are
  * numbered through; an address is `block * 256 + offset`.
  */
-import { formatAddress, formatPrefix, parseAddress, prefixOf } from '../../address/index.ts';
+import {
+  covers,
+  formatAddress,
+  formatPrefix,
+  parseAddress,
+  prefixOf,
+} from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { bookPool, candidates } from '../../book/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -25,6 +31,11 @@ interface PoolSpace {
   readonly blocks: number;
 }
 
+/** True for a pool that is made of blocks of `spare`. */
+export function liesIn(spare: Pool | undefined, { prefix, blockLength }: Pool): boolean {
+  return spare?.blockLength === blockLength && covers(prefixOf(spare.prefix), prefixOf(prefix));
+}
+
 /**
  * Maps the pools of a simulated cluster to small integers. Blocks are numbered consecutively from 0 across all pools, and an address
  * is `block * 256 + offset`.
@@ -34,6 +45,10 @@ export class Space {
   readonly blocks: number;
   /** Addresses from which pools are added later. Each keeps the same number, whatever the name and bounds of its pool. */
   readonly spare: Pool | undefined;
+  /** All pools that were there from the start, in order. */
+  readonly all: readonly Pool[];
+  /** True if one of the first pools lies in `spare`, and so has room to grow. */
+  readonly hasRoom: boolean;
   private readonly pools = new Map<string, PoolSpace>();
   private readonly ranges = new Map<string, BlockRange>();
   private readonly usable = new Map<number, readonly number[]>();
@@ -41,8 +56,12 @@ export class Space {
   /** Blocks of at most 256 addresses; the pools' prefixes are canonical. */
   constructor(pools: readonly Pool[], spare?: Pool) {
     this.spare = spare;
+    const inSpare = pools.filter((pool) => liesIn(spare, pool));
+    this.hasRoom = inSpare.length > 0;
+    this.all = pools;
     let first = 0;
     for (const pool of [...pools, ...(spare === undefined ? [] : [spare])]) {
+      if (inSpare.includes(pool)) continue;
       const { family, value, length } = prefixOf(pool.prefix);
       const blocks = 2 ** (pool.blockLength - length);
       const hostBits = (family === 4 ? 32 : 128) - pool.blockLength;
@@ -50,11 +69,6 @@ export class Space {
       first += blocks;
     }
     this.blocks = first;
-  }
-
-  /** All pools that were there from the start, in order. */
-  get all(): readonly Pool[] {
-    return [...this.pools.values()].map(({ pool }) => pool).filter((pool) => pool !== this.spare);
   }
 
   /** The blocks of a prefix inside a pool. */
@@ -73,7 +87,11 @@ export class Space {
 
   /** The name of the pool that contains a block. Throws if there is no such block. */
   poolOf(block: number): string {
-    return this.poolSpaceOf(block).pool.name;
+    const isIn = ({ name, prefix }: Pool): boolean => {
+      const { from, to } = this.range(name, prefix);
+      return block >= from && block < to;
+    };
+    return ((this.hasRoom && this.all.find(isIn)) || this.poolSpaceOf(block).pool).name;
   }
 
   /** A block as text, `10.32.0.64/26`. */

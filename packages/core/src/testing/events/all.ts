@@ -22,7 +22,7 @@ import { migrate } from './migration.ts';
 import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
 import { rebootCutOff, setOffline } from './offline.ts';
 import { announce, tidyRun, wipeRun } from './operators.ts';
-import { addPool, exclude } from './pools.ts';
+import { addPool, exclude, growPool } from './pools.ts';
 import { restrict } from './restrict.ts';
 import { rule } from './rulings.ts';
 import { slander } from './slander.ts';
@@ -101,4 +101,5 @@ export const allFaultEvents: readonly FaultEvent[] = [
   flap,
   withhold,
   restrict,
+  growPool,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

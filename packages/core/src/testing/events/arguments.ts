@@ -151,6 +151,11 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     arg('part', 0, 7, 'which part of the spare addresses it is'),
     arg('longer', 0, 3, '0: all of them; 3: an eighth'),
   ],
+  growPool: [
+    arg('node', 0, 1023, 'the node that receives the command'),
+    arg('pool', 0, 1023, 'which of the pools in the spare addresses'),
+    arg('wider', 0, 1, '0: twice as large; 1: four times'),
+  ],
   seek: [
     arg('node', 0, 1023, 'where the container starts'),
     arg('owner', 0, 1023, 'whose block its address lies in'),

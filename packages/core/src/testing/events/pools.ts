@@ -10,7 +10,7 @@ import {
 import type { Prefix } from '../../address/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { must } from '../../result.ts';
-import type { Chance, FaultEvent, World } from '../contract/index.ts';
+import { type Chance, type FaultEvent, liesIn, type World } from '../contract/index.ts';
 import { nodeAt, rateOf } from './pick.ts';
 
 /** Whose containers a piece lies around, and how much longer its prefix is than that of four blocks. */
@@ -59,6 +59,27 @@ export const addPool: FaultEvent = {
     const pool = { ...spare, name: `more-${name}`, prefix };
     node.take({ type: 'membership', entries: [cluster.replicas.want(pool)] });
     return `${node.name} hears that ${prefix} is to be pool ${pool.name}`;
+  },
+};
+
+/** A pool in the spare addresses is to grow from the prefix that one node knows, be the new addresses free or not. */
+export const growPool: FaultEvent = {
+  name: 'growPool',
+  hourly: rateOf('growPool'),
+  draw: (random) => [random.below(1024), random.below(1024), random.below(2)],
+  play(cluster, [pick, which = 0, wider = 0]) {
+    const node = nodeAt(cluster, pick);
+    const { spare } = cluster.space;
+    const known = [...(node.replica?.pools.current.values() ?? [])];
+    const pools = known.filter((each) => liesIn(spare, each) && each.prefix !== spare?.prefix);
+    const pool = pools[which % Math.max(1, pools.length)];
+    if (!node.isUp || node.isGone || spare === undefined || pool === undefined) return undefined;
+    const { name, blockLength, subnet, prefix: grows } = pool;
+    const length = Math.max(prefixOf(spare.prefix).length, prefixOf(grows).length - 1 - wider);
+    const prefix = formatPrefix(enclosingPrefix(prefixOf(grows), length));
+    const request = cluster.replicas.want({ name, prefix, blockLength, subnet }, grows);
+    node.take({ type: 'membership', entries: [request] });
+    return `${node.name} hears that ${name} is to grow from ${grows} to ${prefix}`;
   },
 };
 

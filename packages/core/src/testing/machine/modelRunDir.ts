@@ -7,6 +7,7 @@ import { bookPool } from '../../book/index.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { BlockRange, RunDir, RunDirParts, RunEvent, Space } from '../contract/index.ts';
+import { keptBySubnets } from './keptBySubnets.ts';
 import { advance, type Goal, isDoubtful, type ModelBlock, restMs } from './modelBlocks.ts';
 import { ModelNotes, type Note } from './modelNotes.ts';
 
@@ -129,6 +130,7 @@ export class ModelRunDir implements RunDir {
         this.space.numbersOf(pool.name, prefix),
       );
     });
+    if (this.space.hasRoom) this.excluded = [...this.excluded, ...keptBySubnets(this.space, pools)];
   }
 
   add(attachment: string, pools: readonly string[], nowMs: number): readonly number[] | undefined {

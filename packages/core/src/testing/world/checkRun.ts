@@ -14,6 +14,7 @@ import type {
   FaultShape,
   Script,
 } from '../contract/index.ts';
+import { liesIn } from '../contract/index.ts';
 import { byHook } from './hooks.ts';
 
 type Kind = 'whole number' | 'number' | `number of ${string}`;
@@ -75,7 +76,10 @@ export function checkClusterOptions(
   }
   mustKnow('operator', options.operator === undefined ? [] : [options.operator], ['early', 'late']);
   const { pools, spare, tuning = {}, tolerated = [] } = options;
-  must(checkPools(spare === undefined ? pools : [...pools, spare]));
+  must(checkPools(pools));
+  // A pool inside the spare addresses can grow.
+  const apart = pools.filter((pool) => pool.prefix === spare?.prefix || !liesIn(spare, pool));
+  if (spare !== undefined) must(checkPools([...apart, spare]));
   mustKnow('tuning', Object.keys(tuning), [...Object.keys(defaultTuning), 'restMs']);
   for (const [name, value] of Object.entries(tuning)) mustBe('number', name, value);
   for (const checker of checkers) checkHooks(checker);

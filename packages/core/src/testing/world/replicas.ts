@@ -86,9 +86,9 @@ export class SimReplicas implements Replicas {
     return signProperties(fakeSigner(authorityName), body);
   }
 
-  want(pool: Pool): ClusterEntry {
+  want(pool: Pool, grows?: string): ClusterEntry {
     this.words += 1;
-    const body = { network: this.network, sequence: this.words, pool };
+    const body = { network: this.network, sequence: this.words, pool, ...(grows && { grows }) };
     return signAddition(fakeSigner(authorityName), body);
   }
 

@@ -1,5 +1,6 @@
 /** How an authority adds a pool: what it signs, and whose turn it is then. */
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { type Cidr, covers, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { largeBlockLength, namesBlock, withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { keystoneOf } from '@hedgerow/core/membership';
@@ -25,13 +26,21 @@ export function planAddition(parts: Parts, text: string, writer: MemberId): Resu
     );
   }
   const sound = checkPools([...parts.pools, pool]);
-  if (!sound.ok) return unchanged(sound.error);
+  if (!sound.ok) {
+    const inner = parts.pools.find(({ prefix }) => isWider(pool.prefix, prefix));
+    const instead = inner ? `, or run "hedgerow pool grow ${inner.name} ${pool.prefix}"` : '';
+    return unchanged({ ...sound.error, message: sound.error.message + instead });
+  }
   const readable = checkSettings(parts, pool);
   if (!readable.ok) return readable;
-  const isAsked = pools.wanted.some((wish) => isSame(wish.body.pool, pool, isSized));
+  const isAsked = pools.wanted.some(({ body }) => !body.grows && isSame(body.pool, pool, isSized));
   const { network } = parts.state.store.identity;
   const addition = { network, sequence: pools.nextSequence(pool), pool };
   return ok({ addition, isAsked, waits: waitsFor(parts) });
+}
+
+function isWider(outer: Cidr, inner: Cidr): boolean {
+  return outer !== inner && covers(prefixOf(outer), prefixOf(inner));
 }
 
 /** Fitted blocks must not make exclusions permanent. While a member cannot read the field that prevents it, the blocks are not fitted. */
@@ -48,12 +57,13 @@ function isSame(one: Pool, other: Pool, isSized: boolean): boolean {
   return isThere && (!isSized || blockLength === other.blockLength) && subnet === other.subnet;
 }
 
-function unchanged({ code, message }: { readonly code: string; readonly message: string }) {
+/** A refusal of core, as a sentence that says that nothing happened. */
+export function unchanged({ code, message }: Refusal): Result<never> {
   return refuse(code, `${message}. Nothing was changed.`);
 }
 
 /** Whose turn it is to add pools, in words that go after "it waits". */
-function waitsFor({ genesis, env, shell, state }: Parts): string {
+export function waitsFor({ genesis, env, shell, state }: Parts): string {
   const keystone = keystoneOf(genesis);
   const { view, members } = env.replica;
   const piece = keystone && view.lookup(keystone.pool, keystone.prefix);

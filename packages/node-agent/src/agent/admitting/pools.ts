@@ -14,6 +14,7 @@ import { watermarksOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { levelOfPool } from '@hedgerow/core/internal/levels';
 import {
+  addedPrefixes,
   findSetting,
   fixedKeys,
   poolProperties,
@@ -21,12 +22,10 @@ import {
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import {
-  ownable,
   type Pool,
   type Properties,
   type PropertyName,
   parseProperties,
-  withProperties,
 } from '@hedgerow/core/pool';
 import { suggest } from '../../config/suggest.ts';
 import type { AddressReport, PoolPlan, PoolReport } from '../../report/index.ts';
@@ -59,12 +58,19 @@ export function planPool(
   const { admissions, pools } = parts.env.replica;
   const allowed = checkAuthority(admissions.authorities.current, writer);
   if (!allowed.ok) return allowed;
-  const next = withProperties(pool, properties.value);
+  const next = pools.preview(pool, properties.value);
   const held = parts.runDirectory.addresses();
   const [before, after] = [reportOf(parts, pool, held), reportOf(parts, next, held)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
-    return unchanged('same', `Pool ${name} already has these properties.`);
+    const kept =
+      pool.grownFrom === undefined
+        ? ''
+        : ' A pool that has grown always keeps its default gateway, and excludes the addresses that its earlier subnets reserved.';
+    return unchanged('same', `Pool ${name} already has these properties.${kept}`);
   }
+  // What a grown pool keeps counts against the limit on exclusions.
+  const sound = parseProperties(next, []);
+  if (!sound.ok) return unchanged(sound.error.code, `${sound.error.message}.`);
   const [lost] = ownerless(parts, pool, next);
   if (lost !== undefined) {
     const text = formatPrefix(lost);
@@ -94,7 +100,8 @@ export function checkSettings(parts: Parts, settings: Pool | Properties): Result
   return checkLevel(parts, levelOfPool(settings), `Setting ${newer.join(' and ')}`);
 }
 
-function unknownPool({ pools }: Parts, name: string): Result<never> {
+/** The refusal of a name that no pool has. */
+export function unknownPool({ pools }: Parts, name: string): Result<never> {
   const names = pools.map((pool) => pool.name);
   const guess = suggest(name, names);
   const meant = guess === undefined ? '' : ` Did you mean "${guess}"?`;
@@ -124,7 +131,8 @@ function unchanged(code: string, message: string): Result<never> {
   return refuse(code, `${message} Nothing was changed.`);
 }
 
-function reportOf(parts: Parts, pool: Pool, held: readonly AddressReport[]): PoolReport {
+/** `held`: the addresses that are allocated on this node. */
+export function reportOf(parts: Parts, pool: Pool, held: readonly AddressReport[]): PoolReport {
   const { name, prefix, blockLength, subnet } = pool;
   const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));
@@ -140,6 +148,7 @@ function reportOf(parts: Parts, pool: Pool, held: readonly AddressReport[]): Poo
     .filter(([, value]) => value !== undefined);
   return {
     ...{ name, prefix, blockLength, subnet },
+    ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
     ...Object.fromEntries(properties),
     kept: held.filter((each) => each.pool === name && !isGiven(pool, each.address)),
   };
@@ -160,8 +169,10 @@ function ownerless(parts: Parts, before: Pool, after: Pool): readonly Prefix[] {
     .flatMap(({ prefixes }) => prefixes)
     .filter(({ pool }) => pool === before.name)
     .map(({ prefix }) => prefixOf(prefix));
-  const added = env.replica.view.added.map(({ addition }) => addition.body.pool);
-  const owned = [...born, ...added.filter(({ name }) => name === before.name).flatMap(ownable)];
+  const added = env.replica.view.added
+    .map(({ addition }) => addition.body)
+    .filter(({ pool }) => pool.name === before.name);
+  const owned = [...born, ...added.flatMap(addedPrefixes)];
   const excluded = (after.exclude ?? []).map(prefixOf);
   return (before.exclude ?? [])
     .map(prefixOf)

@@ -17,6 +17,7 @@ import type {
   DisputesReport,
   ForgetReport,
   GcReport,
+  GrowthPlan,
   JournalEntry,
   KeyChangeReport,
   LeaveReport,
@@ -220,6 +221,11 @@ export interface Agent {
    * waits for. Codes: `bad-pool`, `pools-overlap`, `not-authority`, `too-old`, `version-unknown`, and `same` once the pool exists.
    */
   planAddition(pool: string, writer: MemberId): Result<AdditionPlan>;
+  /**
+   * Prepares what the authority `writer` signs to widen a pool to `prefix`, which must contain it. Codes: `unknown-pool`, and those
+   * of `planAddition`, with `same` once the pool has that prefix.
+   */
+  planGrowth(name: string, prefix: string, writer: MemberId): Result<GrowthPlan>;
   /** For each pool that has had a migration from another allocator, the latest one. */
   migrations(): readonly MigrationReport[];
   /**

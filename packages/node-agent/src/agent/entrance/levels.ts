@@ -50,7 +50,7 @@ export function checkLevel(known: Known, level: number, change: string): Result<
   const sentences = [
     `${change} needs this version of Hedgerow on every member: an older agent would stop following the cluster.`,
     old.length > 0 &&
-      `Too old: ${namesOf(old)}. Upgrade the agent there, and wait for "hedgerow status --wait ready".`,
+      `Too old: ${namesOf(old)}. Upgrade the agent there, and wait until it is ready.`,
     unknown.length > 0 &&
       `Not connected, and not known to be upgraded: ${namesOf(unknown)}. Start or reconnect an upgraded agent there, ` +
         'or run "hedgerow forget" for a node that is permanently off, or "hedgerow member revoke" for one that never started.',

@@ -20,6 +20,7 @@ import { memberCommands } from './member.ts';
 import { migrationCommands } from './migration.ts';
 import { poolCommands } from './pool.ts';
 import { poolAdd } from './poolAdd.ts';
+import { poolGrow } from './poolGrow.ts';
 import { rejoin } from './rejoin.ts';
 import { acceptLoss } from './runDir.ts';
 import { status } from './status.ts';
@@ -30,7 +31,7 @@ import type { CommandSpec } from './types.ts';
 export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
   'Set up and run a node': [init, join, agent, ...installCommands],
   'Inspect and troubleshoot': [status, map, doctor, events, ...addrCommands, acceptLoss],
-  'Manage pools': [...poolCommands, poolAdd, ...disputeCommands],
+  'Manage pools': [...poolCommands, poolAdd, poolGrow, ...disputeCommands],
   'Manage members and keys': [
     ...memberCommands,
     ...tokenCommands,

@@ -61,7 +61,7 @@ export const poolAdd: CommandSpec = {
       io.err(`warning: ${warning}`);
     if (!isAsked) {
       if (warnings.length > 0 && !yes) {
-        io.err('A pool cannot be removed later, and its prefix cannot change.');
+        io.err('A pool cannot be removed later, and its prefix can only grow.');
         const meant = await confirm(io, pool.name);
         if (!meant.ok) return meant;
       }

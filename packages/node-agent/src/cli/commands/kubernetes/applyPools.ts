@@ -1,4 +1,4 @@
-/** Adds and changes pools until the cluster has those of the configuration. */
+/** Adds, grows and changes pools until the cluster has those of the configuration. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import { signAddition, signProperties } from '@hedgerow/core/entries';
@@ -17,6 +17,7 @@ import { publish } from '../../authority.ts';
 import { ignoresLive } from '../../earlierCluster.ts';
 import { hostWarnings } from '../../hostWarnings.ts';
 import { waitFor } from '../../waitFor.ts';
+import { grow, newParts } from '../poolGrow.ts';
 import { checkUnused } from './founding.ts';
 import type { Manager } from './setting.ts';
 
@@ -39,6 +40,8 @@ export async function applyPools(
   const steps = planPools(context.config.newCluster.pools, applied, existing.value);
   if (!steps.ok) return steps;
   for (const step of steps.value) {
+    const grown = step.isWider ? await widen(manager, step, signer) : ok(undefined);
+    if (!grown.ok && grown.error.code !== 'same') return grown;
     const done = await (step.changes === undefined ? add : change)(manager, step, signer);
     if (!done.ok && done.error.code !== 'same') return done;
     applied.set(step.pool.name, step.spec);
@@ -104,6 +107,29 @@ async function add(
     return refuse('timeout', `Pool ${pool.name} is not added yet: it waits ${last.value.waits}.`);
   if (last.error.code === 'same') log.info({}, `added pool ${spec}`);
   return last;
+}
+
+async function widen(
+  manager: Manager,
+  { pool }: PoolStep,
+  signer: Signer | undefined,
+): Promise<Result<unknown>> {
+  if (signer === undefined) return needsKey(manager, `grow pool ${pool.name}`);
+  const { context, client, log } = manager;
+  const query = { pool: pool.name, prefix: pool.prefix, writer: signer.member };
+  const plan = await callAgent(context.config.run, 'GET /v1/pools/growth', query);
+  if (!plan.ok) return plan;
+  if (!plan.value.isAsked) {
+    const added = newParts(plan.value);
+    const pods = ignoresLive(context.command) ? ok([]) : await readPodAddresses(client);
+    const unused = pods.ok ? await checkUnused(pods.value, added) : pods;
+    if (!unused.ok) return unused;
+    for (const warning of [...(await hostWarnings(added)), ...plan.value.warnings])
+      log.warn({}, warning);
+  }
+  const grown = await grow(context.config, signer, plan.value, additionMs);
+  if (grown.ok) log.info({}, `grew pool ${pool.name} to ${pool.prefix}`);
+  return grown;
 }
 
 function needsKey({ authoritySecret }: Manager, action: string): Result<never> {

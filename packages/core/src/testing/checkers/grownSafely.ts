@@ -1,0 +1,72 @@
+/** S13: pools grow one step at a time, and containers from before a step keep a working subnet. */
+import {
+  contains,
+  formatAddress,
+  lastAddress,
+  parseAddress,
+  prefixOf,
+} from '../../address/index.ts';
+import type { Address, Cidr } from '../../address/types.ts';
+import { bookPool, gatewayOf } from '../../book/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { Replica } from '../../replica/types.ts';
+import { must } from '../../result.ts';
+import type { Checker } from '../contract/index.ts';
+
+/** Looks at each address when a container gets it, and at the pools of each node in the end. */
+export function grownSafely(): Checker {
+  return {
+    invariant: 'S13',
+    says: 'a pool grows only into unused addresses, keeps its gateway, and allocates nothing that an earlier subnet reserved',
+    claimed({ name, replica, cluster }, number) {
+      if (replica === undefined || replica.view.added.length === 0) return undefined;
+      const text = cluster.space.textOf(number);
+      const address = must(parseAddress(text));
+      for (const { grownFrom = [], prefix, subnet } of replica.pools.current.values()) {
+        if (subnet === 'block' || !contains(prefixOf(prefix), address)) continue;
+        const former = grownFrom.find((each) => isEndOf(each, address));
+        if (former !== undefined) return `${name} allocates ${text}, which ${former} reserved`;
+      }
+      return undefined;
+    },
+    settled({ nodes, liars }) {
+      if (liars.size > 0) return undefined;
+      for (const { name, replica } of nodes) {
+        const problem = replica && (movedGateway(replica) ?? voidGrowth(replica));
+        if (problem !== undefined) return `on ${name}, ${problem}`;
+      }
+      return undefined;
+    },
+  };
+}
+
+function isEndOf(subnet: Cidr, { family, value }: Address): boolean {
+  const prefix = prefixOf(subnet);
+  return value === prefix.value || (family === 4 && value === lastAddress(prefix).value);
+}
+
+function movedGateway({ pools }: Replica): string | undefined {
+  const textOf = (pool: Pool): string | undefined => {
+    const gateway = gatewayOf(bookPool(pool));
+    return gateway && formatAddress(gateway);
+  };
+  for (const pool of pools.current.values()) {
+    const [first] = pool.grownFrom ?? [];
+    if (first === undefined || pool.gateway === 'none') continue;
+    const [was, is] = [textOf({ ...pool, prefix: first }), textOf(pool)];
+    if (was !== is) return `the gateway of ${pool.name} moved from ${was} to ${is}`;
+  }
+  return undefined;
+}
+
+/** A growth that got owners for its addresses, although the pool did not grow by it. */
+function voidGrowth({ view, pools }: Replica): string | undefined {
+  for (const { pool, grows } of view.added.map(({ addition }) => addition.body)) {
+    if (grows === undefined) continue;
+    const { grownFrom = [], prefix } = pools.current.get(pool.name) ?? {};
+    const steps = [...grownFrom, prefix];
+    if (steps.includes(grows) && steps[steps.indexOf(grows) + 1] === pool.prefix) continue;
+    return `${pool.name} was widened from ${grows} to ${pool.prefix}, and its history is ${steps.join(', ')}`;
+  }
+  return undefined;
+}
