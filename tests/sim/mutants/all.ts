@@ -6,6 +6,7 @@ import { fencing } from './fencing.ts';
 import { giving } from './giving.ts';
 import { growing } from './growing.ts';
 import { guardians } from './guardians.ts';
+import { inheriting } from './inheriting.ts';
 import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
 import { recovering } from './recovering.ts';
@@ -25,6 +26,7 @@ export const mutants: readonly Mutant[] = [
   ...registers,
   ...guardians,
   ...recovering,
+  ...inheriting,
   ...believing,
   ...fencing,
   ...restricting,

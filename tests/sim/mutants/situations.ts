@@ -6,6 +6,7 @@ import { edgeSites } from './edgeSites.ts';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
+import { holdDowns } from './holdDowns.ts';
 import { migrating } from './migrating.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
 import { replacing } from './replacing.ts';
@@ -175,6 +176,7 @@ export const situations = {
   ...migrating,
   ...deadEnds,
   ...edgeSites,
+  ...holdDowns,
   ...replacing,
 };
 

@@ -1,0 +1,98 @@
+// The hold-down of a forgotten member's blocks when its heirs die too. Each situation returns what is wrong, or nothing.
+import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { guardiansOf, kill } from './replacing.ts';
+import { at, clusterOf, forget, minute, type Testing, tuning, wait } from './stage.ts';
+
+const forgetRestMs = 20 * minute;
+
+/** A member with a container is forgotten. The operator's node is not the heir, so it survives. */
+function afterForget(all: Testing): { cluster: Cluster; prefix: string; sinceMs: number } {
+  const cluster = clusterOf(all, 1, 11, { tuning: { ...tuning, forgetRestMs } });
+  const victim = cluster.nodes.find(
+    (node) => node.index > 0 && !guardiansOf(node).includes(at(cluster, 0)),
+  ) as SimNode;
+  const [prefix = ''] = openBlocks(victim);
+  return { cluster, prefix, sinceMs: remove(all, victim) };
+}
+
+function openBlocks({ disk }: SimNode): readonly string[] {
+  const { holdings } = disk.register.estate;
+  return holdings.filter(({ use }) => use === 'committed').map(({ prefix }) => prefix);
+}
+
+/** Kills and forgets a node. Returns the time of the forget. */
+function remove(all: Testing, node: SimNode): number {
+  kill(all, node);
+  wait(node.cluster, minute);
+  const sinceMs = node.cluster.nowMs;
+  forget(node.cluster, node, false);
+  wait(node.cluster, minute);
+  return sinceMs;
+}
+
+/** The running node that has this block in hold-down. */
+function heirOf({ nodes }: Cluster, block: string): SimNode | undefined {
+  return nodes.find(
+    ({ isUp, disk }) =>
+      isUp &&
+      disk.register.estate.holdings.some(
+        ({ use, prefix }) => use === 'resting' && prefix === block,
+      ),
+  );
+}
+
+/** The block must stay in hold-down for the full time from `sinceMs`, and no longer. */
+function wrongEnd(cluster: Cluster, prefix: string, sinceMs: number): string | undefined {
+  cluster.runUntil(sinceMs + forgetRestMs - 1_000);
+  if (heirOf(cluster, prefix) === undefined) return `the hold-down of ${prefix} ends early`;
+  cluster.runUntil(sinceMs + forgetRestMs + 30_000);
+  if (heirOf(cluster, prefix) !== undefined) return `the hold-down of ${prefix} ends late`;
+  return cluster.violation?.message;
+}
+
+/** The hold-down ends on time at the next heir, while the first heir's own blocks wait in full. */
+function heirDies(all: Testing): string | undefined {
+  const { cluster, prefix, sinceMs } = afterForget(all);
+  wait(cluster, 5 * minute);
+  const heir = heirOf(cluster, prefix) as SimNode;
+  const [own = ''] = openBlocks(heir);
+  const ownSinceMs = remove(all, heir);
+  return wrongEnd(cluster, prefix, sinceMs) ?? wrongEnd(cluster, own, ownSinceMs);
+}
+
+/** Guardians that were added after the heir died know the remaining time. */
+function heirAndGuardiansDie(all: Testing): string | undefined {
+  const { cluster, prefix } = afterForget(all);
+  const heir = heirOf(cluster, prefix) as SimNode;
+  const before = guardiansOf(heir);
+  for (const node of [heir, ...before.slice(-2)]) kill(all, node);
+  wait(cluster, 3 * minute);
+  const added = guardiansOf(heir).filter((node) => !before.includes(node));
+  if (added.length !== 2) return 'the situation does not come about: no guardian is replaced';
+  const uninformed = added.find(({ state }) => !state?.holdDowns?.get(heir.member)?.untilMs.size);
+  return uninformed && `${uninformed.name} does not know the remaining hold-down`;
+}
+
+/** The hold-down starts again at an heir that has restarted since the last report. */
+function nextHeirRestarted(all: Testing): string | undefined {
+  const { cluster, prefix } = afterForget(all);
+  wait(cluster, 5 * minute);
+  const heir = heirOf(cluster, prefix);
+  if (heir === undefined) return `the hold-down of ${prefix} ends early`;
+  kill(all, heir);
+  for (const node of guardiansOf(heir)) {
+    node.crash('test', false);
+    node.start();
+  }
+  return wrongEnd(cluster, prefix, remove(all, heir));
+}
+
+/** A hold-down that was about to end starts again, because it may have been extended. */
+function heirDiesLate(all: Testing): string | undefined {
+  const { cluster, prefix, sinceMs } = afterForget(all);
+  cluster.runUntil(sinceMs + forgetRestMs - 5_000);
+  return wrongEnd(cluster, prefix, remove(all, heirOf(cluster, prefix) as SimNode));
+}
+
+/** By name. */
+export const holdDowns = { heirDies, heirAndGuardiansDie, nextHeirRestarted, heirDiesLate };
