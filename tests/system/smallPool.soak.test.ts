@@ -11,6 +11,13 @@ it('51 containers start on random nodes, the 52nd is refused, and 25 move', {
 }, async ({ annotate }) => {
   const durations = await useUpSlice(await startSlice(cleanup, 12, 51), 51);
   expect(durations).toHaveLength(76);
-  const sorted = durations.map(Math.round).sort((a, b) => a - b);
-  await annotate(`ADD in ms: median ${sorted[38]}, slowest ${sorted.at(-1)}`);
+  for (const [phase, times] of [
+    ['filling', durations.slice(0, 51)],
+    ['moving, with the cooldown', durations.slice(51)],
+  ] as const) {
+    const sorted = times.map(Math.round).sort((a, b) => a - b);
+    await annotate(
+      `ADD in ms, ${phase}: median ${sorted[sorted.length >> 1]}, slowest ${sorted.at(-1)}`,
+    );
+  }
 });

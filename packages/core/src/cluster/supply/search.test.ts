@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest';
+import type { Message, Stock } from '../contract/index.ts';
+import { founder, pool, root } from '../reducer/testEntries.ts';
+import { running, type TestNode } from '../reducer/testNode.ts';
+
+const block = { pool: pool.name, prefix: '10.0.0.0/26' } as const;
+
+describe('a donor whose last block is requested for a waiting container', () => {
+  const request: Message = {
+    type: 'request',
+    pool: pool.name,
+    length: 26,
+    needed: true,
+    inCounter: 0,
+    block: block.prefix,
+    isWaiting: true,
+  };
+  function donor(): TestNode {
+    const record = running().estate.holdings[0]?.record ?? '';
+    const holdings = [{ ...block, version: root.version, record, use: 'committed' } as const];
+    const node = running({ past: { holdings } });
+    node.meets('b');
+    return node;
+  }
+
+  it('refuses while the block has only just opened', () => {
+    expect(donor().hears('b', request)).toEqual(['b: refusal no-reserve']);
+  });
+
+  it('closes it, and grants it without another request', () => {
+    const node = donor();
+    node.waits(1_000);
+    expect(node.hears('b', request)).toEqual([`withdrawBlock ${block.prefix}`]);
+    expect(node.does({ type: 'withdrawn', ...block })).toContain(`b: grant 1 of ${block.prefix}`);
+  });
+
+  it('refuses if a container took an address first', () => {
+    const node = donor();
+    node.waits(1_000);
+    node.hears('b', request);
+    expect(node.does({ type: 'published', ...block })).toContain('b: refusal no-reserve');
+    expect(node.holds).toEqual([`${block.prefix} committed`]);
+  });
+});
+
+const none = { reserve: [], idle: [], moving: 0, cooling: 0, cooldownMs: 0, stranded: 0, held: 0 };
+
+it.each<[string, Partial<Stock>, string]>([
+  ['has nothing', {}, 'full'],
+  ['owns less than the view says', { owned: 65_472 }, 'requesting'],
+  ['is closing a block', { moving: 1 }, 'requesting'],
+  ['has a partly used block', { stranded: 3 }, 'stranded'],
+  ['has a block in cooldown', { stranded: 3, cooling: 1, cooldownMs: 9_000 }, 'cooldown'],
+])('if the only owner %s, the node reports %j as %s', (_, stock, cause) => {
+  const node = running({ member: 'new' });
+  node.meets(founder);
+  node.does({ type: 'wanted', pool: pool.name });
+  node.clock.nowMs += 100;
+  const [id = -1] = node
+    .take({ type: 'tick' })
+    .flatMap((each) =>
+      each.type === 'send' && each.message.type === 'survey' ? [each.message.id] : [],
+    );
+  node.hears(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
+  expect(node.waiting.find(({ code }) => code === 'space')?.cause).toBe(cause);
+});
