@@ -38,6 +38,10 @@ const parts: Readonly<Record<string, Part>> = {
     what: 'a month in which half of the simulated nodes are replaced each day: a quarter of an hour',
     flags: ['--max-old-space-size=12000', '--max-semi-space-size=64'],
   },
+  names: {
+    file: 'names.ts',
+    what: 'a sticky name moves between three agents: a minute',
+  },
   unattended: {
     file: 'unattended.ts',
     what: 'a simulated week of deaths and joins without an operator: a quarter of an hour or more',

@@ -3,7 +3,7 @@
 // runtime then repeats the call, as runtimes do.
 
 import { must } from '@hedgerow/core';
-import { type Cidr, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { bitsOf, type Cidr, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import {
   attach,
@@ -26,6 +26,8 @@ import {
   sweep,
 } from '@hedgerow/core/claims';
 import type { BlockUsage } from '@hedgerow/core/cluster';
+import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
+import { isFollowing } from '@hedgerow/core/internal/names';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
@@ -83,8 +85,10 @@ export class ClaimsRunDir implements RunDir {
     return this.isDirty || this.events.length > 0 || this.keeper.problems().length > 0;
   }
 
-  aim(...[goal, pool, prefix, isNew = false]: Parameters<RunDir['aim']>): void {
-    this.keeper[goal]({ pool, prefix, isNew });
+  aim(
+    ...[goal, pool, prefix, isNew = false, skipsCooldown = false]: Parameters<RunDir['aim']>
+  ): void {
+    this.keeper[goal]({ pool, prefix, isNew, skipsCooldown });
     this.isDirty = true;
   }
 
@@ -115,7 +119,21 @@ export class ClaimsRunDir implements RunDir {
     for (const pool of pools.values()) publishPool(this.files, this.place, pool, restMs);
   }
 
-  add(container: string, pools: readonly string[]): readonly number[] | undefined {
+  seenNames(): ReturnType<typeof seenNames> {
+    const pools = [...this.pools.values()].filter(isFollowing);
+    return pools.flatMap(({ name }) => seenNames(this.files, this.place, name));
+  }
+
+  setNames(lists: Parameters<NonNullable<RunDir['setNames']>>[0]): void {
+    for (const [pool, list] of lists) writeNames(this.files, this.place, pool, list);
+  }
+
+  add(
+    container: string,
+    pools: readonly string[],
+    _nowMs?: number,
+    more?: Parameters<RunDir['add']>[3],
+  ): readonly number[] | undefined {
     this.isDirty = true;
     const wishes = [...this.pools.values()]
       .filter(({ name }) => pools.includes(name))
@@ -130,7 +148,13 @@ export class ClaimsRunDir implements RunDir {
           netns: `/run/netns/${container}`,
           newAdd: () => this.hex() + this.hex(),
           wallMs: this.parts.wallMs,
-          waitForSpace: () => false,
+          ...(more?.name === undefined ? {} : { stickyName: more.name }),
+          takesFollowed: more?.isLast ?? true,
+          waitForSpace: ({ pool, requested }) => {
+            const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;
+            if (prefix) more?.awaited.push({ pool: pool.name, requested: prefix });
+            return false;
+          },
         },
         wishes,
       );
@@ -260,7 +284,7 @@ export class ClaimsRunDir implements RunDir {
 
 /** The pool as a plugin reads it from its file. Every other container has the plugin of 45f18412, which does not know `withheld`. */
 function readBy(container: string, pool: Pool, files: Files, place: RunPlace): OpenPool {
-  if ((pool.range ?? pool.static ?? pool.disabled) === undefined)
+  if ((pool.range ?? pool.static ?? pool.disabled ?? pool.stickyMs) === undefined)
     return { ...bookPool(pool), restMs };
   const read = files.readText(poolFilePath(place, pool.name), maxPoolFileBytes);
   if (typeof read === 'string') return { ...bookPool(pool), restMs };

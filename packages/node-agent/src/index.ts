@@ -37,6 +37,7 @@ export type {
   Counts,
   DisputeReport,
   DisputesReport,
+  DroppedName,
   EntryCode,
   ForeignStatus,
   ForgetReport,

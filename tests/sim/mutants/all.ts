@@ -7,6 +7,7 @@ import { giving } from './giving.ts';
 import { growing } from './growing.ts';
 import { guardians } from './guardians.ts';
 import { inheriting } from './inheriting.ts';
+import { names } from './names.ts';
 import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
 import { recovering } from './recovering.ts';
@@ -34,4 +35,5 @@ export const mutants: readonly Mutant[] = [
   ...offline,
   ...starvation,
   ...growing,
+  ...names,
 ];

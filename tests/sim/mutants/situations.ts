@@ -3,6 +3,7 @@
 import type { SimNode } from '@hedgerow/core/testing';
 import { deadEnds } from './deadEnds.ts';
 import { edgeSites } from './edgeSites.ts';
+import { following } from './following.ts';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
@@ -177,6 +178,7 @@ export const situations = {
   ...deadEnds,
   ...edgeSites,
   ...holdDowns,
+  ...following,
   ...replacing,
 };
 

@@ -1,7 +1,7 @@
 /** What people call a container, and whether it comes back under that name. */
 import { ok } from '@hedgerow/core';
 import type { AttachContext } from '@hedgerow/core/claims';
-import { hasGeneratedName } from '@hedgerow/core/internal/podNames';
+import { lastingName } from '@hedgerow/core/internal/podNames';
 import type { Port } from '../port.ts';
 import { podIn } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
@@ -17,10 +17,11 @@ export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   if (!said.ok) return said;
   const pod = podIn(port.env('CNI_ARGS') ?? '');
   // A container may have several interfaces on one network.
-  const stickyName = `${said.value ?? pod}:${port.env('CNI_IFNAME')}`;
+  const name = said.value ?? (pod && lastingName(pod));
+  const stickyName = `${name}:${port.env('CNI_IFNAME')}`;
   if (said.value === undefined) {
     if (pod === undefined) return ok({});
-    return ok(hasGeneratedName(pod) ? { pod } : { pod, stickyName });
+    return ok(name === undefined ? { pod } : { pod, stickyName });
   }
   if (/^[\w.:/-]{1,253}$/.test(said.value)) {
     return ok({ pod: pod ?? said.value, stickyName });

@@ -25,6 +25,7 @@ import { choosePools, hasChoice, isPoolList, type PoolChoice } from '../contract
 import { type Link, outsideSubnets } from '../contract/subnets.ts';
 import { noteAdd } from '../notes.ts';
 import { inCni } from '../runDirectory.ts';
+import { announce } from './announce.ts';
 import { type Entered, enterServed } from './enter.ts';
 import { readPools } from './pools.ts';
 import { orHeld, refusalOf } from './refusal.ts';
@@ -89,6 +90,7 @@ export const add: Verb = (request) => {
     const pool = now.get(one.pool);
     return pool === undefined ? [] : [{ held: one, pool }];
   });
+  announce(port, context, agent, given);
   return ok(addAnswer(version, given, ipam.value));
 };
 

@@ -46,6 +46,7 @@ export function refusalOf(
   excluded: readonly Prefix[] = [],
   shortage?: string,
 ): Refused {
+  if (refused.advice !== undefined) return cniError('tryAgain', refused.message, refused.advice);
   switch (refused.code) {
     case 'no-space': {
       const { pool = '', message } = refused;

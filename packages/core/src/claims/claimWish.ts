@@ -9,8 +9,10 @@ import { blockOf, explainReserved, reservedReason } from '../book/index.ts';
 import { ok, type Result } from '../result.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
 import type { HeldAddress } from './entry.ts';
+import { claimFollowed, followedLeft } from './follow.ts';
 import { keptFor, keptLeft } from './kept.ts';
 import { blockPath } from './layout.ts';
+import { type NameLookup, readNames } from './namesFile.ts';
 import type { OpenPool } from './poolFile.ts';
 import { type AttachRefusal, ioRefused, refusalOf, refuseFor, type Shortage } from './refused.ts';
 import { endRest, restLeft } from './resting.ts';
@@ -46,6 +48,8 @@ export interface WishContext extends ClaimContext {
   readonly poolNow?: (pool: OpenPool) => OpenPool;
   /** False: rather no address than one that rests. Default true. */
   readonly takesResting?: boolean;
+  /** False: rather no address than one that follows another name. Default true. */
+  readonly takesFollowed?: boolean;
   /** Whose former address this container gets again, where the pool keeps such: see `nameKey`. */
   readonly nameKey?: string;
 }
@@ -64,17 +68,25 @@ export function claimAny(
   context: WishContext,
   first: PoolWish,
 ): Result<HeldAddress, AttachRefusal> {
-  const own = claimKept(context, first);
-  if (own !== undefined) return own;
-  for (let wish = first; ; wish = afterWait(context, wish)) {
+  for (let wish = first, round = 0; ; wish = afterWait(context, wish), round++) {
     const { pool } = wish;
-    const found = searchOnce(context, wish);
+    const names = readNames(context.files, context.place, pool);
+    const kept = names === undefined && round === 0 ? claimKept(context, wish) : undefined;
+    const waitFor = (requested: Address): boolean =>
+      context.waitForSpace({ ...wish, requested }, noneRests);
+    const own = names === undefined ? kept : claimFollowed(context, wish, names, waitFor);
+    if (own === 'again') continue;
+    if (own !== undefined) return own;
+    const found = searchOnce(context, wish, names);
     if ('ok' in found) return found;
     const closed = restrictedRefusal(pool, false);
     if (closed !== undefined) return closed;
-    const shortage = { resting: found.length, leftMs: found[0]?.leftMs ?? 0 };
+    // An address that follows a name is taken only when the whole wait is over: another node may have a free one.
+    const soon = names === undefined ? found : found.filter(({ isKept }) => !isKept);
+    const shortage = { resting: soon.length, leftMs: soon[0]?.leftMs ?? 0 };
     if (context.waitForSpace(wish, shortage)) continue;
-    const rested = context.takesResting === false ? undefined : claimResting(context, pool, found);
+    const last = soon.length > 0 || context.takesFollowed === false ? soon : found;
+    const rested = context.takesResting === false ? undefined : claimResting(context, pool, last);
     if (rested !== undefined) return rested;
     // Others were faster, and took them all.
     if (found.length > 0 && context.waitForSpace(wish, noneRests)) continue;
@@ -107,9 +119,10 @@ function afterWait<W extends PoolWish>({ poolNow }: WishContext, wish: W): W {
 function searchOnce(
   context: WishContext,
   { pool, excluded }: PoolWish,
+  names: NameLookup | undefined,
 ): Result<HeldAddress, AttachRefusal> | readonly Resting[] {
   const { files, place } = context;
-  const rests = restChecker(context, pool);
+  const rests = restChecker(context, pool, names);
   const batches = search({ files, place, pool, excluded });
   for (let next = batches.next(); ; next = batches.next()) {
     if (next.done === true) {
@@ -132,12 +145,17 @@ function searchOnce(
 
 /** Answers whether an address rests, asking the disk once for each, and lists those that do. */
 function restChecker(
-  { files, place, attachment, wallMs, nameKey }: WishContext,
+  context: WishContext,
   pool: OpenPool,
+  names: NameLookup | undefined,
 ): { readonly check: (address: Address) => boolean; readonly all: () => readonly Resting[] } {
+  const { files, place, attachment, wallMs, nameKey } = context;
   const seen = new Map<bigint, Resting>();
   const look = (address: Address): Resting => {
-    const keptMs = keptLeft(files, place, pool, address, wallMs(), nameKey);
+    const keptMs =
+      names === undefined
+        ? keptLeft(files, place, pool, address, wallMs(), nameKey)
+        : followedLeft(context, pool, address, names);
     const restMs = restLeft(files, place, pool, address, wallMs(), attachment);
     return { address, leftMs: Math.max(keptMs, restMs), isKept: keptMs > 0 };
   };

@@ -27,6 +27,8 @@ export type AttachRefusal = Refusal<
 > & {
   readonly pool?: string;
   readonly shortage?: Shortage;
+  /** What to do if a name's address is elsewhere. Such a refusal may pass by itself. */
+  readonly advice?: string;
 };
 
 /** A refusal as a result. */

@@ -11,6 +11,7 @@ export type {
   FreeHint,
   Input,
   Message,
+  NameBinding,
   OfflineMarks,
   Phase,
   RefusalReason,

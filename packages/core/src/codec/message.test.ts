@@ -48,6 +48,27 @@ const censusOf = {
 const piece = { pool, prefix: fc.constantFrom('10.0.0.0/16', '10.1.2.0/26', 'fd00::/64') };
 
 const messages: Record<Others, fc.Arbitrary<Message>> = {
+  names: fc.record(
+    {
+      type: fc.constant('names'),
+      bindings: fc.array(
+        fc.record(
+          {
+            ...piece,
+            version: fc.integer({ min: 1 }),
+            key: fc.constantFrom('', 'c0ffee'),
+            sinceMs: counter,
+            releasedAtMs: counter,
+            isHeldDown: fc.constant(true as const),
+          },
+          { requiredKeys: ['pool', 'prefix', 'version', 'key', 'sinceMs'] },
+        ),
+        { maxLength: 3 },
+      ),
+      hash,
+    },
+    { requiredKeys: ['type', 'bindings'] },
+  ),
   census: fc.record({
     type: fc.constant('census'),
     ...censusOf,

@@ -1,7 +1,14 @@
 // The shape and the bounds of every direct message. Unknown types and unknown keys are refused: a new
 // meaning gets a new protocol id, never a field that old members silently drop.
 import * as z from 'zod';
-import type { Errand, ErrandResult, Message, RefusalReason } from '../cluster/contract/index.ts';
+import { maxNames } from '../claims/namesFile.ts';
+import type {
+  Errand,
+  ErrandResult,
+  Message,
+  NameBinding,
+  RefusalReason,
+} from '../cluster/contract/index.ts';
 import {
   maxCounted,
   maxHoldDowns,
@@ -86,6 +93,20 @@ const result: z.ZodType<ErrandResult> = z.union([
   z.strictObject({ outcome: z.literal('refused'), message: words }),
   z.strictObject({ outcome: z.literal('failed'), message: words }),
 ]);
+
+/** A table of names, or a part of one. */
+export const bindingsShape: z.ZodType<readonly NameBinding[]> = z
+  .array(
+    z.strictObject({
+      ...piece,
+      version: z.int().min(1),
+      key: z.string().regex(/^[0-9a-f]{0,8}$/, 'up to 8 hex digits'),
+      sinceMs: counter,
+      releasedAtMs: z.exactOptional(counter),
+      isHeldDown: z.exactOptional(z.literal(true)),
+    }),
+  )
+  .max(maxNames);
 
 /** Checks what CBOR gave, and makes a message of it. */
 export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
@@ -199,5 +220,10 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
       .max(maxCounted),
     owned: z.string().regex(/^([0-9a-f]{64})?$/, '64 hex digits, or nothing'),
     problem: z.exactOptional(z.string().max(maxTextLength)),
+  }),
+  z.strictObject({
+    type: z.literal('names'),
+    bindings: bindingsShape,
+    hash: z.exactOptional(hash),
   }),
 ]);

@@ -1,6 +1,6 @@
 /** The names of imported pods, so that `addr ls` shows them and a pod that restarts gets its sticky address again. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { hasGeneratedName } from '@hedgerow/core/internal/podNames';
+import { lastingName } from '@hedgerow/core/internal/podNames';
 import type { Foreign, Step } from './types.ts';
 
 /** Where libcni keeps the arguments of each ADD: for containerd, CRI-O and Podman, and for Multus. */
@@ -10,8 +10,9 @@ const cacheDirs = ['/var/lib/cni/results', '/var/lib/cni/multus/results'];
 export function withPodName(each: Foreign): Foreign & Pick<Step, 'stickyName'> {
   const name = each.name || cacheDirs.map((folder) => cachedName(folder, each)).find(Boolean);
   if (!name) return each;
-  if (hasGeneratedName(name)) return { ...each, name };
-  return { ...each, name, stickyName: `${name}:${each.interface}` };
+  const lasting = lastingName(name);
+  if (lasting === undefined) return { ...each, name };
+  return { ...each, name, stickyName: `${lasting}:${each.interface}` };
 }
 
 /**

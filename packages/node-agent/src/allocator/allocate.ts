@@ -15,6 +15,7 @@ import {
   checkHeard,
   checkPlain,
   defaultWaitMs,
+  isRunning,
   newBlockMs,
   type OpenPool,
   type PoolWish,
@@ -26,6 +27,7 @@ import {
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
+import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import { isLasting, noSpaceMessage, renewMsOf, shortageFor } from '@hedgerow/core/internal/noSpace';
 import {
   allocationOf,
@@ -42,7 +44,7 @@ const lookAgainMs = 20;
 
 /** One try. `mayCome`: waiting may help. */
 type Tried =
-  | { readonly ok: true; readonly value: readonly Allocation[] }
+  | { readonly ok: true; readonly value: readonly Allocation[]; readonly isListed: () => boolean }
   | (Refused & { readonly mayCome: boolean });
 
 /** What stays the same in all tries. */
@@ -99,12 +101,29 @@ export async function allocate(
     if (signal?.aborted) return aborted();
     const waitedMs = performance.now() - startMs;
     const takesResting = waitedMs >= Math.min(waitMs, newBlockMs);
-    const tried = attempt(ground, asked, takesResting, waiting);
-    if (tried.ok) return tried;
+    const tried = attempt(
+      ground,
+      asked,
+      { takesResting, takesFollowed: waitedMs >= waitMs },
+      waiting,
+    );
+    if (tried.ok) return untilListed(tried.isListed).then(() => ok(tried.value));
     if (!tried.mayCome || waitedMs >= waitMs) return { ok: false, error: tried.error };
     // An abort shows at the next look.
     await sleep(lookAgainMs, undefined, { signal }).catch(() => undefined);
   }
+}
+
+/** Gives the agent a moment to tell other nodes of a new name. */
+async function untilListed(isListed: () => boolean): Promise<void> {
+  const untilMs = performance.now() + listNameMs;
+  while (!isListed() && performance.now() < untilMs) await sleep(2);
+}
+
+/** What one try may do. */
+interface Allowed {
+  readonly takesResting: boolean;
+  readonly takesFollowed: boolean;
 }
 
 function aborted(): Refused {
@@ -133,11 +152,11 @@ function ask(
   return requested === undefined ? shortageFor(host, place, wish, sinceWallMs) : undefined;
 }
 
-function attempt(ground: Ground, asked: Asked, takesResting: boolean, waiting: Waiting): Tried {
+function attempt(ground: Ground, asked: Asked, takes: Allowed, waiting: Waiting): Tried {
   const { host } = ground;
   const found = lookUp(ground, asked);
   if (!found.ok) return { ...told(found.error), mayCome: later.has(found.error.code) };
-  const { place, pools } = found.value;
+  const { place, pools, agent } = found.value;
   const wishes = wishesOf(ground, pools, asked);
   if (!wishes.ok) return { ...wishes, mayCome: false };
   let mayCome = false;
@@ -153,10 +172,10 @@ function attempt(ground: Ground, asked: Asked, takesResting: boolean, waiting: W
       repeat: 'answer',
       newAdd: () => randomBytes(16).toString('hex'),
       wallMs: host.wallMs,
-      takesResting,
+      ...takes,
       waitForSpace: (wish) => {
         shortage = ask(ground, place, wish, waiting);
-        mayCome = !takesResting || !isLasting(shortage);
+        mayCome = !takes.takesResting || !isLasting(shortage);
         return false;
       },
     },
@@ -165,9 +184,13 @@ function attempt(ground: Ground, asked: Asked, takesResting: boolean, waiting: W
   if (!held.ok) return { ...whyNot(ground, place, held.error, asked.excluded, shortage), mayCome };
   const given = held.value.flatMap(({ address }, at) => {
     const pool = pools[at];
-    return pool === undefined ? [] : [allocationOf(pool, address)];
+    return pool === undefined ? [] : [{ pool, address }];
   });
-  return ok(given);
+  const { stickyName } = asked.named;
+  const key = stickyName === undefined ? '' : nameKey(asked.attachment, stickyName);
+  const isListed = announceName(host.files, place, key, key === '' ? [] : given);
+  const value = given.map(({ pool, address }) => allocationOf(pool, address));
+  return { ok: true, value, isListed: () => isListed() || !isRunning(host, agent) };
 }
 
 /** What an agent that starts will mend by itself. */
@@ -188,7 +211,7 @@ function lookUp(ground: Ground, { attachment, pools: names }: Asked) {
   const plain = checkPlain(host, way);
   if (!plain.ok) return plain;
   const pools = readPools(host.files, place, names, agent.value);
-  return pools.ok ? ok({ place, pools: pools.value }) : pools;
+  return pools.ok ? ok({ place, pools: pools.value, agent: agent.value }) : pools;
 }
 
 /** One wish for each pool, with the address that is requested of it. */
@@ -230,6 +253,6 @@ function whyNot(
     case 'held':
       return refuse(code, `${message}: release that first; nothing was changed`);
     default:
-      return refuse(code, message);
+      return refuse(code, refused.advice === undefined ? message : `${message}: ${refused.advice}`);
   }
 }

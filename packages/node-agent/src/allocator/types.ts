@@ -31,7 +31,10 @@ export interface Wish extends AddressWish {
   readonly attachment: AttachmentId;
   /** The pools to allocate from: one address from each, all or none. */
   readonly pools: readonly string[];
-  /** In pools with a sticky time (`sticky=10m`), allocates the addresses that this name last had, if they are free. */
+  /**
+   * In pools with a sticky time (`sticky=10m`), allocates the addresses that this name last had, if they are free. In a pool of
+   * single-address blocks they come from any node, and the call is refused with `taken` or `not-here` if they cannot.
+   */
   readonly stickyName?: string;
   /** The name that `hedgerow addr ls` shows for the holder: `namespace/pod`. */
   readonly pod?: string;

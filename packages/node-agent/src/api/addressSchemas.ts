@@ -4,6 +4,7 @@ import type {
   AddressDetail,
   AddressHolder,
   BlockReport,
+  DroppedName,
   GcReport,
   LossReport,
   ReleaseReport,
@@ -31,6 +32,7 @@ export const addressDetailSchema: z.ZodType<AddressDetail> = z.object({
   holder: holder.exactOptional(),
   restLeftMs: count.exactOptional(),
   keptLeftMs: count.exactOptional(),
+  keptFor: z.string().exactOptional(),
   owner: z
     .object({
       member: z.string(),
@@ -70,6 +72,13 @@ export const releaseSchema: z.ZodType<ReleaseReport> = z.object({
   pool: z.string(),
   foreignMac: z.string().exactOptional(),
   holder,
+});
+
+/** `POST /v1/address/drop-name` */
+export const droppedNameSchema: z.ZodType<DroppedName> = z.object({
+  address: z.string(),
+  pool: z.string(),
+  wasInUse: z.boolean(),
 });
 
 /** `POST /v1/gc` */

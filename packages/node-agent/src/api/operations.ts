@@ -5,6 +5,7 @@ import type {
   AddressDetail,
   AddressReport,
   BlockReport,
+  DroppedName,
   GcReport,
   LossReport,
   MapReport,
@@ -16,6 +17,7 @@ import type {
 import {
   addressDetailSchema,
   blockSchema,
+  droppedNameSchema,
   gcSchema,
   lossSchema,
   releaseSchema,
@@ -60,6 +62,7 @@ interface NodeRoutes {
     { readonly address: string; readonly force?: boolean | undefined },
     ReleaseReport
   >;
+  'POST /v1/address/drop-name': Route<{ readonly address: string }, DroppedName>;
   'POST /v1/gc': Route<{ readonly dryRun?: boolean | undefined }, GcReport>;
   'GET /v1/run-dir/loss': Route<Nothing, LossReport>;
   'POST /v1/run-dir/loss': Route<Nothing, LossReport>;
@@ -136,6 +139,13 @@ const node: Handlers<NodeRoutes> = {
     input: release,
     output: releaseSchema,
     run: (agent, { address, force }) => agent.releaseAddress(address, force),
+  },
+  'POST /v1/address/drop-name': {
+    id: 'dropName',
+    summary: 'Stop keeping an address for the name that it follows',
+    input: whichAddress,
+    output: droppedNameSchema,
+    run: (agent, { address }) => agent.dropName(address),
   },
   'POST /v1/gc': {
     id: 'collectGarbage',

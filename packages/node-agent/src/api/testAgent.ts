@@ -127,6 +127,7 @@ export const testAgent: AgentHandle = {
     address === '10.0.0.66' ? refuse('address', 'that is none') : ok({ address }),
   showBlock: (block) =>
     ok({ pool: 'default', block, addresses: [{ address: '10.0.0.9', state: 'resting' }] }),
+  dropName: (address) => ok({ address, pool: 'default', wasInUse: false }),
   releaseAddress: (address, force = false) =>
     force || address !== '10.0.0.66'
       ? ok({ address, pool: 'default', holder })

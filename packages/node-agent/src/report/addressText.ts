@@ -3,6 +3,7 @@ import type {
   AddressDetail,
   AddressHolder,
   AddressReport,
+  DroppedName,
   GcReport,
   LeakReport,
   ReleaseReport,
@@ -86,6 +87,12 @@ export function releaseText({ address, pool, holder, foreignMac }: ReleaseReport
   if (foreignMac !== undefined)
     return `released ${address} of pool ${pool}; it is withheld again if ${foreignMac} answers for it`;
   return `released ${address} of pool ${pool}, which ${containerText(holder)} held`;
+}
+
+/** Text of `addr drop-name`. */
+export function droppedNameText({ address, pool, wasInUse }: DroppedName): string {
+  const dropped = `${address} of pool ${pool} no longer follows its name`;
+  return wasInUse ? `${dropped}; a container that still runs with it keeps it` : dropped;
 }
 
 /** Text of `addr gc`. */

@@ -69,6 +69,8 @@ export interface AddressDetail {
   readonly restLeftMs?: number;
   /** How long it remains kept for its previous sticky name, in milliseconds. Until then, others get it only as a last resort. */
   readonly keptLeftMs?: number;
+  /** The hash of the sticky name that it follows from node to node. */
+  readonly keptFor?: string;
   /** The owner, according to this node's ownership view. */
   readonly owner?: {
     readonly member: MemberId;
@@ -104,4 +106,14 @@ export interface ReleaseReport {
   /** The MAC address of the foreign machine for which the address was withheld. If present, the strings of `holder` are empty. */
   readonly foreignMac?: string;
   readonly holder: AddressHolder;
+}
+
+/** An address that no longer follows its name. */
+export interface DroppedName {
+  /** The address, in canonical form. */
+  readonly address: string;
+  /** The name of its pool. */
+  readonly pool: string;
+  /** No node has reported that its container ended. */
+  readonly wasInUse: boolean;
 }

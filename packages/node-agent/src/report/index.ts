@@ -1,8 +1,9 @@
-export { addressesText, addressText, gcText, releaseText } from './addressText.ts';
+export { addressesText, addressText, droppedNameText, gcText, releaseText } from './addressText.ts';
 export type {
   AddressDetail,
   AddressHolder,
   AddressReport,
+  DroppedName,
   GcReport,
   LeakReport,
   PodUse,

@@ -35,6 +35,8 @@ export interface BlockRef {
   readonly prefix: Cidr;
   /** It was in reserve a moment ago: whatever the run directory has lost, no container has an address of it. */
   readonly isNew?: boolean;
+  /** Its one address moves with its name, so it is withdrawn without a cooldown. */
+  readonly skipsCooldown?: boolean;
 }
 
 /**
@@ -140,7 +142,7 @@ export function closeStep(context: BlockContext, block: BlockRef): BlockOutcome 
 /** One look at a block on its way out; repeat it while it answers `waiting`. */
 export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutcome {
   const { files, place, notes } = context;
-  const restMs = context.poolRests.get(block.pool) ?? context.restMs;
+  const restMs = block.skipsCooldown ? 0 : (context.poolRests.get(block.pool) ?? context.restMs);
   const isOut = notes.get(block.pool, block.prefix) === 'removed';
   const stopped = moveAside(context, block, isOut ? 'removed' : 'draining');
   if (stopped !== undefined) return stopped;

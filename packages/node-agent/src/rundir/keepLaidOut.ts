@@ -20,13 +20,14 @@ export function keepLaidOut(
   first: Layout,
   { poolRests }: BlockContext,
   onWanted: (wish: SpaceWish) => void,
+  onNames?: () => void,
 ): LaidOut {
   let layout = first;
   let isWritten = true;
   const noteRests = (): void => {
     for (const { name, restMs = layout.restMs } of layout.pools) poolRests.set(name, restMs);
   };
-  const start = (): WantedWatch => watchWanted(layout.files, layout.place, onWanted);
+  const start = (): WantedWatch => watchWanted(layout.files, layout.place, onWanted, onNames);
   noteRests();
   let watch = start();
   return {

@@ -76,13 +76,13 @@ export function createBlockKeeper(
   const withdrawn = new Set<string>();
   const tellUsage = usageTeller(emit);
 
-  function aim(goal: Goal, { pool, prefix, isNew = false }: BlockRef): void {
-    const key = `${pool} ${prefix}`;
+  function aim(goal: Goal, block: BlockRef): void {
+    const key = `${block.pool} ${block.prefix}`;
     const kept = blocks.get(key);
     // A wiped block stays an alarm, and one on its way out is not called back.
     if (kept?.outcome.kind === 'wiped') return tell(emit, kept, kept.outcome);
     if (kept?.goal === 'withdraw' && goal !== 'withdraw') return;
-    advance(key, { pool, prefix, isNew, goal, outcome: { kind: 'waiting', reason: '' } });
+    advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });
   }
   function advance(key: string, block: Kept): void {
     block.outcome = step(context, block, withdrawn.has(key));

@@ -93,6 +93,8 @@ export interface RunDirectory extends RunAddresses {
   readonly loss: Loss;
   /** What does not work or is not done yet, in words. */
   problems(): readonly Diagnostic[];
+  /** Calls `look` at each poll and after the ADD of a name; never during a call of ours. Replaces the listener before. */
+  onNames(look: () => void): void;
   /** Looks now instead of at the next poll. */
   poll(): void;
   /** `why`: what plugins that find nothing tell from now on; default: that the agent is stopped. */
@@ -113,7 +115,7 @@ export function createRunDirectory(options: RunDirectoryOptions): Result<RunDire
   if (!notes.ok) return notes;
   const wallMs = options.wallMs ?? Date.now;
   const context = { files, place, notes: notes.value, poolRests: new Map(), restMs, wallMs };
-  return ok(start(options, layout, context, bootId));
+  return ok(start(options, layout, context, bootId, namesListener()));
 }
 
 function start(
@@ -121,6 +123,7 @@ function start(
   layout: Layout,
   context: BlockContext,
   bootId: string,
+  names: ReturnType<typeof namesListener>,
 ): RunDirectory {
   const { files, place } = context;
   const { member, name, cluster, runDir, uptimeSeconds = readUptimeSeconds } = options;
@@ -141,17 +144,17 @@ function start(
     keeper.poll();
     emit({ type: 'wanted', ...wish });
   }
-  const wanted = keepLaidOut(layout, context, want);
+  const wanted = keepLaidOut(layout, context, want, names.tell);
   const upkeep = createUpkeep(upkeepContext(options, context, namespaces));
   let polls = 0;
   const tellTrouble = troubleTeller(context, options.onTrouble);
   function poll(): void {
-    polls += 1;
+    names.tell();
     keeper.poll();
     wanted.look();
     heartbeat.beat();
     tellTrouble(heartbeat);
-    if (polls % upkeepEveryPolls === 0) upkeep.look();
+    if (++polls % upkeepEveryPolls === 0) upkeep.look();
   }
   const lookSoon = oncePerTurn(() => {
     if (!stopped) keeper.poll();
@@ -172,6 +175,7 @@ function start(
     loss: lossOf(options, context, keeper, upkeep),
     problems: () => [...keeper.problems(), ...fileProblems(context, heartbeat), ...uncleaned],
     poll,
+    onNames: names.set,
     stop(why) {
       stopped = true;
       clearInterval(timer);
@@ -201,6 +205,16 @@ function lossOf(
       upkeep.sweep();
     },
   });
+}
+
+function namesListener(): { readonly tell: () => void; readonly set: RunDirectory['onNames'] } {
+  let look: (() => void) | undefined;
+  return {
+    tell: oncePerTurn(() => look?.()),
+    set(listener) {
+      look = listener;
+    },
+  };
 }
 
 /** Does it soon, and once, however often it is asked for until then. */

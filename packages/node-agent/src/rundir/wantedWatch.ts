@@ -11,6 +11,7 @@ import {
   type SpaceWish,
   wantedPath,
 } from '@hedgerow/core/claims';
+import { namesChangedPath } from '@hedgerow/core/internal/nameFiles';
 
 /** A running watch. */
 export interface WantedWatch {
@@ -21,16 +22,18 @@ export interface WantedWatch {
 
 const fallbackMs = 100;
 
-/** Calls `onWanted` once for each wish it finds, after it took the wish away. */
+/** Calls `onWanted` once for each wish it finds, after it took the wish away, and `onNames` after the ADD of a name. */
 export function watchWanted(
   files: Files,
   place: RunPlace,
   onWanted: (wish: SpaceWish) => void,
+  onNames?: () => void,
 ): WantedWatch {
   let watcher: FSWatcher | undefined;
   let timer: NodeJS.Timeout | undefined;
 
   function look(): void {
+    if (files.rmdir(namesChangedPath(place)) === undefined) onNames?.();
     const wishes = readWanted(files, place);
     if (typeof wishes === 'string') return;
     for (const { name, ...wish } of wishes) {

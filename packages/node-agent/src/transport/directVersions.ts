@@ -52,7 +52,7 @@ export const version9: DirectVersion = {
   decode: decodeMessage,
 };
 
-/** Adds `survey`, `stock` and `request.isWaiting`. */
+/** Adds `survey`, `stock`, `names` and `request.isWaiting`. */
 const version10: DirectVersion = { version: 10, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */

@@ -6,6 +6,7 @@
  */
 export { certain, grantable, usableEstate, watchDisputes } from './disputes.ts';
 export { onWithheld, recount, withoutExcluded, withoutForbidden } from './excluded.ts';
+export { withoutKept, yieldKept } from './kept.ts';
 export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
 export {
   freeCommitted,

@@ -6,7 +6,7 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
 import type { Durable, Turn } from '../state/index.ts';
-import { blockKey, estateOf, type NodeState, unusableIn } from '../state/index.ts';
+import { blockKey, estateOf, isKept, type NodeState, unusableIn } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
 import { watchDisputes } from './disputes.ts';
 import { writable } from './writable.ts';
@@ -30,6 +30,7 @@ export function freeCommitted(state: NodeState, pool: Pool): number {
   for (const block of state.blocks.values()) {
     const isOffline = block.phase === 'found' && (state.offline?.untilMs ?? 0) > 0;
     if (block.phase !== 'open' && block.phase !== 'opening' && !isOffline) continue;
+    if (isKept(state, block.pool, block.prefix)) continue;
     if (block.pool === pool.name) free += Math.max(0, block.usable - block.used);
   }
   return free;

@@ -7,6 +7,7 @@
  *  3. `leaving`: this node leaves. The same, but it goes back to reserve then, to be handed on.
  *  4. `spare`: enough is at hand without it, or somebody else needs it more. It leaves when it is empty; should a container come
  *     first, it stays open.
+ *  5. `moved`: the same for an address that follows its name to another node, but without the cooldown.
  *
  * Closed comes before withdrawn: a block in use is not withdrawn, and would go on giving addresses out.
  */
@@ -14,6 +15,7 @@ import type { Cidr } from '../../address/types.ts';
 import {
   type BlockPhase,
   blockKey,
+  isKept,
   isMarkedOffline,
   type NodeState,
   type Turn,
@@ -21,7 +23,7 @@ import {
 import { writable } from './writable.ts';
 
 /** Why a block is shut. */
-export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare';
+export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
 
 interface Way {
   /** Blocks in other phases are left alone. */
@@ -46,6 +48,7 @@ const ways: Readonly<Record<Cause, Way>> = {
     effects: ['closeBlock', 'withdrawBlock'],
   },
   spare: { from: ['open'], to: 'withdrawing', effects: ['withdrawBlock'] },
+  moved: { from: ['open'], to: 'withdrawing', effects: ['withdrawBlock'] },
 };
 
 /** Shuts one block. */
@@ -54,7 +57,8 @@ export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void
   const { from, to, effects } = ways[cause];
   if (block === undefined || !from.includes(block.phase)) return;
   block.phase = to;
-  for (const type of effects) turn.effects.push({ type, pool, prefix });
+  const hurry = cause === 'moved' ? { skipsCooldown: true as const } : {};
+  for (const type of effects) turn.effects.push({ type, pool, prefix, ...hurry });
 }
 
 /**
@@ -84,6 +88,7 @@ const leastOpenMs = 500;
 export function isClosable({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = state.blocks.get(blockKey(pool, prefix));
   if (block?.phase !== 'open' || isMarkedOffline(state, pool, prefix)) return false;
+  if (isKept(state, pool, prefix)) return false;
   return env.nowMs - block.openedAtMs >= leastOpenMs;
 }
 
@@ -94,12 +99,13 @@ function countOpen({ state }: Turn, pool: string): number {
   return count;
 }
 
-/** Open blocks that no container uses, except offline blocks. */
+/** Open blocks that no container uses, except offline blocks and those kept for a name. */
 function emptyOf({ state, env }: Turn, pool: string, openMs: number) {
   return [...state.blocks.values()].flatMap((block) => {
     const { prefix, openedAtMs, isAwaited, isCounted, emptySinceMs } = block;
     const isOpen = block.pool === pool && block.phase === 'open';
     if (isOpen && isMarkedOffline(state, pool, prefix)) return [];
+    if (isOpen && isKept(state, pool, prefix)) return [];
     const isOld = !isAwaited || env.nowMs - openedAtMs >= openMs;
     return isOpen && isCounted && isOld && emptySinceMs !== undefined
       ? [{ prefix, emptySinceMs }]

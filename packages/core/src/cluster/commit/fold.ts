@@ -11,7 +11,7 @@ import {
   pickGrant,
   reservedBlock,
 } from '../../estate/index.ts';
-import { grantable, withoutExcluded } from '../blocks/index.ts';
+import { grantable, withoutExcluded, withoutKept } from '../blocks/index.ts';
 import { refuseGrant } from '../exchange/index.ts';
 import type { Applied, Intent, Turn } from '../state/index.ts';
 import { estateOf } from '../state/index.ts';
@@ -68,7 +68,7 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   const { length, minLeft } = intent;
   const prefix =
     intent.prefix === undefined
-      ? pickGrant(withoutExcluded(state, usable), pool, length, minLeft)
+      ? pickGrant(withoutKept(state, withoutExcluded(state, usable)), pool, length, minLeft)
       : reservedBlock(usable, pool, prefixOf(intent.prefix));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);

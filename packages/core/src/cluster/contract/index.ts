@@ -31,6 +31,7 @@ export type {
   FreeHint,
   Input,
   Message,
+  NameBinding,
   OfflineMarks,
   Phase,
   RefusalReason,

@@ -183,7 +183,23 @@ export type Message =
    * with the sender as the heir.
    */
   | ({ readonly type: 'census'; readonly orders: readonly GiveUpOrder[] } & CensusOf)
-  | ({ readonly type: 'censusAnswer' } & CensusAnswer);
+  | ({ readonly type: 'censusAnswer' } & CensusAnswer)
+  /** Bindings that may be new to the receiver. With `hash`, that of the sender's table, a receiver whose table differs sends all of it. */
+  | { readonly type: 'names'; readonly bindings: readonly NameBinding[]; readonly hash?: string };
+
+/** The name that one address is kept for. It is a hint: ownership never depends on it. Times are wall-clock milliseconds. */
+export interface NameBinding extends Piece {
+  /** Counts the bindings of this address, from 1. The highest counts. */
+  readonly version: number;
+  /** The hash of the name; empty if no name has the address. */
+  readonly key: string;
+  /** When the name's container got the address. */
+  readonly sinceMs: number;
+  /** Absent while that container may use it. */
+  readonly releasedAtMs?: number;
+  /** The container's node was forgotten, and the hold-down has not ended. */
+  readonly isHeldDown?: true;
+}
 
 /** What somebody who keeps no copy of a register may want of one who does. */
 export type Errand =

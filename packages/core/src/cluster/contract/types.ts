@@ -1,6 +1,7 @@
 /** What happens to a node and what it does: the contract between the reducer and the shell that runs it. */
 
 import type { Cidr } from '../../address/types.ts';
+import type { SeenName } from '../../claims/seenNames.ts';
 import type { BlockStock } from '../../claims/stock.ts';
 import type { SpaceWish } from '../../claims/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
@@ -13,10 +14,10 @@ import type { Pool } from '../../pool/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import type { Versioned } from '../../register/types.ts';
 import type { Replica, Update } from '../../replica/types.ts';
-import type { Message, Piece } from './messages.ts';
+import type { Message, NameBinding, Piece } from './messages.ts';
 
 export type { BlockStock } from '../../claims/stock.ts';
-export type { FreeHint, Message, RefusalReason } from './messages.ts';
+export type { FreeHint, Message, NameBinding, RefusalReason } from './messages.ts';
 
 /** What the world gives to a step. Core has no clock and no randomness of its own. */
 export interface Env {
@@ -76,7 +77,13 @@ export type Input =
       readonly offlineBlocks?: number;
       /** What the last `persistOffline` stored. It must be passed even if `offlineBlocks` is 0 now. */
       readonly offlineMarks?: OfflineMarks;
+      /** The table of names as it was after an earlier event `names`. Default: empty. */
+      readonly names?: readonly NameBinding[];
     }
+  /** The used and released addresses of all pools that follow names, at the wall-clock time `atMs`. Sent when they changed. Not stable. */
+  | { readonly type: 'namesSeen'; readonly addresses: readonly SeenName[]; readonly atMs: number }
+  /** An operator frees this address of the name that it is kept for. Not stable: programs call `Agent.dropName`. */
+  | { readonly type: 'dropName'; readonly pool: string; readonly prefix: Cidr }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */
   | { readonly type: 'offlineStored'; readonly failure?: string }
   /** A `persistAcceptor` effect is durable. Exactly one of these two follows each. */
@@ -172,6 +179,8 @@ export type ClusterEvent =
   | { readonly type: 'pools'; readonly pools: readonly Pool[] }
   /** The migration fences may have changed. Plugins must have them before the next effect is carried out. */
   | { readonly type: 'fences' }
+  /** The addresses that are kept for names have changed. Tell plugins soon, and store the table when convenient. */
+  | { readonly type: 'names' }
   | { readonly type: 'alarm'; readonly alarm: Alarm }
   /** How a `forget` ended. `refused` changed nothing; `heir` has everything when it is done. */
   | {
@@ -238,9 +247,14 @@ export type Effect =
     }
   /**
    * rename to draining/, wait, rmdir; answered by `withdrawn`. Safe to repeat. Answered by `published` when
-   * the block came into use meanwhile and stays open.
+   * the block came into use meanwhile and stays open. `skipsCooldown`: its one address moves with its name, and need not cool down first.
    */
-  | { readonly type: 'withdrawBlock'; readonly pool: string; readonly prefix: Cidr }
+  | {
+      readonly type: 'withdrawBlock';
+      readonly pool: string;
+      readonly prefix: Cidr;
+      readonly skipsCooldown?: true;
+    }
   /** Move to draining/ and keep it there: a dispute or an alarm stops new addresses. */
   | { readonly type: 'closeBlock'; readonly pool: string; readonly prefix: Cidr }
   /**

@@ -4,7 +4,13 @@ import type { Cidr } from '../../address/types.ts';
 import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { heldPrefixes, reserveBlocks, reservedBlock } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { grantable, shutEmpty, withoutExcluded, withoutForbidden } from '../blocks/index.ts';
+import {
+  grantable,
+  shutEmpty,
+  withoutExcluded,
+  withoutForbidden,
+  yieldKept,
+} from '../blocks/index.ts';
 import { maxCounted } from '../contract/index.ts';
 import { isInReach } from '../members/index.ts';
 import { estateOf, send, type Turn } from '../state/index.ts';
@@ -35,6 +41,8 @@ export function whyNotThis(
   const usable = withoutForbidden(state, grantable(state, env.replica.view, estate));
   const isBlock = prefix.length === pool.blockLength;
   if (!isBlock) return grantRefusal('no-reserve', 'not-a-block', {});
+  if (!yieldKept(turn, { pool: pool.name, prefix: block }))
+    return grantRefusal('no-reserve', 'in-use', {});
   if (reservedBlock(usable, pool, prefix) === undefined) {
     const hasReserve =
       reserveBlocks(withoutExcluded(state, usable).holdings, pool.name, pool.blockLength) > 0;

@@ -9,11 +9,11 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { grantable, isClosable, sizeIn, withoutExcluded } from '../blocks/index.ts';
+import { grantable, isClosable, sizeIn, withoutExcluded, withoutKept } from '../blocks/index.ts';
 import { type BlockStock, type Message, maxOffers, type Stock } from '../contract/index.ts';
 import { canTake } from '../register/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
-import { estateOf, isMarkedOffline, send } from '../state/index.ts';
+import { estateOf, isKept, isMarkedOffline, send } from '../state/index.ts';
 import { partnerOf } from './partners.ts';
 
 type Survey = Extract<Message, { type: 'survey' }>;
@@ -45,7 +45,10 @@ export function stockOf(
   const estate = estateOf(state);
   const mayGrant = !state.quarantined && !state.isLeaving && canTake(state);
   const { idle, ...counts } = stockInBlocks(turn, pool, excluded, seen, mayGrant);
-  const spare = withoutExcluded(state, grantable(state, env.replica.view, estate));
+  const spare = withoutKept(
+    state,
+    withoutExcluded(state, grantable(state, env.replica.view, estate)),
+  );
   const area = usableBlocks(bookPool(pool), excluded);
   const waiting = [
     ...ofUse(estate.holdings, pool.name, 'resting'),
@@ -123,6 +126,7 @@ function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Pl
   const { pool, prefix, phase } = block;
   if (phase === 'closed' || isMarkedOffline(turn.state, pool, prefix)) return 'held';
   if (used > 0) return 'stranded';
+  if (isKept(turn.state, pool, prefix)) return 'held';
   if (cooldownMs > 0) return 'cooling';
   return isClosable(turn, pool, prefix) ? 'idle' : 'moving';
 }

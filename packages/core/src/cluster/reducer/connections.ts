@@ -6,6 +6,7 @@ import type { Message } from '../contract/index.ts';
 import { donorGone, endPause, resendNow } from '../exchange/index.ts';
 import { latestKept, onOwnerLost } from '../guarding/index.ts';
 import { connected, disconnected, estranged } from '../members/index.ts';
+import { compareNames } from '../names/index.ts';
 import { forgetsMayWork } from '../recovery/index.ts';
 import { isKeptAlone, learnCounters, memberBack } from '../register/index.ts';
 import { compareWith, endNew, receiveUpdate } from '../replication/index.ts';
@@ -66,6 +67,7 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
 function welcome(turn: Turn, member: MemberId, isCalled: boolean): void {
   memberBack(turn);
   resendNow(turn, member);
+  compareNames(turn, member);
   if (mayHelp(turn, member, isCalled)) endPause(turn);
 }
 

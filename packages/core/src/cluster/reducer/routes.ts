@@ -26,6 +26,7 @@ import {
 } from '../guarding/index.ts';
 import { beginLeaving } from '../leaving/index.ts';
 import { heard, onAnnounce, onMembership } from '../members/index.ts';
+import { onNames } from '../names/index.ts';
 import {
   onCollect,
   onErrand,
@@ -176,6 +177,11 @@ function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void
   if (message.type === 'hello') introduce(turn, from, message);
   if (!turn.env.replica.admissions.isAdmitted(from)) return;
   heard(turn, from);
+  onMemberMessage(turn, input);
+}
+
+function onMemberMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void {
+  const { from, message } = input;
   switch (message.type) {
     case 'hello':
       return onHello(turn, from, message);
@@ -220,6 +226,8 @@ function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void
       return answerOwn(turn, onCensus(turn, from, message));
     case 'censusAnswer':
       return onCensusAnswer(turn, from, message);
+    case 'names':
+      return onNames(turn, from, message);
   }
 }
 

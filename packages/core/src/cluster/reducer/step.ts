@@ -18,6 +18,7 @@ import { addWanted } from '../exchange/index.ts';
 import { fencesDue } from '../fences/index.ts';
 import { leaveDue } from '../leaving/index.ts';
 import { announce } from '../members/index.ts';
+import { namesDue } from '../names/index.ts';
 import { peersDue } from '../peering/index.ts';
 import { poolsDue } from '../pools/index.ts';
 import { unpublishedDue } from '../recovery/index.ts';
@@ -47,7 +48,7 @@ export function step(state: NodeState, input: Input, env: Env): StepResult {
   const turn: Turn = { state, env, effects: [], local: [], happens: hear };
   route(turn, input);
   workOff(turn);
-  for (const { isDue = always, does } of stages) if (isDue(turn, input)) does(turn);
+  for (const { isDue = always, does } of stages) if (isDue(turn, input)) does(turn, input);
   commit(turn);
   setTimer(turn, input);
   return { state, effects: turn.effects };
@@ -55,7 +56,7 @@ export function step(state: NodeState, input: Input, env: Env): StepResult {
 
 /** Something that every step does after its input; `because` says why it stands where it stands. */
 interface Stage {
-  readonly does: (turn: Turn) => void;
+  readonly does: (turn: Turn, input: Input) => void;
   /** Default: in every step. */
   readonly isDue?: (turn: Turn, input: Input) => boolean;
   readonly because: string;
@@ -99,6 +100,10 @@ const stages: readonly Stage[] = [
   {
     does: offlineUseDue,
     because: 'offline blocks open only after this step has found no reason to doubt them',
+  },
+  {
+    does: namesDue,
+    because: 'what is kept for names is not free space for the stages below',
   },
   {
     does: addWanted,

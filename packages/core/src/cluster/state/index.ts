@@ -14,6 +14,7 @@ export type {
   RecoveryKind,
 } from './cases.ts';
 export type { Durable } from './durable.ts';
+export { isAwaitedHere, isKept, type Names } from './names.ts';
 export {
   type Applied,
   type BlockPhase,

@@ -17,6 +17,7 @@ import type { AcceptorState, Ask, Rules, Seed, Seen } from '../../register/index
 import type { Update } from '../../replica/types.ts';
 import type { Alarm, Input } from '../contract/index.ts';
 import type { Censuses, EndedRegister, ErrandCase, RecoveryCase } from './cases.ts';
+import type { Names } from './names.ts';
 import type {
   BlockState,
   Call,
@@ -218,6 +219,10 @@ export interface Slices {
     readonly seen: Map<MemberId, { readonly epoch: number; readonly seen: Seen<Estate> }>;
     /** Members whose last try to be forgotten failed, though a quorum of their guardians may seem to be in reach. */
     readonly failedForgets: Set<MemberId>;
+  };
+  readonly names: {
+    /** Absent unless a pool's addresses follow names. */
+    names?: Names;
   };
   readonly census: { readonly censuses: Censuses };
   readonly leaving: {

@@ -14,7 +14,7 @@ export { isServingOffline, offlineBlocksOf, offlineTerm, offlineUseDue } from '.
 export { usageEveryMs } from './pace.ts';
 export { onOfferRefused, onStock, searchesWakeMs } from './search.ts';
 export { smallPoolsDue } from './small.ts';
-export { isCrumbled } from './sought.ts';
+export { isCrumbled, seek } from './sought.ts';
 export {
   ensureAll,
   onPublished,

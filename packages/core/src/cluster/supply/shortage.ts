@@ -44,6 +44,10 @@ export function shortageOf(
     const members = having(({ cooling }) => cooling > 0);
     return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...ends), members };
   }
+  // The names module fetches such an address as a last resort.
+  const kept = [...(state.names?.kept.values() ?? [])];
+  if (kept.some((each) => each.pool === pool.name && each.releasedAtMs !== undefined))
+    return undefined;
   const owners = [...sharesIn(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
   const missing = owners.filter((member) => !stocks.has(member)).sort();
   if (missing.some((member) => isInReach(turn, member))) return undefined;

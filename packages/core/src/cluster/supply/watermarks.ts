@@ -37,6 +37,7 @@ import {
   blockKey,
   fencedIn,
   idlePace,
+  isKept,
   isMarkedOffline,
   mayOpen,
   type NodeState,
@@ -228,6 +229,7 @@ export function withdrawDue(turn: Turn): void {
       if (block.pool !== pool.name || block.phase !== 'open') continue;
       if (block.emptySinceMs === undefined) continue;
       if (isMarkedOffline(state, pool.name, block.prefix)) continue;
+      if (isKept(state, pool.name, block.prefix)) continue;
       if (env.nowMs - block.emptySinceMs < state.tuning.withdrawAfterMs) continue;
       const rest = free - block.usable;
       if (rest < least && helps(pool, block.prefix, [])) continue;

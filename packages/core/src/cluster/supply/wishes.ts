@@ -10,8 +10,15 @@ import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, pickCommit, pickOutside, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, usableEstate } from '../blocks/index.ts';
-import { estateOf, type Intent, type NodeState, type Turn, type Wish } from '../state/index.ts';
+import { capacityOf, usableEstate, withoutKept } from '../blocks/index.ts';
+import {
+  estateOf,
+  type Intent,
+  isKept,
+  type NodeState,
+  type Turn,
+  type Wish,
+} from '../state/index.ts';
 import { isOnItsWay } from '../writes/index.ts';
 import { writable } from './writable.ts';
 
@@ -73,7 +80,7 @@ export function isConfined(pool: Pool, excluded: readonly Prefix[]): boolean {
 
 /** What this node may open for any container. */
 export function spareOf({ state, env }: Turn): Estate {
-  return usableEstate(state, env.replica.view, estateOf(state));
+  return withoutKept(state, usableEstate(state, env.replica.view, estateOf(state)));
 }
 
 /** At least this many addresses outside `excluded` are free in blocks that are open or about to be, and were opened after `sinceMs`. */
@@ -87,7 +94,7 @@ export function freeFor(
   let free = 0;
   for (const { pool: name, prefix, phase, usable, used, openedAtMs } of state.blocks.values()) {
     if (name !== pool.name || (phase !== 'open' && phase !== 'opening')) continue;
-    if (usable <= used || openedAtMs <= sinceMs) continue;
+    if (usable <= used || openedAtMs <= sinceMs || isKept(state, name, prefix)) continue;
     free += Math.max(0, Math.min(usable, usableCount(book, prefixOf(prefix), excluded)) - used);
   }
   return free;

@@ -149,6 +149,7 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
       'a machine is cut off from all others and reboots, sometimes with a wrong wall clock',
     ),
   ),
+  moveName: special(hourly(120, 'a container with a sticky name starts on another node')),
   setOffline: special(hourly(10, 'an agent restarts with another number of offline blocks')),
   withhold: special(hourly(20, 'a node finds other machines on addresses that it owns')),
   growPool: special(

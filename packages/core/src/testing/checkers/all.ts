@@ -8,6 +8,7 @@ import { guarded } from './guarded.ts';
 import { keptAnswers } from './keptAnswers.ts';
 import { liveCommitted } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
+import { namesKnown } from './namesKnown.ts';
 import { noFalseAlarm } from './noFalseAlarm.ts';
 import { noStorm } from './noStorm.ts';
 import { notExcluded } from './notExcluded.ts';
@@ -47,6 +48,7 @@ export function allCheckers(): readonly Checker[] {
     served(),
     notStarved(),
     offlineServed(),
+    namesKnown(),
     reclaimed(),
     quiet(),
     noStorm(),

@@ -48,6 +48,8 @@ export interface Container {
   readonly id: string;
   /** One of each pool, numbered as by `Space`. */
   readonly addresses: readonly number[];
+  /** Its sticky name, if it has one. */
+  readonly name?: string;
 }
 
 /**
@@ -65,8 +67,8 @@ export interface Containers {
   isWiped: boolean;
   /** The container with this id, if it runs. */
   find(id: string): Container | undefined;
-  /** ADD for a new container. Where no address is free it waits up to 5 s of virtual time for a block, then fails. */
-  add(): void;
+  /** ADD for a new container. Where no address is free it waits up to 5 s of virtual time for a block, then fails. `name`: its sticky name. */
+  add(name?: string): void;
   /** Repeats the ADD of a running container. It is refused, and the container keeps its addresses. */
   addAgain(pick: number): void;
   /** DEL of a running container. Returns its id, or undefined if none is running. */

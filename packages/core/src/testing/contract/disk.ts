@@ -1,5 +1,5 @@
 /** The database of one node, which faults can take back to any earlier state. */
-import type { Input, OfflineMarks } from '../../cluster/contract/index.ts';
+import type { Input, NameBinding, OfflineMarks } from '../../cluster/contract/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
@@ -40,6 +40,8 @@ export interface Disk {
   readonly notes: ReadonlyMap<string, string>;
   /** The record of the offline blocks, if there is one. */
   offline?: OfflineMarks | undefined;
+  /** The table of sticky names. A rollback leaves it as it is. */
+  names?: readonly NameBinding[];
   /** Every write fails while this is set. */
   isFull: boolean;
   /** One state for each register write, oldest first. */

@@ -71,7 +71,8 @@ export type FaultName =
   | 'setOffline'
   | 'withhold'
   | 'churn'
-  | 'flap';
+  | 'flap'
+  | 'moveName';
 
 /** The events of the normal workload. */
 export type DailyEvent = 'add' | 'del' | 'addAgain' | 'delAgain' | 'retry' | 'announce';

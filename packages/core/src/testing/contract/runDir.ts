@@ -1,5 +1,8 @@
 /** What a simulated node wants of its run directory. A model stands behind it, or the real claim algorithms. */
 import type { Cidr } from '../../address/types.ts';
+import type { NameList } from '../../claims/namesFile.ts';
+import type { SeenName } from '../../claims/seenNames.ts';
+import type { SpaceWish } from '../../claims/wanted.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Disk } from './disk.ts';
@@ -54,13 +57,14 @@ export interface RunDirParts {
 export interface RunDir {
   /**
    * Agent: sets the target state of a block. `poll` reports the outcome, but closing takes effect immediately. `isNew`: the block
-   * was in reserve until now.
+   * was in reserve until now. `skipsCooldown`: its address moves with its name.
    */
   aim(
     goal: 'publish' | 'withdraw' | 'close' | 'reopen',
     pool: string,
     prefix: Cidr,
     isNew?: boolean,
+    skipsCooldown?: boolean,
   ): void;
   /** Agent: moves blocks towards their target states, and returns the changes. */
   poll(nowMs: number): readonly RunEvent[];
@@ -71,7 +75,23 @@ export interface RunDir {
   /** Agent: sets the pool properties that plugins use from their next call. */
   setPools(pools: PoolsByName): void;
   /** Plugin: allocates one address from each pool, all or none. Also returns undefined if the attachment already has addresses. */
-  add(attachment: string, pools: readonly string[], nowMs: number): readonly number[] | undefined;
+  add(
+    attachment: string,
+    pools: readonly string[],
+    nowMs: number,
+    more?: {
+      /** The container's sticky name. */
+      readonly name: string | undefined;
+      /** The ADD will not be tried again. */
+      readonly isLast: boolean;
+      /** The run directory adds the addresses that the container waits for. */
+      readonly awaited: SpaceWish[];
+    },
+  ): readonly number[] | undefined;
+  /** @internal Agent: the used and released addresses of pools that follow names. The built-in model knows no names. */
+  seenNames?(): readonly SeenName[];
+  /** @internal Agent: sets the addresses that each of those pools keeps for names. */
+  setNames?(lists: ReadonlyMap<string, NameList>): void;
   /** Plugin: releases an attachment's addresses and returns them. */
   del(attachment: string, nowMs: number): readonly number[];
   /** What an attachment holds. */

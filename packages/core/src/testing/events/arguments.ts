@@ -173,6 +173,11 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     arg('longer', 0, 8, 'how much longer the prefix is than that of four blocks'),
     arg('adds', 0, 1, '1: earlier machines stay'),
   ],
+  moveName: [
+    node,
+    arg('name', 0, 5, 'which name'),
+    arg('overlapMs', 0, 20_000, 'how long its previous container keeps running'),
+  ],
   setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), down()],
   refuseDials: [node, lasts(1_000, hour)],
   connectionLimit: [node, lasts(1_000, hour), arg('most', 0, 15, 'the connection limit')],

@@ -80,6 +80,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
     stillUsed: { type: 'stillUsed', pool: 'default', prefix: '10.32.0.0/26' },
     census: { type: 'census', owners: [member], stuck: [], orders: [] },
     censusAnswer: knowsNothing(member),
+    names: { type: 'names', bindings: [], hash: zeros },
   };
 }
 

@@ -43,7 +43,13 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
     case 'withdrawBlock':
     case 'closeBlock':
     case 'reopenBlock':
-      node.run.aim(goals[effect.type], effect.pool, effect.prefix);
+      node.run.aim(
+        goals[effect.type],
+        effect.pool,
+        effect.prefix,
+        false,
+        'skipsCooldown' in effect,
+      );
       return node.pollSoon(10);
     case 'wake':
       return node.wakeAt(effect.atMs);

@@ -6,7 +6,7 @@ import { areBlocksConfirmed } from '../../cluster/index.ts';
 import type { Machine } from '../contract/index.ts';
 
 /** The wall clock at the start of a run: far enough from the epoch for a clock to be unset. */
-const firstWallMs = 1e12;
+export const firstWallMs = 1e12;
 
 /** What the wall clock of a machine shows. */
 export function wallMsOf({ cluster, wallErrorMs = 0 }: Machine): number {

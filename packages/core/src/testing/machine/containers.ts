@@ -1,6 +1,8 @@
 /** The container runtime of one machine: it starts containers, asks for addresses, and stops them. */
+import type { SpaceWish } from '../../claims/wanted.ts';
 import type { Container, Containers, Machine } from '../contract/index.ts';
 import type { Confirmation } from './confirmation.ts';
+import { lookAtNames } from './names.ts';
 
 /** How long a plugin waits for a block, milliseconds. */
 const waitMs = 5_000;
@@ -27,10 +29,10 @@ export class SimContainers implements Containers {
     return this.byId.get(id);
   }
 
-  add(): void {
+  add(name?: string): void {
     if (this.node.isDead || this.isTakenOff) return;
     const id = `${this.node.name}-c${this.count++}`;
-    this.attempt(id, this.node.cluster.nowMs + waitMs);
+    this.attempt(id, this.node.cluster.nowMs + waitMs, name);
   }
 
   addAgain(pick: number): void {
@@ -83,16 +85,19 @@ export class SimContainers implements Containers {
     return this.node.isLeaving && !this.node.neglect.keepsContainers;
   }
 
-  private attempt(id: string, untilMs: number): void {
+  private attempt(id: string, untilMs: number, name?: string): void {
     const { node } = this;
     const { cluster } = node;
     const { isTakenOff } = this;
     const mayGet = !isTakenOff && this.confirmation.isFresh(node);
     const pools = this.networkOf(id);
-    const addresses = mayGet ? node.run.add(id, pools, cluster.nowMs) : undefined;
-    if (addresses !== undefined) return this.got(id, addresses);
+    const awaited: SpaceWish[] = [];
+    const more = { name, isLast: cluster.nowMs >= untilMs, awaited };
+    const addresses = mayGet ? node.run.add(id, pools, cluster.nowMs, more) : undefined;
+    if (addresses !== undefined) return this.got(id, addresses, name);
     node.look?.();
-    for (const pool of pools) node.take({ type: 'wanted', pool });
+    const wishes = awaited.length > 0 ? awaited : pools.map((pool) => ({ pool }));
+    for (const wish of wishes) node.take({ type: 'wanted', ...wish });
     if (cluster.nowMs >= untilMs || isTakenOff) {
       this.failures += 1;
       this.stop(id);
@@ -100,7 +105,7 @@ export class SimContainers implements Containers {
     }
     const { boots } = this;
     cluster.after(lookAgainMs, () => {
-      if (boots === this.boots) this.attempt(id, untilMs);
+      if (boots === this.boots) this.attempt(id, untilMs, name);
     });
   }
 
@@ -115,13 +120,14 @@ export class SimContainers implements Containers {
 
   private boots = 0;
 
-  private got(id: string, addresses: readonly number[]): void {
+  private got(id: string, addresses: readonly number[], name?: string): void {
     const { node } = this;
     for (const address of addresses) node.cluster.claimed(node, address);
-    const container = { id, addresses };
+    const container = { id, addresses, ...(name === undefined ? {} : { name }) };
     this.running.push(container);
     this.byId.set(id, container);
     node.cluster.answered(node, id, addresses);
+    if (name !== undefined) lookAtNames(node);
     node.pollSoon(1_000);
   }
 

@@ -4,7 +4,7 @@
  * Tells by: the world's `News`.
  * Never: let anything out of an agent that was killed.
  */
-export { wallMsOf } from './confirmation.ts';
+export { firstWallMs, wallMsOf } from './confirmation.ts';
 export { equalNumbers } from './containers.ts';
 export { SimDisk } from './disk.ts';
 export type { Handover } from './inner.ts';

@@ -30,6 +30,7 @@ import { carryOut } from './carryOut.ts';
 import { Confirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { Forgotten, Handover } from './inner.ts';
+import { lookAtNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
 import { isArmedAfterSend, killsAmong } from './writing.ts';
 
@@ -132,7 +133,8 @@ export class SimNode implements Machine {
     cluster.say(() => `${this.name} starts`);
     const input = disk.startInput(`${this.name}-${this.life}`);
     const { isLeaving, offlineBlocks = 0 } = this;
-    this.take({ ...input, ...words, found, isLeaving, offlineBlocks });
+    const names = disk.names === undefined ? {} : { names: disk.names };
+    this.take({ ...input, ...words, ...names, found, isLeaving, offlineBlocks });
     this.take({ type: 'announce', body: this.announcement() });
     cluster.links.started(this);
     this.pollSoon(10);
@@ -214,6 +216,7 @@ export class SimNode implements Machine {
   private poll(): void {
     this.isPolling = false;
     for (const event of this.run.poll(this.cluster.nowMs)) this.take(event);
+    lookAtNames(this);
     if (this.run.isWaiting) this.pollSoon(1_000);
   }
 

@@ -2,6 +2,7 @@
 import type { ClusterEvent } from '../../cluster/contract/index.ts';
 import type { Machine, World } from '../contract/index.ts';
 import type { InnerMachine } from './inner.ts';
+import { tellNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
 
 /** How long it takes until a machine that has left, or was forgotten, is switched off, milliseconds. */
@@ -19,6 +20,7 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
       switchOff(node, 'forgotten');
   }
   if (event.type === 'pools' || event.type === 'fences') publishPools(node);
+  if (event.type === 'names') tellNames(node);
   if (event.type === 'members') {
     const members = event.members.map(({ member }) => member);
     cluster.links.learned(node, members);

@@ -22,7 +22,7 @@ import {
   type WentBack,
   type World,
 } from '../contract/index.ts';
-import { ModelRunDir, SimDisk, SimNode } from '../machine/index.ts';
+import { firstWallMs, ModelRunDir, SimDisk, SimNode } from '../machine/index.ts';
 import { EventQueue } from '../time/index.ts';
 import { SimGivenUp, SimRegisters } from '../truth/index.ts';
 import { checkClusterOptions, mustBe } from './checkRun.ts';
@@ -105,7 +105,7 @@ export class Cluster implements World<SimNode> {
 
   place(signer: Signer, disk: Disk): SimNode {
     const { options, space } = this;
-    const chance = { wallMs: () => this.nowMs, random: () => this.random.next() };
+    const chance = { wallMs: () => firstWallMs + this.nowMs, random: () => this.random.next() };
     const parts = { space, disk, machine: this.nodes.length, ...chance };
     const run = options.runDir?.(parts) ?? new ModelRunDir(parts);
     const node = new SimNode(this, this.nodes.length, {

@@ -11,6 +11,7 @@ import {
 } from '@hedgerow/core/address';
 import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
 import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
+import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, ForeignStatus, ReleaseReport } from '../../report/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
@@ -36,7 +37,8 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   const holder = parts.runDirectory.holder(place);
   const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
   const restLeftMs = restLeft(nodeFiles, placeOf(parts), rest, address, Date.now());
-  const keptLeftMs = keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
+  const keptLeftMs = keptLeftOf(parts, pool, address);
+  const keptFor = keptAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
   const owner = ownerIn(parts, pool, address);
   const foreign = parts.foreign.reports.find((each) => each.address === written);
   return ok({
@@ -49,8 +51,17 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
     ...(holder === undefined ? {} : { holder }),
     ...(holder === undefined && restLeftMs > 0 ? { restLeftMs: Math.round(restLeftMs) } : {}),
     ...(holder === undefined && keptLeftMs > 0 ? { keptLeftMs: Math.round(keptLeftMs) } : {}),
+    ...(keptFor === undefined ? {} : { keptFor }),
     ...(owner === undefined ? {} : { owner }),
   });
+}
+
+/** An address that follows its name is kept on whichever node owns it. */
+function keptLeftOf(parts: Parts, pool: Pool, address: Address): number {
+  if (!isFollowing(pool)) return keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
+  const block = formatPrefix(placeIn(pool, address).block);
+  const releasedAtMs = keptAt(parts.shell.state, pool.name, block)?.releasedAtMs;
+  return releasedAtMs === undefined ? 0 : releasedAtMs + (pool.stickyMs ?? 0) - Date.now();
 }
 
 /** Frees what holds an address here. Refusals: `address`, `unknown`, and those of `releaseHeld`. */

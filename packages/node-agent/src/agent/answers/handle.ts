@@ -37,6 +37,7 @@ import { releaseAddress, showAddress } from './addressDetail.ts';
 import { allocate, release } from './allocate.ts';
 import { showBlock } from './blockDetail.ts';
 import { type CurrentCalls, withDeprecatedCalls } from './deprecated.ts';
+import { dropName } from './dropName.ts';
 import type { Outlet } from './outlet.ts';
 import { stopped, untilReady } from './untilReady.ts';
 
@@ -143,6 +144,7 @@ const verbKinds = {
   showAddress: { address: 'a text' },
   showBlock: { block: 'a text' },
   releaseAddress: { address: 'a text', force: 'true or false?' },
+  dropName: { address: 'a text' },
   createToken: { wish: 'an object?', prepared: 'an object?' },
   tokens: {},
   revokeToken: { id: 'a text' },
@@ -169,6 +171,7 @@ function verbsOf(parts: Parts): Verbs {
     showAddress: (address) => showAddress(parts, address),
     showBlock: (block) => showBlock(parts, block),
     releaseAddress: (address, force = false) => releaseAddress(parts, address, force),
+    dropName: (address) => dropName(parts, address),
     createToken: (wish = {}, prepared) => createToken(parts, wish, prepared),
     tokens: () => listTokens(parts),
     revokeToken: (id) => revokeToken(parts, id),

@@ -15,6 +15,7 @@ import type {
   BlockReport,
   Counts,
   DisputesReport,
+  DroppedName,
   ForgetReport,
   GcReport,
   GrowthPlan,
@@ -172,6 +173,11 @@ export interface Agent {
    * namespace exists or its state is unknown.
    */
   releaseAddress(address: string, force?: boolean): Result<ReleaseReport>;
+  /**
+   * Stops keeping an address for the name that it follows, on all nodes. The name's next container gets another address. Releases
+   * nothing. Codes: `address`, `not-kept`.
+   */
+  dropName(address: string): Result<DroppedName>;
   /** Releases leaked addresses now. With `dryRun`, only reports what it would release. */
   collectGarbage(dryRun?: boolean): Promise<GcReport>;
   /** Reports what was lost from the run directory while containers may have been running. The affected blocks are closed. */

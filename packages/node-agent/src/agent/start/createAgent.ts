@@ -28,6 +28,7 @@ import type { ShellPorts } from '../shell/index.ts';
 import { aboutOf, alarmsToTell, withNames } from '../status/index.ts';
 import { startAnnouncing } from './announcing.ts';
 import { greet, learnPeers, startOf } from './greet.ts';
+import { type NamesWatch, watchNames } from './names.ts';
 import { checkOfflineBlocks, storeOfflineMarks } from './offline.ts';
 import { createOwnerHints } from './ownerHints.ts';
 import { createTelling, type Telling } from './telling.ts';
@@ -94,9 +95,11 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   parts.alarms = () => alarmsToTell(parts);
   parts.obey = (told) => void (hearRevocation(parts, told) || obeyLeave(parts, told));
   const lan = watchLan(parts);
-  parts.shell.connect(portsOf(parts, telling, lan));
+  const names = watchNames(parts);
+  parts.shell.connect(portsOf(parts, telling, lan, names));
   hints.changed();
   greet(parts, start.value, found.value);
+  names.look();
   const watch = watchHost(parts);
   const stops = [startAnnouncing, watchHeld, watchStrays, watchUnreachable].map((begin) =>
     begin(parts),
@@ -107,6 +110,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
       for (const stop of stops) stop();
       telling.stop();
       hints.stop();
+      names.stop();
       watch.stop();
       lan.stop();
       await stopParts(parts, lastWords(parts));
@@ -137,7 +141,7 @@ function publishFence(parts: Parts): boolean {
   return parts.isFencePublished;
 }
 
-function portsOf(parts: Parts, telling: Telling, lan: LanWatch): ShellPorts {
+function portsOf(parts: Parts, telling: Telling, lan: LanWatch, names: NamesWatch): ShellPorts {
   const { state, lateStore, transport, runDirectory, log, events } = parts;
   return {
     persist: ({ register, update }) => {
@@ -181,6 +185,7 @@ function portsOf(parts: Parts, telling: Telling, lan: LanWatch): ShellPorts {
     event: (event) => {
       // Its blocks are closed by now: whoever finds nothing free is told why from the first moment on.
       if (event.type === 'alarm') telling.now();
+      if (event.type === 'names') names.changed();
       onEvent(parts, event);
     },
     idle: telling.soon,

@@ -8,6 +8,7 @@ import { tellRevoked } from '../entrance/index.ts';
 import { readMachine } from '../machine/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { noteStart } from './lastStart.ts';
+import { loadNames } from './names.ts';
 import { loadOfflineMarks } from './offline.ts';
 
 /** How long somebody who was taken out stays connected, to hear of that. */
@@ -59,6 +60,7 @@ export function startOf({ options, register, state }: Parts): Result<Start> {
     ...noted.value,
     offlineBlocks: options.offlineBlocks ?? 0,
     ...(marks.value === undefined ? {} : { offlineMarks: marks.value }),
+    names: loadNames(state.store),
     ...(alone ? { isAlone: true } : {}),
   });
 }

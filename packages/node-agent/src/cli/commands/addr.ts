@@ -1,6 +1,12 @@
 /** `hedgerow addr`: the addresses of this node, one by one. */
 import { callAgent } from '../../api/index.ts';
-import { addressesText, addressText, gcText, releaseText } from '../../report/index.ts';
+import {
+  addressesText,
+  addressText,
+  droppedNameText,
+  gcText,
+  releaseText,
+} from '../../report/index.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -55,6 +61,22 @@ const addrRelease: CommandSpec = {
   },
 };
 
+/** `hedgerow addr drop-name` */
+const addrDropName: CommandSpec = {
+  group,
+  usage: 'drop-name <address>',
+  help: "stop keeping an address for the sticky name that it follows; the name's next container gets another one",
+  options: [],
+  run: (context) => {
+    const body = { address: context.command.args[0] ?? '' };
+    return show(
+      context,
+      callAgent(context.config.run, 'POST /v1/address/drop-name', body),
+      droppedNameText,
+    );
+  },
+};
+
 /** `hedgerow addr gc` */
 const addrGc: CommandSpec = {
   group,
@@ -74,4 +96,10 @@ const addrGc: CommandSpec = {
 };
 
 /** The commands of this file, in the order of the help. */
-export const addrCommands: readonly CommandSpec[] = [addrLs, addrShow, addrRelease, addrGc];
+export const addrCommands: readonly CommandSpec[] = [
+  addrLs,
+  addrShow,
+  addrRelease,
+  addrDropName,
+  addrGc,
+];

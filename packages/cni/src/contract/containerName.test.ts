@@ -1,0 +1,16 @@
+import { lastingName } from '@hedgerow/core/internal/podNames';
+import { expect, test } from 'vitest';
+
+const vm42 = 'a'.repeat(42);
+
+test.each([
+  ['lab/db-0', 'lab/db-0'],
+  ['lab/web-6d5f7c8b4-x2k9p', undefined],
+  ['lab/virt-launcher-db-x7k2p', 'lab/virt-launcher-db-'],
+  ['lab/virt-launcher-db-1-9wz4q', 'lab/virt-launcher-db-1-'],
+  [`lab/virt-launcher-${vm42}-x7k2p`, `lab/virt-launcher-${vm42}-`],
+  // The VM's name may have been cut after a hyphen.
+  [`lab/virt-launcher-${vm42}a-x7k2p`, undefined],
+])('%s keeps its address as %s', (pod, name) => {
+  expect(lastingName(pod)).toBe(name);
+});

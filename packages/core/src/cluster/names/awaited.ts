@@ -1,0 +1,107 @@
+/**
+ * Kept addresses that containers on this node wait for. Their blocks are requested several times a second, because the donor refuses
+ * until it has seen the release and returned the block to its reserve.
+ *
+ * A container without a name gets a kept address only as a last resort, after no block has arrived for two seconds.
+ */
+import { overlaps, prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { bookPool, usableCount } from '../../book/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { Input, NameBinding, Piece } from '../contract/index.ts';
+import { seemsAlive } from '../members/index.ts';
+import { type Names, type Turn, unusableIn } from '../state/index.ts';
+import { seek } from '../supply/index.ts';
+import { isFollowing, keyOf, refresh } from './table.ts';
+import { writable } from './writable.ts';
+
+/** A waiting ADD repeats its request at least once a second. Milliseconds, as are the next two. */
+const awaitedMs = 1_500;
+const askAgainMs = 200;
+const lastResortMs = 2_000;
+
+/** A container waits for a certain address, or for any. */
+export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
+  const { state, env } = turn;
+  const { names } = writable(state);
+  const pool = state.pools.get(input.pool);
+  if (names === undefined || pool === undefined || !isFollowing(pool)) return;
+  if (input.requested !== undefined) {
+    const at = { pool: pool.name, prefix: input.requested };
+    if (names.kept.has(keyOf(at))) waitFor(turn, names, at, false);
+    return;
+  }
+  const before = names.shortages.get(pool.name);
+  const sinceMs = before && env.nowMs - before.lastMs < awaitedMs ? before.sinceMs : env.nowMs;
+  names.shortages.set(pool.name, { sinceMs, lastMs: env.nowMs });
+  if (env.nowMs - sinceMs < lastResortMs || isCoolingDown(turn, pool)) return;
+  // The previous one may still be on its way.
+  for (const each of names.awaited.values())
+    if (each.isLastResort && env.nowMs - each.sinceMs < askAgainMs) return;
+  const oldest = releasedFirst(turn, names, pool, input.excluded ?? []);
+  if (oldest === undefined) return;
+  waitFor(turn, names, oldest, true);
+  refresh(turn, names, false);
+}
+
+/** True if the last survey found a free address that is only in its cooldown. */
+function isCoolingDown({ state }: Turn, { name }: Pool): boolean {
+  const searches = [...(state.searches?.values() ?? [])];
+  return searches.some(({ pool, shortage }) => pool === name && shortage?.kind === 'cooldown');
+}
+
+function waitFor(
+  { env }: Turn,
+  names: Names,
+  { pool, prefix }: Piece,
+  isLastResort: boolean,
+): void {
+  const key = keyOf({ pool, prefix });
+  const { sinceMs = env.nowMs } = names.awaited.get(key) ?? {};
+  // For the name's own container, the supply module has just asked.
+  const askAtMs = env.nowMs + (isLastResort ? 0 : askAgainMs);
+  const untilMs = env.nowMs + awaitedMs;
+  names.awaited.set(key, { pool, prefix, sinceMs, untilMs, askAtMs, isLastResort });
+}
+
+/** Of the kept addresses that the container could get, the one that was released first. */
+function releasedFirst(
+  turn: Turn,
+  names: Names,
+  pool: Pool,
+  excluded: readonly Cidr[],
+): NameBinding | undefined {
+  const barred = [...excluded.map(prefixOf), ...unusableIn(turn.state, pool.name)];
+  const isUsable = ({ prefix }: NameBinding): boolean => {
+    const owner = turn.env.replica.view.lookup(pool.name, prefix)?.owner;
+    const block = prefixOf(prefix);
+    if (owner === undefined || barred.some((each) => overlaps(each, block))) return false;
+    return seemsAlive(turn, owner) && usableCount(bookPool(pool), block, []) > 0;
+  };
+  return [...names.kept.values()]
+    .filter((each) => each.pool === pool.name && each.releasedAtMs !== undefined)
+    .filter((each) => !names.awaited.has(keyOf(each)))
+    .sort((one, other) => (one.releasedAtMs ?? 0) - (other.releasedAtMs ?? 0))
+    .find(isUsable);
+}
+
+/** A block has opened. If it is ordinary free space, the pool is not full. */
+export function onSpaceArrived({ state }: Turn, block: Piece): void {
+  const { names } = writable(state);
+  if (names?.awaited.has(keyOf(block)) === false) names.shortages.delete(block.pool);
+}
+
+/** Requests the awaited blocks again, and forgets those that no container waits for any more. */
+export function awaitedDue(turn: Turn, names: Names): void {
+  const { state, env } = turn;
+  for (const [key, awaited] of names.awaited) {
+    const pool = state.pools.get(awaited.pool);
+    if (pool === undefined || env.nowMs >= awaited.untilMs) {
+      names.awaited.delete(key);
+      if (awaited.isLastResort) refresh(turn, names, false);
+    } else if (env.nowMs >= awaited.askAtMs) {
+      awaited.askAtMs = env.nowMs + askAgainMs;
+      seek(turn, pool, awaited.prefix);
+    }
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * How bindings reach all nodes. The writer sends each one to its peers, which forward it in a large cluster. On each new connection, and
+ * to one peer per `syncMs`, a node sends the hash of its table; a peer with another hash replies with its whole table.
+ */
+import { bitsOf, covers, prefixOf } from '../../address/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import type { Message, NameBinding } from '../contract/index.ts';
+import { isLargeCluster, type Names, send, type Turn } from '../state/index.ts';
+import { hashOf, isFollowing, merge, refresh, wallOf } from './table.ts';
+import { writable } from './writable.ts';
+
+/** A peer gets the whole table at most this often, and an owner corrects bindings this long after receiving them. Milliseconds. */
+const pauseMs = 1_000;
+
+function sendAll(turn: Turn, message: Message, except?: MemberId): void {
+  for (const [member, { connected }] of turn.state.peers)
+    if (connected && member !== except) send(turn, member, message);
+}
+
+/** Adds bindings that this node wrote, and sends them. */
+export function publish(turn: Turn, names: Names, bindings: readonly NameBinding[]): void {
+  const added = merge(names, bindings);
+  if (added.length > 0) sendAll(turn, { type: 'names', bindings: added });
+  refresh(turn, names, added.length > 0);
+}
+
+/** Asks one peer, or all, for their table if it differs. */
+export function compareNames(turn: Turn, member?: MemberId): void {
+  const { names } = writable(turn.state);
+  if (names === undefined) return;
+  const message: Message = { type: 'names', bindings: [], hash: hashOf(names) };
+  if (member === undefined) sendAll(turn, message);
+  else send(turn, member, message);
+}
+
+/**
+ * True for one address of a pool that follows names. Honest versions count up from 1. The bound grows with the clock, so a Byzantine
+ * member cannot write a version that the owner is unable to exceed.
+ */
+function isAcceptable(turn: Turn, binding: NameBinding): boolean {
+  const pool = turn.state.pools.get(binding.pool);
+  if (pool === undefined || !isFollowing(pool)) return false;
+  if (binding.version > Math.max(wallOf(turn), 2 ** 32)) return false;
+  const address = prefixOf(binding.prefix);
+  return address.length === bitsOf(address.family) && covers(prefixOf(pool.prefix), address);
+}
+
+/** Bindings or a hash arrived. */
+export function onNames(
+  turn: Turn,
+  from: MemberId,
+  { bindings, hash }: Extract<Message, { type: 'names' }>,
+): void {
+  const { state, env } = turn;
+  const { names } = writable(state);
+  if (names === undefined) return;
+  const acceptable = bindings.filter((binding) => isAcceptable(turn, binding));
+  const added = merge(names, acceptable);
+  if (added.length > 0) {
+    if (isLargeCluster(state)) sendAll(turn, { type: 'names', bindings: added }, from);
+    names.dueAtMs = Math.min(names.dueAtMs, env.nowMs + pauseMs);
+    refresh(turn, names, true);
+  }
+  if (hash === undefined || names.bindings.size === 0) return;
+  const sentAtMs = names.sentAtMs.get(from) ?? Number.NEGATIVE_INFINITY;
+  if (env.nowMs - sentAtMs < pauseMs || hash === hashOf(names)) return;
+  names.sentAtMs.set(from, env.nowMs);
+  send(turn, from, { type: 'names', bindings: [...names.bindings.values()] });
+}

@@ -1,0 +1,103 @@
+/**
+ * The table of bindings: a last-writer-wins map from address to name. It has one row for each address, however often containers start.
+ *
+ * Guarantee: nodes that have received the same bindings have the same table, in any order. It never has more than `maxNames` rows.
+ */
+import { prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { followsNames, maxNames } from '../../claims/namesFile.ts';
+import { sha256Hex, utf8 } from '../../crypto/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { NameBinding, Piece } from '../contract/index.ts';
+import { blockKey, type Names, type NodeState, type Turn } from '../state/index.ts';
+
+/** True for a pool whose addresses follow names. */
+export function isFollowing(pool: Pool | undefined): boolean {
+  return pool?.stickyMs !== undefined && followsNames({ ...pool, prefix: prefixOf(pool.prefix) });
+}
+
+/** The key of an address in the maps of `Names`. */
+export function keyOf({ pool, prefix }: Piece): string {
+  return blockKey(pool, prefix);
+}
+
+/** The whole table, to store and to pass to the next start. */
+export function bindingsOf({ names }: NodeState): readonly NameBinding[] {
+  return [...(names?.bindings.values() ?? [])];
+}
+
+/** The binding in force for an address. */
+export function keptAt({ names }: NodeState, pool: string, prefix: Cidr): NameBinding | undefined {
+  return names?.kept.get(blockKey(pool, prefix));
+}
+
+/** The wall clock in whole milliseconds. Without one, nothing expires. */
+export function wallOf({ env }: Pick<Turn, 'env'>): number {
+  return Math.max(0, Math.floor(env.wallMs ?? 0));
+}
+
+function textOf(binding: NameBinding): string {
+  const { version, key, sinceMs, releasedAtMs, isHeldDown } = binding;
+  return `${keyOf(binding)} ${version} ${key} ${sinceMs} ${releasedAtMs} ${isHeldDown}`;
+}
+
+/** Equal for equal tables. */
+export function hashOf({ bindings }: Names): string {
+  return sha256Hex(utf8([...bindings.values()].map(textOf).sort().join('\n')));
+}
+
+/** Adds the bindings that are newer than those in the table, and returns them. */
+export function merge(names: Names, bindings: readonly NameBinding[]): readonly NameBinding[] {
+  const added = bindings.filter((binding) => {
+    const known = names.bindings.get(keyOf(binding));
+    const lead = binding.version - (known?.version ?? 0);
+    const isNewer =
+      known === undefined || lead > 0 || (lead === 0 && textOf(binding) > textOf(known));
+    if (isNewer) names.bindings.set(keyOf(binding), binding);
+    return isNewer;
+  });
+  if (names.bindings.size > maxNames) {
+    const all = [...names.bindings.values()].sort(byWorth);
+    for (const binding of all.slice(maxNames)) names.bindings.delete(keyOf(binding));
+  }
+  return added.filter((binding) => names.bindings.get(keyOf(binding)) === binding);
+}
+
+/** Addresses in use come first, then those released last. */
+function byWorth(one: NameBinding, other: NameBinding): number {
+  const worth = ({ releasedAtMs = Number.MAX_SAFE_INTEGER }: NameBinding): number => releasedAtMs;
+  return worth(other) - worth(one) || (keyOf(one) < keyOf(other) ? -1 : 1);
+}
+
+/** When a name loses a released address, by the wall clock. */
+export function untilOf({ pools }: NodeState, { pool, releasedAtMs }: NameBinding): number {
+  if (releasedAtMs === undefined) return Number.POSITIVE_INFINITY;
+  return releasedAtMs + (pools.get(pool)?.stickyMs ?? 0);
+}
+
+/** The bindings that have not expired. Of two addresses for one name, that of the container that started last counts. */
+function inForce(turn: Turn, names: Names): ReadonlyMap<string, NameBinding> {
+  const byName = new Map<string, NameBinding>();
+  for (const binding of names.bindings.values()) {
+    if (binding.key === '' || untilOf(turn.state, binding) <= wallOf(turn)) continue;
+    const name = `${binding.pool} ${binding.key}`;
+    const other = byName.get(name) ?? binding;
+    const lead = binding.sinceMs - other.sinceMs;
+    if (lead > 0 || (lead === 0 && binding.prefix <= other.prefix)) byName.set(name, binding);
+  }
+  const kept = [...byName.values()].map((binding) => [keyOf(binding), binding] as const);
+  return new Map(kept.filter(([key]) => names.awaited.get(key)?.isLastResort !== true));
+}
+
+/** Computes the bindings in force again, and tells the shell if anything changed. */
+export function refresh(turn: Turn, names: Names, isTableChanged: boolean): void {
+  const kept = inForce(turn, names);
+  const isSame =
+    kept.size === names.kept.size && [...kept].every(([key, one]) => names.kept.get(key) === one);
+  if (!isSame) names.kept = kept;
+  if (!isSame || isTableChanged) turn.effects.push({ type: 'event', event: { type: 'names' } });
+  for (const binding of kept.values()) {
+    const leftMs = untilOf(turn.state, binding) - wallOf(turn);
+    names.dueAtMs = Math.min(names.dueAtMs, turn.env.nowMs + leftMs);
+  }
+}

@@ -1,0 +1,56 @@
+/** The state of names whose addresses follow them, and what other modules ask of it. */
+import type { Cidr } from '../../address/types.ts';
+import type { SeenName } from '../../claims/seenNames.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import type { PoolsByName } from '../../membership/pools.ts';
+import type { NameBinding, Piece } from '../contract/index.ts';
+
+/** An address that a container on this node waits for. Times are monotonic milliseconds. */
+interface Awaited extends Piece {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** When its block is requested again. */
+  askAtMs: number;
+  /** It is kept for another name, and the pool has no other. */
+  readonly isLastResort: boolean;
+}
+
+/** Maps of addresses are keyed by `blockKey`. */
+export interface Names {
+  /** The latest binding of every address that has had a name. */
+  readonly bindings: Map<string, NameBinding>;
+  /** The bindings in force: one for each name. Replaced, never changed. */
+  kept: ReadonlyMap<string, NameBinding>;
+  /** The last look at the run directory. */
+  seen: { readonly addresses: readonly SeenName[]; readonly atMs: number } | undefined;
+  /** The wall-clock time of the last look that `bindings` cover. */
+  seenAtMs: number;
+  readonly awaited: Map<string, Awaited>;
+  /** Since when containers have waited for any address without a block arriving, and when one last said so. By pool. */
+  readonly shortages: Map<string, { readonly sinceMs: number; readonly lastMs: number }>;
+  /** The pools that `kept` was computed for. */
+  pools: PoolsByName | undefined;
+  /** When `bindings` are next compared with this node's addresses, and `kept` is computed again. */
+  dueAtMs: number;
+  /** When the hash of the table is next sent to a peer. */
+  compareAtMs: number;
+  /** When each peer last got the whole table. */
+  readonly sentAtMs: Map<MemberId, number>;
+}
+
+interface HasNames {
+  readonly names?: {
+    readonly kept: ReadonlyMap<string, unknown>;
+    readonly awaited: ReadonlyMap<string, unknown>;
+  };
+}
+
+/** True for a block whose one address is kept for a name. It is not free space, and moves only on a request for that very block. */
+export function isKept({ names }: HasNames, pool: string, prefix: Cidr): boolean {
+  return names?.kept.has(`${pool} ${prefix}`) === true;
+}
+
+/** True while a container on this node waits for the kept address of this block. */
+export function isAwaitedHere({ names }: HasNames, pool: string, prefix: Cidr): boolean {
+  return names?.awaited.has(`${pool} ${prefix}`) === true;
+}

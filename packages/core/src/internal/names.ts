@@ -1,0 +1,4 @@
+/** The reducer's table of names, for the agent and for tests. */
+export type { NameBinding } from '../cluster/contract/index.ts';
+export { bindingsOf, isFollowing, keptAt, nameListsOf } from '../cluster/names/index.ts';
+export { bindingsShape } from '../codec/shapes.ts';

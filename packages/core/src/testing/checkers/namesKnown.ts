@@ -1,0 +1,53 @@
+/** L9: every node learns which name each address is kept for, and whether its container runs. */
+import { bindingsOf, isFollowing } from '../../cluster/names/index.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+
+/** Compares the tables with each other and with the running containers, at the end of the run. */
+export function namesKnown(): Checker {
+  return {
+    invariant: 'L9',
+    says: 'all nodes know the addresses of sticky names, and which of them are in use',
+    settled({ nodes }) {
+      const sound = nodes.filter(isSound);
+      const [first] = sound;
+      const other = sound.find((node) => first !== undefined && tableOf(node) !== tableOf(first));
+      if (other !== undefined) return `${first?.name} and ${other.name} know different names`;
+      return sound.map(mistakeOf).find((mistake) => mistake !== undefined);
+    },
+  };
+}
+
+function isSound({ state, run, cluster, member, isLeaving }: Machine): boolean {
+  if (state?.names === undefined || run.seenNames === undefined) return false;
+  return state.booted && !state.quarantined && !isLeaving && !cluster.liars.has(member);
+}
+
+function tableOf({ state }: Machine): string {
+  const rows = (state ? bindingsOf(state) : []).map(
+    ({ prefix, version, key, releasedAtMs }) => `${prefix} ${version} ${key} ${releasedAtMs}`,
+  );
+  return rows.sort().join();
+}
+
+/** The addresses of this node that count as in use must be those of its named containers. */
+function mistakeOf({
+  state,
+  replica,
+  containers,
+  cluster,
+  name,
+  member,
+}: Machine): string | undefined {
+  if (state === undefined) return undefined;
+  const { space } = cluster;
+  const running = containers.running
+    .flatMap((each) => (each.name === undefined ? [] : each.addresses))
+    .filter((address) => isFollowing(state.pools.get(space.poolOf(address >> 8))))
+    .map((address) => space.prefixOf(address >> 8));
+  const used = bindingsOf(state)
+    .filter(({ releasedAtMs, isHeldDown }) => releasedAtMs === undefined && !isHeldDown)
+    .filter(({ pool, prefix }) => replica?.view.lookup(pool, prefix)?.owner === member)
+    .map(({ prefix }) => prefix);
+  if (running.sort().join() === used.sort().join()) return undefined;
+  return `named containers on ${name} have [${running}], but its table has [${used}] in use`;
+}

@@ -1,0 +1,25 @@
+/** What a simulated agent does for sticky names, as the real one does in `agent/start/names.ts`. */
+import { bindingsOf, nameListsOf } from '../../cluster/names/index.ts';
+import type { Machine } from '../contract/index.ts';
+import { wallMsOf } from './confirmation.ts';
+
+/** Tells the reducer what changed in the run directory, then tells plugins what is kept. */
+export function lookAtNames(node: Machine): void {
+  const names = node.state?.names;
+  if (names === undefined) return;
+  const addresses = node.run.seenNames?.() ?? [];
+  if (JSON.stringify(addresses) !== JSON.stringify(names.seen?.addresses))
+    node.take({ type: 'namesSeen', addresses, atMs: wallMsOf(node) });
+  tellNames(node);
+}
+
+/** Stores the table, and tells plugins. */
+export function tellNames({ state, replica, disk, run, clock, cluster }: Machine & HasClock): void {
+  if (state === undefined || replica === undefined) return;
+  if (!disk.isFull) disk.names = bindingsOf(state);
+  run.setNames?.(nameListsOf(state, { nowMs: clock?.localMs(cluster.nowMs) ?? 0, replica }));
+}
+
+interface HasClock {
+  readonly clock?: { localMs(worldMs: number): number };
+}

@@ -1,0 +1,203 @@
+// Situations for addresses that follow names, with the files and the code of the plugin. Each says what is wrong, or nothing.
+import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { claimsRunDir } from '../claimsRunDir.ts';
+import { at, clusterOf, forget, minute, separate, type Testing, tuning, wait } from './stage.ts';
+
+const stickyMs = 10 * minute;
+const lan = {
+  name: 'default',
+  prefix: '10.32.0.0/27',
+  blockLength: 32,
+  subnet: 'pool',
+  stickyMs,
+} as const;
+const lan6 = { ...lan, name: 'six', prefix: 'fd00::/123', blockLength: 128 };
+/** Of `lan`, without its network, gateway and broadcast addresses. */
+const usable = 29;
+const small = { ...tuning, lowFree: 1, highFree: 1, withdrawAfterMs: 10_000 };
+
+/** `vm` runs on the node `old`, which is not the first. */
+function stage(all: Testing, more: object = {}, size = 4) {
+  const options = { pools: [lan], tuning: small, runDir: claimsRunDir, ...more };
+  const cluster = clusterOf(all, 7, size, options);
+  const [old, next] = [at(cluster, 2), at(cluster, 1)];
+  return { cluster, old, next, address: start(old, 'vm') };
+}
+
+/** The addresses that a new container has after this time, as a string; empty if it has none. */
+export function start(node: SimNode, name?: string, withinMs: number = 6_000): string {
+  const before = new Set(node.containers.running);
+  node.containers.add(name);
+  wait(node.cluster, withinMs);
+  return node.containers.running.find((each) => !before.has(each))?.addresses.join() ?? '';
+}
+
+/** Stops all containers of a name. */
+export function stop({ nodes }: Cluster, name: string): void {
+  for (const { containers } of nodes) {
+    for (const each of containers.running.filter((one) => one.name === name))
+      containers.del(containers.running.indexOf(each));
+  }
+}
+
+function isolate(node: SimNode): void {
+  for (const other of node.cluster.nodes) if (other !== node) separate(node.cluster, node, other);
+}
+
+function reboot(node: SimNode): void {
+  node.crash('reboot', true);
+  node.containers.reboot();
+  node.start();
+  wait(node.cluster, minute);
+}
+
+/** Starts containers without a name until one gets no address, or so many run. */
+function fill(node: SimNode, most: number): readonly string[] {
+  const got: string[] = [];
+  while (got.length < most) {
+    const address = start(node) || start(node);
+    if (address === '') break;
+    got.push(address);
+  }
+  return got;
+}
+
+function movesAround(all: Testing): string | undefined {
+  const { cluster, address } = stage(all, { pools: [lan, lan6] });
+  for (const index of [1, 3, 2, 2, 0]) {
+    stop(cluster, 'vm');
+    const got = start(at(cluster, index), 'vm', 3_000);
+    if (got !== address || got === '')
+      return `the name has [${got}] on n${index}, not [${address}]`;
+  }
+  return cluster.violation?.message;
+}
+
+/** Most nodes are not connected to each other. */
+function movesInCrowd(all: Testing): string | undefined {
+  const tuned = { ...small, meshUpTo: 4, neighbours: 1, reserveBlocks: 0 };
+  const { cluster, address } = stage(
+    all,
+    { pools: [{ ...lan, prefix: '10.32.0.0/25' }], tuning: tuned },
+    20,
+  );
+  const unaware = cluster.nodes.find(({ state }) => state?.names?.kept.size !== 1);
+  if (unaware !== undefined) return `${unaware.name} has not learned of the name`;
+  stop(cluster, 'vm');
+  return start(at(cluster, 17), 'vm') === address ? undefined : 'the address did not follow';
+}
+
+function startedTwice(all: Testing): string | undefined {
+  const { cluster, next, address } = stage(all);
+  if (start(next, 'vm') !== '') return 'a name got an address while its container runs';
+  stop(cluster, 'vm');
+  wait(cluster, minute);
+  at(cluster, 3).containers.add('vm');
+  start(next, 'vm');
+  const got = cluster.nodes.flatMap(({ containers }) =>
+    containers.running.map((each) => each.addresses),
+  );
+  return got.join() === address ? undefined : `two containers of one name got [${got}]`;
+}
+
+function holderUnreachable(all: Testing): string | undefined {
+  const { cluster, old, next, address } = stage(all);
+  isolate(old);
+  reboot(next);
+  for (const other of [at(cluster, 0), at(cluster, 3)]) separate(cluster, next, other);
+  next.crash('crash', false);
+  next.start();
+  wait(cluster, minute);
+  if (start(next, 'vm') !== '') return 'a restarted node forgot a name';
+  if (start(at(cluster, 3), 'new') === '') return 'an unreachable node blocks a new name';
+  cluster.links.mendAll();
+  reboot(old);
+  return start(next, 'vm') === address ? undefined : 'the address did not follow after a reboot';
+}
+
+/** The name starts while one node is down. */
+function learnedLater(all: Testing): string | undefined {
+  const { cluster, old, next } = stage(all);
+  next.crash('crash', false);
+  start(old, 'late');
+  old.crash('crash', false);
+  next.start();
+  wait(cluster, 10_000);
+  return start(next, 'late') === '' ? undefined : 'a node did not learn a name from third nodes';
+}
+
+function holderForgotten(all: Testing): string | undefined {
+  const { cluster, old, next, address } = stage(all, { pools: [{ ...lan, stickyMs: 3 * minute }] });
+  all.bury(old, 'die');
+  wait(cluster, 5_000);
+  forget(cluster, old, false);
+  wait(cluster, 4 * minute);
+  if (start(next, 'vm') !== '') return 'a name got an address during the hold-down';
+  wait(cluster, 90_000);
+  if ([0, 3].some((index) => fill(at(cluster, index), 8).includes(address)))
+    return 'the heir gave the address to another container';
+  return start(next, 'vm') === address ? cluster.violation?.message : 'the address was lost';
+}
+
+function holderLeft(all: Testing): string | undefined {
+  const { cluster, old, next, address } = stage(all);
+  stop(cluster, 'vm');
+  old.isLeaving = true;
+  old.take({ type: 'leave' });
+  wait(cluster, 3 * minute);
+  if (old.isUp) return 'the situation does not come about: the node has not left';
+  return start(next, 'vm') === address ? cluster.violation?.message : 'the address was lost';
+}
+
+/** The address stays with its name until no other is free. */
+function keptUntilFull(all: Testing): string | undefined {
+  const { cluster, old, next, address } = stage(all, {
+    pools: [{ ...lan, stickyMs: 600 * minute }],
+  });
+  stop(cluster, 'vm');
+  wait(cluster, minute);
+  const got = [...fill(old, 6), ...fill(next, 12)];
+  if (got.includes(address)) return 'a kept address was given away while others are free';
+  fill(next, usable);
+  const used = cluster.nodes.flatMap(({ containers }) =>
+    containers.running.map((each) => each.addresses.join()),
+  );
+  return used.includes(address)
+    ? cluster.violation?.message
+    : 'a full pool withholds a kept address';
+}
+
+function expiredOrDropped(all: Testing): string | undefined {
+  const { cluster, old, next, address } = stage(all);
+  const other = start(old, 'other');
+  stop(cluster, 'vm');
+  wait(cluster, 5_000);
+  old.crash('crash', false);
+  if (start(next, 'vm') !== '') return 'a name lost its address before its time';
+  wait(cluster, stickyMs);
+  if (next.state?.names?.kept.size !== 1) return 'an expired name still keeps its address';
+  if ([address, ''].includes(start(next, 'vm'))) return 'an expired name is still blocked';
+  const prefix = cluster.space.prefixOf(Number(other) >> 8);
+  at(cluster, 0).take({ type: 'dropName', pool: lan.name, prefix });
+  wait(cluster, 1_000);
+  const fresh = start(next, 'other');
+  if (fresh === '') return 'a dropped name is still blocked';
+  old.start();
+  wait(cluster, minute);
+  stop(cluster, 'other');
+  return start(at(cluster, 3), 'other') === fresh
+    ? undefined
+    : 'the name went back to its old address';
+}
+
+export const following = {
+  movesAround,
+  movesInCrowd,
+  startedTwice,
+  holderUnreachable,
+  learnedLater,
+  holderForgotten,
+  holderLeft,
+  keptUntilFull,
+  expiredOrDropped,
+};

@@ -1,0 +1,92 @@
+// Mutants of addresses that follow names.
+import type { Situation } from './situations.ts';
+import { type Mutant, mutant, shownIn } from './types.ts';
+
+const [due, own] = ['cluster/names/due.ts', 'cluster/names/own.ts'];
+const [spread, table] = ['cluster/names/spread.ts', 'cluster/names/table.ts'];
+
+const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
+  shownIn(situation, mutant(...parts));
+
+export const names: readonly Mutant[] = [
+  one(
+    'movesAround',
+    'nameNotSent',
+    'a node tells no peer of a new name',
+    spread,
+    "if (added.length > 0) sendAll(turn, { type: 'names', bindings: added });",
+    '',
+  ),
+  one(
+    'movesAround',
+    'nameCoolsDown',
+    'an address cools down before it follows its name',
+    'cluster/blocks/shut.ts',
+    "cause === 'moved' ?",
+    'false ?',
+  ),
+  one(
+    'movesInCrowd',
+    'nameNotForwarded',
+    'names are not forwarded in a large cluster',
+    spread,
+    'if (isLargeCluster(state))',
+    'if (false)',
+  ),
+  one(
+    'holderUnreachable',
+    'nameNotStored',
+    'a restart forgets all names',
+    due,
+    'merge(names, stored);',
+    '',
+  ),
+  one(
+    'learnedLater',
+    'nameNotCompared',
+    'a peer with another hash does not send its table',
+    spread,
+    'hash === hashOf(names)',
+    'true',
+  ),
+  one(
+    'holderForgotten',
+    'nameExpiresHeldDown',
+    'the time of a name runs during the hold-down',
+    own,
+    "if (holding?.use === 'resting') return heldDown(names, known);",
+    '',
+  ),
+  one(
+    'holderForgotten',
+    'nameReserveOpened',
+    'a kept address in the reserve counts as free space',
+    'cluster/blocks/kept.ts',
+    'if (containing(reserve, pool, address))',
+    'if (false)',
+  ),
+  one(
+    'keptUntilFull',
+    'nameNeverYields',
+    'a kept address is withheld from a full pool',
+    'cluster/names/awaited.ts',
+    'if (oldest === undefined) return;',
+    'return;',
+  ),
+  one(
+    'expiredOrDropped',
+    'nameNeverExpires',
+    'a name keeps its address for ever',
+    table,
+    "binding.key === '' || untilOf(turn.state, binding) <= wallOf(turn)",
+    "binding.key === ''",
+  ),
+  one(
+    'expiredOrDropped',
+    'nameOldestWins',
+    'of two addresses of a name, the older one counts',
+    table,
+    'binding.sinceMs - other.sinceMs',
+    'other.sinceMs - binding.sinceMs',
+  ),
+];
