@@ -134,8 +134,11 @@ function holderForgotten(all: Testing): string | undefined {
   wait(cluster, 4 * minute);
   if (start(next, 'vm') !== '') return 'a name got an address during the hold-down';
   wait(cluster, 90_000);
-  if ([0, 3].some((index) => fill(at(cluster, index), 8).includes(address)))
-    return 'the heir gave the address to another container';
+  const others = Array.from({ length: usable - 1 }, () => start(at(cluster, 0), undefined, 1_500));
+  const block = `${lan.name} ${cluster.space.prefixOf(Number(address) >> 8)}`;
+  if (cluster.nodes.some(({ state }) => state?.blocks.has(block)))
+    return 'a node opened a kept address that no container had requested';
+  if (others.includes(address)) return 'the heir gave the address to another container';
   return start(next, 'vm') === address ? cluster.violation?.message : 'the address was lost';
 }
 
