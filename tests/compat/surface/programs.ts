@@ -124,19 +124,7 @@ function operationItems(): readonly NamedItem[] {
 
 /** The routes that the local API serves, streams included, and those of the health listener. */
 async function routeItems(): Promise<readonly NamedItem[]> {
-  const api = createApi(testAgent);
-  const items: NamedItem[] = [];
-  const parts: string[] = [];
-  // Fastify prints a tree, indented by four columns for each part of a path.
-  const tree = api.printRoutes({ commonPrefix: false });
-  for (const [, indent = '', part = '', methods = ''] of tree.matchAll(
-    /^(.*)── (\S+) \((.*)\)/gm,
-  )) {
-    parts.splice((indent.length - 1) / 4, Infinity, part);
-    const served = methods.split(', ').filter((method) => method !== 'HEAD');
-    items.push(...served.map((method) => read(`route ${method} ${parts.join('')}`)));
-  }
-  await api.close();
+  const items = [...createApi(testAgent).routes.keys()].map((route) => read(`route ${route}`));
   const metrics = { contentType: 'text/plain', text: async () => '' };
   const health = must(await startHealth('127.0.0.1:0', testAgent, metrics));
   for (const path of ['/healthz', '/readyz', '/metrics']) {

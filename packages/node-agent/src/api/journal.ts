@@ -1,10 +1,10 @@
 /** What happened on a node: all at once, or as it happens. */
 import { ok } from '@hedgerow/core';
-import type { FastifyInstance } from 'fastify';
 import * as z from 'zod';
 import type { JournalEntry } from '../report/index.ts';
 import { type AgentHandle, streamPath } from './handle.ts';
 import type { Handlers, Route } from './operation.ts';
+import type { Router } from './router.ts';
 import { count } from './schemas.ts';
 import { addStream } from './stream.ts';
 
@@ -55,11 +55,11 @@ export const journal: Handlers<JournalRoutes> = {
 
 /** Serves entries as server-sent events, each with its number as id, until the reader or the server goes. */
 export function addJournalStream(
-  app: FastifyInstance,
+  router: Router,
   agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,
 ): void {
-  addStream(app, streamPath, (request, send) => {
-    const asked = which.safeParse(request.query);
+  addStream(router, streamPath, (query, send) => {
+    const asked = which.safeParse(query);
     const tell = (each: JournalEntry): void => send(each, { id: each.number });
     for (const each of agent.journal(asked.success ? asked.data.after : undefined)) tell(each);
     agent.on('entry', tell);

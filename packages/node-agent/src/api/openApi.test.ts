@@ -3,6 +3,7 @@ import { openApi } from './openApi.ts';
 import { operations } from './operations.ts';
 import { createApi } from './server.ts';
 import { testAgent } from './testAgent.ts';
+import { testRequest } from './testRequest.ts';
 
 /** What the document says of one operation. */
 interface Described {
@@ -23,8 +24,8 @@ test('the description has every operation, and is served', async () => {
   );
   const all = operations.map(({ id, method, path }) => `${id}: ${method} ${path}`);
   expect(described.sort()).toEqual(all.sort());
-  const served = await createApi(testAgent).inject('/openapi.json');
-  expect(served.json()).toEqual(openApi());
+  const served = await testRequest(createApi(testAgent), { url: '/openapi.json' });
+  expect(served.answer).toEqual(openApi());
 });
 
 test('questions have parameters, wishes have a body', () => {

@@ -3,21 +3,19 @@ import type { AgentHandle } from './handle.ts';
 import { operations } from './operations.ts';
 import { createApi } from './server.ts';
 import { testAgent } from './testAgent.ts';
+import { testRequest } from './testRequest.ts';
 
 /** Sends `GET /path`, or a POST with this body; returns the status and what the JSON says. */
 async function ask(request: string, payload?: unknown, agent: AgentHandle = testAgent) {
   const [method, url = ''] = request.split(' ');
   const headers = payload === undefined ? {} : { 'content-type': 'application/json' };
   const text = typeof payload === 'string' ? payload : JSON.stringify(payload);
-  const app = createApi(agent);
-  const response = await app.inject({
+  return testRequest(createApi(agent), {
     method: method === 'POST' ? 'POST' : 'GET',
     url,
     headers,
     ...(payload === undefined ? {} : { payload: text }),
   });
-  await app.close();
-  return { status: response.statusCode, answer: response.json() as unknown };
 }
 
 type Verb = keyof AgentHandle;

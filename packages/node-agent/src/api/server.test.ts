@@ -15,6 +15,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { callAgent } from './client.ts';
 import { type ApiServer, createApi, startApi } from './server.ts';
 import { testAgent } from './testAgent.ts';
+import { testRequest } from './testRequest.ts';
 
 let dir: string;
 let servers: ApiServer[];
@@ -95,6 +96,7 @@ describe('who asks is told in words', () => {
 
 describe('a request that no operation can take', () => {
   const json = { 'content-type': 'application/json' };
+  const chunked = { ...json, 'transfer-encoding': 'chunked' };
   const leave = { method: 'POST', url: '/v1/leave' } as const;
   test.each([
     ['unknown path', { url: '/v2/status' }, 404, /no GET \/v2\/status. See \/openapi.json/],
@@ -103,18 +105,48 @@ describe('a request that no operation can take', () => {
     ['no JSON', { ...leave, headers: json, payload: '' }, 400, /cannot be empty/],
     ['XML', { ...leave, headers: { 'content-type': 'text/xml' }, payload: 'x' }, 415, /Media/],
     ['too long', { ...leave, headers: json, payload: '9'.repeat(70_000) }, 413, /too large/],
+    [
+      'too long, in chunks',
+      { ...leave, headers: chunked, payload: '9'.repeat(70_000) },
+      413,
+      /too large/,
+    ],
+    ['body without a type', { ...leave, payload: '{}' }, 415, /Media/],
+    ['prototype', { ...leave, headers: json, payload: '{"__proto__":{}}' }, 400, /not valid JSON/],
+    ['bad escape', { url: '/v1/%zz' }, 400, /not a valid url/],
+    ['repeated parameter', { url: '/v1/map?pool=a&pool=b' }, 400, /^pool: /],
   ])('%s', async (_name, request, status, message) => {
-    const response = await createApi(testAgent).inject(request);
-    expect(response.json()).toMatchObject({ message: expect.stringMatching(message) });
-    expect(response.statusCode).toBe(status);
+    const response = await testRequest(createApi(testAgent), request);
+    expect(response.answer).toMatchObject({ message: expect.stringMatching(message) });
+    expect(response.status).toBe(status);
   });
+});
+
+test.each([
+  ['HEAD', { method: 'HEAD', url: '/v1/status' }],
+  ['an escaped path', { url: '/v1/%73tatus' }],
+  ['a whole URL', { url: 'http://localhost/v1/status' }],
+  ['a POST without a body', { method: 'POST', url: '/v1/leave' }],
+  [
+    'JSON with a charset and a byte order mark',
+    {
+      method: 'POST',
+      url: '/v1/leave',
+      headers: { 'content-type': 'Application/JSON; charset=utf-8' },
+      payload: '\ufeff{}',
+    },
+  ],
+])('%s is served', async (_name, request) => {
+  expect((await testRequest(createApi(testAgent), request)).status).toBe(200);
 });
 
 test('a fault of our own is a 500 that says what broke', async () => {
   const broken = () => {
     throw new Error('the view has no root');
   };
-  const response = await createApi({ ...testAgent, status: broken }).inject('/v1/status');
-  expect(response.json()).toEqual({ code: 'internal', message: 'the view has no root' });
-  expect(response.statusCode).toBe(500);
+  const response = await testRequest(createApi({ ...testAgent, status: broken }), {
+    url: '/v1/status',
+  });
+  expect(response.answer).toEqual({ code: 'internal', message: 'the view has no root' });
+  expect(response.status).toBe(500);
 });

@@ -1,5 +1,6 @@
 /** Server-sent events, as browsers read them: https://html.spec.whatwg.org/multipage/server-sent-events.html */
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { ParsedUrlQuery } from 'node:querystring';
+import type { Router } from './router.ts';
 
 /** Sends one event. `name` and `id` are those of the standard. */
 type Send = (data: unknown, about?: { readonly name?: string; readonly id?: number }) => void;
@@ -11,34 +12,28 @@ const maxUnread = 1024 * 1024;
 
 /** Serves a stream at `path` until its reader or the server goes. `begin` sends what was, then what comes, until its answer is called. */
 export function addStream(
-  app: FastifyInstance,
+  router: Router,
   path: string,
-  begin: (request: FastifyRequest, send: Send) => () => void,
+  begin: (query: ParsedUrlQuery, send: Send) => () => void,
 ): void {
-  const ends = new Set<() => void>();
-  app.get(path, (request, reply) => {
-    reply.hijack();
-    const { raw } = reply;
-    raw.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
-    raw.write(':\n\n');
+  router.routes.set(`GET ${path}`, ({ response, query }) => {
+    response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
+    // The router ends the response some time before it closes.
+    const write = (text: string): void => {
+      if (!response.writableEnded) response.write(text);
+    };
+    write(':\n\n');
     let most = Number.POSITIVE_INFINITY;
-    const stop = begin(request, (data, { name, id } = {}) => {
+    const stop = begin(query, (data, { name, id } = {}) => {
       const head = `${id === undefined ? '' : `id: ${id}\n`}${name === undefined ? '' : `event: ${name}\n`}`;
-      if (raw.writableLength > most) raw.destroy();
-      else raw.write(`${head}data: ${JSON.stringify(data)}\n\n`);
+      if (response.writableLength > most) response.destroy();
+      else write(`${head}data: ${JSON.stringify(data)}\n\n`);
     });
-    most = raw.writableLength + maxUnread;
-    const pulse = setInterval(() => raw.write(':\n\n'), pulseMs).unref();
-    const end = (): void => {
+    most = response.writableLength + maxUnread;
+    const pulse = setInterval(write, pulseMs, ':\n\n').unref();
+    response.once('close', () => {
       clearInterval(pulse);
       stop();
-      ends.delete(end);
-      raw.end();
-    };
-    ends.add(end);
-    raw.on('close', end);
-  });
-  app.addHook('preClose', async () => {
-    for (const end of [...ends]) end();
+    });
   });
 }

@@ -3,10 +3,10 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import { hostname } from 'node:os';
 import { gunzipSync } from 'node:zlib';
 import { ok, type Result } from '@hedgerow/core';
-import fastify, { type FastifyInstance } from 'fastify';
 import type { AgentHandle } from '../api/handle.ts';
 import { type Endpoint, endpointOf, listenOn } from '../api/listen.ts';
 import { operations } from '../api/operations.ts';
+import { Router, send as sendBody } from '../api/router.ts';
 import { type ApiServer, addOperations } from '../api/server.ts';
 import { addStream } from '../api/stream.ts';
 import type { JournalEntry } from '../report/index.ts';
@@ -47,7 +47,7 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
   const { endpoint, token, page } = options;
   const place = endpointOf(endpoint);
   const names = [place.host.toLowerCase(), hostname().toLowerCase()];
-  const app = fastify({ logger: false });
+  const app = new Router();
   for (const file of page) addFile(app, file);
   addOperations(
     app,
@@ -57,12 +57,11 @@ export async function startUi(options: UiOptions, agent: AgentHandle): Promise<R
   const recorder = new Recorder(agent);
   const inquiry = new Inquiry(agent, () => recorder.heard);
   addHistory(app, agent, recorder, inquiry);
-  await app.ready();
-  const server = guarded((request, response) => app.routing(request, response), token, names);
+  const server = guarded(app.listener, token, names);
   const port = await listenOn(server, place, 'the live map');
   async function close(): Promise<void> {
     recorder.stop();
-    await app.close();
+    app.close();
     server.close();
     server.closeAllConnections();
   }
@@ -93,22 +92,22 @@ function guarded(handler: RequestListener, token: string, names: readonly string
   });
 }
 
-function addFile(app: FastifyInstance, { path, type, body }: PageFile): void {
-  app.get(`/${path}`, (request, reply) => {
-    reply.type(type);
+function addFile(app: Router, { path, type, body }: PageFile): void {
+  app.routes.set(`GET /${path}`, ({ request, response }) => {
     const takesGzip = /\bgzip\b/.test(`${request.headers['accept-encoding']}`);
-    return takesGzip ? reply.header('content-encoding', 'gzip').send(body) : gunzipSync(body);
+    if (takesGzip) response.setHeader('content-encoding', 'gzip');
+    sendBody(response, 200, type, takesGzip ? body : gunzipSync(body));
   });
 }
 
 /** First `past`, then each `change`; each `entry` of the journal from the first on; each `use` that another member tells. */
 function addHistory(
-  app: FastifyInstance,
+  app: Router,
   agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,
   recorder: Recorder,
   inquiry: Inquiry,
 ): void {
-  addStream(app, '/v1/history/stream', (_request, send) => {
+  addStream(app, '/v1/history/stream', (_query, send) => {
     const { past, end } = recorder.follow((change) => send(change, { name: 'change' }));
     send({ ...past, nowMs: Date.now() }, { name: 'past' });
     const tell = (entry: JournalEntry): void => send(entry, { name: 'entry' });
