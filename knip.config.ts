@@ -23,10 +23,10 @@ const config: KnipConfig = {
         'scripts/test/progressReporter.mjs',
         // Started by the build, as programs of their own.
         'scripts/buildPlugin.mjs',
-        'scripts/build/bundleAgent.mjs',
+        'scripts/build/{bundleAgent,start}.mjs',
         ...programsIn('scripts').map((path) => `scripts/${path}`),
         // Started by bench/main.ts; the last three by hand, for figures in docs.
-        'bench/{main,bytes,churn,cluster,cni,crowd,docker,guardians,liveMap,members,podman,pods,replica,thousands,view}.ts',
+        'bench/{main,bytes,churn,cluster,cni,crowd,docker,guardians,liveMap,members,podman,pods,replica,thousands,view,weight}.ts',
         'bench/spawner/entry.ts',
         'examples/*.ts',
       ],

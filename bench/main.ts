@@ -51,6 +51,10 @@ const parts: Readonly<Record<string, Part>> = {
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
   pods: { file: 'pods.ts', what: 'sixty pods on three nodes, beside host-local: five minutes' },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
+  weight: {
+    file: 'weight.ts',
+    what: 'start-up CPU and idle memory beside 45f18412: three minutes',
+  },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
 };
 
@@ -69,6 +73,7 @@ Options of thousands: --nodes 1000
 Options of churn: --nodes 100, --days 30
 Options of unattended: --days 7, --seed 1
 Options of docker: --runs 300
+Options of weight: --runs 9, --nodes 15, --idle 120
 Options of pods: --rounds 5
 Options of page: --nodes 5, --seconds 20`;
 

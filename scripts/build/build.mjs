@@ -7,7 +7,7 @@ import { filesBelow, fingerprint, whenChanged } from '../setup/fingerprint.mjs';
 import { dist, root } from '../setup/paths.mjs';
 import { Failure, loud, quiet, say, step } from '../setup/progress.mjs';
 import { AGENT_PACKAGES } from './bundledPackages.mjs';
-import { writeLauncher } from './launcher.mjs';
+import { PROGRAM_FILES, writeLauncher } from './launcher.mjs';
 
 const CONFIG = ['pnpm-lock.yaml', 'tsconfig.base.json', 'tsconfig.json'];
 const PACKAGES = ['packages/core', 'packages/cni', 'packages/node-agent'];
@@ -42,7 +42,7 @@ async function bundleAgent(node, env) {
   if (!existsSync(join(root, 'packages/node-agent/src/cli/main.ts'))) return say('no agent yet');
   const script = join(root, 'scripts', 'build', 'bundleAgent.mjs');
   const paths = ['pnpm-lock.yaml', 'packages/core', 'packages/node-agent', 'scripts/build'];
-  const bundles = ['hedgerow.mjs', 'hedgerow-docker.mjs'].map((name) => join(dist, 'lib', name));
+  const bundles = PROGRAM_FILES.map((name) => join(dist, 'lib', name));
   const inputs = {
     stamp: join(dist, '.stamps', 'agent'),
     print: fingerprint(filesBelow(paths)),
@@ -51,19 +51,18 @@ async function bundleAgent(node, env) {
   const launcher = join(dist, 'bin', 'hedgerow');
   writeLauncher(launcher, node);
   const make = async () => {
-    await quiet(node, [script, ...bundles], { cwd: root, env });
+    await quiet(node, [script, join(dist, 'lib')], { cwd: root, env });
     await keepCompiled(launcher, env);
   };
   await whenChanged(inputs, () => step('bundling the agent', make));
 }
 
-/** Node leaves what it made of both programs where the launcher has it look (see launcher.mjs). */
+/** Makes the cache directory, and the code cache from which each command's first run starts (see start.mjs). */
 async function keepCompiled(launcher, env) {
   const kept = join(dist, 'lib', 'cache');
   rmSync(kept, { recursive: true, force: true });
-  mkdirSync(kept);
-  for (const args of [['--version'], ['docker', '--help']])
-    await quiet(launcher, args, { cwd: root, env });
+  mkdirSync(kept, { mode: 0o755 });
+  await quiet(launcher, ['--version'], { cwd: root, env });
 }
 
 /** The plugin's script decides what has to be done again, as it depends on the machine's tools, and says what it does. */

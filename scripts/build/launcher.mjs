@@ -4,6 +4,9 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSy
 import { dirname, relative } from 'node:path';
 import { root } from '../setup/paths.mjs';
 
+/** The JavaScript files that a launcher needs, all in one directory. */
+export const PROGRAM_FILES = ['hedgerow.mjs', 'hedgerow.bundle.js', 'hedgerow-docker.mjs'];
+
 /** Writes the launcher at `path`; replaces it in one step, and only when it says something new. */
 export function writeLauncher(path, node) {
   const text = launcherText(nodeFrom(path, node));
@@ -50,8 +53,8 @@ program=hedgerow
 /** Where a launcher starts Node; `$cache` is a directory. */
 export const LAUNCHER_ENVIRONMENT = `# The C library would keep free memory for each thread of Node: 5 MB of an agent.
 export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-1}"
-# Node keeps there what it made of the program, and starts a quarter sooner. Only where that belongs to whoever starts it.
-[ ! -O "$cache" ] || export NODE_COMPILE_CACHE="$cache" NODE_COMPILE_CACHE_PORTABLE=1
+# The program keeps its compiled code there, if the directory belongs to the user who runs it.
+export NODE_HEDGEROW_CACHE="$cache"
 `;
 
 /** The text of the launcher. `node` is a word of sh, in which `$here` is the launcher's real directory. */

@@ -29,6 +29,7 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))('a global install from a
     'bin/hedgerow-ipam',
     'bin/hedgerow-netavark',
     'lib/hedgerow.mjs',
+    'lib/hedgerow.bundle.js',
     'lib/hedgerow-docker.mjs',
   ])('has the same %s as the build in this checkout', (path) => {
     const sumIn = (folder: string) =>

@@ -1,7 +1,7 @@
 // Two builds in one cluster: that of today, and one as a later version would be, which also speaks a newer protocol and
 // writes more into the files of the run directory than this version knows.
 
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, it } from 'vitest';
@@ -29,15 +29,16 @@ const changes: readonly (readonly [RegExp, string])[] = [
 
 /** Lays the later build below `home` and gives its program. */
 function buildLater(home: string): string {
-  const bundle = fileURLToPath(new URL('../../dist/lib/hedgerow.mjs', import.meta.url));
-  let text = readFileSync(bundle, 'utf8');
+  const lib = fileURLToPath(new URL('../../dist/lib', import.meta.url));
+  let text = readFileSync(join(lib, 'hedgerow.bundle.js'), 'utf8');
   for (const [today, later] of changes) {
     const changed = text.replace(today, later);
     if (changed === text) throw new Error(`the bundle has nothing like ${today} any more`);
     text = changed;
   }
   mkdirSync(join(home, 'lib'));
-  writeFileSync(join(home, 'lib', 'hedgerow.mjs'), text);
+  writeFileSync(join(home, 'lib', 'hedgerow.bundle.js'), text);
+  copyFileSync(join(lib, 'hedgerow.mjs'), join(home, 'lib', 'hedgerow.mjs'));
   const program = join(home, 'bin', 'hedgerow');
   writeLauncher(program, process.execPath);
   return program;

@@ -3,7 +3,7 @@
 
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FIND_HERE, launcherText } from '../../build/launcher.mjs';
+import { FIND_HERE, launcherText, PROGRAM_FILES } from '../../build/launcher.mjs';
 import { dist } from '../../setup/paths.mjs';
 import { layDocs } from './docs.ts';
 import { licenceTexts, type Part } from './parts.ts';
@@ -26,16 +26,15 @@ export function layNpmPayload(top: string, { node, programOf, parts }: NpmConten
     copyFileSync(from, join(folder, to));
     chmodSync(join(folder, to), mode);
   };
-  const copyBundle = (name: string): void =>
-    copy(join(dist, 'lib', `${name}.mjs`), `lib/${name}.mjs`, 0o644);
+  const copyBundle = (name: string): void => copy(join(dist, 'lib', name), `lib/${name}`, 0o644);
   const writeScript = (name: string, text: string): void =>
     writeFileSync(join(folder, 'bin', name), text, { mode: 0o755 });
   if (node !== undefined) copy(join(node, 'bin', 'node'), 'lib/node', 0o755);
   writeScript('hedgerow', launcherText(ownNode));
-  for (const name of ['hedgerow', 'hedgerow-docker']) copyBundle(name);
+  for (const name of PROGRAM_FILES) copyBundle(name);
   for (const name of ['hedgerow-ipam', 'hedgerow-netavark']) {
     if (isScript(programOf(name))) {
-      copyBundle(name);
+      copyBundle(`${name}.mjs`);
       writeScript(name, onNode(name));
     } else copy(programOf(name), `bin/${name}`, 0o755);
   }

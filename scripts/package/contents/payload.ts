@@ -4,7 +4,7 @@ import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { LAUNCHER_ENVIRONMENT, LAUNCHER_START } from '../../build/launcher.mjs';
+import { LAUNCHER_ENVIRONMENT, LAUNCHER_START, PROGRAM_FILES } from '../../build/launcher.mjs';
 import { dist, root } from '../../setup/paths.mjs';
 import { Failure } from '../../setup/progress.mjs';
 import { fetchNode } from '../../setup/tools.mjs';
@@ -46,8 +46,7 @@ export async function layPayload(
   };
   write('bin/hedgerow', launcherText(target), 0o755);
   copy(join(node, 'bin/node'), 'lib/hedgerow/node', 0o755);
-  for (const name of ['hedgerow.mjs', 'hedgerow-docker.mjs'])
-    copy(join(dist, 'lib', name), `lib/hedgerow/${name}`);
+  for (const name of PROGRAM_FILES) copy(join(dist, 'lib', name), `lib/hedgerow/${name}`);
   copy(join(debian.root, 'lib', target.triplet, 'libgcc_s.so.1'), `${libraries}/libgcc_s.so.1`);
   const cpp = join(debian.root, 'usr/lib', target.triplet, 'libstdc++.so.6');
   copy(cpp, `${libraries}/libstdc++.so.6`);

@@ -21,6 +21,8 @@ const thoroughly = { type: 'major', execution: 'sync', flavor: 'last-resort' } a
 export function tidyMemory(cpuMs: () => number = usedCpuMs): { close(): Promise<void> } {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as (how: typeof thoroughly) => void;
+  // V8 accepts a code cache only under the flags with which it was written.
+  setFlagsFromString('--no-expose-gc');
   // A start leaves garbage as well, the more the larger the set is.
   let leftBytes = 0;
   let [lastMs, busyLooks] = [cpuMs(), 0];

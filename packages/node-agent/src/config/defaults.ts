@@ -1,5 +1,5 @@
 /** What an option is when nobody says it, as help texts and pages tell it. */
-import { defaultTuning } from '@hedgerow/core/cluster';
+import { defaultTuning } from '@hedgerow/core/internal/defaults';
 import { durationText } from '@hedgerow/core/pool';
 import type { OptionSpec } from './options.ts';
 import { fileSchema } from './schema.ts';

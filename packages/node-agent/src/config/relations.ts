@@ -1,6 +1,5 @@
 /** Options that are sound alone and may not be together. */
-import { defaultTuning } from '@hedgerow/core/cluster';
-import { silentHeartbeats } from '@hedgerow/core/register';
+import { defaultTuning, silentHeartbeats } from '@hedgerow/core/internal/defaults';
 
 /** The options that are about each other, by their keys; times in milliseconds. */
 export interface Related {

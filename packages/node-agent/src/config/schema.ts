@@ -3,7 +3,7 @@
 import { isAbsolute } from 'node:path';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { maxOfflineBlocks } from '@hedgerow/core/internal/offline';
+import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
 import { highestWatermarks, parseDuration } from '@hedgerow/core/pool';
 import * as z from 'zod';
 import { defaultListen, parseAgentAddress } from '../transport/agentAddress.ts';

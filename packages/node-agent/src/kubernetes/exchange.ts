@@ -1,5 +1,4 @@
 /** One HTTPS request to the Kubernetes API. It always ends: with the whole response, at a deadline, or when its connection fails. */
-import { request } from 'node:https';
 import { ok, type Result, refuse } from '@hedgerow/core';
 
 /** The API server and the credentials for it. */
@@ -39,6 +38,8 @@ export function exchange(
   { host, port, ca, token }: Access,
   { method, path, body, headersMs, totalMs, signal, stream }: Exchange,
 ): Promise<Result<Reply>> {
+  // Not an import: loading TLS would slow the start of every command.
+  const { request } = process.getBuiltinModule('node:https');
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
   return new Promise((resolve) => {
     const call = request({ host, port, ca, method, path, headers, signal, agent: false });

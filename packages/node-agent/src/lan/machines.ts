@@ -5,7 +5,7 @@
  * answers a second time is remembered while it is silent.
  */
 import { parseAddress } from '@hedgerow/core/address';
-import { z } from 'zod';
+import * as z from 'zod';
 import { type Target, targetOf } from './table.ts';
 
 /** A machine that uses an address of this node. Times are wall-clock milliseconds. */

@@ -51,6 +51,9 @@ export interface Tuning {
   readonly neighbours: number;
 }
 
+/** Of each pool. Every open block is one holding of the register. */
+export const maxOfflineBlocks = 256;
+
 /** What a node uses unless it is told otherwise. */
 export const defaultTuning: Tuning = {
   ...defaultWatermarks,

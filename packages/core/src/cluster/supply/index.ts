@@ -5,7 +5,6 @@
  * Never: ask for what is at hand.
  */
 export {
-  maxOfflineBlocks,
   offlineMarksDue,
   onOfflineStored,
   startOffline,

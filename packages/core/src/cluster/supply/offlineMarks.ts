@@ -24,9 +24,6 @@ import {
 import { intend } from '../writes/index.ts';
 import { writable } from './writable.ts';
 
-/** Of each pool. Every open block is one holding of the register. */
-export const maxOfflineBlocks = 256;
-
 /** How often the times on disk are renewed: every 5 minutes, or 20 times per hold-down. Milliseconds. */
 function renewMs({ tuning }: NodeState): number {
   return Math.min(300_000, Math.max(1_000, tuning.forgetRestMs / 20));

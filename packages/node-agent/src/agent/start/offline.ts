@@ -1,7 +1,7 @@
 /** The option `offlineBlocks`, and the note in which the database keeps the marks of those blocks. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { OfflineMarks } from '@hedgerow/core/cluster';
-import { maxOfflineBlocks } from '@hedgerow/core/internal/offline';
+import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
 import * as z from 'zod';
 import type { AgentOptions } from '../contract/index.ts';
 import type { Notes } from './lastStart.ts';

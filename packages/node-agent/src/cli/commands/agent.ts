@@ -62,6 +62,8 @@ async function runUntilEnd(
   running.on('ready', () => {
     const { messages } = running.counts();
     log.info({ afterMs: Math.round(performance.now()), messages }, 'ready to allocate addresses');
+    // The bundle's loader, scripts/build/start.mjs, writes its code cache now.
+    (process as NodeJS.EventEmitter).emit('hedgerow:started');
   });
   const free = untilFree(running, config);
   const servers = await serve(config, running, log);

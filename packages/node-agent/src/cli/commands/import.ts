@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
 import type { CniNetwork, Outcome, Plan, Site, Source, WayBack } from '../../adoption/index.ts';
-import { defaultEngine } from '../../docker/index.ts';
+import { defaultEngine } from '../../docker/places.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
 import { placeFile } from '../placeFile.ts';

@@ -9,7 +9,6 @@ import type { Founded } from '../../agent/index.ts';
 import { initOptions, nodeOptions } from '../../config/index.ts';
 import { readInputText } from '../../input/index.ts';
 import { fileErrorText } from '../../report/index.ts';
-import { tokenWarnings } from '../../token/index.ts';
 import { startAdvice } from '../agentCommand.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
@@ -43,6 +42,7 @@ export const init: CommandSpec = {
     if (!founders.ok) return founders;
     // Loaded late, so that commands that only ask start fast.
     const { initCluster } = await import('../../agent/index.ts');
+    const { tokenWarnings } = await import('../../token/index.ts');
     const { firstToken } = await import('../firstToken.ts');
     const { checkBeforeInit, ignoresLive, liveWarnings } = await import('../earlierCluster.ts');
     const clear = checkBeforeInit(context, pools.value);

@@ -5,7 +5,7 @@ import type { Role, SignedEntry } from '@hedgerow/core/entries';
 import { callAgent, type TokenRequest } from '../../api/index.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { shortId, type TokenReport, tokensText } from '../../report/index.ts';
-import { invite, maxTokenTtlMs, type TokenWish, tokenWarnings } from '../../token/index.ts';
+import type { TokenWish } from '../../token/index.ts';
 import { admission } from '../admission.ts';
 import { say } from '../answer.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
@@ -52,7 +52,8 @@ const tokenCreate: CommandSpec = {
     );
   },
   async run(context) {
-    const wish = wishOf(context.command.opts<Flags>());
+    const { maxTokenTtlMs, tokenWarnings } = await import('../../token/index.ts');
+    const wish = wishOf(context.command.opts<Flags>(), maxTokenTtlMs);
     if (!wish.ok) return wish;
     const { config, io, command } = context;
     const isByAuthority = command.opts<Flags>().authorityKey !== undefined;
@@ -159,9 +160,9 @@ async function revokeEverywhere(
   return say(context, token, () => `Revoked token ${token.id}${stays}`);
 }
 
-function wishOf({ ttl, uses, for: member, role }: Flags): Result<TokenWish> {
+function wishOf({ ttl, uses, for: member, role }: Flags, maxTtlMs: number): Result<TokenWish> {
   const ttlMs = parseDuration(ttl);
-  if (ttlMs === undefined || ttlMs < 1000 || ttlMs > maxTokenTtlMs) {
+  if (ttlMs === undefined || ttlMs < 1000 || ttlMs > maxTtlMs) {
     return refuse('usage', '--ttl must be a duration from 1s to 365d, such as 24h or 1h30m.');
   }
   if (uses !== undefined && !/^[1-9]\d{0,4}$/.test(uses)) {
@@ -208,6 +209,7 @@ async function prepared(context: CommandContext, wish: TokenWish): Promise<Resul
   const { network, member: counter } = status.value;
   const { member, role = 'member' } = wish;
   const { createKey, seedOf } = await import('../../keys/index.ts');
+  const { invite } = await import('../../token/index.ts');
   const key = createKey();
   const issuer = { network, signer: signer.value, counter, nowMs: Date.now() };
   const signed = Buffer.from(invite(issuer, key.member, wish)).toString('base64');

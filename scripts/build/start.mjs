@@ -1,0 +1,83 @@
+// Runs the bundle beside this file with V8's code cache. The build copies it to dist/lib/hedgerow.mjs.
+//
+// Node's own compile cache is written before a program runs, so it lacks every function that V8 compiles at its first call. This one is
+// written afterwards, one file for each command, into the directory that the launcher names. The program runs without it if a file is
+// missing, damaged, stale, made by another Node, or writable by another user.
+
+const fs = process.getBuiltinModule('node:fs');
+const { createRequire } = process.getBuiltinModule('node:module');
+const { Script } = process.getBuiltinModule('node:vm');
+const { crc32 } = process.getBuiltinModule('node:zlib');
+
+const checksumBytes = 4;
+const folder = process.env.NODE_HEDGEROW_CACHE;
+const [word = ''] = process.argv.slice(2);
+const command = /^[a-z][a-z-]*$/.test(word) ? word : 'other';
+
+const filename = `${import.meta.dirname}/hedgerow.bundle.js`;
+let origin;
+let isCached;
+const script = compile();
+
+// A daemon reports when it has started: it may be killed, and V8 discards code that has not run for a while.
+process.once('hedgerow:started', writeCache);
+await script.runInThisContext()(createRequire(filename), import.meta);
+// A mistyped command leaves no file.
+if (!process.exitCode) writeCache();
+
+/** In a function, so that the bytes of both files become garbage. */
+function compile() {
+  const source = fs.readFileSync(filename);
+  // V8 itself checks only its version, its flags and the length of the source.
+  origin = crc32(source, crc32(`${process.version} ${process.arch}`));
+  const own = readCache(command);
+  // Any cache of this bundle saves a command's first run the parsing of the whole file.
+  const cachedData = own ?? readCache('other');
+  const compiled = new Script(source.toString('latin1'), { filename, cachedData });
+  isCached = own !== undefined && !compiled.cachedDataRejected;
+  return compiled;
+}
+
+/** A cache is executable code, so only its user may be able to change it. */
+function isPrivate({ uid, mode }) {
+  return uid === process.geteuid() && (mode & 0o022) === 0;
+}
+
+function readCache(name) {
+  let file;
+  try {
+    if (!isPrivate(fs.statSync(folder))) return undefined;
+    file = fs.openSync(`${folder}/${name}.v8`);
+    if (!isPrivate(fs.fstatSync(file))) return undefined;
+    const bytes = fs.readFileSync(file);
+    const code = bytes.subarray(checksumBytes);
+    return bytes.readUInt32LE() === crc32(code, origin) ? code : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    if (file !== undefined) fs.closeSync(file);
+  }
+}
+
+function writeCache() {
+  if (isCached) return;
+  isCached = true;
+  const path = `${folder}/${command}.v8`;
+  const draft = `${path}.${process.pid}`;
+  try {
+    if (!isPrivate(fs.statSync(folder))) return;
+    // First, so that a read-only directory costs no serialization.
+    fs.writeFileSync(draft, '', { flag: 'wx', mode: 0o600 });
+    try {
+      const code = script.createCachedData();
+      const checksum = Buffer.alloc(checksumBytes);
+      checksum.writeUInt32LE(crc32(code, origin));
+      fs.writeFileSync(draft, Buffer.concat([checksum, code]));
+      fs.renameSync(draft, path);
+    } finally {
+      fs.rmSync(draft, { force: true });
+    }
+  } catch {
+    // No directory, a read-only one or a full disk: the next start is slower, and otherwise the same.
+  }
+}

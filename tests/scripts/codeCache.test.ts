@@ -1,0 +1,115 @@
+// The loader of the bundle, on a small stand-in for it.
+import { spawnSync } from 'node:child_process';
+import {
+  chmodSync,
+  chownSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { root } from '../../scripts/setup/paths.mjs';
+import { requires } from '../support/requires.ts';
+
+let lib: string;
+let cache: string;
+let file: string;
+beforeEach(() => {
+  lib = mkdtempSync(join(tmpdir(), 'hedgerow-cache-'));
+  cache = join(lib, 'cache');
+  file = join(cache, 'status.v8');
+  mkdirSync(cache, { mode: 0o755 });
+  copyFileSync(join(root, 'scripts/build/start.mjs'), join(lib, 'hedgerow.mjs'));
+  install('console.log("one")');
+});
+afterEach(() => rmSync(lib, { recursive: true }));
+
+const bundle = (): string => join(lib, 'hedgerow.bundle.js');
+
+function install(code: string): void {
+  writeFileSync(bundle(), `(async function () { ${code} })`);
+}
+
+function run(flags: readonly string[] = []): string {
+  const args = [...flags, join(lib, 'hedgerow.mjs'), 'status'];
+  const env = { NODE_HEDGEROW_CACHE: cache };
+  const { stdout, stderr } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
+  return `${stdout}${stderr}`.trim();
+}
+
+/** Leaves a cache that prints "one" and has the right checksum for a bundle that prints "two". */
+function mismatch(): void {
+  run();
+  install('console.log("two")');
+  const bytes = readFileSync(file);
+  const origin = crc32(readFileSync(bundle()), crc32(`${process.version} ${process.arch}`));
+  bytes.writeUInt32LE(crc32(bytes.subarray(4), origin));
+  writeFileSync(file, bytes);
+}
+
+it("runs the code in its user's own cache, and does not write it again", () => {
+  mismatch();
+  const { ino } = statSync(file);
+  expect(run()).toBe('one');
+  expect(statSync(file).ino).toBe(ino);
+});
+
+it.each([
+  ['file', () => chmodSync(file, 0o660)],
+  ['directory', () => chmodSync(cache, 0o1777)],
+])('ignores a %s that others can write', (_name, open) => {
+  mismatch();
+  open();
+  expect(run()).toBe('two');
+});
+
+it.skipIf(requires({ root: true })).each([
+  ['file', () => file],
+  ['directory', () => cache],
+])("ignores another user's %s", (_name, path) => {
+  mismatch();
+  chownSync(path(), 65_534, 65_534);
+  expect(run()).toBe('two');
+});
+
+it('ignores the cache of another bundle of the same length', () => {
+  run();
+  install('console.log("two")');
+  expect([run(), run()]).toEqual(['two', 'two']);
+});
+
+it.each([0, 3, 100])('replaces a cache that is cut to %i bytes', (length) => {
+  run();
+  writeFileSync(file, readFileSync(file).subarray(0, length));
+  expect(run()).toBe('one');
+  expect(statSync(file).size).toBeGreaterThan(length);
+});
+
+it('replaces a cache that V8 rejects', () => {
+  run(['--no-opt']);
+  const before = readFileSync(file);
+  expect(run()).toBe('one');
+  expect(readFileSync(file).equals(before)).toBe(false);
+});
+
+it('runs without the directory', () => {
+  rmSync(cache, { recursive: true });
+  expect(run()).toBe('one');
+});
+
+it('writes nothing after a failure, and writes before a daemon is killed', () => {
+  install('process.exitCode = 2');
+  run();
+  expect(readdirSync(cache)).toEqual([]);
+  install('process.emit("hedgerow:started"); process.kill(process.pid, "SIGKILL")');
+  run();
+  expect(readdirSync(cache)).toEqual(['status.v8']);
+});
