@@ -8,7 +8,9 @@ import {
   type Violation,
 } from '@hedgerow/core/testing';
 import { growthFrom } from './growthMix.ts';
+import { lanFrom } from './lanMix.ts';
 import { meshFrom } from './meshMix.ts';
+import { namesFrom } from './namesMix.ts';
 import { migrationFrom, nightlyRun } from './nightlyMix.ts';
 import { offlineFrom } from './offlineMix.ts';
 import { outageFrom } from './outageMix.ts';
@@ -47,6 +49,8 @@ const turns = [
   outageFrom,
   offlineFrom,
   scarceFrom,
+  lanFrom,
+  namesFrom,
 ];
 
 /** How many seeds are examined for missing faults before the search gives up. */

@@ -1,4 +1,5 @@
 // Runs a long swarm and writes what it counted, for `sim:report --partials`: `--out FILE --cluster-hours 9000 --seed N`.
+// `--seeds 30` or `--minutes 10` end it earlier.
 // `--with die`: only seeds in which that is frequent, for what is seldom in others. Several processes may share the
 // work, each with seeds and a file of its own.
 import { renameSync, writeFileSync } from 'node:fs';
@@ -14,6 +15,7 @@ const { values } = parseArgs({
     out: { type: 'string' },
     'cluster-hours': { type: 'string', default: '100' },
     minutes: { type: 'string', default: '100000' },
+    seeds: { type: 'string', default: 'Infinity' },
     with: { type: 'string' },
   },
 });
@@ -44,7 +46,10 @@ function save(path: string): void {
   renameSync(`${path}.new`, path);
 }
 
-for (let seed = first; totals.simulatedMs < mostMs && Date.now() < untilMs; seed += 1) {
+const isOver = (): boolean =>
+  totals.simulatedMs >= mostMs || totals.seeds >= Number(values.seeds) || Date.now() >= untilMs;
+
+for (let seed = first; !isOver(); seed += 1) {
   const { script, options } = nightlyRun(seed);
   if (!isFrequent(script, values.with)) continue;
   const outcome = simulate(script, options);
@@ -60,7 +65,7 @@ for (let seed = first; totals.simulatedMs < mostMs && Date.now() < untilMs; seed
   totals.seeds += 1;
   totals.steps += outcome.steps;
   totals.simulatedMs += outcome.simulatedMs;
-  if (totals.seeds % 50 === 0) save(out);
+  save(out);
 }
 save(out);
 

@@ -13,10 +13,12 @@ import {
 
 import { migrationRun } from '../migrationMix.ts';
 import { growthFrom, growthRun } from './growthMix.ts';
+import { lanFrom, lanRun } from './lanMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
+import { namesFrom, namesRun } from './namesMix.ts';
 import { offlineFrom, withOffline } from './offlineMix.ts';
 import { outageFrom, outageRun } from './outageMix.ts';
-import { scarceFrom, scarceRun, scarceTo } from './scarceMix.ts';
+import { scarceFrom, scarceRun } from './scarceMix.ts';
 import { smallFrom, smallRun } from './smallMix.ts';
 
 /** Seeds from this one on run a migration from another allocator. */
@@ -106,8 +108,10 @@ export function nightlyRun(seed: number): {
   readonly script: Script;
   readonly options: ClusterOptions;
 } {
-  if (seed >= scarceFrom && seed < scarceTo) return scarceRun(seed);
   if (seed >= growthFrom) return growthRun(seed);
+  if (seed >= namesFrom) return namesRun(seed);
+  if (seed >= lanFrom) return lanRun(seed);
+  if (seed >= scarceFrom) return scarceRun(seed);
   if (seed >= offlineFrom) {
     const at = seed - offlineFrom;
     const from = [smallFrom, 0, smallFrom, migrationFrom, smallFrom][at % 5] as number;

@@ -6,7 +6,9 @@ import { crashSection } from './crashes.ts';
 import { growthFrom } from './growthMix.ts';
 import { type Lies, liesSection } from './liesSection.ts';
 import { missingFaults, type Swarm } from './measure.ts';
+import { lanFrom } from './lanMix.ts';
 import { meshFrom } from './meshMix.ts';
+import { namesFrom } from './namesMix.ts';
 import { migrationFrom } from './nightlyMix.ts';
 import { offlineFrom } from './offlineMix.ts';
 import { outageFrom } from './outageMix.ts';
@@ -36,7 +38,7 @@ export function pageOf(measured: Measured): string {
     '# Simulation results',
     '',
     'The [simulator](../how-to/simulator.md) runs the real protocol code in virtual time and checks the',
-    '[invariants](../explanation/guarantees.md#invariants) S1 to L7. `npm run sim:report` writes this page; see',
+    '[invariants](../explanation/guarantees.md#invariants). `npm run sim:report` writes this page; see',
     '[Contributing](../../CONTRIBUTING.md#the-simulator) for its options.',
     '',
     ...runSection(swarm),
@@ -91,11 +93,6 @@ const mixes = [
     'the small mix for 10 min, with power failures that kill any number of nodes. An operator then follows the advice of `status`',
   ],
   ['partial mesh', meshFrom, '14 nodes for 30 min, with refused dials and connection limits'],
-  [
-    'growth',
-    growthFrom,
-    '4 to 6 nodes for 10 min, with pools that grow and are added in one small space',
-  ],
   ['migration', migrationFrom, '2 to 6 nodes for 10 min, beside another allocator'],
   [
     'offline',
@@ -106,6 +103,17 @@ const mixes = [
     'scarce',
     scarceFrom,
     '3 to 17 nodes for 10 min, with a pool or range of 9 to 51 addresses, which containers use up afterwards',
+  ],
+  [
+    'LAN',
+    lanFrom,
+    '3 to 6 nodes for 10 min, with the real run directory and a pool of 32 addresses that is restricted, disabled and grown. Nodes withhold addresses, names move, and containers use up the pool afterwards',
+  ],
+  ['names', namesFrom, '3 to 5 nodes for 10 min, with the real run directory and sticky names that move'],
+  [
+    'growth',
+    growthFrom,
+    '4 to 6 nodes for 10 min, with pools that grow and are added in one small space',
   ],
 ] as const;
 

@@ -8,9 +8,8 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 
-/** The seeds of this mix. */
+/** Seeds from this one on play this mix. */
 export const scarceFrom = 4_260_000_000;
-export const scarceTo = 4_270_000_000;
 
 const lan = { name: 'default', prefix: '10.32.0.0/24', subnet: 'pool' } as const;
 
