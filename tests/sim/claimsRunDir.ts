@@ -184,7 +184,7 @@ export class ClaimsRunDir implements RunDir {
     const claims = claimsOf(files, place, attachment);
     if (typeof claims === 'string') return [];
     const held = heldBy({ files, place, attachment }, claims);
-    return space.all.flatMap(({ name }) =>
+    return [...this.pools.keys()].flatMap((name) =>
       held
         .filter(({ pool }) => pool === name)
         .map(({ address }) => space.numberOf(name, formatAddress(address))),

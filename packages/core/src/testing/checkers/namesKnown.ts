@@ -1,6 +1,7 @@
 /** L9: every node learns which name each address is kept for, and whether its container runs. */
 import { bindingsOf, isFollowing } from '../../cluster/names/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
+import { knownPool } from './knownPool.ts';
 
 /** Compares the tables with each other and with the running containers, at the end of the run. */
 export function namesKnown(): Checker {
@@ -30,19 +31,13 @@ function tableOf({ state }: Machine): string {
 }
 
 /** The addresses of this node that count as in use must be those of its named containers. */
-function mistakeOf({
-  state,
-  replica,
-  containers,
-  cluster,
-  name,
-  member,
-}: Machine): string | undefined {
+function mistakeOf(node: Machine): string | undefined {
+  const { state, replica, containers, cluster, name, member } = node;
   if (state === undefined) return undefined;
   const { space } = cluster;
   const running = containers.running
     .flatMap((each) => (each.name === undefined ? [] : each.addresses))
-    .filter((address) => isFollowing(state.pools.get(space.poolOf(address >> 8))))
+    .filter((address) => isFollowing(knownPool(node, address)))
     .map((address) => space.prefixOf(address >> 8));
   const used = bindingsOf(state)
     .filter(({ releasedAtMs, isHeldDown }) => releasedAtMs === undefined && !isHeldDown)

@@ -3,23 +3,24 @@ import { parseAddress } from '../../address/index.ts';
 import { inSpans, parseSpan } from '../../address/spans.ts';
 import { must } from '../../result.ts';
 import type { Checker } from '../contract/index.ts';
+import { knownPool } from './knownPool.ts';
 
 /** Looks at each address when a container gets it. It reads the pool as written, and does not use the code that selects addresses. */
 export function withinRanges(): Checker {
   return {
     invariant: 'S14',
     says: 'no node allocates automatically where it knows the pool to be disabled, static or outside its ranges',
-    claimed({ name, replica, cluster: { space } }, address) {
-      const pool = replica?.pools.current.get(space.poolOf(address >> 8));
+    claimed(node, address) {
+      const pool = knownPool(node, address);
       if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined)
         return undefined;
-      const text = space.textOf(address);
+      const text = node.cluster.space.textOf(address);
       const isIn = (items: readonly string[] = []): boolean =>
         inSpans(
           items.map((item) => must(parseSpan(item))),
           must(parseAddress(text)),
         );
-      const known = `${name} allocates ${text}, although it knows that`;
+      const known = `${node.name} allocates ${text}, although it knows that`;
       if (pool.disabled === true) return `${known} ${pool.name} is disabled`;
       if (isIn(pool.static)) return `${known} it is in the static area of ${pool.name}`;
       if (pool.range === undefined || isIn(pool.range)) return undefined;

@@ -21,10 +21,10 @@ export const restrict: FaultEvent = {
   play(cluster, [pick, which = 0, kind = 0, near = 0, size = 0]) {
     const node = nodeAt(cluster, pick);
     const at = which % cluster.poolNames.length;
-    const pool = cluster.space.all[at];
+    const pool = node.state?.pools.get(cluster.poolNames[at] ?? '');
     if (!node.isUp || node.isGone || pool === undefined) return undefined;
     const item = itemAround(pool, addressNear(cluster, near, at) ?? pool.prefix, size);
-    const properties = changeOf(kind, item, node.state?.pools.get(pool.name) ?? pool);
+    const properties = changeOf(kind, item, pool);
     node.take({ type: 'membership', entries: [cluster.replicas.change(pool.name, properties)] });
     if (properties.static) request(cluster, near + 1, pool, item);
     return `${node.name} hears that ${pool.name} has ${JSON.stringify(properties)}`;
@@ -42,7 +42,7 @@ function changeOf(kind: number, item: string, now: Pool): Properties {
 function itemAround(pool: Pool, near: string, size: number): string {
   const { family, first: lowest, last: highest } = spanOf(prefixOf(pool.prefix));
   const start = must(parseSpan(near)).first - BigInt(size % 16);
-  const first = start < lowest ? lowest : start;
+  const first = start < lowest || start > highest ? lowest : start;
   const end = first + BigInt(size);
   return formatSpan({ family, first, last: end > highest ? highest : end });
 }
