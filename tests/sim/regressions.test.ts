@@ -222,6 +222,7 @@ describe('bugs that the simulator found', () => {
     [100_011, 'the same, among more dead members than running ones'],
     [4_000_100_002, 'the same, with two dead guardians of six'],
     [4_250_000_054, 'a start without guardians was contradicted by a member, and had no advice'],
+    [4_270_001_020, 'a node called its pool full while it fetched a kept address as a last resort'],
   ])(
     'seed %i of the nightly mix: %s',
     (seed) => {

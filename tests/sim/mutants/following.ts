@@ -170,6 +170,22 @@ function keptUntilFull(all: Testing): string | undefined {
     : 'a full pool withholds a kept address';
 }
 
+/** A plugin gives up as soon as a survey has a result, so there must be none while the kept address is fetched. */
+function lastResortAwaited(all: Testing): string | undefined {
+  const pool = { ...lan, prefix: '10.32.0.0/29', stickyMs: 600 * minute };
+  const { cluster, next } = stage(all, { pools: [pool] });
+  stop(cluster, 'vm');
+  wait(cluster, minute);
+  if (fill(next, 4).length < 4) return 'the situation does not come about: the pool is not used up';
+  next.containers.add();
+  for (let ms = 0; ms < 5_000 && next.containers.running.length < 5; ms += 10) {
+    wait(cluster, 10);
+    const [{ shortage } = { shortage: undefined }] = next.state?.searches?.values() ?? [];
+    if (shortage !== undefined) return `the pool is called ${shortage.kind} before the last resort`;
+  }
+  return next.containers.running.length === 5 ? undefined : 'a full pool withholds a kept address';
+}
+
 function expiredOrDropped(all: Testing): string | undefined {
   const { cluster, old, next, address } = stage(all);
   const other = start(old, 'other');
@@ -202,5 +218,6 @@ export const following = {
   holderForgotten,
   holderLeft,
   keptUntilFull,
+  lastResortAwaited,
   expiredOrDropped,
 };

@@ -74,6 +74,14 @@ export const names: readonly Mutant[] = [
     'return;',
   ),
   one(
+    'lastResortAwaited',
+    'fullBeforeLastResort',
+    'a survey ends the wait while a kept address is being fetched',
+    'cluster/supply/shortage.ts',
+    '.filter(({ isLastResort }) => isLastResort)',
+    '.filter(() => false)',
+  ),
+  one(
     'expiredOrDropped',
     'nameNeverExpires',
     'a name keeps its address for ever',

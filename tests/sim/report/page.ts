@@ -4,9 +4,9 @@ import { type CodeScore, codeMutantsSection } from './codeMutants.ts';
 import type { Convergence } from './convergence.ts';
 import { crashSection } from './crashes.ts';
 import { growthFrom } from './growthMix.ts';
+import { lanFrom } from './lanMix.ts';
 import { type Lies, liesSection } from './liesSection.ts';
 import { missingFaults, type Swarm } from './measure.ts';
-import { lanFrom } from './lanMix.ts';
 import { meshFrom } from './meshMix.ts';
 import { namesFrom } from './namesMix.ts';
 import { migrationFrom } from './nightlyMix.ts';
@@ -109,7 +109,11 @@ const mixes = [
     lanFrom,
     '3 to 6 nodes for 10 min, with the real run directory and a pool of 32 addresses that is restricted, disabled and grown. Nodes withhold addresses, names move, and containers use up the pool afterwards',
   ],
-  ['names', namesFrom, '3 to 5 nodes for 10 min, with the real run directory and sticky names that move'],
+  [
+    'names',
+    namesFrom,
+    '3 to 5 nodes for 10 min, with the real run directory and sticky names that move',
+  ],
   [
     'growth',
     growthFrom,

@@ -45,15 +45,16 @@ export function stockOf(
   const estate = estateOf(state);
   const mayGrant = !state.quarantined && !state.isLeaving && canTake(state);
   const { idle, ...counts } = stockInBlocks(turn, pool, excluded, seen, mayGrant);
-  const spare = withoutKept(
-    state,
-    withoutExcluded(state, grantable(state, env.replica.view, estate)),
-  );
+  const usable = withoutExcluded(state, grantable(state, env.replica.view, estate));
+  const spare = withoutKept(state, usable);
   const area = usableBlocks(bookPool(pool), excluded);
-  const waiting = [
-    ...ofUse(estate.holdings, pool.name, 'resting'),
-    ...(mayGrant ? [] : ofUse(spare.holdings, pool.name, 'reserve')),
-  ].reduce((sum, { prefix }) => sum + sizeIn(prefixOf(prefix), area), 0n);
+  const count = ({ holdings }: Estate, use: 'resting' | 'reserve'): bigint =>
+    ofUse(holdings, pool.name, use).reduce(
+      (sum, { prefix }) => sum + sizeIn(prefixOf(prefix), area),
+      0n,
+    );
+  const offered = mayGrant ? count(spare, 'reserve') : 0n;
+  const waiting = count(estate, 'resting') + count(usable, 'reserve') - offered;
   const owned = estate.holdings
     .filter((holding) => holding.pool === pool.name)
     .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);

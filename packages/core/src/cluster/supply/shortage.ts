@@ -13,7 +13,8 @@ import { sharesIn } from '../blocks/index.ts';
 import type { Stock } from '../contract/index.ts';
 import { bounded, stockOf } from '../exchange/index.ts';
 import { isInReach } from '../members/index.ts';
-import { fencedIn, type Shortage, type Survey, type Turn } from '../state/index.ts';
+import { fencedIn, type NodeState, type Shortage, type Survey, type Turn } from '../state/index.ts';
+import { helps } from './wishes.ts';
 
 /** The conclusion of a survey that has ended. Undefined if a block may still come, or if an owner in reach did not answer. */
 export function shortageOf(
@@ -44,10 +45,7 @@ export function shortageOf(
     const members = having(({ cooling }) => cooling > 0);
     return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...ends), members };
   }
-  // The names module fetches such an address as a last resort.
-  const kept = [...(state.names?.kept.values() ?? [])];
-  if (kept.some((each) => each.pool === pool.name && each.releasedAtMs !== undefined))
-    return undefined;
+  if (hasLastResort(state, pool, excluded)) return undefined;
   const owners = [...sharesIn(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
   const missing = owners.filter((member) => !stocks.has(member)).sort();
   if (missing.some((member) => isInReach(turn, member))) return undefined;
@@ -59,4 +57,13 @@ export function shortageOf(
   if (members.length > 0) return { ...facts, kind: 'stranded', members };
   // Fenced addresses were left out of the survey, and may be free.
   return fencedIn(state, pool.name).length > 0 ? undefined : { ...facts, kind: 'full', members };
+}
+
+/** True if the names module can fetch a kept address for the container, or is fetching one. It then no longer counts as kept here. */
+function hasLastResort({ names }: NodeState, pool: Pool, excluded: readonly Prefix[]): boolean {
+  if (names === undefined) return false;
+  return [
+    ...[...names.kept.values()].filter(({ releasedAtMs }) => releasedAtMs !== undefined),
+    ...[...names.awaited.values()].filter(({ isLastResort }) => isLastResort),
+  ].some((each) => each.pool === pool.name && helps(pool, each.prefix, excluded));
 }

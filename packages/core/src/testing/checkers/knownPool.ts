@@ -4,7 +4,10 @@ import type { Pool } from '../../pool/types.ts';
 import type { Machine } from '../contract/index.ts';
 
 /** `Space.poolOf` knows only the first pools, and calls what they grow into `spare`. */
-export function knownPool({ replica, cluster: { space } }: Machine, address: number): Pool | undefined {
+export function knownPool(
+  { replica, cluster: { space } }: Machine,
+  address: number,
+): Pool | undefined {
   const pools = replica?.pools.current;
   const first = pools?.get(space.poolOf(address >> 8));
   if (first !== undefined || pools === undefined) return first;
