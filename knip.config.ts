@@ -26,7 +26,7 @@ const config: KnipConfig = {
         'scripts/build/{bundleAgent,start}.mjs',
         ...programsIn('scripts').map((path) => `scripts/${path}`),
         // Started by bench/main.ts; the last three by hand, for figures in docs.
-        'bench/{main,bytes,churn,cluster,cni,crowd,docker,guardians,liveMap,members,podman,pods,replica,thousands,view,weight}.ts',
+        'bench/{main,bytes,churn,cluster,cni,crowd,docker,liveMap,members,podman,replica,thousands,view,weight}.ts',
         'bench/spawner/entry.ts',
         'examples/*.ts',
       ],

@@ -1,219 +1,172 @@
-// hedgerow-ipam beside Debian's host-local, on one machine in one run, calls interleaved:
-//   npm run bench -- --only cni [--runs 200 --held 0,1000,10000 --write]
-// Both keep their files on the same file system. Times are from fork to the reaped exit, the same for both.
+// The CNI plugin beside its last release, host-local and whereabouts, in one run:
+//   npm run bench -- --only cni [--whereabouts PATH] [--quick] [--write]
 
-import { execFileSync, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import * as fs from 'node:fs';
+import { constants, tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { bundleFor } from '../scripts/plugin/bundle.mjs';
-import { compile } from '../scripts/plugin/compile.mjs';
-import { findQuickJs } from '../scripts/plugin/quickjs.mjs';
-import { makeRunDirectory } from '../tests/cni/runDirectory.ts';
-import { fillHostLocal, openRun } from './fill.ts';
+import { createCleanup } from '../tests/support/cleanup.ts';
+import { releaseBuild } from '../tests/support/releases.ts';
+import { mustRun } from '../tests/support/run.ts';
+import { thisBuild } from '../tests/support/testNode.ts';
+import { type Allocator, hedgerowAlone, hostLocal } from './cni/allocators.ts';
+import { type ApiServer, startApiServer } from './cni/apiServer.ts';
+import { type Caller, createCaller } from './cni/caller.ts';
+import { measureBursts, measureLatency } from './cni/calls.ts';
+import { measureCluster } from './cni/cluster.ts';
+import { measureOutage } from './cni/outage.ts';
+import { plotsOf } from './cni/plots.ts';
+import { report } from './cni/report.ts';
+import { type Extent, ours, type Results } from './cni/results.ts';
+import { whereabouts } from './cni/whereabouts.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
+import { cniTitle } from './readme.ts';
 
-const ours = fileURLToPath(new URL('../dist/bin/hedgerow-ipam', import.meta.url));
-const theirs = '/usr/lib/cni/host-local';
-const burst = 100;
-const bursts = 7;
+const releaseCommit = '45f18412';
+const hostLocalPath = '/usr/lib/cni/host-local';
+const samplesFile = fileURLToPath(new URL('../.cache/bench/cni.json', import.meta.url));
 
-/** Index of the program, verb, container id. */
-type Call = readonly [number, string, string];
-/** Path, and file for standard input. */
-type Program = readonly [string, string];
-
-interface Round {
-  readonly ms: number;
-  readonly statuses: readonly number[];
-}
+/** With whereabouts, this takes less than five minutes on two idle CPUs. */
+const full: Extent = {
+  held: [0, 1000, 10_000],
+  turns: 4,
+  callsPerTurn: 250,
+  turnLimitMs: 2500,
+  bursts: [100, 1000],
+  rounds: 3,
+  repeatLimitMs: 6000,
+  burstLimitMs: 20_000,
+  newBlocks: 20,
+  outageLimitMs: 6000,
+};
+const quick: Extent = {
+  ...full,
+  turns: 1,
+  callsPerTurn: 100,
+  turnLimitMs: 2000,
+  bursts: [100],
+  rounds: 1,
+  burstLimitMs: 6000,
+  newBlocks: 5,
+};
 
 const { values: options } = parseArgs({
   options: {
-    runs: { type: 'string', default: '200' },
-    held: { type: 'string', default: '0,1000,10000' },
+    whereabouts: { type: 'string' },
+    quick: { type: 'boolean', default: false },
+    reuse: { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
   },
 });
-const runs = Number(options.runs);
-const section = createSection('The CNI plugin beside host-local');
-const { print } = section;
+const cleanup = createCleanup();
+for (const signal of ['SIGINT', 'SIGTERM'] as const)
+  process.once(signal, () =>
+    cleanup.run().finally(() => process.exit(128 + constants.signals[signal])),
+  );
 
-const base = mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'hedgerow-bench-'));
-try {
-  await main();
-} finally {
-  rmSync(base, { recursive: true });
+const problem = findProblem();
+if (problem !== undefined) {
+  process.stderr.write(`${problem}\n`);
+  process.exit(2);
+}
+if (!options.reuse) {
+  const measured = await measure().finally(cleanup.run);
+  fs.mkdirSync(dirname(samplesFile), { recursive: true });
+  fs.writeFileSync(samplesFile, JSON.stringify(measured));
+}
+publish(JSON.parse(fs.readFileSync(samplesFile, 'utf8')));
+
+function findProblem(): string | undefined {
+  if (options.reuse && (options.quick || options.whereabouts !== undefined))
+    return '--reuse measures nothing, so it takes neither --quick nor --whereabouts.';
+  if (options.reuse)
+    return fs.existsSync(samplesFile) ? undefined : 'No run has left samples yet. Drop --reuse.';
+  if (!fs.existsSync(hostLocalPath))
+    return `${hostLocalPath} is missing. Install Debian's containernetworking-plugins.`;
+  const path = options.whereabouts;
+  if (path !== undefined && !fs.statSync(path, { throwIfNoEntry: false })?.isFile())
+    return `--whereabouts: ${path} is not a file. Name the executable of the plugin.`;
+  return undefined;
 }
 
-async function main(): Promise<void> {
-  if (!existsSync(theirs))
-    throw new Error(`${theirs} is missing: install containernetworking-plugins`);
-  const spawner = join(base, 'spawner');
-  const bundle = join(base, 'spawner.js');
-  progress('compiling the program that calls both');
-  await bundleFor('quickjs', fileURLToPath(new URL('spawner/entry.ts', import.meta.url)), bundle);
-  await compile(await findQuickJs(), bundle, spawner);
-  describeRun();
-  await startUp(spawner);
-  const sizes = options.held.split(',').map(Number);
-  const lines = sizes.flatMap((held) => measure(spawner, held));
-  print('| addresses held | call | hedgerow-ipam | host-local | ratio |');
-  print('| ---: | --- | ---: | ---: | ---: |');
-  for (const line of lines) print(line);
-  print(`
-In that table, each call follows a call of host-local, which has just read all its files. Without host-local in between, the time of
-hedgerow-ipam relative to the first row is:
-`);
-  print('| addresses held | ADD | DEL |');
-  print('| ---: | ---: | ---: |');
-  for (const line of flatness(spawner, sizes)) print(line);
-  const kilobytes = Math.round(statSync(ours).size / 1000);
-  print(
-    `\nThe size of the executable is ${kilobytes} kB. The peak resident memory of an ADD is ${await peakKb()} kB.`,
-  );
-  if (options.write) section.write();
-}
-
-function describeRun(): void {
-  print(
-    `Milliseconds from \`fork\` until the process is reaped: medians of ${runs} sequential calls, and of ${bursts} bursts of ${burst} concurrent calls.
-Calls of the two plugins alternate, and both keep their files on the same file system.
-`,
-  );
-  print(`Machine: ${machine(base)};`);
-  const version = execFileSync('dpkg-query', ['-W', 'containernetworking-plugins'], {
-    encoding: 'utf8',
-  });
-  print(`host-local of ${version.trim().replace('\t', ' ')}; ${circumstances()}.\n`);
-}
-
-/** What starting costs alone: a program that does nothing, and VERSION. */
-async function startUp(spawner: string): Promise<void> {
-  const input = file('version.json', { cniVersion: '1.0.0' });
-  const programs = ['/bin/true', ours, theirs].map((path): Program => [path, input]);
-  const rounds = times(runs).flatMap(() => programs.map((_, at): Call[] => [[at, 'VERSION', 'c']]));
-  const results = play(spawner, programs, rounds);
-  const [nothing, our, their] = programs.map((_, at) =>
-    median(results, (index) => index % 3 === at),
-  );
-  print(
-    `Process start-up alone, in ms: /bin/true ${nothing}, hedgerow-ipam VERSION ${our}, host-local VERSION ${their}.\n`,
-  );
-}
-
-function measure(spawner: string, held: number): readonly string[] {
-  progress(`calls while ${held} addresses are held`);
-  const run = openRun(base, held, 3 * burst);
-  const data = join(base, `host-local-${held}`);
-  fillHostLocal(data, held);
-  const ipam = { type: 'hedgerow-ipam', runDir: run.root, waitMs: 0 };
-  const hostLocal = { type: 'host-local', dataDir: data, ranges: [[{ subnet: '10.244.0.0/16' }]] };
-  const config = { cniVersion: '1.0.0', name: 'pods' };
-  const programs: readonly Program[] = [
-    [ours, file(`ours-${held}.json`, { ...config, ipam })],
-    [theirs, file(`theirs-${held}.json`, { ...config, ipam: hostLocal })],
-  ];
-  const single = ['ADD', 'DEL'].flatMap((verb) => [0, 1].map((at) => [at, verb] as const));
-  const mixed = play(
-    spawner,
-    programs,
-    times(runs).flatMap((run) => single.map(([at, verb]): Call[] => [[at, verb, `c${run}`]])),
-  );
-  const ids = times(burst).map((at) => `b${at}`);
-  const together = play(
-    spawner,
-    programs,
-    times(bursts).flatMap(() => single.map(([at, verb]) => ids.map((id): Call => [at, verb, id]))),
-  );
-  run.remove();
-  const line = (name: string, results: readonly Round[], at: number): string => {
-    const our = median(results, (index) => index % 4 === at);
-    const their = median(results, (index) => index % 4 === at + 1);
-    return `| ${held} | ${name} | ${our} | ${their} | ${(our / their).toFixed(2)} |`;
-  };
-  return [
-    line('ADD', mixed, 0),
-    line('DEL', mixed, 2),
-    line(`${burst} ADD at once`, together, 0),
-    line(`${burst} DEL at once`, together, 2),
-  ];
-}
-
-/** What the number of held addresses costs: the load of the machine is the same for all of them. */
-function flatness(spawner: string, sizes: readonly number[]): readonly string[] {
-  progress('calls of hedgerow-ipam alone');
-  const opened = sizes.map((held) => openRun(base, held, burst));
-  const programs = opened.map(({ root }, at): Program => {
-    const ipam = { type: 'hedgerow-ipam', runDir: root, waitMs: 0 };
-    return [ours, file(`alone-${at}.json`, { cniVersion: '1.0.0', name: 'pods', ipam })];
-  });
-  const verbs = ['ADD', 'DEL'] as const;
-  const calls = verbs.flatMap((verb) => sizes.map((_, at): Call[] => [[at, verb, 'c']]));
-  const results = play(
-    spawner,
-    programs,
-    times(runs).flatMap(() => calls),
-  );
-  for (const run of opened) run.remove();
-  const timeOf = (verb: number, size: number): number =>
-    median(results, (index) => index % calls.length === verb * sizes.length + size);
-  return sizes.map((held, size) => {
-    const [add, del] = verbs.map((_, verb) => (timeOf(verb, size) / timeOf(verb, 0)).toFixed(2));
-    return `| ${held} | ${add} | ${del} |`;
-  });
-}
-
-/** Runs all rounds and makes sure that every call succeeded. */
-function play(
-  spawner: string,
-  programs: readonly Program[],
-  rounds: readonly (readonly Call[])[],
-): readonly Round[] {
-  const plan = file('plan.json', { programs, rounds });
-  // The spawner's fork closes all file descriptors there may be, one by one: keep them few.
-  const command = `ulimit -n 128 && PLAN='${plan}' exec '${spawner}'`;
-  const out = execFileSync('/bin/sh', ['-c', command], { encoding: 'utf8', maxBuffer: 1 << 28 });
-  const results: readonly Round[] = JSON.parse(out);
-  for (const [at, { statuses }] of results.entries()) {
-    const failed = statuses.findIndex((status) => status !== 0);
-    if (failed >= 0) throw new Error(`failed: ${JSON.stringify(rounds[at]?.[failed])}`);
+async function measure(): Promise<Results> {
+  const base = fs.mkdtempSync(join(fs.existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'hedgerow-'));
+  cleanup.add(base, () => fs.rmSync(base, { recursive: true }));
+  const { results, versions } = await describeRun(base);
+  progress(`building the spawner and the release ${releaseCommit}`);
+  const caller = await createCaller(cleanup, base);
+  const builds = [
+    [ours, thisBuild],
+    [results.release, await releaseBuild(releaseCommit)],
+  ] as const;
+  const pair = builds.map(([name, build]) => hedgerowAlone(caller, name, build.hedgerowIpam));
+  const peers = [hostLocal(caller, hostLocalPath)];
+  const central = await startWhereabouts(caller, versions);
+  if (central !== undefined) peers.push(central.allocator);
+  const { extent } = results;
+  const groups = [pair, ...peers.map((peer) => [peer])];
+  for (const held of extent.held)
+    results.latencies.push(...(await measureLatency(caller, groups, held, extent)));
+  for (const { name, network } of peers)
+    results.bursts.push(...(await measureBursts(caller, name, () => network(0), extent)));
+  if (central !== undefined) {
+    progress('whereabouts: the API server is killed');
+    const { allocator, api } = central;
+    const network = await allocator.network(0);
+    const outage = await measureOutage(caller, network, api.kill, extent.outageLimitMs);
+    results.outages.push({ allocator: allocator.name, down: 'the API server', ...outage });
   }
+  for (const [name, programs] of builds)
+    await measureCluster(cleanup, caller, name, programs, results);
+  const order = groups.flat().map(({ name }) => name);
+  for (const rows of [results.bursts, results.outages])
+    rows.sort((a, b) => order.indexOf(a.allocator) - order.indexOf(b.allocator));
   return results;
 }
 
-function median(results: readonly Round[], chosen: (index: number) => boolean): number {
-  const sorted = results.filter((_, index) => chosen(index)).map(({ ms }) => ms);
-  sorted.sort((a, b) => a - b);
-  return Number((sorted[sorted.length >> 1] ?? Number.NaN).toFixed(2));
+/** Results without figures yet. */
+async function describeRun(base: string): Promise<{ results: Results; versions: string[] }> {
+  const debian = await mustRun('dpkg-query', ['-W', 'containernetworking-plugins']);
+  const versions = [`host-local of ${debian.stdout.trim().replace('\t', ' ')}`];
+  const flags = [
+    options.whereabouts === undefined ? '' : ' --whereabouts PATH',
+    options.quick ? ' --quick' : '',
+  ];
+  const results: Results = {
+    command: `npm run bench -- --only cni${flags.join('')} --write`,
+    machine: `${machine(base)}; ${circumstances()}`,
+    versions,
+    extent: options.quick ? quick : full,
+    release: `${ours} ${releaseCommit}`,
+    executableKb: Math.round(fs.statSync(thisBuild.hedgerowIpam).size / 1000),
+    latencies: [],
+    bursts: [],
+    newBlocks: [],
+    outages: [],
+  };
+  return { results, versions };
 }
 
-/** Peak resident memory of an ADD, read while it waits for a block that does not come. */
-async function peakKb(): Promise<number> {
-  const run = makeRunDirectory(
-    [{ name: 'default', prefix: '10.244.0.0/16', blockLength: 26, blocks: [] }],
-    { base },
-  );
-  const ipam = { runDir: run.root, waitMs: 1500 };
-  const env = { CNI_COMMAND: 'ADD', CNI_CONTAINERID: 'c', CNI_IFNAME: 'eth0', CNI_NETNS: '/x' };
-  const child = spawn(ours, [], { env, stdio: ['pipe', 'ignore', 'ignore'] });
-  const ended = new Promise((resolve) => child.on('close', resolve));
-  child.stdin.end(JSON.stringify({ cniVersion: '1.0.0', name: 'pods', ipam }));
-  await new Promise((resolve) => setTimeout(resolve, 700));
-  const status = readFileSync(`/proc/${child.pid}/status`, 'utf8');
-  await ended;
-  run.remove();
-  return Number(/VmHWM:\s*(\d+)/.exec(status)?.[1]);
+async function startWhereabouts(
+  caller: Caller,
+  versions: string[],
+): Promise<{ allocator: Allocator; api: ApiServer } | undefined> {
+  const path = options.whereabouts;
+  if (path === undefined) return undefined;
+  progress('starting etcd and the API server');
+  const api = await startApiServer(cleanup, caller.directory());
+  // Without a command, a CNI plugin prints its version.
+  const [version] = /v\d[\w.-]*/.exec((await mustRun(path, [])).stderr) ?? ['of unknown version'];
+  versions.push(`whereabouts ${version} with ${api.versions}`);
+  return { allocator: await whereabouts(caller, api, path), api };
 }
 
-function file(name: string, content: unknown): string {
-  const path = join(base, name);
-  writeFileSync(path, JSON.stringify(content));
-  return path;
-}
-
-function times(count: number): readonly number[] {
-  return Array.from({ length: count }, (_, at) => at);
+function publish(results: Results): void {
+  const section = createSection(cniTitle);
+  section.print(report(results));
+  if (!options.write) return;
+  section.write();
+  for (const [name, svg] of Object.entries(plotsOf(results)))
+    fs.writeFileSync(new URL(`../docs/images/${name}`, import.meta.url), svg);
 }

@@ -12,8 +12,7 @@ interface Part {
 
 /** What one measures, and how long that takes on two idle processors. */
 const parts: Readonly<Record<string, Part>> = {
-  cni: { file: 'cni.ts', what: 'the plugin beside host-local: a few minutes' },
-  guardians: { file: 'guardians.ts', what: 'opening a block through guardians: a minute' },
+  cni: { file: 'cni.ts', what: 'the plugin beside its last release and its peers: five minutes' },
   cluster: {
     file: 'cluster.ts',
     what: 'agents in clusters of 3, 10, 20 and 50: a quarter of an hour',
@@ -49,7 +48,6 @@ const parts: Readonly<Record<string, Part>> = {
   },
   sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
-  pods: { file: 'pods.ts', what: 'sixty pods on three nodes, beside host-local: five minutes' },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
   weight: {
     file: 'weight.ts',
@@ -62,10 +60,11 @@ const names = Object.keys(parts);
 const help = `Usage: npm run bench [-- --write] [--only ${names.join('|')}] [options of that one]
 
 Runs benchmarks and prints tables. Progress goes to standard error.
-  --write   rewrites the measured sections of docs/reference/benchmarks.md
+  --write   rewrites the measured sections of docs/reference/benchmarks.md, their plots, and the figures in the README
   --only    one of:
 ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).join('\n')}
-Options of cni: --runs 200, --held 0,1000,10000
+Options of cni: --whereabouts PATH (of its executable; adds it, on a real API server), --quick (a short run),
+                --reuse (reports the samples of the last run again)
 Options of cluster: --nodes 3,10,20,50, --idle 60, --quick
 Options of members: --nodes 50,1000,5000, --idle 60
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
@@ -74,7 +73,6 @@ Options of churn: --nodes 100, --days 30
 Options of unattended: --days 7, --seed 1
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 15, --idle 120
-Options of pods: --rounds 5
 Options of page: --nodes 5, --seconds 20`;
 
 const args = process.argv.slice(2);

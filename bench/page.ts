@@ -3,19 +3,21 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import { withFigures } from './readme.ts';
 
 const path = fileURLToPath(new URL('../docs/reference/benchmarks.md', import.meta.url));
+const readmePath = fileURLToPath(new URL('../README.md', import.meta.url));
 
 /** A section in the making: printed as it grows, and written into the page when asked to. */
 export interface Section {
   print(line: string): void;
-  /** Puts the section in place of the one with its title, or at the end. */
+  /** Puts the section in place of the one with its title, or at the end, and updates the figures in the README. */
   write(): void;
 }
 
 /** Says what is being measured now, to whoever waits: tables come when they are whole. */
 export function progress(text: string): void {
-  process.stderr.write(`... ${text}\n`);
+  process.stderr.write(`... ${process.uptime().toFixed(0)} s: ${text}\n`);
 }
 
 /** A section that begins with this title. */
@@ -35,7 +37,9 @@ export function createSection(title: string): Section {
       if (at < 0) sections.push(text);
       else sections[at] = text;
       const trimmed = [head, ...sections].map((each) => each.trimEnd());
-      writeFileSync(path, `${trimmed.join('\n\n')}\n`);
+      const page = `${trimmed.join('\n\n')}\n`;
+      writeFileSync(path, page);
+      writeFileSync(readmePath, withFigures(readFileSync(readmePath, 'utf8'), page));
     },
   };
 }

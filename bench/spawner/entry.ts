@@ -1,45 +1,98 @@
-// Starts programs and times them, with as little overhead as a process of 2 MB can have: fork, exec, wait.
-// (Node takes longer to start a process than some of these take to run.) Compiled by QuickJS for bench/cni.ts.
-//
-// The variable PLAN names a file with a JSON plan. A round is a list of calls that run at once; a list of one is a single
-// call. Prints a JSON list of { ms, statuses } per round. The plan is kept small: fork copies what there is.
+// Starts CNI plugins and times them. Node takes longer to start a process than some plugins take to run, so bench/cni/caller.ts
+// compiles this program with QuickJS. The variable PLAN holds a `Plan` as JSON.
 
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
+import type { Burst, Call, Plan, Sequence } from './plan.ts';
 
-interface Plan {
-  /** Path, and file for standard input. */
-  readonly programs: readonly (readonly [string, string])[];
-  /** Index of the program, verb, container id. */
-  readonly rounds: readonly (readonly (readonly [number, string, string])[])[];
-}
+const sigkill = 9;
 
 globalThis.run = () => {
-  const { programs, rounds }: Plan = JSON.parse(std.loadFile(std.getenv('PLAN') ?? '') ?? '{}');
-  const output = os.open('/dev/null', 1);
-
-  const results = rounds.map((calls) => {
-    const inputs = calls.map(([at]) => os.open(programs[at]?.[1] ?? '', os.O_RDONLY));
-    const start = os.now();
-    const children = calls.map(([at, verb, id], index) => {
-      const env = {
-        CNI_COMMAND: verb,
-        CNI_CONTAINERID: id,
-        CNI_IFNAME: 'eth0',
-        CNI_NETNS: '/x',
-        CNI_PATH: '/x',
-      };
-      const stdin = inputs[index] ?? -1;
-      const options = { block: false, usePath: false, env, stdin, stdout: output, stderr: output };
-      return os.exec([programs[at]?.[0] ?? ''], options);
-    });
-    // A wait status is the exit code times 256, or the number of a signal.
-    const statuses = children.map((pid) => os.waitpid(pid, 0)[1] / 256);
-    const ms = os.now() - start;
-    for (const input of inputs) os.close(input);
-    return { ms, statuses };
-  });
-  std.out.puts(JSON.stringify(results));
+  const plan: Plan = JSON.parse(std.getenv('PLAN') ?? '{}');
+  if (plan.kind === 'burst') burst(plan);
+  else sequence(plan);
   std.out.flush();
   std.exit(0);
 };
+
+function sequence(plan: Plan & Sequence): void {
+  const endMs = os.now() + plan.limitMs;
+  const order = [...plan.programs.keys()];
+  for (let container = 0; container < plan.count && os.now() < endMs; container += 1) {
+    for (const verb of plan.verbs) {
+      for (const program of order) {
+        const stdin = os.open(plan.programs[program]?.input ?? '', os.O_RDONLY);
+        const { pid, startMs } = start(plan, program, verb, container, stdin);
+        const [, status] = os.waitpid(pid, 0);
+        report({ program, verb, ms: os.now() - startMs, status }, plan, container);
+        if (status !== 0 && plan.stopsAtFailure) return;
+      }
+    }
+    order.reverse();
+  }
+}
+
+function burst(plan: Plan & Burst): void {
+  const input = std.loadFile(plan.programs[0]?.input ?? '') ?? '';
+  const bytes = Uint8Array.from(input, (character) => character.charCodeAt(0));
+  const running = new Map<number, number>();
+  const gates = Array.from({ length: plan.count }, (_, container) => {
+    const [stdin, gate] = os.pipe() ?? [-1, -1];
+    os.write(gate, bytes.buffer, 0, bytes.length);
+    running.set(start(plan, 0, plan.verb, container, stdin).pid, container);
+    return gate;
+  });
+  for (const pid of running.keys()) while (isBusy(pid)) os.sleep(5);
+  const timer = os.exec(['/bin/sleep', `${plan.limitMs / 1000}`], { block: false });
+  const startMs = os.now();
+  for (const gate of gates) os.close(gate);
+  const ended = new Map<number, { ms: number; status: number | null }>();
+  while (running.size > 0) {
+    const [pid, status] = os.waitpid(-1, 0);
+    if (pid === timer) break;
+    ended.set(running.get(pid) ?? -1, { ms: os.now() - startMs, status });
+    running.delete(pid);
+  }
+  const left = running.size === 0 ? [timer] : [...running.keys()];
+  for (const pid of left) os.kill(pid, sigkill);
+  for (const pid of left) os.waitpid(pid, 0);
+  for (const container of gates.keys()) {
+    const end = ended.get(container) ?? { ms: plan.limitMs, status: null };
+    report({ program: 0, verb: plan.verb, ...end }, plan, container);
+  }
+}
+
+/** True until the process sleeps, which it does when it waits for the end of its input. */
+function isBusy(pid: number): boolean {
+  const bytes = new Uint8Array(64);
+  const file = os.open(`/proc/${pid}/stat`, os.O_RDONLY);
+  os.read(file, bytes.buffer, 0, bytes.length);
+  os.close(file);
+  return /\) [RD] /.test(String.fromCharCode(...bytes));
+}
+
+/** Starts a call, and closes `stdin`. */
+function start(plan: Plan, program: number, verb: string, container: number, stdin: number) {
+  const id = `${plan.prefix}${container}`;
+  const env = {
+    CNI_COMMAND: verb,
+    CNI_CONTAINERID: id,
+    CNI_IFNAME: 'eth0',
+    CNI_NETNS: plan.netns,
+    CNI_PATH: plan.outputs,
+    CNI_ARGS: `IgnoreUnknown=1;K8S_POD_NAMESPACE=default;K8S_POD_NAME=${id}`,
+  };
+  const flags = os.O_WRONLY | os.O_CREAT | os.O_TRUNC;
+  const stdout = os.open(`${plan.outputs}/${container}`, flags);
+  const stderr = os.open('/dev/null', os.O_WRONLY);
+  const options = { block: false, usePath: false, env, stdin, stdout, stderr };
+  const startMs = os.now();
+  const pid = os.exec([plan.programs[program]?.path ?? ''], options);
+  for (const file of [stdin, stdout, stderr]) os.close(file);
+  return { pid, startMs };
+}
+
+function report(call: Omit<Call, 'output'>, plan: Plan, container: number): void {
+  const output = std.loadFile(`${plan.outputs}/${container}`) ?? '';
+  std.out.puts(`${JSON.stringify({ ...call, output })}\n`);
+}

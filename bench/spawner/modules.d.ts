@@ -7,13 +7,14 @@ declare module 'quickjs:std' {
 declare module 'quickjs:os' {
   export interface ExecOptions {
     readonly block: boolean;
-    readonly usePath: boolean;
-    readonly env: Readonly<Record<string, string>>;
-    readonly stdin: number;
-    readonly stdout: number;
-    readonly stderr: number;
+    readonly usePath?: boolean;
+    readonly env?: Readonly<Record<string, string>>;
+    readonly stdin?: number;
+    readonly stdout?: number;
+    readonly stderr?: number;
   }
   export function exec(command: readonly string[], options: ExecOptions): number;
-  export function waitpid(pid: number, options: number): readonly [number, number];
-  export function now(): number;
+  export function kill(pid: number, signal: number): number;
+  export const O_CREAT: number;
+  export const O_TRUNC: number;
 }

@@ -35,7 +35,7 @@ export async function fetchTools(): Promise<Tools> {
     kubernetesBin(),
     helmBin(),
     debianBin('forky', ['containerd']),
-    debianBin('trixie', ['containerd', 'etcd-server']),
+    etcdBin(),
   ]);
   return { path: [kubernetes, helm, trixie], kubernetes, containerd2: forky, containerd17: trixie };
 }
@@ -44,6 +44,11 @@ export async function fetchTools(): Promise<Tools> {
 export function kubernetesBin(): Promise<string> {
   const parts = ['server', 'node', 'client'].map((part) => `kubernetes-${part}=1.34`);
   return condaBin('kubernetes', parts);
+}
+
+/** The folder that has `etcd`, and containerd 1.7. */
+export function etcdBin(): Promise<string> {
+  return debianBin('trixie', ['containerd', 'etcd-server']);
 }
 
 /** The folder that has `helm`. */

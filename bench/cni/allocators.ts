@@ -1,0 +1,43 @@
+// The allocators that keep their state in local files, with any number of addresses held.
+
+import { fillHostLocal, openRun } from '../fill.ts';
+import type { Program } from '../spawner/plan.ts';
+import { type Caller, subnet } from './caller.ts';
+
+/** An allocator under test. */
+export interface Allocator {
+  readonly name: string;
+  /** A new network in which so many addresses are held. */
+  network(held: number): Promise<Network>;
+}
+
+/** A network of one allocator. */
+export interface Network extends Program {
+  /** How many addresses it holds beyond those that it began with. For a plugin whose DEL hides failures. */
+  unreleased?(): Promise<number>;
+}
+
+/** A Hedgerow plugin without an agent, on a run directory whose open blocks have free addresses. */
+export function hedgerowAlone(caller: Caller, name: string, plugin: string): Allocator {
+  const path = caller.install(plugin);
+  return {
+    name,
+    async network(held) {
+      const runDir = openRun(caller.directory(), held, 1).root;
+      return caller.program(path, { type: 'hedgerow-ipam', runDir, waitMs: 0 });
+    },
+  };
+}
+
+/** host-local with one range. */
+export function hostLocal(caller: Caller, plugin: string): Allocator {
+  const path = caller.install(plugin);
+  return {
+    name: 'host-local',
+    async network(held) {
+      const dataDir = caller.directory();
+      fillHostLocal(dataDir, held);
+      return caller.program(path, { type: 'host-local', dataDir, ranges: [[{ subnet }]] });
+    },
+  };
+}

@@ -1,0 +1,107 @@
+// The measurements that need real agents: the wait for a new block, bursts on fresh nodes, and a killed agent.
+
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { AgentProcess } from '../../tests/support/agentProcess.ts';
+import type { Cleanup } from '../../tests/support/cleanup.ts';
+import { createHome, createNode, type Programs } from '../../tests/support/testNode.ts';
+import { until } from '../../tests/support/until.ts';
+import { progress } from '../page.ts';
+import type { Program } from '../spawner/plan.ts';
+import { type Caller, mustSucceed, subnet } from './caller.ts';
+import { measureBursts } from './calls.ts';
+import { measureOutage } from './outage.ts';
+import type { Extent, Results } from './results.ts';
+
+/** After the last join, the agents still exchange space and compare their sets. */
+const settleMs = 3000;
+
+/** The founder, one node for each burst, and the node whose agent is killed. */
+export function clusterSize({ bursts, rounds }: Extent): number {
+  return bursts.length * rounds + 2;
+}
+
+/** Forms a cluster of one build with default settings, adds its figures to `results`, and stops it. */
+export async function measureCluster(
+  cleanup: Cleanup,
+  caller: Caller,
+  allocator: string,
+  programs: Programs,
+  results: Results,
+): Promise<void> {
+  const { extent } = results;
+  const [home, plugin] = [caller.directory(), caller.install(programs.hedgerowIpam)];
+  const networkOf = ({ place }: AgentProcess, more: object = {}): Program =>
+    caller.program(plugin, { type: 'hedgerow-ipam', runDir: place.runDir, ...more });
+  const nodeOf = async (name: string) => {
+    const node = await createNode(cleanup, home, name);
+    node.install(programs);
+    // The run directory is in memory, as /run is. The database belongs on a disk.
+    mkdirSync(dirname(node.place.stateDir));
+    symlinkSync(createHome(cleanup), node.place.stateDir);
+    return node;
+  };
+  const first = await nodeOf('n0');
+  const token = await first.init(`default=${subnet}`);
+  const founder = first.start();
+  await founder.untilReady();
+  const newBlocks = async (nodes: number): Promise<void> => {
+    progress(`${allocator}: new blocks in a cluster of ${nodes}`);
+    const ms = await timeNewBlocks(caller, founder, networkOf, `of${nodes}`, extent.newBlocks);
+    results.newBlocks.push({ allocator, nodes, ms });
+  };
+  await newBlocks(1);
+  const fresh: AgentProcess[] = [];
+  for (let at = 1; at < clusterSize(extent); at += 1) {
+    const node = await nodeOf(`n${at}`);
+    await node.join(token);
+    fresh.push(node.start());
+  }
+  const all = [founder, ...fresh];
+  for (const agent of all) await untilGuarded(agent, all.length);
+  await sleep(settleMs);
+  await newBlocks(all.length);
+  const next = (): AgentProcess => fresh.pop() ?? fail('no fresh node is left');
+  results.bursts.push(
+    ...(await measureBursts(caller, allocator, async () => networkOf(next()), extent)),
+  );
+  progress(`${allocator}: the agent is killed`);
+  const victim = next();
+  const outage = await measureOutage(caller, networkOf(victim), victim.kill, extent.outageLimitMs);
+  results.outages.push({ allocator, down: "the node's agent", ...outage });
+  await Promise.all(all.map((agent) => agent.kill()));
+}
+
+async function untilGuarded(agent: AgentProcess, nodes: number): Promise<void> {
+  await agent.untilReady(120_000);
+  await until(`${agent.place.name} has its guardians`, async () => {
+    const { guardians } = await agent.status();
+    return nodes < 3 || guardians.members.length >= Math.min(4, nodes - 1);
+  });
+}
+
+/** An agent opens blocks ahead of demand. So that an ADD has to wait for one, its network excludes all that are open. */
+async function timeNewBlocks(
+  caller: Caller,
+  agent: AgentProcess,
+  networkOf: (agent: AgentProcess, more: object) => Program,
+  prefix: string,
+  samples: number,
+): Promise<readonly number[]> {
+  const times: number[] = [];
+  for (let at = 0; at < samples; at += 1) {
+    const holdings = (await agent.status()).pools.flatMap((pool) => pool.holdings);
+    const exclude = holdings.filter(({ use }) => use === 'committed').map((each) => each.prefix);
+    await sleep(50);
+    const programs = [networkOf(agent, { exclude })];
+    const job = { kind: 'sequence', verbs: ['ADD'], count: 1, limitMs: 1000 } as const;
+    const calls = await caller.run({ ...job, programs, prefix: `${prefix}-${at}-` });
+    times.push(...mustSucceed('a new block', calls).map(({ ms }) => ms));
+  }
+  return times;
+}
+
+function fail(message: string): never {
+  throw new Error(message);
+}

@@ -1,0 +1,61 @@
+// The three figures that the README repeats from the benchmark page.
+
+/** The title of the section that bench/cni.ts writes. */
+export const cniTitle = 'The CNI plugin beside its peers';
+
+type Row = Readonly<Record<string, string | undefined>>;
+
+/** The README with the figures of this page. Throws if the page lacks one. */
+export function withFigures(readme: string, page: string): string {
+  const list = /(?<=^<!-- figures: .*-->\n\n)(?:- .*\n(?: {2}.*\n)*)+/m;
+  if (!list.test(readme)) throw new Error('The README has no list after "<!-- figures: ... -->".');
+  return readme.replace(list, () => `${pluginFigures(rowsOf(page))}${memoryFigure(page)}`);
+}
+
+/** None while the section is not measured. */
+function pluginFigures(rows: readonly Row[]): string {
+  if (!rows.some((row) => 'allocator' in row)) return '';
+  const find = (column: string, wanted: Row): Row | undefined =>
+    rows.findLast(
+      (row) => column in row && Object.entries(wanted).every(([key, cell]) => row[key] === cell),
+    );
+  const cell = (column: string, wanted: Row): string => {
+    const found = find(column, wanted)?.[column];
+    if (found !== undefined) return found;
+    throw new Error(`The benchmark page has no "${column}" for ${JSON.stringify(wanted)}.`);
+  };
+  const add = (allocator: string): string => cell('ADD p50', { allocator, held: '0' });
+  const peers = ['host-local', 'whereabouts']
+    .filter((allocator) => find('ADD p50', { allocator }) !== undefined)
+    .map((allocator) => `${allocator}: ${add(allocator)} ms`);
+  // The last row is that of the largest burst.
+  const size = cell('ADDs at once', { allocator: 'Hedgerow' });
+  const burst = (column: string): number =>
+    Number(cell(column, { allocator: 'Hedgerow', 'ADDs at once': size }).replaceAll(',', ''));
+  const lost = burst('failed') + burst('unfinished');
+  const failures = lost === 0 ? 'none fails' : `${lost} fail in ${burst('rounds')} rounds`;
+  return `- An ADD on an empty node takes ${add('Hedgerow')} ms (${peers.join(', ')}).
+- ${size} ADDs at once on a fresh node take at most ${(Math.ceil(burst('slowest') / 100) / 10).toFixed(1)} s, and ${failures}.
+`;
+}
+
+/** From "Start-up and memory" if that section is measured, and else from "Agents by cluster size". */
+function memoryFigure(page: string): string {
+  const [, nodes, resident] =
+    /^\| idle agent in a cluster of (\d+), resident MB \| (\d+) /m.exec(page) ??
+    /^\| (20) \|.* \| (\d+) \/ \d+ \| [\d.]+ % \|/m.exec(page) ??
+    [];
+  if (resident === undefined) throw new Error('The benchmark page has no resident memory.');
+  return `- An idle agent in a cluster of ${nodes} uses ${resident} MB.\n`;
+}
+
+/** The rows of all tables, with their cells by heading. */
+function rowsOf(page: string): readonly Row[] {
+  return (page.match(/(?:^\|.*\n)+/gm) ?? []).flatMap((table) => {
+    const [headings = [], , ...rows] = table
+      .trimEnd()
+      .split('\n')
+      .map((line) => line.split('|').map((cell) => cell.trim()));
+    return rows.map((cells) => Object.fromEntries(headings.map((name, at) => [name, cells[at]])));
+  });
+}

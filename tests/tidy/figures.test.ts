@@ -1,0 +1,38 @@
+// The README repeats three figures of the benchmark page.
+
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { withFigures } from '../../bench/readme.ts';
+
+const read = (path: string): string =>
+  readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const [readme, page] = [read('README.md'), read('docs/reference/benchmarks.md')];
+
+it('the README has the figures of the benchmark page', () => {
+  expect(readme).toBe(withFigures(readme, page));
+});
+
+it('new figures on the page reach the README', () => {
+  const changed = `| held | allocator | ADD p50 |
+| ---: | --- | ---: |
+| 0 | Hedgerow | 1.5 |
+| 0 | host-local | 2.5 |
+| 1,000 | Hedgerow | 3.5 |
+
+| ADDs at once | allocator | rounds | failed | unfinished | slowest |
+| ---: | --- | ---: | ---: | ---: | ---: |
+| 100 | Hedgerow | 3 | 0 | 0 | 90 |
+| 1,000 | Hedgerow | 3 | 4 | 1 | 1,210 |
+
+| idle agent in a cluster of 15, resident MB | 77 | 99 | 0.78 |
+`;
+  expect(withFigures(readme, changed)).toContain(`
+- An ADD on an empty node takes 1.5 ms (host-local: 2.5 ms).
+- 1,000 ADDs at once on a fresh node take at most 1.3 s, and 5 fail in 3 rounds.
+- An idle agent in a cluster of 15 uses 77 MB.
+`);
+});
+
+it('a figure that the page lacks is an error', () => {
+  expect(() => withFigures(readme, '')).toThrow('The benchmark page has no');
+});
