@@ -26,8 +26,9 @@ const config: KnipConfig = {
         'scripts/build/{bundleAgent,start}.mjs',
         ...programsIn('scripts').map((path) => `scripts/${path}`),
         // Started by bench/main.ts; the last three by hand, for figures in docs.
-        'bench/{main,bytes,churn,cluster,cni,crowd,docker,liveMap,members,podman,replica,thousands,view,weight}.ts',
+        'bench/{main,bytes,churn,cluster,cni,crowd,docker,held,liveMap,members,podman,replica,thousands,view,weight}.ts',
         'bench/spawner/entry.ts',
+        'bench/held/probe.mjs',
         'examples/*.ts',
       ],
       project: ['{bench,examples,scripts}/**/*.{ts,mjs}', '*.ts'],

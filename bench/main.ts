@@ -13,6 +13,7 @@ interface Part {
 /** What one measures, and how long that takes on two idle processors. */
 const parts: Readonly<Record<string, Part>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside its last release and its peers: five minutes' },
+  held: { file: 'held.ts', what: 'an agent with 1,000 and 10,000 addresses held: two minutes' },
   cluster: {
     file: 'cluster.ts',
     what: 'agents in clusters of 3, 10, 20 and 50: a quarter of an hour',
@@ -65,6 +66,7 @@ Runs benchmarks and prints tables. Progress goes to standard error.
 ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).join('\n')}
 Options of cni: --whereabouts PATH (of its executable; adds it, on a real API server), --quick (a short run),
                 --reuse (reports the samples of the last run again)
+Options of held: --held 1000,10000, --idle 60
 Options of cluster: --nodes 3,10,20,50, --idle 60, --quick
 Options of members: --nodes 50,1000,5000, --idle 60
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300

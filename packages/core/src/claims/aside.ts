@@ -73,13 +73,31 @@ export function forget(
 
 /** Puts back whatever a killed program set aside. Only while nobody else sets aside. */
 export function putBackAll(files: Files, place: RunPlace): number {
+  const steps = putBackSteps(files, place);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
+}
+
+/** The same with one step per address. The caller may move blocks between steps: it still finds every entry. */
+export function* putBackSteps(files: Files, place: RunPlace): Generator<void, number> {
   let count = 0;
-  for (const directory of addressDirectories(files, place)) {
-    for (const name of namesIn(files, directory)) {
-      const claim = name.endsWith(ending) ? name.slice(0, -ending.length) : '';
-      if (!isClaimId(claim)) continue;
-      if (files.rename(`${directory}/${name}`, `${directory}/${claim}`) === undefined) count += 1;
+  for (const directories of takenAddresses(files, place)) {
+    yield;
+    for (const directory of directories) {
+      const names = files.readdir(directory);
+      if (typeof names === 'string') continue;
+      count += putBackIn(files, directory, names);
+      break;
     }
+  }
+  return count;
+}
+
+function putBackIn(files: Files, directory: string, names: readonly string[]): number {
+  let count = 0;
+  for (const name of names) {
+    const claim = name.endsWith(ending) ? name.slice(0, -ending.length) : '';
+    if (!isClaimId(claim)) continue;
+    if (files.rename(`${directory}/${name}`, `${directory}/${claim}`) === undefined) count += 1;
   }
   return count;
 }
@@ -101,16 +119,16 @@ function renameEntry(
   return error;
 }
 
-function* addressDirectories(files: Files, place: RunPlace): Generator<string, void> {
+/** For each taken address, the paths that its directory can have. */
+function* takenAddresses(files: Files, place: RunPlace): Generator<readonly string[], void> {
   for (const pool of namesIn(files, poolsPath(place))) {
-    for (const area of areas) {
-      for (const name of namesIn(files, areaPath(place, pool, area))) {
-        const block = parseBlockName(name);
-        if (block === undefined) continue;
-        const path = blockPath(place, pool, area, block);
-        for (const address of namesIn(files, path)) {
-          if (parseAddressName(address) !== undefined) yield `${path}/${address}`;
-        }
+    for (const name of areas.flatMap((area) => namesIn(files, areaPath(place, pool, area)))) {
+      const block = parseBlockName(name);
+      if (block === undefined) continue;
+      const paths = areas.map((area) => blockPath(place, pool, area, block));
+      for (const address of paths.flatMap((path) => namesIn(files, path))) {
+        if (parseAddressName(address) !== undefined)
+          yield paths.map((path) => `${path}/${address}`);
       }
     }
   }

@@ -45,6 +45,8 @@ export interface SweepOptions {
   readonly network?: string;
   /** Wall clock, milliseconds since the epoch. */
   readonly wallMs: number;
+  /** Replaces `wallMs` for a caller that pauses between steps: a cooldown that began meanwhile must not count as over. */
+  readonly readWallMs?: () => number;
 }
 
 /** Sweeps all at once. */
@@ -57,11 +59,11 @@ export function sweep(files: Files, place: RunPlace, options: SweepOptions): Swe
 export function* sweepSteps(
   files: Files,
   place: RunPlace,
-  { network, wallMs }: SweepOptions,
+  { network, wallMs, readWallMs = () => wallMs }: SweepOptions,
 ): Generator<void, Swept> {
   const blocks = yield* sweepEntries(files, place, network);
   const attachments = yield* sweepAttachments(files, place, network);
-  if (network === undefined) yield* sweepResting(files, place, wallMs);
+  if (network === undefined) yield* sweepResting(files, place, readWallMs);
   return { entries: blocks.entries, leftovers: blocks.leftovers + attachments };
 }
 
@@ -127,7 +129,7 @@ function sweepAttachment(files: Files, place: RunPlace, attachment: Attachment):
   return files.lstat(path) === 'ENOENT' ? removed + 1 : removed;
 }
 
-function* sweepResting(files: Files, place: RunPlace, wallMs: number): Generator<void, void> {
+function* sweepResting(files: Files, place: RunPlace, wallMs: () => number): Generator<void, void> {
   const pools = files.readdir(poolsPath(place));
   for (const name of typeof pools === 'string' ? [] : pools) {
     const path = poolPath(place, name);
@@ -139,10 +141,10 @@ function* sweepResting(files: Files, place: RunPlace, wallMs: number): Generator
       yield;
       const address = parseAddressName(mark);
       if (address === undefined) removeStrayOwner(files, place, name, mark);
-      else if (isRested(files, place, pool.value, address, wallMs))
+      else if (isRested(files, place, pool.value, address, wallMs()))
         endRest(files, place, name, address);
     }
-    yield* sweepKept(files, place, pool.value, wallMs);
+    yield* sweepKept(files, place, pool.value, wallMs());
   }
 }
 

@@ -31,7 +31,7 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
   ['GET /v1/map?pool=default', undefined, 'map', ['default']],
   ['GET /v1/events', undefined, 'journal', [undefined]],
   ['GET /v1/events?after=7', undefined, 'journal', [7]],
-  ['GET /v1/addresses', undefined, 'addresses', []],
+  ['GET /v1/addresses', undefined, 'listAddresses', []],
   ['GET /v1/address?address=10.0.0.9', undefined, 'showAddress', ['10.0.0.9']],
   ['GET /v1/block?block=10.0.0.0/26', undefined, 'showBlock', ['10.0.0.0/26']],
   ['POST /v1/address/drop-name', { address: '::1' }, 'dropName', ['::1']],

@@ -117,7 +117,7 @@ const node: Handlers<NodeRoutes> = {
     summary: 'The allocations on this node',
     input: nothing,
     output: addressesSchema,
-    run: (agent) => ok(agent.addresses()),
+    run: async (agent) => ok(await agent.listAddresses()),
   },
   'GET /v1/address': {
     id: 'showAddress',

@@ -90,9 +90,12 @@ export function send(
   response.writeHead(status, headers).end(body);
 }
 
+/** The content type of every JSON answer. */
+export const jsonType = 'application/json; charset=utf-8';
+
 /** Sends a value as JSON. */
 export function sendJson(response: ServerResponse, status: number, value: unknown): void {
-  send(response, status, 'application/json; charset=utf-8', JSON.stringify(value) ?? '');
+  send(response, status, jsonType, JSON.stringify(value) ?? '');
 }
 
 /** Sends the code and the message of a refusal, and none of its other fields. */

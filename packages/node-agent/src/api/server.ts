@@ -3,12 +3,13 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
 import { issueText, ok, type Result } from '@hedgerow/core';
+import { jsonInTurns } from '../turns/index.ts';
 import { type AgentHandle, apiSocketPath } from './handle.ts';
 import { addJournalStream } from './journal.ts';
 import { openApi } from './openApi.ts';
 import type { Operation } from './operation.ts';
 import { operations } from './operations.ts';
-import { type Exchange, Router, sendError, sendJson } from './router.ts';
+import { type Exchange, jsonType, Router, send, sendError, sendJson } from './router.ts';
 import { clearSocket, listenPrivately } from './socket.ts';
 
 /** A listener that can be closed; open requests are answered first. */
@@ -96,7 +97,7 @@ async function perform(
   }
   if (!isGet && (await hasGone(request.socket))) return;
   const result = await operation.run(agent, input.data);
-  if (result.ok) sendJson(response, 200, result.value);
+  if (result.ok) send(response, 200, jsonType, await jsonInTurns(result.value));
   else sendError(response, 409, result.error);
 }
 

@@ -123,6 +123,7 @@ export const testAgent: AgentHandle = {
   addresses: () => [
     { address: '10.0.0.9', pool: 'default', block: '10.0.0.0/26', ...nameOf(holder) },
   ],
+  listAddresses: async () => testAgent.addresses(),
   showAddress: (address) =>
     address === '10.0.0.66' ? refuse('address', 'that is none') : ok({ address }),
   showBlock: (block) =>

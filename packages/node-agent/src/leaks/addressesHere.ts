@@ -2,12 +2,18 @@
  * Addresses in all network namespaces of this machine but this process' own, each with the place where its namespace is kept.
  * Nothing is left out: whoever takes an address for free because it is not in here must be right.
  */
-import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
+import { eachInTurns, nextTurn } from '../turns/index.ts';
 import { type AddressInUse, addressesInUse, ofList, ofTrie, read } from './addressesInUse.ts';
-import { machineNamespaces, namespaceOf, namespacesOfProcesses } from './namespaces.ts';
+import {
+  machineNamespaces,
+  mountedNamespaces,
+  namespaceOf,
+  namespacesOfProcesses,
+} from './namespaces.ts';
 
 /** Canonical texts, and a path of each namespace; '' where only its processes keep it. Code: `blind`. */
 export async function addressesHere(): Promise<Result<ReadonlyMap<string, string>>> {
@@ -15,10 +21,11 @@ export async function addressesHere(): Promise<Result<ReadonlyMap<string, string
   if ('problem' in used) return refuse('blind', `Cannot inspect all containers: ${used.problem}.`);
   try {
     const { members, own } = await namespacesOfProcesses();
-    const paths = pathsOf(readFileSync('/proc/self/mountinfo', 'utf8'));
+    const paths = await reachablePaths();
     const found = new Map<string, string>();
     for (const inode of new Set([...members.keys(), ...paths.keys()])) {
       if (inode === own) continue;
+      await nextTurn();
       const path = paths.get(inode) ?? '';
       const text = await textOf(inode, members.get(inode), path);
       for (const each of [...ofTrie(text), ...ofList(text)]) {
@@ -72,7 +79,7 @@ async function textOf(inode: string, member: string | undefined, path: string): 
   }
   for (let tries = 1; path !== '' && machineNamespaces.inodeAt(path) === inode; tries += 1) {
     try {
-      return readInside(path);
+      return await readInside(path);
     } catch (error) {
       // Another one may be under its name by now, and have its number.
       if (tries === mostTries) throw error;
@@ -82,20 +89,16 @@ async function textOf(inode: string, member: string | undefined, path: string): 
 }
 
 /** Of a namespace that no process is in, such as a pod's between two containers. */
-function readInside(path: string): string {
+async function readInside(path: string): Promise<string> {
   const files = ['/proc/self/net/fib_trie', '/proc/self/net/if_inet6'];
-  const options = { encoding: 'utf8', stdio: 'pipe' } as const;
-  return execFileSync('nsenter', [`-n${path}`, 'cat', ...files], options);
+  return (await promisify(execFile)('nsenter', [`-n${path}`, 'cat', ...files])).stdout;
 }
 
-/**
- * proc_pid_mountinfo(5): the fourth field of a namespace is `net:[inode]`, the fifth is where it is mounted. Where something else
- * was mounted over it, nobody can reach it any more.
- */
-function pathsOf(mountInfo: string): ReadonlyMap<string, string> {
-  const mounts = Array.from(
-    mountInfo.matchAll(/^\S+ \S+ \S+ net:\[(\d+)\] (\S+)/gm),
-    ([, inode = '', path = '']): [string, string] => [inode, path],
-  );
-  return new Map(mounts.filter(([inode, path]) => machineNamespaces.inodeAt(path) === inode));
+/** A path of each mounted namespace. Where something else was mounted over one, nobody can reach it any more. */
+async function reachablePaths(): Promise<ReadonlyMap<string, string>> {
+  const paths = new Map<string, string>();
+  await eachInTurns(await mountedNamespaces(), ({ inode, path }) => {
+    if (machineNamespaces.inodeAt(path) === inode) paths.set(inode, path);
+  });
+  return paths;
 }

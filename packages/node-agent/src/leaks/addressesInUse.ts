@@ -1,6 +1,7 @@
 /** Addresses that are set in network namespaces of this machine, as far as processes show them. Never throws. */
 import { readFileSync } from 'node:fs';
 import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
+import { nextTurn } from '../turns/index.ts';
 import { namespacesOfProcesses } from './namespaces.ts';
 
 /** An address, and who shows that it is set in a network namespace. */
@@ -20,6 +21,7 @@ export async function addressesInUse(): Promise<readonly AddressInUse[]> {
     const { members, own } = await namespacesOfProcesses();
     for (const [inode, process] of members) {
       if (inode === own) continue;
+      await nextTurn();
       const texts = [...ofTrie(read(process, 'fib_trie')), ...ofList(read(process, 'if_inet6'))];
       for (const text of texts) {
         const address = parseAddress(text);

@@ -17,6 +17,7 @@ import {
   type RunPlace,
   recordPath,
 } from '@hedgerow/core/claims';
+import { inTurns, type Steps } from '../turns/index.ts';
 
 /** A claim, and the path of the namespace for which it was made. */
 export interface NamedClaim {
@@ -39,31 +40,32 @@ interface Known {
   readonly claims: readonly NamedClaim[];
 }
 
-/** Attachments that are looked at before others get their turn. */
-const slice = 256;
 /** File systems tell times no better than this. */
 const tickMs = 1_000;
 
-/** Lists all claims; the list remembers what it read for the next time. */
-export function createClaimList(
-  files: Files,
-  place: RunPlace,
-): () => Promise<readonly NamedClaim[]> {
+/** Lists all claims. Calls may overlap. */
+export type ClaimList = () => Promise<readonly NamedClaim[]>;
+
+/** The list remembers what it read for the next time. */
+export function createClaimList(files: Files, place: RunPlace): ClaimList {
   let known = new Map<string, Known>();
-  return async () => {
+  function* list(): Steps<readonly NamedClaim[]> {
     const next = new Map<string, Known>();
-    let looked = 0;
+    const claims: NamedClaim[] = [];
     for (const network of namesIn(files, attachmentsPath(place))) {
       for (const name of namesIn(files, networkPath(place, network))) {
-        if (++looked % slice === 0) await new Promise((turn) => setImmediate(turn));
+        yield;
         const text = `${network}/${name}`;
         const found = lookAt(files, place, text, known.get(text));
-        if (found !== undefined) next.set(text, found);
+        if (found === undefined) continue;
+        next.set(text, found);
+        claims.push(...found.claims);
       }
     }
     known = next;
-    return [...next.values()].flatMap(({ claims }) => claims);
-  };
+    return claims;
+  }
+  return () => inTurns(list());
 }
 
 function lookAt(

@@ -12,6 +12,9 @@
  *
  * A name that leads to another namespace by now counts as missing. Its container may live on without a name, where nobody has seen
  * which namespace it was in: so no namespace of the machine may have its address then.
+ *
+ * A look takes time linear in the number of claims, and runs in slices. The claims are listed before any directory of namespaces is
+ * read, so a container that starts meanwhile is not judged by an older reading. Freeing names the claim and is never interrupted.
  */
 import {
   attachmentPath,
@@ -25,13 +28,15 @@ import {
   setAside,
 } from '@hedgerow/core/claims';
 import type { LeakReport } from '../report/index.ts';
+import { eachInTurns, nextTurn } from '../turns/index.ts';
 import { addressesHere } from './addressesHere.ts';
-import { createClaimList, type NamedClaim } from './claimList.ts';
+import type { ClaimList, NamedClaim } from './claimList.ts';
 import { judge, type Look } from './judge.ts';
 import { leakReport } from './leakReport.ts';
 import { createLiving, type Living } from './living.ts';
+import { indexNamesakes, isSucceeded, type Namesakes } from './namesakes.ts';
 import { noteDoubt, outlivedOf } from './outlived.ts';
-import { areSame, readSights, type Sight, writeSights } from './sights.ts';
+import { readSights, type Sight, writeSights } from './sights.ts';
 import type { Blind, LeakCollector, Namespaces } from './types.ts';
 
 /** What the collector works on. */
@@ -39,6 +44,7 @@ export interface CollectorOptions {
   readonly files: Files;
   readonly place: RunPlace;
   readonly namespaces: Namespaces;
+  readonly claims: ClaimList;
   /** Monotonic milliseconds. */
   readonly nowMs: () => number;
   /** Addresses in all namespaces of the machine. Default: as they are. */
@@ -47,19 +53,25 @@ export interface CollectorOptions {
 
 /** Two looks must be this far apart. A little less than the minute between looks, which is not exact. */
 export const apartMs = 55_000;
-/** Claims that are judged before others get their turn. */
-const slice = 256;
+/** Freeing a claim takes dozens of file operations. */
+const leaksPerTurn = 8;
 
 /** Has seen what an earlier run of the agent saw on this boot. */
 export function createCollector(options: CollectorOptions): LeakCollector {
   const collector = new Collector(options);
   let last: Promise<unknown> = Promise.resolve();
+  function look(isDry: boolean, reports?: LeakReport[]): Promise<void> {
+    const next = last.then(() => collector.look(isDry, reports));
+    last = next.catch(() => undefined);
+    return next;
+  }
   return {
-    look(isDry) {
-      const next = last.then(() => collector.look(isDry));
-      last = next.catch(() => undefined);
-      return next;
+    async look(isDry) {
+      const reports: LeakReport[] = [];
+      await look(isDry, reports);
+      return reports;
     },
+    release: () => look(false),
   };
 }
 
@@ -69,7 +81,7 @@ interface Absence {
   /** Nobody was in the namespace at one of the looks since then: it ended, whoever has its inode now. */
   readonly isOver: boolean;
   /** Claims that had an interface of the same name behind the same inode at the first look. */
-  readonly successors: readonly string[];
+  readonly namesakes: Namesakes;
 }
 
 /** A claim whose namespace is not under its name any more. */
@@ -80,9 +92,17 @@ interface Ended {
   readonly isReplaced: boolean;
 }
 
+/** The claims of one look, by what their paths show. */
+interface Judged {
+  /** May include claims that are also in `replaced`. */
+  readonly seen: readonly NamedClaim[];
+  readonly gone: readonly NamedClaim[];
+  readonly replaced: ReadonlySet<NamedClaim>;
+}
+
 /** What one look found. */
 interface Now {
-  readonly present: readonly NamedClaim[];
+  readonly namesakesOf: (named: NamedClaim) => Namesakes;
   readonly used: ReadonlySet<string> | Blind;
   readonly living: Living;
   readonly isDry: boolean;
@@ -90,123 +110,115 @@ interface Now {
 
 class Collector {
   readonly #options: CollectorOptions;
-  readonly #list: () => Promise<readonly NamedClaim[]>;
-  #sights: Map<string, Sight>;
+  /** Read at the first look. */
+  #sights: Map<string, Sight> | undefined;
   /** Claims whose namespace is missing. */
   #absences: Map<string, Absence> = new Map();
 
   constructor(options: CollectorOptions) {
     this.#options = options;
-    this.#list = createClaimList(options.files, options.place);
-    this.#sights = readSights(options.files, options.place);
   }
 
-  async look(isDry: boolean): Promise<readonly LeakReport[]> {
-    const { namespaces, files, place, addresses = addressesHere } = this.#options;
+  /** Appends to `reports`, if given. */
+  async look(isDry: boolean, reports: LeakReport[] | undefined): Promise<void> {
+    const { namespaces, files, place, nowMs, addresses = addressesHere } = this.#options;
+    const tell = (named: NamedClaim, state: LeakReport['state'], reason: string): void => {
+      reports?.push(leakReport(files, place, named, state, reason));
+    };
+    const claims = await this.#options.claims();
+    // Taken before any name is read: however long a look takes, it never counts as two.
+    const lookedMs = nowMs();
+    const { seen, gone, replaced } = await this.#judge(claims, (named, reason) =>
+      tell(named, 'kept', reason),
+    );
+    const absent = [...gone, ...replaced];
+    if (absent.length === 0) return this.#absences.clear();
+    const present = seen.filter((named) => !replaced.has(named));
+    const namesakesOf = await indexNamesakes(present, (named) => this.#inodeOf(named));
+    const used = await namespaces.inUse();
+    const now = { namesakesOf, used, isDry, living: createLiving(addresses) };
+    await this.#noteAbsences(absent, now);
+    for (const [at, named] of absent.entries()) {
+      if (at % leaksPerTurn === 0) await nextTurn();
+      const leftMs = Math.min(this.#absenceOf(named).sinceMs - lookedMs, 0) + apartMs;
+      if (leftMs > 0 && reports === undefined) continue;
+      const isReplaced = replaced.has(named);
+      const why = `${named.netns} is ${isReplaced ? 'now a different namespace' : 'gone'}`;
+      if (leftMs > 0) tell(named, 'waiting', `${why}; ${secondLook(leftMs)}`);
+      else {
+        const report = await this.#freeUnused({ named, why, isReplaced }, now);
+        reports?.push(report);
+      }
+    }
+  }
+
+  /** Judges each claim by its path, and stores where the namespaces were seen. */
+  async #judge(
+    claims: readonly NamedClaim[],
+    onUnknown: (named: NamedClaim, reason: string) => void,
+  ): Promise<Judged> {
+    const { namespaces, files, place } = this.#options;
+    const known = this.#sights ?? (await readSights(files, place));
     const look: Look = { namespaces, directories: new Map() };
     const sights = new Map<string, Sight>();
     const seen: NamedClaim[] = [];
     const gone: NamedClaim[] = [];
     const replaced = new Set<NamedClaim>();
-    const reports: LeakReport[] = [];
-    const tell = (named: NamedClaim, state: LeakReport['state'], reason: string): void => {
-      reports.push(leakReport(files, place, named, state, reason));
-    };
-    for (const [at, named] of (await this.#list()).entries()) {
-      if (at % slice === slice - 1) await new Promise((turn) => setImmediate(turn));
-      if (named.sight !== undefined && !this.#sights.has(named.claim))
-        this.#sights.set(named.claim, { ...named.sight, isDoubtful: false });
-      const before = this.#sights.get(named.claim);
+    await eachInTurns(claims, (named) => {
+      if (named.sight !== undefined && !known.has(named.claim))
+        known.set(named.claim, { ...named.sight, isDoubtful: false });
+      const before = known.get(named.claim);
       const verdict = judge(look, named.netns, before);
       const sight = verdict.kind === 'present' ? verdict.sight : before;
       if (sight !== undefined) sights.set(named.claim, sight);
-      if (verdict.kind === 'unknown') tell(named, 'kept', verdict.reason);
+      if (verdict.kind === 'unknown') onUnknown(named, verdict.reason);
       if (verdict.kind === 'present') seen.push(named);
       if (verdict.kind === 'gone') gone.push(named);
       if (verdict.kind === 'replaced') replaced.add(named);
-    }
-    for (const named of outlivedOf(seen)) {
+    });
+    await eachInTurns(await outlivedOf(seen), (named) => {
       replaced.add(named);
-      noteDoubt(named, sights, this.#sights);
-    }
-    this.#keep(sights);
-    const present = seen.filter((named) => !replaced.has(named));
-    const absent = [...gone, ...replaced];
-    const used = absent.length === 0 ? new Set<string>() : await namespaces.inUse();
-    this.#noteAbsences(absent, present, used);
-    const now = { present, used, isDry, living: createLiving(addresses) };
-    for (const named of absent) {
-      await new Promise((turn) => setImmediate(turn));
-      const leftMs = this.#absenceOf(named).sinceMs + apartMs - this.#options.nowMs();
-      const isReplaced = replaced.has(named);
-      const why = `${named.netns} is ${isReplaced ? 'now a different namespace' : 'gone'}`;
-      if (leftMs > 0) tell(named, 'waiting', `${why}; ${secondLook(leftMs)}`);
-      else reports.push(await this.#freeUnused({ named, why, isReplaced }, now));
-    }
-    return reports;
+      noteDoubt(named, sights, known);
+    });
+    this.#sights = sights;
+    await writeSights(files, place, sights, known);
+    return { seen, gone, replaced };
   }
 
-  #noteAbsences(
-    absent: readonly NamedClaim[],
-    present: readonly NamedClaim[],
-    used: ReadonlySet<string> | Blind,
-  ): void {
-    const before = this.#absences;
-    this.#absences = new Map(
-      absent.map((named) => {
-        const { sinceMs, isOver, successors } = before.get(named.claim) ?? {
-          sinceMs: this.#options.nowMs(),
-          isOver: false,
-          successors: this.#successorsOf(named, present),
-        };
-        const isUnused = !('problem' in used) && !used.has(this.#inodeOf(named));
-        return [named.claim, { sinceMs, isOver: isOver || isUnused, successors }];
-      }),
-    );
-  }
-
-  /** One namespace has no two interfaces of one name: who has one there is in another namespace with that inode. */
-  #successorsOf(gone: NamedClaim, present: readonly NamedClaim[]): readonly string[] {
-    const inode = this.#inodeOf(gone);
-    const successors = present.filter(
-      (named) =>
-        this.#inodeOf(named) === inode &&
-        named.attachment.ifname === gone.attachment.ifname &&
-        named.attachment.containerId !== gone.attachment.containerId,
-    );
-    return successors.map(({ claim }) => claim);
+  async #noteAbsences(absent: readonly NamedClaim[], { namesakesOf, used }: Now): Promise<void> {
+    const absences = new Map<string, Absence>();
+    const nowMs = this.#options.nowMs();
+    await eachInTurns(absent, (named) => {
+      const { sinceMs, isOver, namesakes } = this.#absences.get(named.claim) ?? {
+        sinceMs: nowMs,
+        isOver: false,
+        namesakes: namesakesOf(named),
+      };
+      const isUnused = !('problem' in used) && !used.has(this.#inodeOf(named));
+      absences.set(named.claim, { sinceMs, isOver: isOver || isUnused, namesakes });
+    });
+    this.#absences = absences;
   }
 
   #inodeOf({ claim }: NamedClaim): string {
-    return this.#sights.get(claim)?.inode ?? '';
+    return this.#sights?.get(claim)?.inode ?? '';
   }
 
   #absenceOf({ claim }: NamedClaim): Absence {
     return this.#absences.get(claim) as Absence;
   }
 
-  #keep(sights: Map<string, Sight>): void {
-    const { files, place } = this.#options;
-    const isSame = areSame(sights, this.#sights);
-    this.#sights = sights;
-    if (!isSame) writeSights(files, place, sights);
-  }
-
-  async #freeUnused(ended: Ended, { present, used, isDry, living }: Now): Promise<LeakReport> {
+  async #freeUnused(ended: Ended, { namesakesOf, used, isDry, living }: Now): Promise<LeakReport> {
     const { files, place } = this.#options;
     const { named, why, isReplaced } = ended;
     const tell = (state: LeakReport['state'], reason: string): LeakReport =>
       leakReport(files, place, named, state, reason);
-    const { isOver, successors } = this.#absenceOf(named);
-    // An ADD that is under way may be refused yet because of an interface that is there: it has ended by now.
-    const isSucceeded = this.#successorsOf(named, present).some((each) =>
-      successors.includes(each),
-    );
-    const isEnded = isOver || isSucceeded;
+    const { isOver, namesakes } = this.#absenceOf(named);
+    const isEnded = isOver || isSucceeded(named, namesakes, namesakesOf(named));
     if (!isEnded && 'problem' in used) return tell('kept', used.problem);
     if (!isEnded) return tell('kept', `${why}, but its namespace is still in use`);
     const report = tell(isDry ? 'due' : 'freed', why);
-    const isUnseen = isReplaced || this.#sights.get(named.claim)?.isDoubtful === true;
+    const isUnseen = isReplaced || this.#sights?.get(named.claim)?.isDoubtful === true;
     const problem = isUnseen ? await living(report.address) : undefined;
     if (problem !== undefined) return tell('kept', `${why}, but ${problem}`);
     if (isDry) return report;

@@ -5,9 +5,9 @@ export {
   addressesSeen,
 } from './addressesHere.ts';
 export { type AddressInUse, addressesInUse, read as readNetFile } from './addressesInUse.ts';
-export { createClaimList } from './claimList.ts';
+export { type ClaimList, createClaimList } from './claimList.ts';
 export { createCollector } from './collector.ts';
 export { namespaceState } from './judge.ts';
 export { machineNamespaces } from './namespaces.ts';
-export { readSights } from './sights.ts';
+export { readSight } from './sights.ts';
 export type { Namespaces } from './types.ts';

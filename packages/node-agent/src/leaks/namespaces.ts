@@ -1,19 +1,11 @@
 /** Looks at the network namespaces of this machine, through /proc and the file system. Never throws. */
-import {
-  existsSync,
-  lstatSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  statfsSync,
-  statSync,
-} from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readlinkSync, statfsSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { eachInTurns } from '../turns/index.ts';
 import type { Namespaces } from './types.ts';
 
 /** Linux, include/uapi/linux/magic.h: NSFS_MAGIC. */
 const nsfs = 0x6e736673;
-/** Processes that are looked at before others get their turn. */
-const slice = 256;
 
 /** The namespaces of the machine that this process runs on. */
 export const machineNamespaces: Namespaces = {
@@ -41,9 +33,9 @@ export const machineNamespaces: Namespaces = {
   },
   async inUse() {
     try {
-      const used = mountedNamespaces(readFileSync('/proc/self/mountinfo', 'utf8'));
+      const used = new Set((await mountedNamespaces()).map(({ inode }) => inode));
       const seen = await namespacesOfProcesses();
-      const unknown = unknownAmong(seen);
+      const unknown = await unknownAmong(seen);
       if (unknown !== undefined) return { problem: unknown };
       for (const inode of seen.members.keys()) used.add(inode);
       return used;
@@ -69,12 +61,11 @@ export async function namespacesOfProcesses(): Promise<Seen> {
   if (!pids.includes(String(process.pid))) throw new Error('it shows other processes');
   const members = new Map<string, string>();
   const closed: string[] = [];
-  for (const [at, pid] of pids.entries()) {
-    if (at % slice === slice - 1) await new Promise((next) => setImmediate(next));
+  await eachInTurns(pids, (pid) => {
     const inode = namespaceOf(pid);
     if (inode === undefined) closed.push(pid);
     else if (inode !== '') members.set(inode, pid);
-  }
+  });
   return { members, closed, own: namespaceOf('self') };
 }
 
@@ -92,12 +83,15 @@ export function namespaceOf(pid: string): string | undefined {
  * Why a closed process may be in a namespace that no other is in, if so. /proc/PID/net/stat needs no
  * privilege, and its inode is the same for processes of one namespace.
  */
-function unknownAmong({ members, closed }: Seen): string | undefined {
+async function unknownAmong({ members, closed }: Seen): Promise<string | undefined> {
   if (closed.length === 0) return undefined;
-  const known = new Set([...members.values()].map(netStatOf));
-  const unknown = closed.find((pid) => {
+  const known = new Set<number | undefined>();
+  await eachInTurns(members.values(), (pid) => known.add(netStatOf(pid)));
+  let unknown: string | undefined;
+  await eachInTurns(closed, (pid) => {
+    if (unknown !== undefined) return;
     const own = netStatOf(pid);
-    return own === undefined ? existsSync(`/proc/${pid}`) : !known.has(own);
+    if (own === undefined ? existsSync(`/proc/${pid}`) : !known.has(own)) unknown = pid;
   });
   if (unknown === undefined) return undefined;
   return `the namespace of process ${unknown} cannot be read; run as root, with CAP_SYS_PTRACE`;
@@ -111,10 +105,21 @@ function netStatOf(pid: string): number | undefined {
   }
 }
 
-/** proc_pid_mountinfo(5): the fourth field is the root of the mount, `net:[inode]` for a namespace. */
-function mountedNamespaces(mountInfo: string): Set<string> {
-  const roots = mountInfo.split('\n').map((line) => line.split(' ')[3] ?? '');
-  return new Set(roots.filter((root) => root.startsWith('net:[')).map(inodeOf));
+/** A mount of a network namespace. */
+interface Mounted {
+  readonly inode: string;
+  readonly path: string;
+}
+
+/** proc_pid_mountinfo(5): the fourth field of a namespace is `net:[inode]`, the fifth is where it is mounted. Rejects without /proc. */
+export async function mountedNamespaces(): Promise<readonly Mounted[]> {
+  const text = await readFile('/proc/self/mountinfo', 'utf8');
+  const mounts: Mounted[] = [];
+  await eachInTurns(
+    text.matchAll(/^\S+ \S+ \S+ net:\[(\d+)\] (\S+)/gm),
+    ([, inode = '', path = '']) => mounts.push({ inode, path }),
+  );
+  return mounts;
 }
 
 function inodeOf(text: string): string {

@@ -5,18 +5,27 @@
  * has no two interfaces of one name. So of two containers with an `eth0` in `web` one is somewhere else, or nowhere.
  */
 import { onlyInterface } from '@hedgerow/core/claims';
+import { eachInTurns } from '../turns/index.ts';
 import type { NamedClaim } from './claimList.ts';
 import type { Sight } from './sights.ts';
 
 /** Those of the claims that a later one of another container has followed, at the same path and with the same interface. */
-export function outlivedOf(claims: readonly NamedClaim[]): ReadonlySet<NamedClaim> {
+export async function outlivedOf(claims: readonly NamedClaim[]): Promise<ReadonlySet<NamedClaim>> {
   const latest = new Map<string, NamedClaim>();
-  for (const named of claims) {
-    if (named.attachment.ifname === onlyInterface) continue;
-    const other = latest.get(keyOf(named));
-    if (other === undefined || other.madeMs < named.madeMs) latest.set(keyOf(named), named);
-  }
-  return new Set(claims.filter((named) => isFollowed(named, latest.get(keyOf(named)))));
+  const earlier: NamedClaim[] = [];
+  await eachInTurns(claims, (named) => {
+    if (named.attachment.ifname === onlyInterface) return;
+    const key = keyOf(named);
+    const other = latest.get(key);
+    const isLater = other === undefined || other.madeMs < named.madeMs;
+    if (isLater) latest.set(key, named);
+    if (other !== undefined) earlier.push(isLater ? other : named);
+  });
+  const outlived = new Set<NamedClaim>();
+  await eachInTurns(earlier, (named) => {
+    if (isFollowed(named, latest.get(keyOf(named)))) outlived.add(named);
+  });
+  return outlived;
 }
 
 function keyOf({ netns, attachment }: NamedClaim): string {

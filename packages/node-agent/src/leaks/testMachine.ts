@@ -1,6 +1,6 @@
 /** A machine for tests: network namespaces and a run directory in memory, with faults that can be switched on. */
 import { must, ok } from '@hedgerow/core';
-import { formatAddress, prefixOf } from '@hedgerow/core/address';
+import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import {
   type Attachment,
@@ -16,6 +16,7 @@ import {
   type RunPlace,
   runPlace,
 } from '@hedgerow/core/claims';
+import { createClaimList } from './claimList.ts';
 import { createCollector } from './collector.ts';
 import type { LeakCollector, Namespaces } from './types.ts';
 
@@ -52,7 +53,7 @@ export class TestMachine {
   constructor() {
     this.files.mkdir('/run');
     openPlace(this.files, this.place);
-    publishPool(this.files, this.place, pool, 0);
+    this.publishPool(0);
     publishBlock(this.files, this.place, pool.name, prefixOf('10.1.0.16/28'));
   }
 
@@ -79,7 +80,34 @@ export class TestMachine {
   collector(files: Files = this.files): LeakCollector {
     const { place, namespaces } = this;
     const addresses = async () => ok(new Map([...this.set].map((text) => [text, ''])));
-    return createCollector({ files, place, namespaces, nowMs: () => this.nowMs, addresses });
+    const claims = createClaimList(files, place);
+    return createCollector({
+      files,
+      place,
+      namespaces,
+      claims,
+      nowMs: () => this.nowMs,
+      addresses,
+    });
+  }
+
+  publishPool(restMs: number): void {
+    publishPool(this.files, this.place, pool, restMs);
+  }
+
+  /** Starts containers c0, c1, ..., each in a namespace of its name. Returns the blocks that they use. */
+  fill(count: number): readonly Prefix[] {
+    const blocks = [prefixOf('10.1.0.16/28')];
+    for (let at = 0; at < count; at += 1) {
+      if (at > 0 && at % 16 === 0) {
+        const block = prefixOf(`10.1.${(at + 16) >> 8}.${(at + 16) & 255}/28`);
+        publishBlock(this.files, this.place, pool.name, block);
+        blocks.push(block);
+      }
+      this.open(`/run/netns/c${at}`);
+      this.add(`c${at}`, `/run/netns/c${at}`);
+    }
+    return blocks;
   }
 
   /** Makes a namespace under this name, as `ip netns add` does. */

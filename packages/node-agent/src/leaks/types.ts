@@ -33,4 +33,6 @@ export interface LeakCollector {
    * nothing, and tells what would be freed. Looks never overlap.
    */
   look(isDry: boolean): Promise<readonly LeakReport[]>;
+  /** A look that frees, and saves the cost of the reports. */
+  release(): Promise<void>;
 }

@@ -19,6 +19,7 @@ const agent = {
   takeAdds: () => adds.splice(0),
   podUse: async () => [
     { pod: 'lab/web-1', pool: 'default', addresses: 2 },
+    { pod: 'a"b\\c\nd', pool: 'default', addresses: 1 },
     { pod: 'db', pool: 'default', addresses: 1 },
   ],
   on: events.on.bind(events),
@@ -45,6 +46,7 @@ test('each look has the numbers of now', async () => {
     'hedgerow_message_bytes_total{direction="received"} 30',
     'hedgerow_pod_addresses{namespace="lab",pod="web-1",pool="default"} 2',
     'hedgerow_pod_addresses{namespace="",pod="db",pool="default"} 1',
+    String.raw`hedgerow_pod_addresses{namespace="",pod="a\"b\\c\nd",pool="default"} 1`,
     'hedgerow_grants_total{direction="given"} 1',
     'hedgerow_grants_total{direction="taken"} 1',
     'hedgerow_add_duration_seconds_bucket{le="0.002",outcome="given"} 1',

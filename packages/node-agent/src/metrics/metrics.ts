@@ -2,6 +2,8 @@
 import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Agent } from '../agent/index.ts';
 import type { Counts, Status } from '../report/index.ts';
+import { eachInTurns } from '../turns/index.ts';
+import { podMetric } from './podMetric.ts';
 
 /** The part of an agent that is measured. */
 export type Measured = Pick<
@@ -34,31 +36,20 @@ export function createMetrics(agent: Measured, version: string): Metrics {
   const share = gauge(registry, 'pool_owned_ratio', 'Fraction of a pool that a node owns', [
     'pool',
   ]);
-  const pods = gauge(registry, 'pod_addresses', 'Addresses allocated to a pod on this node', [
-    'namespace',
-    'pod',
-    'pool',
-  ]);
   const stopCounting = countGrants(registry, agent, status.member);
   const takeAdds = countAdds(registry, agent);
   const timer = setInterval(takeAdds, takeMs).unref();
   return {
     contentType: registry.contentType,
     async text() {
-      const uses = await agent.podUse();
-      pods.reset();
-      for (const { pod: text, pool, addresses } of uses) {
-        const slash = text.indexOf('/');
-        const [namespace, pod] = [text.slice(0, Math.max(0, slash)), text.slice(slash + 1)];
-        pods.set({ namespace, pod, pool }, addresses);
-      }
+      const pods = await podMetric(await agent.podUse());
+      await takeAdds();
       Object.assign(look, { status: agent.status(), counts: agent.counts() });
-      takeAdds();
       for (const { name, shares } of agent.map().pools) {
         const own = shares.find(({ member }) => member === status.member);
         share.set({ pool: name }, own?.share ?? 0);
       }
-      return registry.metrics();
+      return `${await registry.metrics()}\n${pods}`;
     },
     stop() {
       clearInterval(timer);
@@ -239,7 +230,7 @@ function countGrants(registry: Registry, agent: Measured, self: string): () => v
 }
 
 /** Returns what takes the notes that plugins left. */
-function countAdds(registry: Registry, agent: Measured): () => void {
+function countAdds(registry: Registry, agent: Measured): () => Promise<void> {
   const durations = new Histogram({
     name: `${prefix}add_duration_seconds`,
     help: 'Duration of CNI ADDs and Docker address requests; outcome none: the container got no address',
@@ -249,11 +240,10 @@ function countAdds(registry: Registry, agent: Measured): () => void {
   });
   // increase() cannot see the first refusal of a series that begins with it.
   for (const outcome of ['given', 'none']) durations.zero({ outcome });
-  const take = (): void => {
-    for (const { isGiven, ms } of agent.takeAdds()) {
-      durations.observe({ outcome: isGiven ? 'given' : 'none' }, ms / 1000);
-    }
-  };
-  take();
+  const take = (): Promise<void> =>
+    eachInTurns(agent.takeAdds(), ({ isGiven, ms }) =>
+      durations.observe({ outcome: isGiven ? 'given' : 'none' }, ms / 1000),
+    );
+  void take();
   return take;
 }

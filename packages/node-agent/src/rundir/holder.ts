@@ -13,7 +13,7 @@ import {
   removeAttachment,
   undoClaim,
 } from '@hedgerow/core/claims';
-import { type Namespaces, namespaceState, readSights } from '../leaks/index.ts';
+import { type Namespaces, namespaceState, readSight } from '../leaks/index.ts';
 import type { AddressHolder, ReleaseReport } from '../report/index.ts';
 
 /** One address in its block. */
@@ -69,7 +69,7 @@ function describe(
     ...(pod === undefined ? {} : { pod }),
     ...(typeof stat === 'string' ? {} : { since: new Date(stat.mtimeMs).toISOString() }),
     ...(netns === '' ? {} : { netns }),
-    netnsState: namespaceState(namespaces, netns, readSights(files, place).get(claim)?.directory),
+    netnsState: namespaceState(namespaces, netns, readSight(files, place, claim)?.directory),
   };
 }
 

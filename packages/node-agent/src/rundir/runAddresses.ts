@@ -7,16 +7,19 @@ import {
   type RunPlace,
   writeOwners,
 } from '@hedgerow/core/claims';
-import type { Namespaces } from '../leaks/index.ts';
+import type { ClaimList, Namespaces } from '../leaks/index.ts';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../report/index.ts';
-import { listAddresses } from './addresses.ts';
+import { atOnce, inTurns } from '../turns/index.ts';
+import { type AddressFilter, addressSteps } from './addresses.ts';
 import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
-import { createPodUse } from './podUse.ts';
+import { podUseOf } from './podUse.ts';
 
 /** Questions about addresses, and the one thing that changes them. */
 export interface RunAddresses {
-  /** All addresses held on this node, in order. */
-  addresses(): readonly AddressReport[];
+  /** The addresses held on this node, in order. Without a filter this blocks for a time that grows with their number. */
+  addresses(accepts?: AddressFilter): readonly AddressReport[];
+  /** All of them, read in slices. */
+  listAddresses(): Promise<readonly AddressReport[]>;
   /** How many addresses pods hold, by pool. */
   podUse(): Promise<readonly PodUse[]>;
   /** Who holds this address here. */
@@ -33,10 +36,12 @@ export function createRunAddresses(
   files: Files,
   place: RunPlace,
   namespaces: Namespaces,
+  claims: ClaimList,
 ): RunAddresses {
   return {
-    addresses: () => listAddresses(files, place),
-    podUse: createPodUse(files, place),
+    addresses: (accepts) => atOnce(addressSteps(files, place, accepts)),
+    listAddresses: () => inTurns(addressSteps(files, place)),
+    podUse: () => podUseOf(claims),
     holder: (at) => holderOf(files, place, namespaces, at),
     isAllocated: (at) => holderAt(files, place, at) !== undefined,
     release: (at, isForced) => releaseHeld(files, place, namespaces, at, isForced),

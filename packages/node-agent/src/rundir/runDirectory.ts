@@ -154,7 +154,7 @@ function start(
     wanted.look();
     heartbeat.beat();
     tellTrouble(heartbeat);
-    if (++polls % upkeepEveryPolls === 0) upkeep.look();
+    if (++polls % upkeepEveryPolls === 0) void upkeep.look();
   }
   const lookSoon = oncePerTurn(() => {
     if (!stopped) keeper.poll();
@@ -169,7 +169,7 @@ function start(
     stock: stockIn(context),
     setReadiness: heartbeat.set,
     hasExpired: heartbeat.hasExpired,
-    ...createRunAddresses(files, place, namespaces),
+    ...createRunAddresses(files, place, namespaces, upkeep.claims),
     setPools: wanted.setPools,
     collect: upkeep.collect,
     loss: lossOf(options, context, keeper, upkeep),
@@ -179,7 +179,7 @@ function start(
     stop(why) {
       stopped = true;
       clearInterval(timer);
-      wanted.stop();
+      for (const each of [wanted, upkeep]) each.stop();
       heartbeat.stop(why);
     },
   };

@@ -142,7 +142,8 @@ function dying(changes: number): { readonly files: Files; readonly notes: NoteSt
   const files = {
     ...nodeFiles,
     mkdir: change(mkdir),
-    rmdir: change(rmdir),
+    // The watch for requests tries to remove a marker at every look, also after its agent was "killed".
+    rmdir: (path: string) => (nodeFiles.lstat(path) === 'ENOENT' ? 'ENOENT' : change(rmdir)(path)),
     rename: change(rename),
     unlink: change(unlink),
     symlink: change(symlink),

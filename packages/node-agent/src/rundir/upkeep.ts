@@ -1,14 +1,14 @@
-/** Looks for garbage and leaks: at the start of the agent, once a minute, and when somebody asks. */
+/** Looks for garbage and leaks: at the start of the agent, once a minute, and when somebody asks. All of it runs in slices. */
+import { type Files, type RunPlace, type Swept, sweepSteps } from '@hedgerow/core/claims';
+import { putBackSteps } from '@hedgerow/core/internal/scans';
 import {
-  type Files,
-  putBackAll,
-  type RunPlace,
-  type Swept,
-  sweep,
-  sweepSteps,
-} from '@hedgerow/core/claims';
-import { createCollector, type Namespaces } from '../leaks/index.ts';
+  type ClaimList,
+  createClaimList,
+  createCollector,
+  type Namespaces,
+} from '../leaks/index.ts';
 import type { GcReport } from '../report/index.ts';
+import { inTurns, type Steps } from '../turns/index.ts';
 
 /** What the looks need. */
 export interface UpkeepContext {
@@ -22,48 +22,72 @@ export interface UpkeepContext {
   readonly collectsLeaks: boolean;
 }
 
-/** So long a sweep keeps others waiting. */
-const sliceMs = 5;
+/**
+ * A sweep takes two steps per held address, and garbage is rare. After a sweep of more steps than this, the next one waits for a
+ * proportional number of minutes, up to `mostMinutes`.
+ */
+const sweepStepsPerMinute = 2_500;
+const mostMinutes = 10;
+
+const nothing: Swept = { entries: 0, leftovers: 0 };
 
 /** The looks. */
 export interface Upkeep {
-  /** The look of each minute. */
-  look(): void;
+  /** The collector's list. Other readers share what it remembers. */
+  readonly claims: ClaimList;
+  /** The look of each minute. Does nothing while the previous one runs. */
+  look(): Promise<void>;
   /** Removes garbage, and looks for no leaks. */
   sweep(): void;
   /** One that somebody asked for. */
   collect(isDry: boolean): Promise<GcReport>;
+  /** Ends the sweeps that the agent started by itself. */
+  stop(): void;
 }
 
-/** Repairs what a killed agent left, and sweeps once. */
+/** Starts to repair what a killed agent left, and to sweep. A small run directory is done when this returns. */
 export function createUpkeep(context: UpkeepContext): Upkeep {
   const { files, place, wallMs, collectsLeaks } = context;
-  const leaks = createCollector(context);
-  putBackAll(files, place);
-  sweep(files, place, { wallMs: wallMs() });
+  const claims = createClaimList(files, place);
+  const leaks = createCollector({ ...context, claims });
+  let [isStopped, isLooking, minutesToSweep] = [false, false, 1];
+  const sweepAll = (): Steps<Swept> =>
+    sweepSteps(files, place, { wallMs: wallMs(), readWallMs: wallMs });
+  /** Returns the number of steps that ran. */
+  function* untilStopped(steps: Steps<unknown>): Steps<number> {
+    let count = 0;
+    for (; !isStopped && !steps.next().done; count += 1) yield;
+    return count;
+  }
+  function* sweep(): Steps<void> {
+    const count = yield* untilStopped(sweepAll());
+    minutesToSweep = Math.min(Math.ceil(count / sweepStepsPerMinute), mostMinutes);
+  }
+  function* repair(): Steps<void> {
+    yield* untilStopped(putBackSteps(files, place));
+    yield* sweep();
+  }
+  // The collector waits for this: it would take a claim whose entry is still set aside for one without an address.
+  const repaired = inTurns(repair());
   return {
-    look() {
-      void sweepSlowly(context);
-      if (collectsLeaks) void leaks.look(false);
+    claims,
+    async look() {
+      if (isLooking) return;
+      isLooking = true;
+      await repaired;
+      if (collectsLeaks && !isStopped) await leaks.release();
+      minutesToSweep -= 1;
+      if (minutesToSweep <= 0) await inTurns(sweep());
+      isLooking = false;
     },
-    sweep: () => void sweepSlowly(context),
+    sweep: () => void inTurns(sweep()),
     async collect(dryRun) {
+      await repaired;
       const found = await leaks.look(dryRun);
-      const swept = dryRun ? { entries: 0, leftovers: 0 } : await sweepSlowly(context);
-      return { dryRun, leaks: found, swept };
+      return { dryRun, leaks: found, swept: dryRun ? nothing : await inTurns(sweepAll()) };
+    },
+    stop() {
+      isStopped = true;
     },
   };
-}
-
-/** Everything else goes on meanwhile: with 10,000 addresses a sweep takes a large part of a second. */
-async function sweepSlowly({ files, place, wallMs }: UpkeepContext): Promise<Swept> {
-  const steps = sweepSteps(files, place, { wallMs: wallMs() });
-  let sinceMs = performance.now();
-  for (;;) {
-    const step = steps.next();
-    if (step.done) return step.value;
-    if (performance.now() - sinceMs < sliceMs) continue;
-    await new Promise((turn) => setImmediate(turn));
-    sinceMs = performance.now();
-  }
 }

@@ -39,15 +39,14 @@ export function planGrowth(
   const readable = checkLevel(parts, growthLevel, 'Growing a pool');
   if (!readable.ok) return readable;
   const { network } = parts.state.store.identity;
-  const held = parts.runDirectory.addresses();
   return ok({
     addition: { network, sequence: pools.nextSequence(pool), ...request },
     isAsked: pools.wanted.some(
       ({ body }) => body.pool.name === name && body.pool.prefix === prefix,
     ),
     waits: waitsFor(parts),
-    before: reportOf(parts, pool, held),
-    after: reportOf(parts, grown, held),
+    before: reportOf(parts, pool),
+    after: reportOf(parts, grown),
     warnings: warningsOf(pool, grown),
   });
 }

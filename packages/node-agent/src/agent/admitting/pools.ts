@@ -7,9 +7,10 @@ import {
   type Prefix,
   parseAddress,
   prefixOf,
+  sizeNumber,
   subtract,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, gatewayOf, reservedReason } from '@hedgerow/core/book';
+import { blockOf, bookPool, gatewayOf, reservedReason, usableCount } from '@hedgerow/core/book';
 import { watermarksOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { levelOfPool } from '@hedgerow/core/internal/levels';
@@ -38,8 +39,7 @@ const keysText = `The properties are: ${keys.join(', ')}.`;
 
 /** See `Agent.pools`. */
 export function listPools(parts: Parts): readonly PoolReport[] {
-  const held = parts.runDirectory.addresses();
-  return parts.pools.map((pool) => reportOf(parts, pool, held));
+  return parts.pools.map((pool) => reportOf(parts, pool));
 }
 
 /** See `Agent.planPool`. */
@@ -59,8 +59,7 @@ export function planPool(
   const allowed = checkAuthority(admissions.authorities.current, writer);
   if (!allowed.ok) return allowed;
   const next = pools.preview(pool, properties.value);
-  const held = parts.runDirectory.addresses();
-  const [before, after] = [reportOf(parts, pool, held), reportOf(parts, next, held)];
+  const [before, after] = [reportOf(parts, pool), reportOf(parts, next)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
     const kept =
       pool.grownFrom === undefined
@@ -131,8 +130,8 @@ function unchanged(code: string, message: string): Result<never> {
   return refuse(code, `${message} Nothing was changed.`);
 }
 
-/** `held`: the addresses that are allocated on this node. */
-export function reportOf(parts: Parts, pool: Pool, held: readonly AddressReport[]): PoolReport {
+/** The pool as this node sees it. */
+export function reportOf(parts: Parts, pool: Pool): PoolReport {
   const { name, prefix, blockLength, subnet } = pool;
   const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));
@@ -150,8 +149,19 @@ export function reportOf(parts: Parts, pool: Pool, held: readonly AddressReport[
     ...{ name, prefix, blockLength, subnet },
     ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
     ...Object.fromEntries(properties),
-    kept: held.filter((each) => each.pool === name && !isGiven(pool, each.address)),
+    kept: keptIn(parts, pool),
   };
+}
+
+/** Held addresses that the pool would not allocate now. Blocks that have no such address are not read. */
+function keptIn({ runDirectory }: Parts, pool: Pool): readonly AddressReport[] {
+  const book = bookPool(pool);
+  return runDirectory.addresses((name, prefix) => {
+    if (name !== pool.name) return false;
+    if (!contains(book.prefix, prefix)) return true;
+    if (sizeNumber(prefix) > 1) return usableCount(book, prefix) < sizeNumber(prefix);
+    return reservedReason(book, blockOf(book, prefix), prefix) !== undefined;
+  });
 }
 
 /** True for an address that containers may get. */

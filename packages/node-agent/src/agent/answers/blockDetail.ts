@@ -5,6 +5,7 @@ import {
   covers,
   formatAddress,
   formatPrefix,
+  type Prefix,
   parsePrefix,
   prefixOf,
   sizeNumber,
@@ -17,8 +18,8 @@ import { type Parts, placeOf, restMsOf } from '../parts/index.ts';
 
 type Holders = ReadonlyMap<string, NonNullable<BlockAddress['holder']>>;
 
-function holdersOf({ runDirectory }: Parts): Holders {
-  const held = runDirectory.addresses();
+function holdersOf({ runDirectory }: Parts, block: Prefix): Holders {
+  const held = runDirectory.addresses((_, prefix) => covers(block, prefix));
   return new Map(held.map(({ address, pool: _, block: __, ...holder }) => [address, holder]));
 }
 
@@ -36,7 +37,7 @@ export function showBlock(parts: Parts, text: string): Result<BlockReport> {
   const place = placeOf(parts);
   const isHere = blockState(nodeFiles, place, pool.name, prefix) !== 'absent';
   if (!isHere) return ok({ pool: pool.name, block, addresses: [] });
-  const held = holdersOf(parts);
+  const held = holdersOf(parts, prefix);
   const book = bookPool(pool);
   const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
   const addresses = Array.from({ length: sizeNumber(prefix) }, (_, at) => addressAt(prefix, at));

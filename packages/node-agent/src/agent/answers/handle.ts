@@ -101,6 +101,7 @@ type Reports =
   | 'takeAdds'
   | 'podUse'
   | 'addresses'
+  | 'listAddresses'
   | 'collectGarbage'
   | 'aboutLoss'
   | 'members'
@@ -126,6 +127,7 @@ function reportsOf(parts: Parts): Pick<Agent, Reports> {
     counts: () => countsOf(parts),
     takeAdds: () => takeAddNotes(placeOf(parts)),
     addresses: () => runDirectory.addresses(),
+    listAddresses: () => runDirectory.listAddresses(),
     podUse: () => runDirectory.podUse(),
     collectGarbage: (dryRun = false) => runDirectory.collect(dryRun),
     aboutLoss: () => runDirectory.loss.report(),

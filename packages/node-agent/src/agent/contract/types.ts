@@ -161,7 +161,10 @@ export interface Agent {
    * stops.
    */
   takeAdds(): readonly AddNote[];
+  /** The allocations on this node, in address order. Blocks the event loop while it reads them; see `listAddresses`. */
   addresses(): readonly AddressReport[];
+  /** The same list, read without blocking the event loop. An address that is allocated or released meanwhile may or may not appear. */
+  listAddresses(): Promise<readonly AddressReport[]>;
   /** How many addresses each pod holds, for pods whose names the runtime supplied. */
   podUse(): Promise<readonly PodUse[]>;
   /** Everything that this node knows about an address. Refuses a string that is not an address. */

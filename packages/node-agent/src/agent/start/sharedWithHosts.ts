@@ -20,7 +20,10 @@ export function sharedWithHosts(
 ): readonly string[] {
   const hosts = hostsHere(parts);
   if (hosts.length === 0) return [];
-  return parts.runDirectory.addresses().flatMap((held) => {
+  const shared = parts.runDirectory.addresses((_, prefix) =>
+    hosts.some((host) => overlaps(host.prefix, prefix)),
+  );
+  return shared.flatMap((held) => {
     const address = parseAddress(held.address);
     const host = hosts.find(
       ({ pool, prefix }) => pool === held.pool && address.ok && contains(prefix, address.value),

@@ -1,0 +1,118 @@
+// What held addresses cost the agent: CPU time and the longest turn of its event loop, beside the last release. Run with
+//   npm run bench -- --only held [--held 1000,10000] [--idle 60] [--write]
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { createCleanup } from '../tests/support/cleanup.ts';
+import { releaseBuild } from '../tests/support/releases.ts';
+import { type Programs, thisBuild } from '../tests/support/testNode.ts';
+import { prepare, type Reading, type Subject } from './held/subject.ts';
+import { circumstances, createSection, machine, median, progress } from './page.ts';
+
+const { values } = parseArgs({
+  options: {
+    held: { type: 'string', default: '1000,10000' },
+    idle: { type: 'string', default: '60' },
+    write: { type: 'boolean', default: false },
+  },
+});
+const release = '45f18412';
+const rounds = 3;
+const sizes = values.held.split(',').map(Number);
+
+const check = (subject: Subject): Promise<string> => subject.ask('/v1/gc', { dryRun: true });
+const collect = (subject: Subject): Promise<string> => subject.ask('/v1/gc', {});
+
+/** Requests that change nothing, and so can be repeated. */
+const requests: Readonly<Record<string, (subject: Subject) => Promise<unknown>>> = {
+  '`status`': (subject) => subject.ask('/v1/status'),
+  '`pool ls`': (subject) => subject.ask('/v1/pools'),
+  'the map and one block': async (subject) => {
+    await subject.ask('/v1/map');
+    await subject.ask('/v1/block?block=10.0.0.64/26');
+  },
+  '`addr ls`': async (subject) => expect(await subject.ask('/v1/addresses'), '"pod"', subject.held),
+  '`/metrics`': async (subject) => expect(await subject.ask('/metrics'), 'pod="', subject.held),
+  'leak check': check,
+  'leak check and sweep': collect,
+};
+
+/** A fast answer counts only if it is complete. */
+function expect(answer: string, part: string, count: number): void {
+  const found = answer.split(part).length - 1;
+  if (found !== count)
+    throw new Error(`${found} times ${part}, not ${count}: ${answer.slice(0, 500)}`);
+}
+
+/** The readings of one agent, by row of the table. */
+async function measure(start: () => Promise<Subject>): Promise<ReadonlyMap<string, Reading>> {
+  const subject = await start();
+  const rows = new Map([['start, until ready', await subject.read()]]);
+  await check(subject);
+  rows.set('from then to the end of the first leak check', await subject.read());
+  for (const [name, ask] of Object.entries(requests)) {
+    const all: Reading[] = [];
+    for (let round = 0; round < rounds; round += 1) {
+      await ask(subject);
+      all.push(await subject.read());
+    }
+    const turnMs = Math.max(...all.map((each) => each.turnMs));
+    rows.set(name, { cpuMs: median(all.map((each) => each.cpuMs)), turnMs });
+  }
+  await sleep(Number(values.idle) * 1000);
+  rows.set(`idle for ${values.idle} s`, await subject.read());
+  await subject.endHalf();
+  expect(await check(subject), '"waiting"', Math.ceil(subject.held / 2));
+  rows.set('leak check after half of the namespaces vanish', await subject.read());
+  subject.skipMinute();
+  await subject.read();
+  await collect(subject);
+  rows.set('their release, and a sweep', await subject.read());
+  expect(await subject.ask('/v1/addresses'), '"pod"', Math.floor(subject.held / 2));
+  return rows;
+}
+
+const builds: Readonly<Record<string, Programs>> = {
+  'this build': thisBuild,
+  [release]: await releaseBuild(release),
+};
+const cleanup = createCleanup();
+const home = mkdtempSync('/dev/shm/hedgerow-held-');
+const conditions = `${machine(home)};\n${circumstances()}`;
+const section = createSection('An agent with many addresses held');
+try {
+  progress('allocating');
+  const starts = await Promise.all(
+    Object.values(builds).flatMap((programs, at) =>
+      sizes.map((held) => {
+        const own = join(home, `${at}-${held}`);
+        mkdirSync(own);
+        return prepare(cleanup, own, programs, held);
+      }),
+    ),
+  );
+  progress('measuring');
+  const columns = await Promise.all(starts.map(measure));
+  const titles = Object.keys(builds).flatMap((name) =>
+    sizes.map((held) => `${name}, ${held.toLocaleString('en')} held`),
+  );
+  section.print(`Each column is the agent of a one-node cluster, with /26 blocks and a pod name for each address. A cell gives the agent's CPU time, and in parentheses
+its longest turn of the event loop, both in ms. A turn is measured as CPU time of the main thread, including serialization and garbage collection. For the rows from
+\`status\` to the sweep, these are the median and the maximum of ${rounds} requests. The longest turn of a start includes loading the program. An idle minute includes one
+leak check, and a sweep [if one is due](run-directory.md#sweeps).
+
+Machine: ${conditions}.
+
+| | ${titles.join(' | ')} |
+| --- |${' ---: |'.repeat(titles.length)}`);
+  for (const row of columns[0]?.keys() ?? []) {
+    const readings = columns.flatMap((column) => column.get(row) ?? []);
+    const cells = readings.map(({ cpuMs, turnMs }) => `${cpuMs.toFixed(0)} (${turnMs.toFixed(0)})`);
+    section.print(`| ${row} | ${cells.join(' | ')} |`);
+  }
+} finally {
+  await cleanup.run();
+  rmSync(home, { recursive: true, force: true });
+}
+if (values.write) section.write();

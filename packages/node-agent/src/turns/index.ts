@@ -1,0 +1,2 @@
+export { jsonInTurns } from './json.ts';
+export { atOnce, eachInTurns, inTurns, nextTurn, type Steps, stepsPerTurn } from './turns.ts';

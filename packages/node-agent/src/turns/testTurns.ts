@@ -1,0 +1,49 @@
+/** Counts the file operations of a scan, and acts between its slices. */
+import type { Files } from '@hedgerow/core/claims';
+
+/** What a scan cost. */
+export interface Cost {
+  readonly operations: number;
+  readonly mostInOneTurn: number;
+}
+
+/** Files that count their operations, and a way to run a scan over them. */
+export class CountedFiles {
+  readonly files: Files;
+  #operations = 0;
+
+  constructor(inner: Files) {
+    const names = ['readdir', 'readlink', 'lstat', 'mkdir', 'rmdir', 'symlink', 'unlink'] as const;
+    const calls = [...names, 'rename', 'readText', 'writeText', 'touch'] as const;
+    const counted = calls.map((name) => [
+      name,
+      (...args: readonly unknown[]) => {
+        this.#operations += 1;
+        return Reflect.apply(inner[name], inner, args);
+      },
+    ]);
+    this.files = Object.fromEntries(counted) as Files;
+  }
+
+  /** `between` runs once in each turn of the event loop until the scan ends. */
+  async cost(scan: () => Promise<unknown>, between: () => void = () => {}): Promise<Cost> {
+    this.#operations = 0;
+    let [before, mostInOneTurn] = [0, 0];
+    const note = (): void => {
+      mostInOneTurn = Math.max(mostInOneTurn, this.#operations - before);
+      before = this.#operations;
+    };
+    let next = setImmediate(function turn() {
+      note();
+      between();
+      next = setImmediate(turn);
+    });
+    try {
+      await scan();
+    } finally {
+      clearImmediate(next);
+    }
+    note();
+    return { operations: this.#operations, mostInOneTurn };
+  }
+}

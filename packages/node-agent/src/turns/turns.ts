@@ -1,0 +1,53 @@
+/**
+ * Runs long synchronous work in slices, so that the agent answers guardians and plugins meanwhile. A turn of the event loop runs one
+ * slice, however many scans are under way. Slices are counted, not timed, so a busy machine cuts them in the same places.
+ */
+import { setImmediate } from 'node:timers/promises';
+
+/** Work that may be interrupted at each `yield`. Anything may change there, including the run directory. */
+export type Steps<T> = Generator<void, T>;
+
+/** A step is at most about ten file operations. More steps per turn delay other work; fewer make a scan on a busy agent take longer. */
+export const stepsPerTurn = 64;
+
+let lastTurn: Promise<void> = Promise.resolve();
+
+/** Resolves in a later turn of the event loop, which no other caller gets. */
+export function nextTurn(): Promise<void> {
+  lastTurn = lastTurn.then(() => setImmediate());
+  return lastTurn;
+}
+
+/** Runs the steps in slices. The first slice runs during the call, so short work is done when it returns. */
+export function inTurns<T>(steps: Steps<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const slice = (): void => {
+      for (let count = 0; count < stepsPerTurn; count += 1) {
+        const step = steps.next();
+        if (step.done) {
+          resolve(step.value);
+          return;
+        }
+      }
+      nextTurn().then(slice).catch(reject);
+    };
+    slice();
+  });
+}
+
+/** Calls `visit` for each item, one step each. */
+export function eachInTurns<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
+  return inTurns(visits(items, visit));
+}
+
+function* visits<T>(items: Iterable<T>, visit: (item: T) => void): Steps<void> {
+  for (const item of items) {
+    visit(item);
+    yield;
+  }
+}
+
+/** Runs all steps without interruption. */
+export function atOnce<T>(steps: Steps<T>): T {
+  for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
+}
