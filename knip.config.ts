@@ -23,7 +23,7 @@ const config: KnipConfig = {
         'scripts/test/progressReporter.mjs',
         // Started by the build, as programs of their own.
         'scripts/buildPlugin.mjs',
-        'scripts/build/{bundleAgent,start}.mjs',
+        'scripts/build/{bundleAgent,nativeCrypto,start}.mjs',
         ...programsIn('scripts').map((path) => `scripts/${path}`),
         // Started by bench/main.ts; the last three by hand, for figures in docs.
         'bench/{main,bytes,churn,cluster,cni,crowd,docker,held,liveMap,members,podman,replica,thousands,view,weight}.ts',

@@ -52,6 +52,21 @@ const builtinsWhenUsed = {
   },
 };
 
+/** Compiling WebAssembly and optimizing a hash in JavaScript cost every agent CPU at its start, and memory. */
+const withNativeCrypto = {
+  name: 'with native crypto',
+  setup({ onResolve }) {
+    const path = join(import.meta.dirname, 'nativeCrypto.mjs');
+    onResolve({ filter: /^@chainsafe\/as-(sha256|chacha20poly1305)$/ }, () => ({ path }));
+    onResolve({ filter: /^node:crypto$/ }, ({ importer }) =>
+      importer.endsWith('/multiformats/dist/src/hashes/sha2.js') ? { path } : undefined,
+    );
+    onResolve({ filter: /^@noble\/hashes\/sha2\.js$/ }, ({ importer }) =>
+      importer.startsWith(join(root, 'packages', 'core', 'src')) ? { path } : undefined,
+    );
+  },
+};
+
 const common = {
   bundle: true,
   platform: 'node',
@@ -66,7 +81,7 @@ const common = {
   minifySyntax: true,
   lineLimit: 160,
   logLevel: 'warning',
-  plugins: [oneLanguage, builtinsWhenUsed],
+  plugins: [oneLanguage, withNativeCrypto, builtinsWhenUsed],
 };
 const folder = join(root, 'packages', 'node-agent', 'src', 'cli');
 const bundle = join(lib, 'hedgerow.bundle.js');

@@ -9,7 +9,8 @@ const { createRequire } = process.getBuiltinModule('node:module');
 const { Script } = process.getBuiltinModule('node:vm');
 const { crc32 } = process.getBuiltinModule('node:zlib');
 
-const checksumBytes = 4;
+// The checksum has four bytes. V8 would copy code that does not start at a multiple of eight.
+const headerBytes = 8;
 const folder = process.env.NODE_HEDGEROW_CACHE;
 const [word = ''] = process.argv.slice(2);
 const command = /^[a-z][a-z-]*$/.test(word) ? word : 'other';
@@ -50,7 +51,7 @@ function readCache(name) {
     file = fs.openSync(`${folder}/${name}.v8`);
     if (!isPrivate(fs.fstatSync(file))) return undefined;
     const bytes = fs.readFileSync(file);
-    const code = bytes.subarray(checksumBytes);
+    const code = bytes.subarray(headerBytes);
     return bytes.readUInt32LE() === crc32(code, origin) ? code : undefined;
   } catch {
     return undefined;
@@ -70,7 +71,7 @@ function writeCache() {
     fs.writeFileSync(draft, '', { flag: 'wx', mode: 0o600 });
     try {
       const code = script.createCachedData();
-      const checksum = Buffer.alloc(checksumBytes);
+      const checksum = Buffer.alloc(headerBytes);
       checksum.writeUInt32LE(crc32(code, origin));
       fs.writeFileSync(draft, Buffer.concat([checksum, code]));
       fs.renameSync(draft, path);

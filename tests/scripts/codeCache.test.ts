@@ -51,7 +51,7 @@ function mismatch(): void {
   install('console.log("two")');
   const bytes = readFileSync(file);
   const origin = crc32(readFileSync(bundle()), crc32(`${process.version} ${process.arch}`));
-  bytes.writeUInt32LE(crc32(bytes.subarray(4), origin));
+  bytes.writeUInt32LE(crc32(bytes.subarray(8), origin));
   writeFileSync(file, bytes);
 }
 

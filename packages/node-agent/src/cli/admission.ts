@@ -1,5 +1,4 @@
 /** What an authority signs to let somebody in, or to give a member another role. */
-import { randomBytes } from 'node:crypto';
 import type { Signer } from '@hedgerow/core/crypto';
 import type { AdmissionBody, SignedAdmission } from '@hedgerow/core/entries';
 
@@ -9,6 +8,7 @@ export async function admission(
   body: Pick<AdmissionBody, 'network' | 'member' | 'role'>,
 ): Promise<SignedAdmission> {
   const { signAdmission } = await import('@hedgerow/core/entries');
+  const { randomBytes } = await import('node:crypto');
   const sequence = Math.floor(Date.now() / 1000);
   return signAdmission(signer, { ...body, sequence, salt: randomBytes(16).toString('hex') });
 }

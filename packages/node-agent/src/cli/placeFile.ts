@@ -2,7 +2,6 @@
  * Puts a file into a directory where others look at any time: they find the old one or the new one, whole, and a program that runs
  * the old one is not disturbed.
  */
-import { randomBytes } from 'node:crypto';
 import {
   closeSync,
   fchmodSync,
@@ -19,7 +18,9 @@ import { fileErrorText } from '../report/index.ts';
 
 /** Refuses where it cannot, and leaves everything as it was. Code: `install`. */
 export function placeFile(target: string, contents: Uint8Array, mode: number): Result<void> {
-  const beside = join(dirname(target), `.${basename(target)}.${randomBytes(6).toString('hex')}`);
+  // The global loads Node's crypto when it is used; an import would load it for every command.
+  const unique = Buffer.from(crypto.getRandomValues(new Uint8Array(6))).toString('hex');
+  const beside = join(dirname(target), `.${basename(target)}.${unique}`);
   try {
     const file = openSync(beside, 'wx', mode);
     try {

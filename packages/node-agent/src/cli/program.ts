@@ -1,7 +1,7 @@
 /** The command line as the parser has it, made out of the table of commands. */
 import { Command } from 'commander';
 import { version } from '../report/index.ts';
-import { sections } from './commands/all.ts';
+import { commands, sections } from './commands/all.ts';
 import type { CommandSpec } from './commands/types.ts';
 import type { Io } from './io.ts';
 import { addCommonOptions, addOptions } from './options.ts';
@@ -23,11 +23,16 @@ const groups: Readonly<Record<string, string>> = {
 /** What a program needs of the process to show help. */
 type Screen = Pick<Io, 'out' | 'err' | 'width'>;
 
-/** All commands, each carried out by `run`. Throws `WrongUsage` while it parses. */
+/**
+ * All commands, each carried out by `run`. Throws `WrongUsage` while it parses. With `firstWord`, the first word of the command line,
+ * it leaves out the commands that the parser cannot reach.
+ */
 export function createProgram(
   io: Screen,
   run: (spec: CommandSpec, command: Command) => Promise<void>,
+  firstWord?: string,
 ): Command {
+  const needed = reachableFrom(firstWord);
   const width = (): number => io.width ?? 100;
   const program = new Command('hedgerow')
     .description('IP address management for containers on many hosts, with no central store')
@@ -46,7 +51,7 @@ export function createProgram(
   addCommonOptions(program);
   for (const [heading, specs] of Object.entries(sections)) {
     program.commandsGroup(`${heading}:`);
-    for (const spec of specs) {
+    for (const spec of specs.filter((each) => needed.includes(each))) {
       const parent = spec.group === undefined ? program : groupOf(program, spec.group);
       const command = speaking(parent.command(spec.usage)).description(spec.help);
       addOptions(command, spec.options);
@@ -61,6 +66,13 @@ export function createProgram(
   );
   help.action((words: readonly string[]) => helpOf(program, words));
   return asGroup(program);
+}
+
+/** Defining every command takes a tenth of a short run. Help and suggestions need them all. */
+function reachableFrom(firstWord: string | undefined): readonly CommandSpec[] {
+  if (firstWord === '--version' || firstWord === '-V') return [];
+  const named = commands.filter(({ group, usage }) => (group ?? usage.split(' ')[0]) === firstWord);
+  return named.length > 0 ? named : commands;
 }
 
 /** Help that was asked for ends the parser as it ever did; all else is told in our words. */

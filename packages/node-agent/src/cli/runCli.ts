@@ -18,9 +18,10 @@ export async function runCli(args: readonly string[], process: Io): Promise<numb
   const io = cleaned(process);
   const isJson = wantsJson(args, io.env);
   let exitCode: number = exitCodes.done.code;
-  const program = createProgram(io, async (spec, command) => {
+  const run = async (spec: CommandSpec, command: Command): Promise<void> => {
     exitCode = await runCommand(spec, command, io, isJson);
-  });
+  };
+  const program = createProgram(io, run, args[0]);
   try {
     await program.parseAsync([...withWholeTokens(args)], { from: 'user' });
     return exitCode;

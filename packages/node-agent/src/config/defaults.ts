@@ -22,7 +22,7 @@ export function defaultOf({
   key,
   otherwise,
 }: Pick<OptionSpec, 'key' | 'otherwise'>): string | undefined {
-  known ??= { ...fileSchema.parse({}) };
+  known ??= { ...fileSchema.parse({}, { jitless: true }) };
   const value = known[key];
   const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
   return tuned[key] ?? otherwise ?? (text === '' || value === false ? undefined : text);

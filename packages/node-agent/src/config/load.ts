@@ -178,7 +178,8 @@ function validate(merged: ReadonlyMap<string, Typed>): Result<Config> {
     const typed = merged.get(option.key);
     if (typed) values[option.key] = canonicalValue(option, typed.value, values['listen']);
   }
-  const parsed = fileSchema.safeParse(values, { error: issueText });
+  // Generating a parser costs more than it saves in one call.
+  const parsed = fileSchema.safeParse(values, { error: issueText, jitless: true });
   if (parsed.success) return ok(toConfig(parsed.data));
   const lines = parsed.error.issues.map(({ path, message }) => {
     const key = String(path[0] ?? '');
