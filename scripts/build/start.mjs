@@ -68,7 +68,7 @@ function writeCache() {
   try {
     if (!isPrivate(fs.statSync(folder))) return;
     // First, so that a read-only directory costs no serialization.
-    fs.writeFileSync(draft, '', { flag: 'wx', mode: 0o600 });
+    fs.writeFileSync(draft, '', { mode: 0o600 });
     try {
       const code = script.createCachedData();
       const checksum = Buffer.alloc(headerBytes);
