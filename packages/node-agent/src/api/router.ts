@@ -1,6 +1,7 @@
-/** Routes HTTP requests by method and exact path, for the local API and the live map. Every error is JSON with a code and a message. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+/** Routes HTTP requests by method and exact path, for the local API and the live map. Every error is JSON with a message. */
+import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import { type ParsedUrlQuery, parse as parseQuery } from 'node:querystring';
+import type { Duplex } from 'node:stream';
 import type { Refusal } from '@hedgerow/core';
 import { hasUnknownType, readBody } from './requestBody.ts';
 
@@ -27,7 +28,7 @@ export class Router {
   readonly listener = (request: IncomingMessage, response: ServerResponse): void => {
     if (this.#isClosed) {
       response.setHeader('connection', 'close');
-      sendError(response, 503, { code: 'agent', message: 'Service Unavailable' });
+      send(response, 503, 'application/json', httpError(503, 'Service Unavailable'));
       return;
     }
     this.#open.add(response);
@@ -55,7 +56,7 @@ export class Router {
     const path = decoded(written);
     if (path === undefined) {
       const message = `'${url}' is not a valid url component`;
-      return sendError(response, 400, { code: 'FST_ERR_BAD_URL', message });
+      return send(response, 400, 'application/json', httpError(400, message, 'FST_ERR_BAD_URL'));
     }
     const respond = this.routes.get(`${method === 'HEAD' ? 'GET' : method} ${path}`);
     const hasBody = method === 'POST' && (respond !== undefined || !hasUnknownType(request));
@@ -69,6 +70,25 @@ export class Router {
     const message = `There is no ${method} ${url}. See /openapi.json.`;
     sendError(response, 404, { code: 'not-found', message });
   }
+}
+
+/** The body of an error that occurs before a route is chosen. */
+function httpError(statusCode: number, message: string, code?: string): string {
+  return JSON.stringify({ error: STATUS_CODES[statusCode], code, message, statusCode });
+}
+
+const clientErrors: Readonly<Record<string, readonly [status: number, message: string]>> = {
+  ERR_HTTP_REQUEST_TIMEOUT: [408, 'Client Timeout'],
+  HPE_HEADER_OVERFLOW: [431, 'Exceeded maximum allowed HTTP header size'],
+};
+
+/** For a server's `clientError`: answers a request that is not valid HTTP, and closes its connection. */
+export function rejectClient({ code = '' }: NodeJS.ErrnoException, socket: Duplex): void {
+  const [status, message] = clientErrors[code] ?? [400, 'Client Error'];
+  const body = httpError(status, message);
+  const head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nContent-Length: ${body.length}\r\nContent-Type: application/json`;
+  if (socket.writable) socket.write(`${head}\r\n\r\n${body}`);
+  socket.destroy();
 }
 
 function decoded(path: string): string | undefined {

@@ -8,8 +8,10 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createServer } from 'node:http';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { ok } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { callAgent } from './client.ts';
@@ -61,6 +63,12 @@ describe('the socket', () => {
     expect(await serve()).toBe('already-running');
     await servers.pop()?.close();
     expect(existsSync(join(dir, 'api.sock'))).toBe(false);
+  });
+
+  test('answers with JSON to what is not HTTP', async () => {
+    await serve();
+    const answer = await text(connect(join(dir, 'api.sock')).end('junk\r\n\r\n'));
+    expect(answer).toMatch(/^HTTP\/1.1 400 .*"message":"Client Error","statusCode":400}$/s);
   });
 
   test('never takes the place of a file that is none', async () => {

@@ -9,7 +9,15 @@ import { addJournalStream } from './journal.ts';
 import { openApi } from './openApi.ts';
 import type { Operation } from './operation.ts';
 import { operations } from './operations.ts';
-import { type Exchange, jsonType, Router, send, sendError, sendJson } from './router.ts';
+import {
+  type Exchange,
+  jsonType,
+  Router,
+  rejectClient,
+  send,
+  sendError,
+  sendJson,
+} from './router.ts';
 import { clearSocket, listenPrivately } from './socket.ts';
 
 /** A listener that can be closed; open requests are answered first. */
@@ -50,7 +58,7 @@ async function serve(path: string, agent: AgentHandle): Promise<Result<ApiServer
   const cleared = await clearSocket(path);
   if (!cleared.ok) return cleared;
   const router = createApi(agent);
-  const server = createServer(router.listener);
+  const server = createServer(router.listener).on('clientError', rejectClient);
   Object.assign(server, { keepAliveTimeout, requestTimeout: 0 });
   const listening = await listenPrivately(server, path);
   if (!listening.ok) return listening;
