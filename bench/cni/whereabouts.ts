@@ -2,6 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../../tests/support/until.ts';
 import type { Allocator } from './allocators.ts';
 import type { ApiServer } from './apiServer.ts';
@@ -22,6 +23,8 @@ export async function whereabouts(
   const allocations = { type: 'object', additionalProperties: holder };
   await define(api, 'IPPool', { range: string, allocations });
   await define(api, 'OverlappingRangeIPReservation', { podref: string, ifname: string });
+  // For five seconds after a definition, the API server delays each creation of such a resource by two.
+  await sleep(5000);
   // The plugin fails without a file of defaults.
   const defaults = join(caller.directory(), 'whereabouts.conf');
   writeFileSync(defaults, JSON.stringify({ log_level: 'error' }));
