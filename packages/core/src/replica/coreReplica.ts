@@ -60,6 +60,10 @@ export abstract class CoreReplica implements Replica {
     return this.core.set.roster.lists.members;
   }
 
+  get memberChanges(): number {
+    return this.core.set.roster.changes;
+  }
+
   get present(): ReadonlyMap<MemberId, MemberBody> {
     return this.core.set.roster.lists.present;
   }
@@ -78,6 +82,10 @@ export abstract class CoreReplica implements Replica {
 
   get(id: RecordId): SignedEntry | undefined {
     return this.core.set.get(id);
+  }
+
+  recordsBy(writer: MemberId): readonly RecordId[] {
+    return this.core.set.recordsBy(writer);
   }
 
   prepare(entries: readonly SignedEntry[]): Update | undefined {

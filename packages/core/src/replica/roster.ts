@@ -19,6 +19,7 @@ export class Roster {
   readonly #announced: Map<MemberId, MemberBody>;
   /** Undefined when they must be worked out. */
   #lists: Lists | undefined;
+  #changes = 0;
 
   /** `from`: one whose entries `ledger` has as well. */
   constructor(ledger: Ledger, from?: Roster) {
@@ -33,8 +34,14 @@ export class Roster {
     return this.#lists;
   }
 
+  /** See `Replica.memberChanges`. */
+  get changes(): number {
+    return this.#changes;
+  }
+
   /** Takes a new entry, after the ledger has. */
   add(id: RecordId, entry: SignedEntry): void {
+    if (['member', 'authorities', 'admission'].includes(entry.type)) this.#changes += 1;
     if (entry.type === 'member') this.#announce(id, entry.body);
     else if (entry.type === 'register') this.#list(entry.body.owner);
     else if (entry.type === 'authorities') this.#lists = undefined;

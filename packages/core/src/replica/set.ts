@@ -1,6 +1,7 @@
 // The grow-only set of entries: join is union, nothing ever leaves. What is derived from it (hash,
 // members, view, registers) depends only on which entries it has, never on who published them or in what order.
 import { type Digest, toHex } from '../crypto/index.ts';
+import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, SignedEntry } from '../entries/types.ts';
 import type { ViewChange } from '../ownership/types.ts';
 import { enter, type Ledger } from './ledger.ts';
@@ -16,6 +17,12 @@ import {
 } from './trie.ts';
 import type { Place } from './types.ts';
 
+/** The entry ids of one writer's records, the newest first. Copies of a set share these lists. */
+interface Written {
+  readonly id: RecordId;
+  readonly before: Written | undefined;
+}
+
 /** Verified entries by entry id, with the ledger over the records and proofs among them. */
 export class EntrySet {
   readonly ledger: Ledger;
@@ -23,6 +30,7 @@ export class EntrySet {
   /** Each entry at one of its places: the first that came. */
   #trie: Trie<Place> = emptyTrie();
   #size = 0;
+  #written = new Map<MemberId, Written>();
   /** Asked for far more often than it changes. */
   #hash: string | undefined;
   #ids: readonly RecordId[] | undefined;
@@ -46,6 +54,7 @@ export class EntrySet {
     const set = new EntrySet(ledger, other.#digest, new Roster(ledger, other.roster));
     set.#trie = other.#trie;
     set.#size = other.#size;
+    set.#written = new Map(other.#written);
     set.#hash = other.#hash;
     return set;
   }
@@ -83,9 +92,19 @@ export class EntrySet {
     this.#size += 1;
     this.#hash = undefined;
     this.#ids = undefined;
+    if (entry.type === 'ownership')
+      this.#written.set(entry.writer, { id, before: this.#written.get(entry.writer) });
     const change = enter(this.ledger, entry, place);
     this.roster.add(id, entry);
     return change;
+  }
+
+  /** See `Replica.recordsBy`. */
+  recordsBy(writer: MemberId): readonly RecordId[] {
+    const ids: RecordId[] = [];
+    for (let each = this.#written.get(writer); each !== undefined; each = each.before)
+      ids.push(each.id);
+    return ids.reverse();
   }
 
   /** Hash of the set of entry ids, 64 hex digits. Costs a path of hashes for what came since the last call. */

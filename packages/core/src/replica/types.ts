@@ -99,6 +99,8 @@ export interface Replica {
   readonly members: ReadonlyMap<MemberId, MemberBody>;
   /** The same without those that left or were forgotten. */
   readonly present: ReadonlyMap<MemberId, MemberBody>;
+  /** Grows whenever `members` may have changed. Not stable, and absent like `fences`. */
+  readonly memberChanges?: number;
   /** How many of these stand in each zone that has a name. */
   readonly zones: ReadonlyMap<string, number>;
   /** What the proofs in the set say about registers. */
@@ -117,6 +119,8 @@ export interface Replica {
   readonly size: number;
   has(id: RecordId): boolean;
   get(id: RecordId): SignedEntry | undefined;
+  /** Entry ids of the ownership records that a member signed, whoever published them, in order of arrival. Not stable, and absent like `fences`. */
+  recordsBy?(writer: MemberId): readonly RecordId[];
   /**
    * The update that publishes these entries under our own client, without applying it. Entries already in
    * the set are left out; undefined when none is left. What exceeds one update's bounds is left out too:

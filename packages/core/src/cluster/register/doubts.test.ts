@@ -1,11 +1,12 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { entryId } from '../../entries/names.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { Cluster } from '../../testing/world/cluster.ts';
 import type { Message } from '../contract/index.ts';
 import { alarmsOf } from '../reducer/report.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { network } from '../reducer/testEntries.ts';
-import { running } from '../reducer/testNode.ts';
+import { announced, granted, network } from '../reducer/testEntries.ts';
+import { running, TestNode } from '../reducer/testNode.ts';
 import { contradicts } from './doubts.ts';
 
 function hello(taken: number): Message {
@@ -62,4 +63,26 @@ it('one of two nodes whose disk went back does not wait for ever: it says what h
   cluster.runUntil(cluster.nowMs + 120_000);
   const alarms = node.state === undefined ? [] : alarmsOf(node.state);
   expect(alarms.map(({ code }) => code)).toContain('rolled-back');
+});
+
+describe('a start without guardians', () => {
+  const own = granted('10.0.1.0/24', 'b');
+  const others = [granted('10.0.1.0/26', 'c', own.body), ...announced('b', 'c', 'd')];
+
+  it('stops at a grant that it signed, another member published, and its store has lost', () => {
+    const node = new TestNode();
+    node.knows(...others, own);
+    const read = vi.spyOn(node.replica, 'get');
+    node.start();
+    expect(node.alarms).toEqual([expect.stringContaining('rolled-back')]);
+    expect(read.mock.calls).toEqual([[entryId(own)]]);
+  });
+
+  it('reads no entry of other members', () => {
+    const node = new TestNode();
+    node.knows(...others);
+    const read = vi.spyOn(node.replica, 'get');
+    node.start();
+    expect([node.alarms, read.mock.calls]).toEqual([[], []]);
+  });
 });

@@ -32,7 +32,9 @@ export function contradicts(
 export function learnGivenBefore(turn: Turn): void {
   if (!isKeptHere(turn)) return;
   const { replica } = turn.env;
-  const entries = replica.ids().map((id) => replica.get(id));
+  // Only its own records are evidence, and each entry may cost a read from the disk.
+  const ids = replica.recordsBy?.(turn.state.member) ?? replica.ids();
+  const entries = ids.map((id) => replica.get(id));
   learnGiven(
     turn,
     entries.flatMap((each) => (each?.type === 'ownership' ? [each] : [])),

@@ -6,6 +6,7 @@
  */
 export { assemble, bytesOf, placeOf, restMsOf, runBlock } from './assemble.ts';
 export { isMigrating, storeForeign } from './foreign.ts';
+export { hostsInPools } from './hostsInPools.ts';
 export { listenOf } from './network.ts';
 export { type Forgotten, nothingYet, type Parts } from './parts.ts';
 export { poolsHere, withoutHostsHere } from './poolsHere.ts';

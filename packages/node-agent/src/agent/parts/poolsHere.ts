@@ -5,6 +5,7 @@ import { type FencedPool, withFence } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
 import { withNewest, withoutHosts } from '../../routes/index.ts';
 import { isMigrating } from './foreign.ts';
+import { hostsInPools } from './hostsInPools.ts';
 import type { Parts } from './parts.ts';
 
 type Known = Pick<Parts, 'pools' | 'near' | 'env'>;
@@ -33,7 +34,7 @@ export function withoutHostsHere(
   blocks: readonly Prefix[],
   foreign: readonly Address[],
 ): readonly Pool[] {
-  const { members, admissions } = env.replica;
-  const believed = [...members].filter(([member]) => admissions.isAdmitted(member));
+  const { admissions } = env.replica;
+  const believed = hostsInPools({ pools, env }).filter(([member]) => admissions.isAdmitted(member));
   return withoutHosts(pools, withNewest(near), new Map(believed), blocks, foreign);
 }

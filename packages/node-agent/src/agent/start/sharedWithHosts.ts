@@ -5,7 +5,7 @@
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { type AddressReport, shortId } from '../../report/index.ts';
 import { toldIn } from '../../routes/index.ts';
-import type { Parts } from '../parts/index.ts';
+import { hostsInPools, type Parts } from '../parts/index.ts';
 
 /** Of a host in a block of this node. */
 interface HostHere {
@@ -38,8 +38,8 @@ function hostsHere({
   state,
   shell,
 }: Pick<Parts, 'pools' | 'env' | 'state' | 'shell'>): readonly HostHere[] {
-  const { members, registers } = env.replica;
-  const others = [...members].filter(
+  const { registers } = env.replica;
+  const others = hostsInPools({ pools, env }).filter(
     ([member]) => member !== state.key.member && !registers.isGone(member),
   );
   return pools.flatMap((pool) => {
