@@ -53,6 +53,8 @@ program=hedgerow
 /** Where a launcher starts Node; `$cache` is a directory. */
 export const LAUNCHER_ENVIRONMENT = `# The C library would keep free memory for each thread of Node: 5 MB of an agent.
 export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-1}"
+# It would also raise this threshold after the first large buffer is freed, and then keep such buffers: 1.5 MB.
+export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_:-131072}"
 # The program keeps its compiled code there, if the directory belongs to the user who runs it.
 export NODE_HEDGEROW_CACHE="$cache"
 `;
