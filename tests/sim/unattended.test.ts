@@ -10,9 +10,9 @@ it.each(sample([2, 8], 2))(
     const samples: Sample[] = [];
     runUnattended(hours, hours, (each) => samples.push(each));
     expect(samples).toHaveLength(hours);
-    for (const { unforgotten, usable, heldDown } of samples) {
+    for (const { unforgotten, usable, heldDown, waiting } of samples) {
       expect(unforgotten).toBeLessThanOrEqual(6);
-      expect(usable + heldDown).toBeGreaterThan(poolBlocks / 2);
+      expect(usable + heldDown + waiting).toBe(poolBlocks);
     }
     expect(samples.at(-1)?.heldDown).toBeGreaterThan(0);
   },

@@ -36,6 +36,8 @@ export interface Sample {
   readonly usable: number;
   /** Blocks in hold-down. */
   readonly heldDown: number;
+  /** Blocks of the dead members that are not forgotten yet. */
+  readonly waiting: number;
   /** Entries of the replicated set. */
   readonly entries: number;
   readonly steps: number;
@@ -165,11 +167,17 @@ function sampleOf(cluster: Cluster, hours: number): Sample {
       .map(({ prefix }) => cluster.space.range(pool.name, prefix))
       .reduce((sum, { from, to }) => sum + to - from, 0);
   const { replica } = living[0] as SimNode;
+  const waiting = cluster.nodes
+    .filter(({ isUp, member }) => !isUp && replica?.present.has(member))
+    .flatMap(({ member }) => [...(replica?.view.ownedBy(member) ?? [])])
+    .map(({ prefix }) => cluster.space.range(pool.name, prefix))
+    .reduce((sum, { from, to }) => sum + to - from, 0);
   return {
     hours,
     unforgotten: (replica?.present.size ?? 0) - living.length,
     usable: blocksOf((use) => use !== 'resting'),
     heldDown: blocksOf((use) => use === 'resting'),
+    waiting,
     entries: replica?.size ?? 0,
     steps: cluster.steps,
   };
