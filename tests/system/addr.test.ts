@@ -60,16 +60,14 @@ describe('addr show', () => {
   it('names the member that owns an address of another node', async () => {
     const home = createHome(cleanup);
     const other = await enter(cleanup, quickOptions(home, 'b'), must(node.agent.createToken()));
-    const owned = await until('b owns a block, and a knows it', () => {
-      const [pool] = node.agent.map().pools;
-      return pool?.pieces.find(({ owner }) => owner === other.member)?.prefix;
-    });
-    const address = owned.split('/')[0] ?? '';
+    // An idle block would move to the node that requests one of its addresses.
+    const wish = { pool: 'default', attachment: 'on-b', waitMs: 100_000 };
+    const { address } = must(await other.allocate(wish));
     const shown = await until('a knows the name of b', async () => {
       const { out } = await hedgerow('addr', 'show', address);
       return / b /.test(out) && out;
     });
-    expect(shown).toMatch(new RegExp(`owner +b ${other.member.slice(0, 16)}, .* ${owned}`));
+    expect(shown).toMatch(new RegExp(`owner +b ${other.member.slice(0, 16)}, .* 10.96.0.\\d+/`));
     expect(shown).toMatch(/not on this node/);
     expect(shown).toMatch(/held by +no container on this node/);
     const released = await hedgerow('addr', 'release', address);

@@ -105,3 +105,8 @@ export function prefixesOf({ family, first, last }: Span): readonly Prefix[] {
   }
   return prefixes;
 }
+
+/** The items of a typed list, which are separated by spaces, commas or semicolons. */
+export function listItems(text: string): readonly string[] {
+  return text.replace(/\s*[-–]\s*/g, '-').split(/[\s,;]+/);
+}

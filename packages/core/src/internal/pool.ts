@@ -18,6 +18,5 @@ export { largeBlockLength } from '../pool/blockSize.ts';
 export { namesBlock } from '../pool/poolSpec.ts';
 export { withLiftableExclusions } from '../pool/properties.ts';
 export { fixedKeys } from '../pool/propertySpec.ts';
-export { listItems } from '../pool/ranges.ts';
 export { findSetting, poolSettings, settingsHelp, splitSettings } from '../pool/settings.ts';
 export { type PoolProperty, poolProperties, propertySchemas } from '../pool/table.ts';

@@ -8,11 +8,10 @@ import {
   prefixOf,
   subtract,
 } from '../address/index.ts';
-import { parseSpan, prefixesOf } from '../address/spans.ts';
+import { listItems, parseSpan, prefixesOf } from '../address/spans.ts';
 import type { Cidr } from '../address/types.ts';
 import { wrongKind } from '../options.ts';
 import { ok, type Result, refuse } from '../result.ts';
-import { listItems } from './ranges.ts';
 
 /** The plugin reads them all at every ADD. */
 export const maxExcluded = 64;

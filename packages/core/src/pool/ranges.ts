@@ -5,6 +5,7 @@
 import { formatPrefix, type Prefix, parsePrefix } from '../address/index.ts';
 import {
   formatSpan,
+  listItems,
   parseSpan,
   type Span,
   spanOf,
@@ -16,11 +17,6 @@ import { must, ok, type Result, refuse } from '../result.ts';
 
 /** Most items in `range`, and in `static`. The plugin reads them at every ADD. */
 export const maxRanges = 32;
-
-/** The items of a typed list, which are separated by spaces, commas or semicolons. */
-export function listItems(text: string): readonly string[] {
-  return text.replace(/\s*[-–]\s*/g, '-').split(/[\s,;]+/);
-}
 
 /** Parses a typed list. Items that overlap are joined. */
 export function parseRanges(text: string): Result<readonly string[]> {

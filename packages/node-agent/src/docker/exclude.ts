@@ -7,7 +7,7 @@ import {
   parseSpan,
   spanOf,
   spansOverlap,
-} from '@hedgerow/core/internal/pool';
+} from '@hedgerow/core/internal/spans';
 import type { OpenPoolInfo } from '../allocator/index.ts';
 import { type Said, textIn } from './said.ts';
 

@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { formatPrefix, type Prefix, parseCidr } from '@hedgerow/core/address';
-import { parseSpan } from '@hedgerow/core/internal/pool';
+import { parseSpan } from '@hedgerow/core/internal/spans';
 
 /** The pool of one network on this machine. */
 export interface PoolId {

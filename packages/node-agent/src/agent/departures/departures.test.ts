@@ -36,9 +36,11 @@ function node(gone: readonly string[] = []) {
       nowMs: 100,
       replica: {
         members,
+        present: members,
         registers: { isGone: (member: string) => gone.includes(member) },
         admissions: {
           members: () => [...members.keys()],
+          isAdmitted: () => true,
           wasAdmitted: () => false,
           isRevoked: (member: string) => revoked.includes(member),
         },
