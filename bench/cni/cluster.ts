@@ -77,7 +77,7 @@ async function untilGuarded(agent: AgentProcess, nodes: number): Promise<void> {
   await agent.untilReady(120_000);
   await until(`${agent.place.name} has its guardians`, async () => {
     const { guardians } = await agent.status();
-    return nodes < 3 || guardians.members.length >= Math.min(4, nodes - 1);
+    return nodes < 3 || guardians.members.length >= Math.min(3, nodes - 1);
   });
 }
 

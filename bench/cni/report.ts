@@ -28,7 +28,7 @@ function singleCalls({ extent, latencies }: Results): string {
       ...percentiles(add),
       ...percentiles(del),
       figure(percentile(add, 50) / percentile(own?.add ?? [], 50)),
-      count(add.length) + (failed > 0 ? ` (${failed} more calls failed)` : ''),
+      count(add.length) + (failed > 0 ? ` (failed calls: ${failed})` : ''),
     ];
   });
   const times = ['ADD p50', 'ADD p99', 'DEL p50', 'DEL p99'];
@@ -130,6 +130,7 @@ Every allocator has the pool ${subnet}. The executables and the plugins' files a
 }
 
 function percentiles(ms: readonly number[]): readonly string[] {
+  if (ms.length === 0) return ['–', '–'];
   return [
     figure(percentile(ms, 50)),
     figure(percentile(ms, 99)) + (ms.length < enough ? '\\*' : ''),
