@@ -48,8 +48,9 @@ nodeSelector:
   kubernetes.io/os: linux
 
 agent:
+  # The CPU request is the agent's share on a busy node, where starting pods wait for it. Do not set a CPU limit.
   resources:
-    requests: { cpu: 50m, memory: 160Mi }
+    requests: { cpu: 250m, memory: 160Mi }
 
 manager:
   resources:

@@ -86,7 +86,7 @@ spec:
             - { name: HEDGEROW_PRESERVE_SOURCE, value: "on" }
           resources:
             requests:
-              cpu: 50m
+              cpu: 250m
               memory: 160Mi
           # To write routes, and to see which containers are gone.
           securityContext:

@@ -30,7 +30,7 @@ export async function compile({ qjsc, cc, include, library, isMusl }, bundle, ou
   const words = ['-e', '-m', '-s', ...without, '-o', source, basename(bundle)];
   await quiet(qjsc, words, { cwd: dirname(bundle) });
   tune(source);
-  const own = ['allocator.c', 'freeze.c'];
+  const own = ['allocator.c', 'freeze.c', 'system.c'];
   const sources = own.map((name) => fileURLToPath(new URL(name, import.meta.url)));
   // Without -fno-builtin the compiler makes calloc of malloc and memset, also inside calloc.
   const flags = ['-O2', '-fno-builtin', '-static', '-s', '-Wl,--gc-sections', '-I', include];
@@ -43,9 +43,9 @@ export async function compile({ qjsc, cc, include, library, isMusl }, bundle, ou
 function tune(source) {
   const start = '  rt = JS_NewRuntime();';
   const changes = [
-    ['int main(', 'void freeze(JSContext *);\n\nint load('],
+    ['int main(', 'void add_system(JSContext *), freeze(JSContext *);\n\nint load('],
     [start, `${start}\n  JS_SetGCThreshold(rt, ${CYCLES_AFTER_BYTES});`],
-    ['  js_std_loop(ctx);', '  freeze(ctx);'],
+    ['  js_std_loop(ctx);', '  add_system(ctx);\n  freeze(ctx);'],
   ];
   let text = readFileSync(source, 'utf8');
   for (const [old, by] of changes) text = replaceOnce(text, old, by);

@@ -1,5 +1,13 @@
 import type { Host } from '@hedgerow/core/claims';
 
+/** The file by which the agent counts and wakes a waiting ADD. */
+export interface PortTicket {
+  /** Sleeps until the agent writes to the file, or has since the last sleep, and at most `ms`. */
+  sleepMs(ms: number): void;
+  /** Closes the file without removing it. */
+  close(): void;
+}
+
 /** The plugin's interface to the operating system. All calls are synchronous. */
 export interface Port extends Host {
   /** An environment variable, or undefined. */
@@ -18,6 +26,8 @@ export interface Port extends Host {
   /** A monotonic clock in milliseconds, with an arbitrary origin. */
   nowMs(): number;
   sleepMs(ms: number): void;
+  /** Creates a ticket, or returns undefined if that fails. Without one, an ADD polls for a new block. */
+  openTicket?(path: string): PortTicket | undefined;
   /** 32 fresh random hex digits. */
   randomId(): string;
 }

@@ -1,6 +1,7 @@
 import { accepting } from './accepting.ts';
 import { advising } from './advising.ts';
 import { believing } from './believing.ts';
+import { bursts } from './bursts.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
 import { giving } from './giving.ts';
@@ -35,5 +36,6 @@ export const mutants: readonly Mutant[] = [
   ...offline,
   ...starvation,
   ...growing,
+  ...bursts,
   ...names,
 ];

@@ -1,6 +1,7 @@
 // Situations for mutants that random runs do not tell from the original: a liar beside an honest process of the
 // same member, an operator who is wrong, two disks that went back. Each says what is wrong, or nothing.
 import type { SimNode } from '@hedgerow/core/testing';
+import { bursting } from './bursting.ts';
 import { deadEnds } from './deadEnds.ts';
 import { edgeSites } from './edgeSites.ts';
 import { following } from './following.ts';
@@ -152,6 +153,7 @@ function oneIsNotReady(all: Testing): string | undefined {
 /** By name. Where the original plays, nothing is wrong: a test sees to that. */
 export const situations = {
   ...starving,
+  ...bursting,
   wronglyForgotten,
   cutFromOperator,
   cutFromHeir,

@@ -1,6 +1,15 @@
 // What is used of QuickJS's built-in modules; the build maps these names to `std` and `os`.
 // Every call of `os` gives 0 or a negative errno, or a pair of a value and a positive errno.
 
+/** The functions of `scripts/plugin/system.c`. They are added after the modules have loaded. */
+declare const system: {
+  /** Creates and opens a named pipe. Returns its descriptor, or -1. */
+  openFifo(path: string): number;
+  /** Sleeps until the descriptor has input, for at most `ms`, and discards the input. */
+  awaitInput(fd: number, ms: number): boolean;
+  isListening(path: string): boolean;
+};
+
 declare module 'quickjs:std' {
   export interface StdFile {
     readAsString(maxBytes?: number): string;

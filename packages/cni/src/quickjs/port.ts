@@ -2,7 +2,7 @@
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
 import { maxNotesBytes } from '../notes.ts';
-import type { Port } from '../port.ts';
+import type { Port, PortTicket } from '../port.ts';
 import { quickjsFiles } from './files.ts';
 
 /** Standard input that is too long is read to its end up to here, so that its writer sees no broken pipe. */
@@ -32,6 +32,21 @@ function drainInput(): void {
     if (count <= 0) return;
     left -= count;
   }
+}
+
+/** The pipe gets its name only when it is open: the agent removes a ticket that has no reader. */
+function openTicket(path: string): PortTicket | undefined {
+  const prepared = `${path}.new`;
+  const fd = system.openFifo(prepared);
+  if (fd >= 0 && os.rename(prepared, path) === 0) {
+    return {
+      sleepMs: (ms) => system.awaitInput(fd, Math.ceil(ms)),
+      close: () => os.close(fd),
+    };
+  }
+  if (fd >= 0) os.close(fd);
+  os.remove(prepared);
+  return undefined;
 }
 
 let bootId: string | undefined;
@@ -68,6 +83,8 @@ export const quickjsPort: Port = {
   sleepMs(ms) {
     os.sleep(Math.ceil(ms));
   },
+  openTicket,
+  isListening: (path) => system.isListening(path),
   randomId() {
     const bytes = readBytes('/dev/urandom', 16);
     if (bytes.length !== 16) throw new Error('cannot read /dev/urandom');

@@ -31,7 +31,7 @@ import { readPools } from './pools.ts';
 import { orHeld, refusalOf } from './refusal.ts';
 import type { Request, Verb } from './request.ts';
 import { bridgeAddresses, checkRouter } from './router.ts';
-import { waiter } from './waiter.ts';
+import { type Waiting, waiter } from './waiter.ts';
 
 /** So long an ADD waits for a block of a pool that has a fallback. Milliseconds. */
 const fallbackWaitMs = 250;
@@ -63,6 +63,7 @@ export const add: Verb = (request) => {
   if (!wishes.ok) return orHeld(port, place, attachment.value, wishes);
   // An authority may change pools while this waits for a block.
   const now = new Map(wishes.value.flat().map(({ pool }) => [pool.name, pool]));
+  const waiting: Waiting = { port, place, agent };
   const context: AttachContext = {
     files: port.files,
     place,
@@ -70,7 +71,7 @@ export const add: Verb = (request) => {
     netns: port.env('CNI_NETNS') ?? '',
     newAdd: () => port.randomId(),
     wallMs: () => port.wallMs(),
-    waitForSpace: waiter(port, place, ipam.value.waitMs - waitedMs, agent),
+    waitForSpace: waiter(waiting, ipam.value.waitMs - waitedMs),
     poolNow(pool) {
       const read = readPools(port, place, { pools: [pool.name], by: '' }, agent);
       const found = read.ok ? (read.value[0] ?? pool) : pool;
@@ -79,12 +80,12 @@ export const add: Verb = (request) => {
     },
     ...names.value,
   };
-  const startMs = port.wallMs();
   const held = attachFirst(context, wishes.value, () =>
-    briefWaiter(request, entered.value, wishes.value, ipam.value),
+    briefWaiter(waiting, wishes.value, ipam.value),
   );
+  waiting.began?.asker.end();
   noteAdd(request, place, held.ok);
-  if (!held.ok) return refused(request, entered.value, held.error, wishes.value, startMs);
+  if (!held.ok) return refused(waiting, held.error, wishes.value);
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
   const given = held.value.flatMap((one) => {
     const pool = now.get(one.pool);
@@ -96,28 +97,26 @@ export const add: Verb = (request) => {
 
 /** The waiter for pools that have a fallback. */
 function briefWaiter(
-  { port }: Request,
-  { place, agent }: Entered,
+  waiting: Waiting,
   chains: Chains,
   ipam: IpamConfig,
 ): AttachContext['waitForSpace'] {
+  const { port, agent } = waiting;
   const isOnDemand = chains
     .flatMap((chain) => chain.slice(0, -1))
     .some(({ pool }) => agent?.pools[pool.name]?.isOnDemand === true);
   const mostMs = isOnDemand && isRunning(port, agent) ? onDemandWaitMs : fallbackWaitMs;
-  return waiter(port, place, Math.min(ipam.waitMs, mostMs), agent, true);
+  return waiter(waiting, Math.min(ipam.waitMs, mostMs), true);
 }
 
-/** The answer to an ADD that began at `startMs` by the wall clock and got no address. */
+/** The answer to an ADD that got no address. */
 function refused(
-  { port }: Request,
-  { place }: Entered,
+  { port, place, began }: Waiting,
   error: AttachRefusal,
   chains: Chains,
-  startMs: number,
 ): CniResult<never> {
   const wish = chains.flat().find(({ pool, requested }) => pool.name === error.pool && !requested);
-  const shortage = wish && shortageFor(port, place, wish, startMs);
+  const shortage = wish && began && shortageFor(port, place, wish, began.wallMs);
   return refusalOf(port, place, error, chains[0]?.[0]?.excluded, shortage);
 }
 
@@ -165,6 +164,7 @@ function attachFirst(
   chains: Chains,
   briefWait: () => AttachContext['waitForSpace'],
 ): ReturnType<typeof attach> {
+  if (chains.every(({ length }) => length === 1)) return attach(context, chains.flat());
   const chainOf = (name: string | undefined): Chains[number] | undefined =>
     chains.find((chain) => chain.length > 1 && chain[0]?.pool.name === name);
   const brief = briefWait();

@@ -18,6 +18,8 @@ export interface Host {
   uid(): number;
   /** `/proc/sys/kernel/random/boot_id`. */
   bootId(): string;
+  /** True if a process listens on this Unix socket. It tells an agent that is too busy for heartbeats from one that is not running. */
+  isListening?(path: string): boolean;
 }
 
 /**

@@ -1,13 +1,15 @@
 /** The free addresses in a pool's blocks, counted exactly: what the agent tells another node whose container waits. */
-import { formatPrefix } from '../address/index.ts';
+import { formatPrefix, prefixOf } from '../address/index.ts';
 import type { Cidr, Prefix } from '../address/types.ts';
 import { blockOf, candidates, usableCount } from '../book/index.ts';
 import { fullnessBy, type SearchArea } from './capacity.ts';
 import { addressName, blockPath, parseAddressName, poolPath, type RunPlace } from './layout.ts';
 import { readPools } from './openPools.ts';
+import { blockState } from './publish.ts';
 import { restLeft } from './resting.ts';
 import type { Files } from './types.ts';
 import { blockUsage, type PublishedBlock } from './usage.ts';
+import type { SpaceWish } from './wanted.ts';
 
 /** One block as the run directory has it right now. */
 export interface BlockStock {
@@ -39,6 +41,26 @@ export function blockStock(
     free: freeIn(area, each),
     cooldownMs: cooldowns.get(each.block.value) ?? 0,
   }));
+}
+
+/**
+ * How many ADDs with this wish the open blocks can serve now, counting addresses in cooldown. For a requested address that is all
+ * of them once its block is open: each gets the address or a refusal.
+ */
+export function freeForWish(files: Files, place: RunPlace, wish: SpaceWish): number {
+  const read = readPools(files, place, [wish.pool], undefined);
+  const pool = read.ok ? read.value[0] : undefined;
+  if (pool === undefined) return 0;
+  if (wish.requested !== undefined) {
+    const block = blockOf(pool, prefixOf(wish.requested));
+    return blockState(files, place, pool.name, block) === 'open' ? Number.POSITIVE_INFINITY : 0;
+  }
+  const blocks = blockUsage(files, place, pool.name);
+  if (typeof blocks === 'string') return 0;
+  const area = { files, place, pool, excluded: (wish.excluded ?? []).map(prefixOf) };
+  return blocks
+    .filter((each) => each.area === 'blocks' && each.isMarked)
+    .reduce((sum, each) => sum + freeIn(area, each), 0);
 }
 
 function freeIn(search: SearchArea, { block, area, used }: PublishedBlock): number {

@@ -63,19 +63,29 @@ export function askForBlock(
   pool: string,
   more: AskedFor = {},
 ): FileError {
-  const { excluded = [], requested } = more;
-  const target = requested === undefined ? excludedText(excluded) : textOf(requested);
-  const plain = `${wantedPath(place)}/${pool}`;
+  const target = targetOf(more);
+  const path = `${wantedPath(place)}/${nameOf(pool, target)}`;
   if (target === '') {
-    const error = files.mkdir(plain);
-    return error === 'EEXIST' ? files.touch(plain) : error;
+    const error = files.mkdir(path);
+    return error === 'EEXIST' ? files.touch(path) : error;
   }
-  // Equal wishes have one name.
-  const path = `${plain}:${hashOf(target)}`;
   const error = files.symlink(target, path);
   if (error !== 'EEXIST') return error;
   files.unlink(path);
   return files.symlink(target, path);
+}
+
+/** The name of a wish in `wanted/`. Equal wishes have one name. */
+export function wishName(pool: string, more: AskedFor): string {
+  return nameOf(pool, targetOf(more));
+}
+
+function nameOf(pool: string, target: string): string {
+  return target === '' ? pool : `${pool}:${hashOf(target)}`;
+}
+
+function targetOf({ excluded = [], requested }: AskedFor): string {
+  return requested === undefined ? excludedText(excluded) : textOf(requested);
 }
 
 /** A short name for what a wish excludes, the same in the plugin and in the agent. */

@@ -35,12 +35,22 @@ export function whyNoSpace(
   const reasons = unmarked.map((block) => `${unmarkedText(block)}: ${rebootAdvice}`);
   const agent = readAgent(host, place);
   const file = agent.ok ? agent.value : undefined;
-  if (!isRunning(host, file))
-    reasons.push('the agent is not running, so no new block can be opened: start it');
+  if (!isRunning(host, file)) reasons.push(whySilent(host, place.root));
   const hint = file?.pools[pool]?.reason;
   if (hint !== undefined) reasons.push(hint);
   if (reasons.length === 0) reasons.push(...(file?.reasons ?? []));
   return reasons.join('; ') || 'the agent was asked for another block; try again';
+}
+
+/** The socket of the agent's local API. */
+export function agentSocketPath(root: string): string {
+  return `${root}/api.sock`;
+}
+
+function whySilent(host: Host, root: string): string {
+  return host.isListening?.(agentSocketPath(root)) === true
+    ? 'the agent is overloaded or hung, and opened no block in time: try again, and give it more CPU if this recurs'
+    : 'the agent is not running, so no new block can be opened: start it';
 }
 
 /**

@@ -1,16 +1,15 @@
 /**
  * Addresses for a program, by the same claims as the plugin's: both may be used on one machine at once. A program can wait
- * without keeping anybody else waiting, so it asks again and again what the plugin asks in one call.
+ * without keeping anybody else waiting, so it sleeps between whole attempts, where the plugin sleeps within one.
  */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import { overlaps, type Prefix } from '@hedgerow/core/address';
+import type { Prefix } from '@hedgerow/core/address';
 import { checkRequested, parseExcluded } from '@hedgerow/core/book';
 import {
   type Attachment,
   type AttachRefusal,
-  askForBlock,
   attach,
   checkHeard,
   checkPlain,
@@ -23,12 +22,20 @@ import {
   readAgent,
   readPools,
   rebootAdvice,
+  type Shortage,
   wayToAttachment,
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
-import { isLasting, noSpaceMessage, renewMsOf, shortageFor } from '@hedgerow/core/internal/noSpace';
+import {
+  type Asker,
+  agentSocketPath,
+  isLasting,
+  noSpaceMessage,
+  shortageFor,
+} from '@hedgerow/core/internal/noSpace';
+import { answers } from '../api/socket.ts';
 import {
   allocationOf,
   attachmentOf,
@@ -38,14 +45,17 @@ import {
   type Refused,
   told,
 } from './ground.ts';
+import { createAsker, sleepOn, type WatchedTicket } from './ticket.ts';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from './types.ts';
 
-const lookAgainMs = 20;
-
-/** One try. `mayCome`: waiting may help. */
+/** One try. `mayCome`: waiting may help. `refusal` is worded only for the last try. */
 type Tried =
   | { readonly ok: true; readonly value: readonly Allocation[]; readonly isListed: () => boolean }
-  | (Refused & { readonly mayCome: boolean });
+  | {
+      readonly ok: false;
+      readonly mayCome: boolean;
+      readonly refusal: () => Refused | Promise<Refused>;
+    };
 
 /** What stays the same in all tries. */
 interface Asked {
@@ -95,22 +105,52 @@ export async function allocate(
     netns,
     named,
   };
+  const asker = createAsker(ground.host.files);
+  try {
+    return await keepTrying(ground, asked, { asker, waitMs, signal });
+  } finally {
+    asker.end();
+  }
+}
+
+/** How one call waits. */
+interface Waiting {
+  readonly asker: Asker<WatchedTicket>;
+  readonly waitMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+async function keepTrying(
+  ground: Ground,
+  asked: Asked,
+  { asker, waitMs, signal }: Waiting,
+): Promise<Result<readonly Allocation[], AllocationRefusal>> {
   const startMs = performance.now();
-  const waiting = { sinceWallMs: ground.host.wallMs(), renewAtMs: new Map<string, number>() };
+  const sinceMs = ground.host.wallMs();
   for (;;) {
     if (signal?.aborted) return aborted();
     const waitedMs = performance.now() - startMs;
-    const takesResting = waitedMs >= Math.min(waitMs, newBlockMs);
-    const tried = attempt(
-      ground,
-      asked,
-      { takesResting, takesFollowed: waitedMs >= waitMs },
-      waiting,
-    );
-    if (tried.ok) return untilListed(tried.isListed).then(() => ok(tried.value));
-    if (!tried.mayCome || waitedMs >= waitMs) return { ok: false, error: tried.error };
-    // An abort shows at the next look.
-    await sleep(lookAgainMs, undefined, { signal }).catch(() => undefined);
+    const isLast = waitedMs >= waitMs;
+    const takesResting = isLast || waitedMs >= newBlockMs;
+    let sleeping: { readonly ticket?: WatchedTicket | undefined; readonly dueInMs: number } = {
+      dueInMs: Number.POSITIVE_INFINITY,
+    };
+    let limitMs = waitMs;
+    const tried = attempt(ground, asked, { takesResting, takesFollowed: isLast }, (...lack) => {
+      const [place, wish, { resting }] = lack;
+      sleeping = asker.ask(place, wish, isLast ? undefined : sinceMs);
+      const shortage = wish.requested ? undefined : shortageFor(ground.host, place, wish, sinceMs);
+      if (!takesResting && (resting > 0 || isLasting(shortage)))
+        limitMs = Math.min(waitMs, newBlockMs);
+      return shortage;
+    });
+    if (tried.ok) {
+      asker.end();
+      return untilListed(tried.isListed).then(() => ok(tried.value));
+    }
+    if (!tried.mayCome || isLast) return tried.refusal();
+    const leftMs = limitMs - (performance.now() - startMs);
+    await sleepOn(sleeping.ticket, Math.max(0, Math.min(sleeping.dueInMs, leftMs)), signal);
   }
 }
 
@@ -130,35 +170,17 @@ function aborted(): Refused {
   return refuse('aborted', 'The caller stopped waiting for an address; nothing was allocated.');
 }
 
-/** Since when a call waits, and when it next asks for a block of each pool. */
-interface Waiting {
-  readonly sinceWallMs: number;
-  readonly renewAtMs: Map<string, number>;
-}
+/** Asks for a block. Returns what the agent has found on other nodes since the call began. */
+type Ask = (place: RunPlace, wish: PoolWish, shortage: Shortage) => string | undefined;
 
-/** Asks for a block where that is due. Returns what the agent has found on other nodes since the call began. */
-function ask(
-  { host }: Ground,
-  place: RunPlace,
-  wish: PoolWish,
-  { sinceWallMs, renewAtMs }: Waiting,
-): string | undefined {
-  const { pool, excluded, requested } = wish;
-  if (performance.now() >= (renewAtMs.get(pool.name) ?? 0)) {
-    const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
-    askForBlock(host.files, place, pool.name, { excluded: near, requested });
-    renewAtMs.set(pool.name, performance.now() + renewMsOf(pool));
-  }
-  return requested === undefined ? shortageFor(host, place, wish, sinceWallMs) : undefined;
-}
-
-function attempt(ground: Ground, asked: Asked, takes: Allowed, waiting: Waiting): Tried {
+function attempt(ground: Ground, asked: Asked, takes: Allowed, ask: Ask): Tried {
   const { host } = ground;
   const found = lookUp(ground, asked);
-  if (!found.ok) return { ...told(found.error), mayCome: later.has(found.error.code) };
+  if (!found.ok)
+    return { ok: false, mayCome: later.has(found.error.code), refusal: () => told(found.error) };
   const { place, pools, agent } = found.value;
   const wishes = wishesOf(ground, pools, asked);
-  if (!wishes.ok) return { ...wishes, mayCome: false };
+  if (!wishes.ok) return { ok: false, mayCome: false, refusal: () => wishes };
   let mayCome = false;
   let shortage: string | undefined;
   const held = attach(
@@ -173,15 +195,20 @@ function attempt(ground: Ground, asked: Asked, takes: Allowed, waiting: Waiting)
       newAdd: () => randomBytes(16).toString('hex'),
       wallMs: host.wallMs,
       ...takes,
-      waitForSpace: (wish) => {
-        shortage = ask(ground, place, wish, waiting);
+      waitForSpace: (wish, lack) => {
+        shortage = ask(place, wish, lack);
         mayCome = !takes.takesResting || !isLasting(shortage);
         return false;
       },
     },
     wishes.value,
   );
-  if (!held.ok) return { ...whyNot(ground, place, held.error, asked.excluded, shortage), mayCome };
+  if (!held.ok)
+    return {
+      ok: false,
+      mayCome,
+      refusal: () => whyNot(ground, place, held.error, asked.excluded, shortage),
+    };
   const given = held.value.flatMap(({ address }, at) => {
     const pool = pools[at];
     return pool === undefined ? [] : [{ pool, address }];
@@ -235,17 +262,18 @@ function wishesOf(
   );
 }
 
-function whyNot(
+async function whyNot(
   { host }: Ground,
   place: RunPlace,
   refused: AttachRefusal,
   excluded: readonly Prefix[],
   shortage: string | undefined,
-): Refused {
+): Promise<Refused> {
   const { code, message, pool = '' } = refused;
   switch (code) {
     case 'no-space': {
-      const why = whyNoSpace(host, place, pool, excluded);
+      const listens = await answers(agentSocketPath(place.root));
+      const why = whyNoSpace({ ...host, isListening: () => listens }, place, pool, excluded);
       return refuse(code, `${noSpaceMessage(host, place, pool, message, shortage)}: ${why}`);
     }
     case 'tidied':

@@ -24,14 +24,15 @@ export async function clearSocket(
   }
 }
 
-function answers(path: string): Promise<boolean> {
+/** True if a process listens on the socket, even one that is too busy to accept. */
+export function answers(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(path);
     socket.once('connect', () => {
       socket.destroy();
       resolve(true);
     });
-    socket.once('error', () => resolve(false));
+    socket.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EAGAIN'));
   });
 }
 

@@ -1,6 +1,6 @@
 /** Keeps what plugins expect of the run directory there, and true: pools as they are now, and a place for their wishes. */
 import { isDeepStrictEqual } from 'node:util';
-import type { SpaceWish } from '@hedgerow/core/claims';
+import type { FoundWish } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import type { BlockContext } from './blocks.ts';
 import { isLaidOut, type Layout, layOut } from './layOut.ts';
@@ -19,7 +19,7 @@ export interface LaidOut extends WantedWatch {
 export function keepLaidOut(
   first: Layout,
   { poolRests }: BlockContext,
-  onWanted: (wish: SpaceWish) => void,
+  waiters: { look(wishes: readonly FoundWish[]): void; wakeAll(): void },
   onNames?: () => void,
 ): LaidOut {
   let layout = first;
@@ -27,7 +27,8 @@ export function keepLaidOut(
   const noteRests = (): void => {
     for (const { name, restMs = layout.restMs } of layout.pools) poolRests.set(name, restMs);
   };
-  const start = (): WantedWatch => watchWanted(layout.files, layout.place, onWanted, onNames);
+  const start = (): WantedWatch =>
+    watchWanted(layout.files, layout.place, (wishes) => waiters.look(wishes), onNames);
   noteRests();
   let watch = start();
   return {
@@ -43,6 +44,7 @@ export function keepLaidOut(
       layout = { ...layout, pools };
       noteRests();
       isWritten = layOut(layout).ok;
+      waiters.wakeAll();
       return isWritten;
     },
     stop: () => watch.stop(),

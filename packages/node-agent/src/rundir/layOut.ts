@@ -16,6 +16,7 @@ import {
   type RunPlace,
   wantedPath,
 } from '@hedgerow/core/claims';
+import { ticketsPath } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import { prepareRoot } from './prepareRoot.ts';
 
@@ -36,6 +37,8 @@ export function layOut({ files, root, place, pools, restMs }: Layout): Result<tr
   const other = otherLayout(files, place);
   if (other !== undefined) return refuse('run-directory', other);
   let error = openPlace(files, place);
+  // Plugins poll if this fails.
+  files.mkdir(ticketsPath(place));
   for (const pool of pools) error ??= publishPool(files, place, pool, restMs);
   error ??= closePools(files, place, pools);
   if (error === undefined) return ok(true);
@@ -75,7 +78,7 @@ function otherLayout(files: Files, place: RunPlace): string | undefined {
 /** False when something of it is gone. */
 export function isLaidOut({ files, place, pools }: Layout): boolean {
   const paths = pools.map((pool) => poolFilePath(place, pool.name));
-  return [wantedPath(place), attachmentsPath(place), ...paths].every(
+  return [wantedPath(place), ticketsPath(place), attachmentsPath(place), ...paths].every(
     (path) => files.lstat(path) !== 'ENOENT',
   );
 }

@@ -5,8 +5,8 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Cidr, prefixOf } from '@hedgerow/core/address';
-import { defaultRestMs, type Files, runPlace, type SpaceWish } from '@hedgerow/core/claims';
-import { type BlockUsage, usageEveryMs } from '@hedgerow/core/cluster';
+import { defaultRestMs, type Files, runPlace } from '@hedgerow/core/claims';
+import { type BlockUsage, type Input, usageEveryMs } from '@hedgerow/core/cluster';
 import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
@@ -20,13 +20,15 @@ import { keepLaidOut } from './keepLaidOut.ts';
 import { type Layout, layOut } from './layOut.ts';
 import { createLoss, type Loss, type LossOptions } from './loss.ts';
 import { removeOldBoots } from './oldBoots.ts';
+import { oncePerTurn } from './oncePerTurn.ts';
 import { readBootId, readUptimeSeconds } from './prepareRoot.ts';
 import { fileProblems, troubleTeller } from './problems.ts';
 import { createRunAddresses, type RunAddresses } from './runAddresses.ts';
 import { createUpkeep, type Upkeep, type UpkeepContext } from './upkeep.ts';
+import { Waiters } from './waiters.ts';
 
 /** What the run directory tells; each is an input of the cluster's reducer as it stands. */
-export type RunEvent = KeeperEvent | ({ readonly type: 'wanted' } & SpaceWish);
+export type RunEvent = KeeperEvent | Extract<Input, { readonly type: 'wanted' }>;
 
 /** Orphans and leaks are rare and harmless: looking for them once a minute is enough. */
 const upkeepEveryPolls = 60;
@@ -139,12 +141,8 @@ function start(
   const identity = { member, name, bootId, forgetRestMs, ...(cluster && { cluster }) };
   const heartbeat = createHeartbeat(files, runDir, identity, uptimeSeconds, options.onStoodStill);
   const keeper = createBlockKeeper(context, emit);
-  /** Looks first: whoever asks knows better than the last look, what seemed free may be taken by now. */
-  function want(wish: SpaceWish): void {
-    keeper.poll();
-    emit({ type: 'wanted', ...wish });
-  }
-  const wanted = keepLaidOut(layout, context, want, names.tell);
+  const waiters = waitersOf(options, context, keeper, emit);
+  const wanted = keepLaidOut(layout, context, waiters, names.tell);
   const upkeep = createUpkeep(upkeepContext(options, context, namespaces));
   let polls = 0;
   const tellTrouble = troubleTeller(context, options.onTrouble);
@@ -152,13 +150,12 @@ function start(
     names.tell();
     keeper.poll();
     wanted.look();
+    waiters.look();
     heartbeat.beat();
     tellTrouble(heartbeat);
     if (++polls % upkeepEveryPolls === 0) void upkeep.look();
   }
-  const lookSoon = oncePerTurn(() => {
-    if (!stopped) keeper.poll();
-  });
+  const lookSoon = oncePerTurn(() => stopped || waiters.afterChange());
   const timer = setInterval(poll, options.pollMs ?? usageEveryMs);
   return {
     found: keeper.find,
@@ -167,7 +164,7 @@ function start(
     close: followed(keeper.close, lookSoon),
     withdraw: keeper.withdraw,
     stock: stockIn(context),
-    setReadiness: heartbeat.set,
+    setReadiness: followed(heartbeat.set, ({ pools }) => waiters.setNotes(pools)),
     hasExpired: heartbeat.hasExpired,
     ...createRunAddresses(files, place, namespaces, upkeep.claims),
     setPools: wanted.setPools,
@@ -179,10 +176,21 @@ function start(
     stop(why) {
       stopped = true;
       clearInterval(timer);
-      for (const each of [wanted, upkeep]) each.stop();
+      for (const each of [wanted, waiters, upkeep]) each.stop();
       heartbeat.stop(why);
     },
   };
+}
+
+function waitersOf(
+  { nowMs = () => performance.now() }: RunDirectoryOptions,
+  { files, place }: BlockContext,
+  keeper: BlockKeeper,
+  emit: (event: RunEvent) => void,
+): Waiters {
+  const tell = (wish: Omit<Extract<RunEvent, { type: 'wanted' }>, 'type'>): void =>
+    emit({ type: 'wanted', ...wish });
+  return new Waiters({ files, place, nowMs, tellUsage: keeper.poll, tell });
 }
 
 function stockIn({ files, place, wallMs }: BlockContext): RunDirectory['stock'] {
@@ -217,23 +225,10 @@ function namesListener(): { readonly tell: () => void; readonly set: RunDirector
   };
 }
 
-/** Does it soon, and once, however often it is asked for until then. */
-function oncePerTurn(action: () => void): () => void {
-  let isDue = false;
-  return () => {
-    if (isDue) return;
-    isDue = true;
-    setImmediate(() => {
-      isDue = false;
-      action();
-    });
-  };
-}
-
-function followed(does: (block: BlockRef) => void, next: () => void): (block: BlockRef) => void {
-  return (block) => {
-    does(block);
-    next();
+function followed<T>(does: (value: T) => void, next: (value: T) => void): (value: T) => void {
+  return (value) => {
+    does(value);
+    next(value);
   };
 }
 

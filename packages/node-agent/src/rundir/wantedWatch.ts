@@ -8,10 +8,11 @@ import {
   type Files,
   type RunPlace,
   readWanted,
-  type SpaceWish,
   wantedPath,
 } from '@hedgerow/core/claims';
 import { namesChangedPath } from '@hedgerow/core/internal/nameFiles';
+import type { FoundWish } from '@hedgerow/core/internal/noSpace';
+import { oncePerTurn } from './oncePerTurn.ts';
 
 /** A running watch. */
 export interface WantedWatch {
@@ -22,11 +23,11 @@ export interface WantedWatch {
 
 const fallbackMs = 100;
 
-/** Calls `onWanted` once for each wish it finds, after it took the wish away, and `onNames` after the ADD of a name. */
+/** Calls `onWanted` with the wishes that it finds, after it took them away, and `onNames` after the ADD of a name. */
 export function watchWanted(
   files: Files,
   place: RunPlace,
-  onWanted: (wish: SpaceWish) => void,
+  onWanted: (wishes: readonly FoundWish[]) => void,
   onNames?: () => void,
 ): WantedWatch {
   let watcher: FSWatcher | undefined;
@@ -35,12 +36,10 @@ export function watchWanted(
   function look(): void {
     if (files.rmdir(namesChangedPath(place)) === undefined) onNames?.();
     const wishes = readWanted(files, place);
-    if (typeof wishes === 'string') return;
-    for (const { name, ...wish } of wishes) {
-      // Taken away first, so that a wish that comes meanwhile is seen as a new one.
-      clearWanted(files, place, name);
-      onWanted(wish);
-    }
+    if (typeof wishes === 'string' || wishes.length === 0) return;
+    // Taken away first, so that a wish that comes meanwhile is seen as a new one.
+    for (const { name } of wishes) clearWanted(files, place, name);
+    onWanted(wishes);
   }
   function fallBack(): void {
     watcher?.close();
@@ -48,7 +47,9 @@ export function watchWanted(
     timer ??= setInterval(look, fallbackMs).unref();
   }
   try {
-    watcher = watch(wantedPath(place), look).unref();
+    // A burst of ADDs causes an event each.
+    const lookSoon = oncePerTurn(() => watcher !== undefined && look());
+    watcher = watch(wantedPath(place), lookSoon).unref();
     watcher.on('error', fallBack);
   } catch {
     fallBack();
@@ -58,6 +59,7 @@ export function watchWanted(
     look,
     stop() {
       watcher?.close();
+      watcher = undefined;
       clearInterval(timer);
     },
   };

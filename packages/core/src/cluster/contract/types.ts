@@ -141,8 +141,8 @@ export type Input =
    * input, and is not stored.
    */
   | { readonly type: 'withheld'; readonly pool: string; readonly prefixes: readonly Cidr[] }
-  /** Somebody found nothing free in this pool and waits. */
-  | ({ readonly type: 'wanted' } & SpaceWish)
+  /** An ADD found nothing free in this pool and waits. `count`: how many wait with this wish, default 1. */
+  | ({ readonly type: 'wanted'; readonly count?: number } & SpaceWish)
   /** A block is open in the run directory. */
   | { readonly type: 'published'; readonly pool: string; readonly prefix: Cidr }
   /** A withdrawn block was empty, rested, and is gone from the run directory. */

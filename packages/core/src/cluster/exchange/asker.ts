@@ -14,7 +14,7 @@ import type { Message } from '../contract/index.ts';
 import { isInReach, livingMembers, ownersOf } from '../members/index.ts';
 import { firstLookEndsMs } from '../replication/index.ts';
 import type { Demand, NodeState, Round, Turn } from '../state/index.ts';
-import { estateOf, isLargeCluster, newDemand, send } from '../state/index.ts';
+import { backlogOf, estateOf, isLargeCluster, newDemand, send } from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
 import { answerDoubt } from './doubt.ts';
 import { foundNothing, isLeftOut, noteScarce, oneAddress } from './scarce.ts';
@@ -83,13 +83,16 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
 /**
  * The fair share: the usable blocks by the number of members that there are now, a block at least. Who has next to nothing asks for as much as
  * who has plenty: were it little at a time, all would have crumbs in the end, and each of these takes a record whenever its owner changes.
+ * A node asks for more if the ADDs that wait need more.
  */
 function wantedLength(turn: Turn, pool: Pool): number {
   const members = Math.max(2, livingMembers(turn).length, ownersOf(turn, pool.name).length);
   const usableLength =
     pool.blockLength - Math.ceil(Math.log2(Math.max(1, capacityOf(pool).blocks)));
   const fair = usableLength + Math.ceil(Math.log2(members));
-  return Math.min(pool.blockLength, fair);
+  const backlog = backlogOf(turn.state, pool.name, turn.env.nowMs);
+  const enough = Math.max(usableLength, pool.blockLength - Math.ceil(Math.log2(backlog)));
+  return Math.min(enough, fair);
 }
 
 function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {

@@ -37,6 +37,7 @@ export {
 export { sliceOf } from './sliceOf.ts';
 export type { ReadOnly, Slices } from './slices.ts';
 export {
+  backlogOf,
   blockKey,
   createNode,
   estateOf,

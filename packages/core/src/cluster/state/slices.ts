@@ -196,6 +196,8 @@ export interface Slices {
         readonly donor?: MemberId;
       }
     >;
+    /** By pool: how many more blocks the waiting ADDs needed at the last wish, if several. */
+    readonly backlogs?: Map<string, { readonly blocks: number; readonly atMs: number }>;
     /** By pool and exclusions. */
     readonly searches?: Map<string, Search>;
     /** The small pools, each with the number of free addresses that this node keeps open by default. */

@@ -132,6 +132,7 @@ function noWishes(): Slices['supply'] {
     wanted: new Set(),
     wishes: new Map(),
     sought: new Map(),
+    backlogs: new Map(),
     searches: new Map(),
     small: new Map(),
     onDemand: new Set(),
@@ -227,6 +228,15 @@ export function newDemand(): Demand {
     inVain: 0,
     answers: new Map(),
   };
+}
+
+/** The agent repeats the count of waiting ADDs ten times a second, so an older one is void. Milliseconds. */
+const backlogMs = 1_000;
+
+/** How many more blocks of a pool the waiting ADDs need: 1 unless the agent has counted more. */
+export function backlogOf({ backlogs }: NodeState, pool: string, nowMs: number): number {
+  const backlog = backlogs?.get(pool);
+  return backlog !== undefined && nowMs - backlog.atMs < backlogMs ? backlog.blocks : 1;
 }
 
 /** How much this node keeps at hand of a pool: as it was told, else as the pool says, else as by default, which is less in a small pool. */

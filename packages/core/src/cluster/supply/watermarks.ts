@@ -2,7 +2,7 @@
  * How much a node keeps at hand: commits a block when few free addresses are left, asks for more when
  * the reserve runs low, withdraws blocks that stay empty.
  *
- * Guarantees: one wish leads to one block, however often it is repeated; a block is withdrawn only while
+ * Guarantees: a wish leads to one write with enough blocks for the ADDs that wait, however often it is repeated; a block is withdrawn only while
  * `highFree` free addresses and the low mark remain without it, or it has no usable address, or somebody waits for space that is scarce (`exchange/scarce.ts`).
  * The pace of ADDs raises the low mark, up to `highFree`, for blocks that are at hand in reserve; others are asked for no more than
  * without it.
@@ -58,6 +58,7 @@ import {
   helps,
   isCommitting,
   isConfined,
+  noteBacklog,
   noteWish,
   pickFor,
   spareOf,
@@ -111,7 +112,7 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   const isDue = isShort || isBrisk || needsOffline;
   const block = nextBlock(state, usable, pool, { excluded, isDue, isFree });
   const left = reserveBlocks(usable.holdings, pool.name, pool.blockLength);
-  if (block !== undefined) commit(turn, usable, pool, block, excluded);
+  const opened = block === undefined ? 0 : commit(turn, usable, pool, block, excluded);
   // Its run directory was wiped: it goes on with what it has.
   if (state.quarantined) return;
   const isLacking = isShort && block === undefined;
@@ -122,8 +123,7 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   if (asks) seekConfined(turn, pool, excluded, left > 0);
   const needed = asks && (excluded.length === 0 || !hasPlenty(usable, pool));
   const isBare = isLacking && left === 0 && !hasOpen(state, pool);
-  const isLow =
-    (isBare || (block === undefined ? left : left - 1) < marks.reserveBlocks) && !isScarce;
+  const isLow = (isBare || left - opened < marks.reserveBlocks) && !isScarce;
   const isChoosy = needed && excluded.length > 0;
   // Under a fence, what arrives may be fenced too.
   const isOut = needsOffline && left === 0 && fencedIn(state, pool.name).length === 0;
@@ -131,21 +131,23 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   else forgetAnswers(turn, pool.name);
 }
 
-/** Opens a block, and if no address is free as many more as `batchOf` says. */
+/** Opens a block, and if no address is free as many more as `batchOf` says. Returns their number. */
 function commit(
   turn: Turn,
   usable: Estate,
   pool: Pool,
   first: Cidr,
   excluded: readonly Prefix[],
-): void {
+): number {
   const { state } = turn;
   const isOut = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
   const count = isOut ? batchOf(turn, pool) : 1;
   const unusable = [...excluded, ...fencedIn(state, pool.name)];
   const more = count > 1 ? blocksFor(usable, pool, unusable, count) : [];
-  for (const block of new Set([first, ...more]))
+  const blocks = new Set([first, ...more]);
+  for (const block of blocks)
     intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
+  return blocks.size;
 }
 
 /**
@@ -177,9 +179,11 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   const pool = state.pools.get(input.pool);
   if (pool === undefined) return;
   if (input.requested !== undefined) return seek(turn, pool, input.requested);
-  const { excluded = [] } = input;
+  const { excluded = [], count = 1 } = input;
   if (capacityOf(pool).blocks === 0) return;
-  if (freeFor(state, pool, excluded.map(prefixOf), env.nowMs - freshMs) > 0) return;
+  const prefixes = excluded.map(prefixOf);
+  noteBacklog(turn, pool, prefixes, count);
+  if (freeFor(state, pool, prefixes, env.nowMs - freshMs) >= count) return;
   if (!state.wanted.has(pool.name)) endPause(turn, pool.name);
   writable(state).wanted.add(pool.name);
   noteWish(state, pool.name, excluded, env.nowMs);
@@ -208,7 +212,8 @@ export function onPublished(turn: Turn, input: Extract<Input, { type: 'published
   if (!noteOpened(turn, name, prefix)) return;
   const pool = state.pools.get(name);
   if (pool !== undefined && !helps(pool, prefix, excludedOf(state, name, env.nowMs))) return;
-  const { wanted, wishes } = writable(state);
+  const { wanted, wishes, backlogs } = writable(state);
+  backlogs?.delete(name);
   wanted.delete(name);
   wishes.delete(name);
 }

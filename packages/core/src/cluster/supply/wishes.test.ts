@@ -65,6 +65,15 @@ test.each([
   },
 );
 
+test('one write opens enough blocks for all ADDs that wait, and a repeated count opens no more', () => {
+  const { wish, state } = founderOf('10.0.0.0/16', 26);
+  const before = state.nextWrite;
+  expect(wish({ count: 1_000 })).toHaveLength(15);
+  expect(state.nextWrite - before).toBe(1);
+  expect(wish({ count: 1_000 }).length).toBeLessThanOrEqual(1);
+  expect(wish({ count: 100_000 })).toHaveLength(64);
+});
+
 test('a wish that nothing can help opens nothing, however often it is repeated, and is forgotten', () => {
   const { wish, state } = founderOf('10.0.0.0/24', 28);
   const excluded: readonly Cidr[] = ['10.0.0.0/25', '10.0.0.128/25'];

@@ -12,6 +12,7 @@ import { type Estate, pickCommit, pickOutside, reserveBlocks } from '../../estat
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, usableEstate, withoutKept } from '../blocks/index.ts';
 import {
+  backlogOf,
   estateOf,
   type Intent,
   isKept,
@@ -111,19 +112,37 @@ export function isCommitting(state: NodeState, pool: string): boolean {
   return false;
 }
 
-/** Blocks are opened or requested together only up to this many addresses. */
+/** Notes that `count` ADDs wait for addresses outside `excluded`. */
+export function noteBacklog(
+  { state, env }: Turn,
+  pool: Pool,
+  excluded: readonly Prefix[],
+  count: number,
+): void {
+  const { backlogs } = writable(state);
+  const lacking = count > 1 ? count - freeFor(state, pool, excluded) : 0;
+  const { blocks, addresses } = capacityOf(pool);
+  const needed = Math.ceil(lacking / Math.max(1, Math.round(addresses / blocks)));
+  if (needed > 1) backlogs?.set(pool.name, { blocks: needed, atMs: env.nowMs });
+  else backlogs?.delete(pool.name);
+}
+
+/** One write opens at most this many blocks, which bounds the time of a step. */
+const maxBlocksAtOnce = 64;
+/** Without a count of the waiting ADDs, blocks are opened or requested together only up to this many addresses. */
 const maxBatch = 16;
 /** Blocks that were opened this recently and are in use show how many containers are starting. Milliseconds. */
 const burstMs = 1_000;
 
 /**
- * How many blocks to get for a wish. A wish does not say how many containers wait, so the node gets as many as were just taken.
- * With single-address blocks the number doubles while a burst lasts.
+ * How many blocks to get for a wish: enough for all ADDs that wait. Older plugins are not counted, and a burst may go on, so the node
+ * gets at least as many small blocks as were just taken. With single-address blocks that number doubles while a burst lasts.
  */
 export function batchOf({ state, env }: Turn, pool: Pool): number {
   const most = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
   let taken = 0;
   for (const { pool: name, used, openedAtMs } of state.blocks.values())
     if (name === pool.name && used > 0 && env.nowMs - openedAtMs < burstMs) taken += 1;
-  return Math.max(1, Math.min(most, taken));
+  const backlog = Math.min(maxBlocksAtOnce, backlogOf(state, pool.name, env.nowMs));
+  return Math.max(backlog, Math.min(most, taken));
 }

@@ -1,0 +1,64 @@
+import { prefixOf } from '@hedgerow/core/address';
+import type { PoolWish } from '@hedgerow/core/claims';
+import { ticketsPath } from '@hedgerow/core/internal/noSpace';
+import { expect, test } from 'vitest';
+import type { Port } from '../port.ts';
+import { createTestNode } from '../testPort.ts';
+import { type Waiting, waiter } from './waiter.ts';
+
+const pool = { name: 'default', prefix: prefixOf('10.244.0.0/16'), blockLength: 30 };
+const wish = { pool, excluded: [] } as unknown as PoolWish;
+const none = { resting: 0, leftMs: 0 };
+
+function stage(hasTickets: boolean) {
+  const { files, place, clock } = createTestNode();
+  const sleeps: number[] = [];
+  const sleepMs = (ms: number): void => {
+    sleeps.push(ms);
+    clock.passedMs += ms;
+  };
+  if (hasTickets) files.mkdir(ticketsPath(place));
+  const port: Partial<Port> = {
+    files,
+    sleepMs,
+    nowMs: () => clock.passedMs,
+    wallMs: () => clock.passedMs,
+    randomId: () => 'ab',
+    openTicket: (path) => (files.writeText(path, '') ? undefined : { sleepMs, close: () => {} }),
+  };
+  const waiting: Waiting = { port: port as Port, place, agent: undefined };
+  const tickets = () => files.readdir(ticketsPath(place));
+  return { files, place, clock, sleeps, waiting, tickets };
+}
+
+test('with a ticket an ADD wakes by itself once a second, and removes the ticket at the end', () => {
+  const { sleeps, waiting, tickets } = stage(true);
+  const wait = waiter(waiting, 2_500);
+  while (wait(wish, none)) expect(tickets()).toEqual(['default@1000000-ab']);
+  waiting.began?.asker.end();
+  expect([sleeps, tickets()]).toEqual([[1_000, 1_000, 500], []]);
+});
+
+test('an expired ticket is created again, with its place in the queue', () => {
+  const { files, place, waiting, tickets } = stage(true);
+  const wait = waiter(waiting, 5_000);
+  wait(wish, none);
+  files.unlink(`${ticketsPath(place)}/default@1000000-ab`);
+  wait(wish, none);
+  expect(tickets()).toEqual(['default@1000000-ab']);
+});
+
+test('beside an agent that knows no tickets an ADD polls', () => {
+  const { sleeps, waiting } = stage(false);
+  const wait = waiter(waiting, 1_000);
+  while (wait(wish, none));
+  expect([sleeps[0], Math.max(...sleeps)]).toEqual([2, 50]);
+});
+
+test('a search that was preempted past the deadline is not the last', () => {
+  const { clock, waiting } = stage(true);
+  const wait = waiter(waiting, 5_000);
+  wait(wish, none);
+  clock.passedMs += 10_000;
+  expect([wait(wish, none), wait(wish, none)]).toEqual([true, false]);
+});

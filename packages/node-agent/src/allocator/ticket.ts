@@ -1,0 +1,71 @@
+/** The library's ticket: a plain file that it watches with inotify, because Node cannot create a named pipe. */
+import { randomBytes } from 'node:crypto';
+import { type FSWatcher, statSync, watch, writeFileSync } from 'node:fs';
+import type { Files } from '@hedgerow/core/claims';
+import { Asker, type Ticket } from '@hedgerow/core/internal/noSpace';
+
+/** A ticket on which a program sleeps without blocking its event loop. */
+export interface WatchedTicket extends Ticket {
+  /** Calls `wake` when the agent writes to the ticket, or at once if it has since the last call. */
+  onWake(wake: () => void): void;
+}
+
+/** An asker for one call of the library. The caller must end it. */
+export function createAsker(files: Files): Asker<WatchedTicket> {
+  return new Asker({
+    files,
+    nowMs: () => performance.now(),
+    randomId: () => randomBytes(6).toString('hex'),
+    openTicket: (path) => openTicket(files, path),
+  });
+}
+
+function openTicket(files: Files, path: string): WatchedTicket | undefined {
+  let watcher: FSWatcher | undefined;
+  let isWoken = false;
+  let sleeper: (() => void) | undefined;
+  function deliver(): void {
+    const wake = sleeper;
+    isWoken = wake === undefined;
+    sleeper = undefined;
+    wake?.();
+  }
+  try {
+    writeFileSync(path, '', { flag: 'wx', mode: 0o600 });
+    watcher = watch(path, deliver).on('error', deliver);
+    // The agent may have written before the watch began.
+    isWoken = statSync(path).size > 0;
+  } catch {
+    watcher?.close();
+    files.unlink(path);
+    return undefined;
+  }
+  return {
+    onWake(wake) {
+      sleeper = wake;
+      if (isWoken) deliver();
+    },
+    close: () => watcher.close(),
+  };
+}
+
+/** How often a call looks again that has no ticket: the agent is not up yet, or is too old to wake it. Milliseconds. */
+const pollMs = 20;
+
+/** Resolves when the agent wakes the ticket, `ms` have passed or the signal aborts. Without a ticket it resolves in time to poll. */
+export function sleepOn(
+  ticket: WatchedTicket | undefined,
+  ms: number,
+  signal?: AbortSignal,
+): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(end, Math.ceil(ticket === undefined ? Math.min(pollMs, ms) : ms));
+    function end(): void {
+      clearTimeout(timer);
+      signal?.removeEventListener('abort', end);
+      resolve();
+    }
+    signal?.addEventListener('abort', end);
+    ticket?.onWake(end);
+  });
+}

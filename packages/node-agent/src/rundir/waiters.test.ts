@@ -1,0 +1,108 @@
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { prefixOf } from '@hedgerow/core/address';
+import { openPlace, publishBlock, publishPool, type RunPlace } from '@hedgerow/core/claims';
+import { ticketsPath, wishId } from '@hedgerow/core/internal/noSpace';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { nodeFiles as files } from './nodeFiles.ts';
+import { Waiters } from './waiters.ts';
+
+const pool = { name: 'p', prefix: '10.0.0.0/24', blockLength: 30, subnet: 'pool' } as const;
+const plain = { name: 'p', pool: 'p' };
+let place: RunPlace;
+let waiters: Waiters;
+let told: unknown[];
+let nowMs: number;
+
+beforeEach(() => {
+  const root = mkdtempSync(join(tmpdir(), 'hg-waiters-'));
+  place = { root, boot: join(root, 'boot') };
+  openPlace(files, place);
+  publishPool(files, place, pool, 0);
+  files.mkdir(ticketsPath(place));
+  [told, nowMs] = [[], 0];
+  const tell = (wish: unknown): void => void told.push(wish);
+  waiters = new Waiters({ files, place, nowMs: () => nowMs, tellUsage: () => undefined, tell });
+});
+afterEach(() => {
+  waiters.stop();
+  rmSync(place.root, { recursive: true });
+});
+
+const pathOf = (sinceMs: number, wish = 'p'): string =>
+  `${ticketsPath(place)}/${wish}@${sinceMs}-ab`;
+
+/** Creates tickets. Returns a function that lists how often each was woken. */
+function wait(times: readonly number[], wish = 'p'): () => readonly number[] {
+  for (const sinceMs of times) writeFileSync(pathOf(sinceMs, wish), '');
+  return () => times.map((sinceMs) => statSync(pathOf(sinceMs, wish)).size);
+}
+
+function open(block: string): void {
+  publishBlock(files, place, 'p', prefixOf(block));
+  waiters.afterChange();
+}
+
+test('counts the waiters, and wakes one for each free address, the longest waiting first', () => {
+  const woken = wait([100, 9, 8, 7, 6, 50]);
+  waiters.look([plain]);
+  expect([told, woken()]).toEqual([[{ pool: 'p', count: 6 }], [0, 0, 0, 0, 0, 0]]);
+  open('10.0.0.4/30');
+  expect(woken()).toEqual([0, 1, 1, 1, 1, 0]);
+  // Those four have not run yet.
+  waiters.look([plain]);
+  expect(woken()).toEqual([0, 1, 1, 1, 1, 0]);
+});
+
+test('repeats a wish only while addresses are lacking', () => {
+  wait([1, 2]);
+  waiters.look([plain]);
+  waiters.look();
+  open('10.0.0.4/30');
+  waiters.look();
+  expect(told).toEqual([
+    { pool: 'p', count: 2 },
+    { pool: 'p', count: 2 },
+  ]);
+});
+
+test('wakes no waiter that cannot use the block', () => {
+  const [choosy, certain] = [wait([1], 'p:1'), wait([1], 'p:2')];
+  waiters.look([
+    { name: 'p:1', pool: 'p', excluded: ['10.0.0.0/29'] },
+    { name: 'p:2', pool: 'p', requested: '10.0.0.13/32' },
+  ]);
+  open('10.0.0.4/30');
+  expect([choosy(), certain()]).toEqual([[0], [0]]);
+  open('10.0.0.12/30');
+  expect([choosy(), certain()]).toEqual([[1], [1]]);
+});
+
+test('a killed plugin does not take the turn of a live one', () => {
+  execFileSync('mkfifo', [pathOf(1)]);
+  const woken = wait([2, 3, 4, 5]);
+  waiters.look([plain]);
+  open('10.0.0.4/30');
+  expect(woken()).toEqual([1, 1, 1, 1]);
+  expect(files.lstat(pathOf(1))).toBe('ENOENT');
+});
+
+test('tickets and unfinished tickets expire', () => {
+  wait([1]);
+  writeFileSync(`${pathOf(2)}.new`, '');
+  waiters.look([plain]);
+  nowMs += 5_000;
+  waiters.look();
+  expect([told.length, readdirSync(ticketsPath(place))]).toEqual([1, []]);
+});
+
+test('a shortage wakes, once, those that began to wait before the survey', () => {
+  const woken = wait([10, 30]);
+  waiters.look([plain]);
+  const notes = { p: { shortage: { kind: 'full', checkedMs: 20, wish: wishId([]) } } };
+  waiters.setNotes(notes);
+  waiters.setNotes(notes);
+  expect(woken()).toEqual([1, 0]);
+});

@@ -1,0 +1,183 @@
+/**
+ * Serves the ADDs that wait for a block: tells the reducer how many they are, and wakes as many as there are free addresses, the
+ * longest waiting first. While any waits it looks ten times a second, so that the waiters need not. See core's `claims/tickets.ts`.
+ */
+import { closeSync, constants, openSync, unlinkSync, writeSync } from 'node:fs';
+import { prefixOf } from '@hedgerow/core/address';
+import type { AgentFile, Files, RunPlace, SpaceWish } from '@hedgerow/core/claims';
+import {
+  type FoundWish,
+  freeForWish,
+  parseTicketName,
+  type TicketName,
+  ticketsPath,
+  wishId,
+} from '@hedgerow/core/internal/noSpace';
+
+/** What `Waiters` needs. */
+export interface WaitersContext {
+  readonly files: Files;
+  readonly place: RunPlace;
+  /** Monotonic. */
+  readonly nowMs: () => number;
+  /** Reports the use of all blocks to the reducer, which compares it with the next count. */
+  readonly tellUsage: () => void;
+  /** `count`: how many ADDs wait with this wish. Absent if none of them has a ticket. */
+  readonly tell: (wish: SpaceWish & { readonly count?: number }) => void;
+}
+
+/** A ticket that the agent has seen. */
+interface Seen {
+  readonly ticket: TicketName | undefined;
+  readonly firstMs: number;
+  wokenMs: number;
+  /** The last kind of shortage for which it was woken. */
+  shortage?: string;
+}
+
+type Queued = Seen & { readonly ticket: TicketName };
+
+const lookMs = 100;
+/** A waiter that found nothing when it was woken is woken again after this time, or when a block opens. */
+const wakeAgainMs = 250;
+/** Each ticket is removed after this time, so that those of killed processes stop counting. A live waiter creates it again. */
+const leaseMs = 5_000;
+
+/** The waiters of one run directory. */
+export class Waiters {
+  readonly #context: WaitersContext;
+  /** The wishes that tickets refer to, by name. */
+  readonly #wishes = new Map<string, SpaceWish>();
+  #seen = new Map<string, Seen>();
+  #notes: AgentFile['pools'] = {};
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(context: WaitersContext) {
+    this.#context = context;
+  }
+
+  /** Serves all tickets. `fresh`: wishes that have just arrived. `hasOpened`: a block has just opened. */
+  look(fresh: readonly FoundWish[] = [], hasOpened = false): void {
+    const { tellUsage, tell } = this.#context;
+    this.stop();
+    for (const { name, ...wish } of fresh) this.#wishes.set(name, wish);
+    // Usage first: an ADD that finishes in between is then counted too little, not twice.
+    if (hasOpened || this.#wishes.size > 0) tellUsage();
+    const queues = this.#queues();
+    const freshNames = new Set(fresh.map(({ name }) => name));
+    for (const [name, wish] of this.#wishes) {
+      const queue = queues.get(name) ?? [];
+      if (queue.length === 0) this.#wishes.delete(name);
+      const isShort = queue.length > 0 && this.#serve(wish, queue, hasOpened);
+      const isCounted = wish.requested === undefined && queue.length > 0;
+      if (freshNames.has(name) || (isShort && isCounted))
+        tell(isCounted ? { ...wish, count: queue.length } : wish);
+    }
+    if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), lookMs).unref();
+  }
+
+  /** A block has opened or closed. */
+  afterChange(): void {
+    this.look([], true);
+  }
+
+  /** `agent.json` has these notes now. Wakes each waiter once for a shortage that concerns it. */
+  setNotes(notes: AgentFile['pools']): void {
+    this.#notes = notes;
+    if (!Object.values(notes).some(({ shortage }) => shortage !== undefined)) return;
+    for (const [name, wish] of this.#wishes) {
+      const queue = [...this.#seen.values()].filter(
+        (each): each is Queued => each.ticket?.wish === name,
+      );
+      this.#tellShortage(wish, queue);
+    }
+  }
+
+  /** Wakes every waiter, because pools have changed. */
+  wakeAll(): void {
+    for (const name of this.#seen.keys()) this.#wake(name);
+  }
+
+  /** Stops the timer. */
+  stop(): void {
+    clearTimeout(this.#timer);
+  }
+
+  /** The tickets of each wish, the longest waiting first. */
+  #queues(): ReadonlyMap<string, readonly Queued[]> {
+    const { files, place } = this.#context;
+    const nowMs = this.#context.nowMs();
+    const names = files.readdir(ticketsPath(place));
+    const before = this.#seen;
+    this.#seen = new Map();
+    const queues = new Map<string, Queued[]>();
+    for (const name of typeof names === 'string' ? [] : names) {
+      const seen = before.get(name) ?? {
+        ticket: parseTicketName(name),
+        firstMs: nowMs,
+        wokenMs: Number.NEGATIVE_INFINITY,
+      };
+      const isExpired = nowMs - seen.firstMs >= leaseMs;
+      if (isExpired) this.#wake(name, true);
+      else this.#seen.set(name, seen);
+      if (isExpired || seen.ticket === undefined) continue;
+      const queue = queues.get(seen.ticket.wish) ?? [];
+      queue.push(seen as Queued);
+      queues.set(seen.ticket.wish, queue);
+    }
+    for (const queue of queues.values()) queue.sort((a, b) => a.ticket.sinceMs - b.ticket.sinceMs);
+    return queues;
+  }
+
+  /** Wakes one waiter for each free address. Returns true if some are left without. */
+  #serve(wish: SpaceWish, queue: readonly Queued[], hasOpened: boolean): boolean {
+    const { files, place } = this.#context;
+    const nowMs = this.#context.nowMs();
+    let free = freeForWish(files, place, wish);
+    this.#tellShortage(wish, queue);
+    for (const each of queue) {
+      if (free <= 0) return true;
+      const isDue = hasOpened || nowMs - each.wokenMs >= wakeAgainMs;
+      if (isDue) each.wokenMs = nowMs;
+      if (!isDue || this.#wake(each.ticket.name)) free -= 1;
+    }
+    return false;
+  }
+
+  #tellShortage({ pool, excluded = [], requested }: SpaceWish, queue: readonly Queued[]): void {
+    const shortage = this.#notes[pool]?.shortage;
+    if (shortage === undefined || requested !== undefined) return;
+    if (shortage.wish !== wishId(excluded.map(prefixOf))) return;
+    for (const each of queue) {
+      if (each.shortage === shortage.kind || shortage.checkedMs < each.ticket.sinceMs) continue;
+      each.shortage = shortage.kind;
+      this.#wake(each.ticket.name);
+    }
+  }
+
+  #wake(name: string, removes = false): boolean {
+    const { files, place } = this.#context;
+    const path = `${ticketsPath(place)}/${name}`;
+    const isWoken = wake(path, removes);
+    if (!isWoken) files.unlink(path);
+    return isWoken;
+  }
+}
+
+/** Writes a byte to a ticket. Returns false if it is gone, or is a pipe whose reader was killed. */
+function wake(path: string, removes: boolean): boolean {
+  const { O_WRONLY, O_APPEND, O_NONBLOCK, O_NOFOLLOW } = constants;
+  try {
+    const fd = openSync(path, O_WRONLY | O_APPEND | O_NONBLOCK | O_NOFOLLOW);
+    try {
+      // Before the byte, so that the waiter finds its ticket gone.
+      if (removes) unlinkSync(path);
+      writeSync(fd, '.');
+    } finally {
+      closeSync(fd);
+    }
+    return true;
+  } catch {
+    return false;
+  }
+}

@@ -1,0 +1,46 @@
+// Mutants of what a node does for a burst of containers.
+import type { Mutant } from './types.ts';
+
+export const bursts: readonly Mutant[] = [
+  {
+    name: 'blockByBlock',
+    says: 'a node opens one block at a time, however many containers wait',
+    situation: 'burstFromReserve',
+    patches: [
+      {
+        file: 'cluster/supply/wishes.ts',
+        search: 'const maxBlocksAtOnce = 64;',
+        replace: 'const maxBlocksAtOnce = 1;',
+      },
+    ],
+  },
+  {
+    name: 'burstCountedTwice',
+    says: 'free addresses are not subtracted from the containers that wait',
+    situation: 'burstFromReserve',
+    patches: [
+      {
+        file: 'cluster/supply/watermarks.ts',
+        search: 'env.nowMs - freshMs) >= count) return;',
+        replace: 'env.nowMs - freshMs) < 0) return;',
+      },
+      {
+        file: 'cluster/supply/wishes.ts',
+        search: 'count - freeFor(state, pool, excluded) : 0;',
+        replace: 'count : 0;',
+      },
+    ],
+  },
+  {
+    name: 'fairShareForBurst',
+    says: 'a node asks only for its fair share when its containers need more',
+    situation: 'burstFromDonors',
+    patches: [
+      {
+        file: 'cluster/exchange/asker.ts',
+        search: 'return Math.min(enough, fair);',
+        replace: 'return Math.min(pool.blockLength, fair);',
+      },
+    ],
+  },
+];
