@@ -16,7 +16,7 @@
 
 #ifndef __GLIBC__
 
-/** The loaded program takes 540 KiB. What is not used costs a call nothing. */
+/** The loaded program takes 650 KiB. What is not used costs a call nothing. */
 #define FIRST_CHUNK ((size_t)768 * 1024)
 #define CHUNK ((size_t)32 * 1024)
 /** Sizes up to this are rounded to 16 bytes, larger ones to a power of two. */

@@ -1,5 +1,5 @@
-// The system calls that the plugin needs and QuickJS lacks, as functions of the global object `system`. Only an ADD that has to
-// wait uses them. Their types are in packages/cni/src/quickjs/modules.d.ts.
+// System calls that QuickJS lacks or makes slowly, as functions of the global object `system`.
+// Their types are in packages/cni/src/quickjs/modules.d.ts.
 
 #include <errno.h>
 #include <fcntl.h>
@@ -48,13 +48,55 @@ static JSValue is_listening(JSContext *context, JSValueConst self, int count, JS
   return JS_NewBool(context, listens);
 }
 
+/** The fields of a `FileStat` and its size, in the order in which `stat_link` sets them. */
+static const char *const field_names[] = {"kind", "nlink", "uid", "mtimeMs", "mode", "size", "id"};
+static const char *const kind_names[] = {"directory", "symlink", "file", "other"};
+static JSAtom fields[7];
+static JSValue kinds[4];
+
+/** Writes a number backwards, so that it ends before `end`. Returns its start. */
+static char *decimal(char *end, unsigned long long number) {
+  do *--end = '0' + number % 10;
+  while (number /= 10);
+  return end;
+}
+
+/** lstat(2) as a `FileStat`, or errno. An ADD makes 16 such calls, and converting the result of `os.lstat` took a tenth of it. */
+static JSValue stat_link(JSContext *context, JSValueConst self, int count, JSValueConst *args) {
+  const char *path = JS_ToCString(context, args[0]);
+  if (!path) return JS_EXCEPTION;
+  struct stat file;
+  int error = lstat(path, &file) == 0 ? 0 : errno;
+  JS_FreeCString(context, path);
+  if (error) return JS_NewInt32(context, error);
+  char buffer[48], *end = buffer + sizeof buffer, *id = decimal(end, file.st_ino);
+  *--id = ':';
+  id = decimal(id, file.st_dev);
+  int kind = S_ISDIR(file.st_mode) ? 0 : S_ISLNK(file.st_mode) ? 1 : S_ISREG(file.st_mode) ? 2 : 3;
+  JSValue values[] = {
+      JS_DupValue(context, kinds[kind]),
+      JS_NewInt64(context, file.st_nlink),
+      JS_NewInt64(context, file.st_uid),
+      JS_NewInt64(context, (int64_t)file.st_mtim.tv_sec * 1000 + file.st_mtim.tv_nsec / 1000000),
+      JS_NewInt32(context, file.st_mode & 07777),
+      JS_NewInt64(context, file.st_size),
+      JS_NewStringLen(context, id, end - id),
+  };
+  JSValue result = JS_NewObject(context);
+  for (int at = 0; at < 7; at++) JS_SetProperty(context, result, fields[at], values[at]);
+  return result;
+}
+
 static const JSCFunctionListEntry functions[] = {
+    JS_CFUNC_DEF("lstat", 1, stat_link),
     JS_CFUNC_DEF("openFifo", 1, open_fifo),
     JS_CFUNC_DEF("awaitInput", 2, await_input),
     JS_CFUNC_DEF("isListening", 1, is_listening),
 };
 
 void add_system(JSContext *context) {
+  for (int at = 0; at < 7; at++) fields[at] = JS_NewAtom(context, field_names[at]);
+  for (int at = 0; at < 4; at++) kinds[at] = JS_NewAtomString(context, kind_names[at]);
   JSValue global = JS_GetGlobalObject(context), system = JS_NewObject(context);
   JS_SetPropertyFunctionList(context, system, functions, sizeof functions / sizeof *functions);
   JS_SetPropertyStr(context, global, "system", system);

@@ -6,8 +6,19 @@ interface CniArg {
   readonly value: string;
 }
 
+/** One ADD reads the same string several times. */
+function remembered<T>(parse: (text: string) => T): (text: string) => T {
+  let last: { readonly text: string; readonly value: T } | undefined;
+  return (text) => {
+    if (last?.text !== text) last = { text, value: parse(text) };
+    return last.value;
+  };
+}
+
 /** `KEY=VALUE;KEY=VALUE`; undefined when it is malformed. */
-export function readCniArgs(text: string): readonly CniArg[] | undefined {
+export const readCniArgs: (text: string) => readonly CniArg[] | undefined = remembered(parseArgs);
+
+function parseArgs(text: string): readonly CniArg[] | undefined {
   const args: CniArg[] = [];
   for (const pair of text.split(';').filter((part) => part !== '')) {
     const at = pair.indexOf('=');
@@ -21,7 +32,9 @@ export function readCniArgs(text: string): readonly CniArg[] | undefined {
  * What people call the container: `namespace/pod` in Kubernetes; Podman says its name by the same key, without a
  * namespace. Undefined where the runtime does not tell, or what it tells is no name.
  */
-export function podIn(text: string): string | undefined {
+export const podIn: (text: string) => string | undefined = remembered(parsePod);
+
+function parsePod(text: string): string | undefined {
   const args = readCniArgs(text) ?? [];
   const names = ['K8S_POD_NAMESPACE', 'K8S_POD_NAME'].map(
     (name) => args.find(({ key }) => key === name)?.value ?? '',

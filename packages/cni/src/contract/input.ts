@@ -62,17 +62,12 @@ export function readAttachment(
   }
   const network = readNetwork(config);
   if (!network.ok) return network;
-  const containerId = checkContainerId(port.env('CNI_CONTAINERID') ?? '');
-  if (!containerId.ok) return badVariable('CNI_CONTAINERID', containerId.error.message);
-  const ifname = checkIfname(port.env('CNI_IFNAME') ?? '');
-  if (!ifname.ok) return badVariable('CNI_IFNAME', ifname.error.message);
-  const attachment = {
-    network: network.value,
-    containerId: containerId.value,
-    ifname: ifname.value,
-  };
-  const checked = checkAttachment(attachment);
-  return checked.ok ? checked : badVariable('CNI_CONTAINERID', checked.error.message);
+  const containerId = port.env('CNI_CONTAINERID') ?? '';
+  const ifname = port.env('CNI_IFNAME') ?? '';
+  const checked = checkAttachment({ network: network.value, containerId, ifname });
+  if (checked.ok) return checked;
+  const isIfname = checkContainerId(containerId).ok && !checkIfname(ifname).ok;
+  return badVariable(isIfname ? 'CNI_IFNAME' : 'CNI_CONTAINERID', checked.error.message);
 }
 
 function badVariable(name: string, details: string): ReturnType<typeof cniError> {

@@ -5,7 +5,7 @@
  */
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
-import type { FileStat, Files } from '@hedgerow/core/claims';
+import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/claims';
 import { codeOf } from './errno.ts';
 
 const directoryMode = 0o755;
@@ -19,20 +19,17 @@ export const quickjsFiles: Files = {
     const [target, errno] = os.readlink(path);
     return codeOf(errno) ?? { target };
   },
-  lstat(path) {
-    const [stat, errno] = os.lstat(path);
-    return stat === null ? (codeOf(errno) ?? 'OTHER') : statOf(stat);
-  },
+  lstat,
   mkdir: (path) => codeOf(os.mkdir(path, directoryMode)),
   rmdir: (path) => codeOf(os.remove(`${path}/`)),
   symlink: (target, path) => codeOf(os.symlink(target, path)),
   unlink: (path) => codeOf(os.remove(path)),
   rename: (from, to) => codeOf(os.rename(from, to)),
   readText(path, maxBytes) {
-    const [stat, missing] = os.lstat(path);
-    if (stat === null) return codeOf(missing) ?? 'OTHER';
+    const stat = lstat(path);
+    if (typeof stat === 'string') return stat;
     // `std.open` would follow a link, and wait for the writer of a pipe.
-    const { kind } = statOf(stat);
+    const { kind } = stat;
     if (kind === 'symlink') return 'ELOOP';
     if (kind !== 'file' || stat.size > maxBytes) return kind === 'directory' ? 'EISDIR' : 'EINVAL';
     const error: { errno?: number } = {};
@@ -47,23 +44,15 @@ export const quickjsFiles: Files = {
   },
   touch(path) {
     // `os.utimes` would follow a link.
-    const [stat, missing] = os.lstat(path);
-    if (stat === null) return codeOf(missing) ?? 'OTHER';
-    if (statOf(stat).kind === 'symlink') return 'ELOOP';
+    const stat = lstat(path);
+    if (typeof stat === 'string') return stat;
+    if (stat.kind === 'symlink') return 'ELOOP';
     const now = Date.now();
     return codeOf(os.utimes(path, now, now));
   },
 };
 
-function statOf({ mode, nlink, uid, mtime, dev, ino }: os.OsStat): FileStat {
-  const type = mode & os.S_IFMT;
-  const kind =
-    type === os.S_IFDIR
-      ? 'directory'
-      : type === os.S_IFLNK
-        ? 'symlink'
-        : type === os.S_IFREG
-          ? 'file'
-          : 'other';
-  return { kind, nlink, uid, mtimeMs: mtime, mode: mode & 0o7777, id: `${dev}:${ino}` };
+function lstat(path: string): (FileStat & { readonly size: number }) | FileErrorCode {
+  const stat = system.lstat(path);
+  return typeof stat === 'number' ? (codeOf(stat) ?? 'OTHER') : stat;
 }

@@ -3,6 +3,8 @@
 
 /** The functions of `scripts/plugin/system.c`. They are added after the modules have loaded. */
 declare const system: {
+  /** What is known of a file, or a positive errno. */
+  lstat(path: string): (import('@hedgerow/core/claims').FileStat & { readonly size: number }) | number;
   /** Creates and opens a named pipe. Returns its descriptor, or -1. */
   openFifo(path: string): number;
   /** Sleeps until the descriptor has input, for at most `ms`, and discards the input. */
@@ -47,8 +49,6 @@ declare module 'quickjs:os' {
   export const O_APPEND: number;
   export const SIGPIPE: number;
   export const S_IFMT: number;
-  export const S_IFDIR: number;
-  export const S_IFLNK: number;
   export const S_IFREG: number;
   export function open(path: string, flags: number): number;
   export function close(fd: number): number;
@@ -59,7 +59,6 @@ declare module 'quickjs:os' {
   export function now(): number;
   export function readdir(path: string): readonly [readonly string[], number];
   export function readlink(path: string): readonly [string, number];
-  export function lstat(path: string): readonly [OsStat | null, number];
   export function stat(path: string): readonly [OsStat | null, number];
   export function mkdir(path: string, mode: number): number;
   export function remove(path: string): number;

@@ -22,7 +22,8 @@ const input = { cniVersion: '1.0.0', name: 'n', ipam: { pools: ['p'], runDir: '/
 const variables: ReadonlyMap<string, string> = new Map([
   ['CNI_CONTAINERID', 'c'],
   ['CNI_IFNAME', 'eth0'],
-  ['CNI_NETNS', '/n'],
+  ['CNI_NETNS', '/run/netns/n'],
+  ['CNI_ARGS', 'IgnoreUnknown=1;K8S_POD_NAMESPACE=a;K8S_POD_NAME=b'],
 ]);
 
 function portFor(verb: string): Port {
@@ -36,6 +37,7 @@ function portFor(verb: string): Port {
         mtimeMs: 0,
         mode: 0o755,
         uid: 0,
+        id: `${path.length}:1`,
       }),
       mkdir: () => undefined,
       rmdir: () => undefined,

@@ -18,7 +18,7 @@ export function announce(
   agent: AgentFile | undefined,
   given: readonly { readonly held: HeldAddress; readonly pool: OpenPool }[],
 ): void {
-  if (stickyName === undefined) return;
+  if (stickyName === undefined || given.every(({ pool }) => pool.stickyMs === undefined)) return;
   const addresses = given.map(({ held, pool }) => ({ pool, address: held.address }));
   const isListed = announceName(port.files, place, nameKey(attachment, stickyName), addresses);
   if (isListed() || !isRunning(port, agent)) return;

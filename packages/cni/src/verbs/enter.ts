@@ -60,12 +60,12 @@ export function enterServed(
   waitMs = 0,
 ): CniResult<Entered & { readonly waitedMs: number }> {
   const { port, config } = request;
-  const root = readRunDir(config);
-  if (!root.ok) return root;
   for (let waitedMs = 0; ; waitedMs += pauseMs) {
     const entered = enter(request);
     if (!entered.ok) return entered;
     if (entered.value === 'absent') {
+      const root = readRunDir(config);
+      if (!root.ok) return root;
       const details = `${root.value} does not exist; start it with \`hedgerow agent\`, or set ipam.runDir to the agent's --run`;
       return cniError(never, 'the agent has not been started', details);
     }

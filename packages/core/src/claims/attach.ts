@@ -67,7 +67,8 @@ function tryOnce(
   const add = context.newAdd();
   let count = 0;
   const newClaim = (): string => claimId(add, count++);
-  const { stickyName } = context;
+  const isSticky = wishes.some(({ pool }) => pool.stickyMs !== undefined);
+  const stickyName = isSticky ? context.stickyName : undefined;
   const named = stickyName === undefined ? {} : { nameKey: nameKey(attachment, stickyName) };
   const sight = sightOf(files, context.netns);
   const seen = sight === undefined ? {} : { sight };

@@ -152,11 +152,12 @@ function restChecker(
   const { files, place, attachment, wallMs, nameKey } = context;
   const seen = new Map<bigint, Resting>();
   const look = (address: Address): Resting => {
+    const nowMs = wallMs();
     const keptMs =
       names === undefined
-        ? keptLeft(files, place, pool, address, wallMs(), nameKey)
+        ? keptLeft(files, place, pool, address, nowMs, nameKey)
         : followedLeft(context, pool, address, names);
-    const restMs = restLeft(files, place, pool, address, wallMs(), attachment);
+    const restMs = restLeft(files, place, pool, address, nowMs, attachment);
     return { address, leftMs: Math.max(keptMs, restMs), isKept: keptMs > 0 };
   };
   const check = (address: Address): boolean => {

@@ -16,11 +16,12 @@ export function findPlace(host: Host, root: string): Result<RunPlace | 'absent',
   if (stat === 'ENOENT' || stat === 'ENOTDIR') return ok('absent');
   if (typeof stat === 'string') return ioProblem(`inspect ${root}`, stat);
   if (stat.kind !== 'directory') return noDirectory(root, stat.kind);
-  const uid = host.uid();
-  const isForeign = stat.uid !== 0 && stat.uid !== uid;
-  if (isForeign) return open(root, uid, `it belongs to user ${stat.uid}, not to user ${uid}`);
+  // The plugin reads its user id from /proc, which is slow, and root usually owns the directory.
+  const uid = stat.uid === 0 ? 0 : host.uid();
+  if (stat.uid !== uid)
+    return open(root, uid, `it belongs to user ${stat.uid}, not to user ${uid}`);
   if ((stat.mode & 0o022) !== 0)
-    return open(root, uid, 'users other than its owner can write to it');
+    return open(root, host.uid(), 'users other than its owner can write to it');
   const place = runPlace(root, host.bootId());
   return place === undefined
     ? refuseHost('io', 'the boot id of this machine cannot be read', 'is /proc mounted?')

@@ -60,8 +60,12 @@ export function parseAddressName(name: string): Address | undefined {
 
 /** A block as a file name: `<start>_<length>`. */
 export function blockName(block: Prefix): string {
-  return `${addressName({ family: block.family, value: block.value })}_${block.length}`;
+  if (named?.block !== block) named = { block, name: `${addressName(block)}_${block.length}` };
+  return named.name;
 }
+
+/** A claim names its block half a dozen times. */
+let named: { readonly block: Prefix; readonly name: string } | undefined;
 
 /** The block of a file name written by `blockName`. */
 export function parseBlockName(name: string): Prefix | undefined {
