@@ -21,6 +21,8 @@ import type { FileErrorCode, Files } from './types.ts';
 
 /** Names after the cursor that are tried without looking: most of them are free. */
 const blindCandidates = 8;
+/** How often a search follows a cursor that other ADDs have moved, before it lists blocks. */
+const blindTries = 3;
 
 /** Some addresses of one block, in the order in which to try them. */
 export interface Batch {
@@ -31,7 +33,17 @@ export interface Batch {
 /** Batches to try, each made when it is asked for. Returns an errno when the blocks cannot be read. */
 export function* search(area: SearchArea): Generator<Batch, FileErrorCode | undefined> {
   const { files, place, pool } = area;
-  const cursor = readCursor(files, place, pool);
+  let cursor = readCursor(files, place, pool);
+  for (let tries = 0; cursor !== undefined && tries < blindTries; tries++) {
+    const block = blockOf(pool, cursor);
+    const taken = takenIn(area, block);
+    // Where nlink does not tell that the block is full, trying unseen names would be for nothing too often.
+    if (typeof taken === 'number') yield blindBatch(area, block, cursor);
+    // In a burst, other ADDs move on while this one waits for the CPU.
+    const latest = readCursor(files, place, pool);
+    if (latest === undefined || latest.value === cursor.value) break;
+    cursor = latest;
+  }
   const home = cursor && blockOf(pool, cursor);
   if (home !== undefined) yield* searchBlock(area, home, cursor);
   const names = files.readdir(areaPath(place, pool.name, 'blocks'));
@@ -43,30 +55,42 @@ export function* search(area: SearchArea): Generator<Batch, FileErrorCode | unde
   return undefined;
 }
 
-/** First some addresses after the cursor unseen, then those that a look at the directory shows free. */
+/** How many addresses of an open block are taken; `unknown` where the file system does not count. Undefined: it has no free one. */
+function takenIn(area: SearchArea, block: Prefix): number | 'unknown' | undefined {
+  const { files, place, pool } = area;
+  const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
+  // A symbolic link would lead elsewhere.
+  if (typeof stat === 'string' || stat.kind !== 'directory') return undefined;
+  if (!contains(pool.prefix, block)) return undefined;
+  if (stat.nlink < 2) return 'unknown';
+  return isFull(area, block, stat.nlink - 2) ? undefined : stat.nlink - 2;
+}
+
+function blindBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: Address): Batch {
+  return { block, candidates: take(candidates(pool, block, excluded, cursor), blindCandidates) };
+}
+
+/** The addresses that a listing of the block shows free. An empty block needs no listing at first. */
 function* searchBlock(
   area: SearchArea,
   block: Prefix,
   cursor: Address | undefined,
 ): Generator<Batch, void> {
   const { files, place, pool, excluded } = area;
-  const path = blockPath(place, pool.name, 'blocks', block);
-  const stat = files.lstat(path);
-  // A symbolic link would lead elsewhere.
-  if (typeof stat === 'string' || stat.kind !== 'directory') return;
-  if (!contains(pool.prefix, block)) return;
-  const counts = stat.nlink >= 2;
-  if (counts && isFull(area, block, stat.nlink - 2)) return;
-  const order = candidates(pool, block, excluded, cursor);
-  // Where nlink does not tell that the block is full, trying unseen names would be for nothing too often.
-  if (counts) yield { block, candidates: take(order, blindCandidates) };
-  const names = files.readdir(path);
+  const count = takenIn(area, block);
+  if (count === undefined) return;
+  if (count === 0 && cursor === undefined) yield blindBatch(area, block);
+  const names = files.readdir(blockPath(place, pool.name, 'blocks', block));
   if (typeof names === 'string') return;
   const taken = new Set(names);
-  const free = counts ? candidates(pool, block, excluded, cursor) : order;
-  const rest = [...free].filter((address) => !taken.has(addressName(address)));
-  for (let at = 0; at < rest.length; at += maxCandidates)
-    yield { block, candidates: rest.slice(at, at + maxCandidates) };
+  let batch: Address[] = [];
+  for (const address of candidates(pool, block, excluded, cursor)) {
+    if (!taken.has(addressName(address))) batch.push(address);
+    if (batch.length < maxCandidates) continue;
+    yield { block, candidates: batch };
+    batch = [];
+  }
+  if (batch.length > 0) yield { block, candidates: batch };
 }
 
 function take(addresses: Iterator<Address>, count: number): readonly Address[] {
