@@ -14,6 +14,7 @@ test('without any key asks for one address of the pool "default", and waits five
     dns: {},
     gateway: undefined,
     waitMs: 5_000,
+    isDefaultWait: true,
     excluded: [],
     requested: [],
   });

@@ -35,6 +35,7 @@ export interface IpamConfig {
   /** For a pool, the pools that are tried in turn when it has no free address. */
   readonly fallbackPools?: ReadonlyMap<string, readonly string[]> | undefined;
   readonly waitMs: number;
+  readonly isDefaultWait?: boolean;
   readonly excluded: readonly Prefix[];
   /** Requested addresses, as they were written. */
   readonly requested: readonly string[];
@@ -76,6 +77,7 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
     dns: dns.value,
     gateway: gateway.value,
     waitMs: Number(waitMs),
+    isDefaultWait: waitMs !== ipam.value.waitMs,
     excluded: excluded.value,
     requested: requested.value,
   });

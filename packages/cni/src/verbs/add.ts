@@ -63,7 +63,7 @@ export const add: Verb = (request) => {
   if (!wishes.ok) return orHeld(port, place, attachment.value, wishes);
   // An authority may change pools while this waits for a block.
   const now = new Map(wishes.value.flat().map(({ pool }) => [pool.name, pool]));
-  const waiting: Waiting = { port, place, agent };
+  const waiting: Waiting = { port, place, agent, mayExtend: ipam.value.isDefaultWait === true };
   const context: AttachContext = {
     files: port.files,
     place,

@@ -1,5 +1,6 @@
+import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
-import type { PoolWish } from '@hedgerow/core/claims';
+import { type AgentFile, type PoolWish, readAgent } from '@hedgerow/core/claims';
 import { ticketsPath } from '@hedgerow/core/internal/noSpace';
 import { expect, test } from 'vitest';
 import type { Port } from '../port.ts';
@@ -12,6 +13,7 @@ const none = { resting: 0, leftMs: 0 };
 
 function stage(hasTickets: boolean) {
   const { files, place, clock } = createTestNode();
+  const { bootId = '' } = must(readAgent({ files }, place)) ?? {};
   const sleeps: number[] = [];
   const sleepMs = (ms: number): void => {
     sleeps.push(ms);
@@ -23,6 +25,8 @@ function stage(hasTickets: boolean) {
     sleepMs,
     nowMs: () => clock.passedMs,
     wallMs: () => clock.passedMs,
+    bootId: () => bootId,
+    uptimeSeconds: () => clock.passedMs / 1000,
     randomId: () => 'ab',
     openTicket: (path) => (files.writeText(path, '') ? undefined : { sleepMs, close: () => {} }),
   };
@@ -31,7 +35,20 @@ function stage(hasTickets: boolean) {
   return { files, place, clock, sleeps, waiting, tickets };
 }
 
-test('with a ticket an ADD wakes by itself once a second, and removes the ticket at the end', () => {
+test.each([
+  ['alone', 0, true, [5_000]],
+  ['in a burst', 40, true, Array(6).fill(5_000)],
+  ['in a burst, with a waitMs of the network', 40, false, [5_000]],
+])('an ADD that the agent will wake sleeps through its wait: %s', (_, others, mayExtend, all) => {
+  const { files, place, sleeps, waiting } = stage(true);
+  for (let at = 0; at < others; at++) files.writeText(`${ticketsPath(place)}/default@1-${at}`, '');
+  const agent = { ...must(readAgent({ files }, place)), wakesWaiters: true } as AgentFile;
+  const wait = waiter({ ...waiting, agent, mayExtend }, 5_000);
+  while (wait(wish, none));
+  expect(sleeps).toEqual(all);
+});
+
+test('without a running agent an ADD wakes by itself once a second, and removes the ticket at the end', () => {
   const { sleeps, waiting, tickets } = stage(true);
   const wait = waiter(waiting, 2_500);
   while (wait(wish, none)) expect(tickets()).toEqual(['default@1000000-ab']);

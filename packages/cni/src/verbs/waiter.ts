@@ -5,19 +5,28 @@ import {
   newBlockMs,
   type PoolWish,
   type RunPlace,
+  readAgent,
   type Shortage,
 } from '@hedgerow/core/claims';
-import { Asker, isLasting, shortageFor } from '@hedgerow/core/internal/noSpace';
+import { Asker, agentSocketPath, isLasting, shortageFor, ticketsPath } from '@hedgerow/core/internal/noSpace';
 import type { Port, PortTicket } from '../port.ts';
 
 const firstPauseMs = 2;
 const longestPauseMs = 50;
+/** An ADD that the agent will wake searches again after this time, in case the agent has died. */
+const longestSleepMs = 5_000;
+/** So many waiting ADDs are a burst, which can keep the agent from the CPU for seconds. */
+const burstSize = 32;
+/** How long an ADD of a burst waits if the network sets no `waitMs`. */
+const burstWaitMs = 30_000;
 
 /** What all waits of one ADD share. */
 export interface Waiting {
   readonly port: Port;
   readonly place: RunPlace;
   readonly agent: AgentFile | undefined;
+  /** True if the network sets no `waitMs`, so that the wait may be longer in a burst. */
+  readonly mayExtend?: boolean;
   /** Set at the first wait, so that an ADD that finds an address pays nothing for it. The caller ends the asker. */
   began?: Began & { readonly asker: Asker<PortTicket> };
 }
@@ -44,6 +53,9 @@ export function waiter(
   const now = (): Began => ({ atMs: port.nowMs(), wallMs: port.wallMs() });
   let began: Began | undefined;
   let pauseMs = firstPauseMs;
+  let mayExtend = waiting.mayExtend === true && !hasFallback;
+  let isServed: boolean | undefined;
+  let mostMs = waitMs;
   /** How long it had waited when the last search began. On a busy host a search can take seconds, and miss blocks that open meanwhile. */
   let searchedAtMs: number | undefined;
   const mayGrow = (pool: string): boolean =>
@@ -52,7 +64,7 @@ export function waiter(
     waiting.began ??= { ...now(), asker: new Asker(port) };
     began ??= hasFallback ? now() : waiting.began;
     const restingMs = resting > 0 && mayGrow(wish.pool.name) ? newBlockMs : 0;
-    const limitMs = resting > 0 ? Math.min(waitMs, restingMs) : waitMs;
+    const limitMs = resting > 0 ? Math.min(mostMs, restingMs) : mostMs;
     const isOver = (searchedAtMs ?? 0) >= limitMs;
     const since = isOver ? undefined : began.wallMs;
     const { ticket, dueInMs } = waiting.began.asker.ask(place, wish, since);
@@ -61,10 +73,27 @@ export function waiter(
     const shortage = isSurveyed ? shortageFor(port, place, wish, began.wallMs) : undefined;
     if (hasFallback ? shortage !== undefined : isLasting(shortage)) return false;
     const leftMs = limitMs - (port.nowMs() - began.atMs);
-    if (leftMs > 0 && ticket !== undefined) ticket.sleepMs(Math.min(dueInMs, leftMs));
+    isServed ??= agent?.wakesWaiters === true && isRunning(port, agent);
+    const sleepMs = isServed && wish.requested === undefined ? longestSleepMs : dueInMs;
+    if (leftMs > 0 && ticket !== undefined) ticket.sleepMs(Math.min(sleepMs, leftMs));
     else if (leftMs > 0) port.sleepMs(Math.min(pauseMs, leftMs));
     pauseMs = Math.min(longestPauseMs, pauseMs * 1.25);
     searchedAtMs = port.nowMs() - began.atMs;
+    if (mayExtend && searchedAtMs >= mostMs) {
+      mayExtend = false;
+      if (isBurst(waiting, wish.pool.name)) mostMs = burstWaitMs;
+    }
     return true;
   };
+}
+
+/** True if many ADDs wait for an agent that is alive and has reported no obstacle. */
+function isBurst({ port, place }: Waiting, pool: string): boolean {
+  const tickets = port.files.readdir(ticketsPath(place));
+  if (typeof tickets === 'string' || tickets.length < burstSize) return false;
+  const read = readAgent(port, place);
+  const agent = read.ok ? read.value : undefined;
+  const { isBlocked, shortage } = agent?.pools[pool] ?? {};
+  if (agent?.ready !== true || isBlocked === true || shortage !== undefined) return false;
+  return isRunning(port, agent) || port.isListening?.(agentSocketPath(place.root)) === true;
 }

@@ -42,6 +42,8 @@ export interface AgentFile {
    * every version stop in time.
    */
   readonly isOffline?: boolean;
+  /** True if the agent wakes waiting ADDs through their tickets. */
+  readonly wakesWaiters?: boolean;
   /** By pool name. `reason`: why there is no free block now, such as who was asked and has how much. */
   readonly pools: Readonly<Record<string, PoolNote>>;
 }
@@ -172,6 +174,7 @@ function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
     reasons: reasonsOf(reasons, numberOf(object.value.reasonCount)),
     forgetRestMs: numberOf(forgetRestMs),
     ...(object.value.isOffline === true ? { isOffline: true } : {}),
+    ...(object.value.wakesWaiters === true ? { wakesWaiters: true } : {}),
     pools: poolsOf(pools),
   });
 }

@@ -2,7 +2,7 @@
  * Tickets: one file in `waiting/` for each ADD that waits for a block. The agent counts them to see the demand, and writes a byte to
  * a ticket to wake its owner. The owner removes its ticket once it has an address, so a woken ADD still counts.
  *
- * Tickets are hints. A waiter also wakes by itself once a second, and one that cannot create a ticket polls.
+ * Tickets are hints. A waiter also wakes by itself, and one that cannot create a ticket polls.
  */
 import { overlaps } from '../address/index.ts';
 import type { PoolWish } from './claimWish.ts';

@@ -46,7 +46,7 @@ export interface Heartbeat {
 /** What stays the same in every heartbeat. */
 export type HeartbeatIdentity = Pick<
   AgentFile,
-  'member' | 'name' | 'cluster' | 'bootId' | 'forgetRestMs'
+  'member' | 'name' | 'cluster' | 'bootId' | 'forgetRestMs' | 'wakesWaiters'
 >;
 
 /** What plugins are told after an ordinary stop. */

@@ -33,6 +33,9 @@ export type RunEvent = KeeperEvent | Extract<Input, { readonly type: 'wanted' }>
 /** Orphans and leaks are rare and harmless: looking for them once a minute is enough. */
 const upkeepEveryPolls = 60;
 
+/** Tells plugins that they may sleep on their tickets. */
+const wakesWaiters = true;
+
 /** What `createRunDirectory` needs. */
 export interface RunDirectoryOptions
   extends Pick<HeartbeatIdentity, 'member' | 'name' | 'cluster'> {
@@ -138,7 +141,7 @@ function start(
   };
   const uncleaned: Diagnostic[] = [];
   void removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all));
-  const identity = { member, name, bootId, forgetRestMs, ...(cluster && { cluster }) };
+  const identity = { member, name, bootId, forgetRestMs, wakesWaiters, ...(cluster && { cluster }) };
   const heartbeat = createHeartbeat(files, runDir, identity, uptimeSeconds, options.onStoodStill);
   const keeper = createBlockKeeper(context, emit);
   const waiters = waitersOf(options, context, keeper, emit);

@@ -2,7 +2,7 @@
  * Serves the ADDs that wait for a block: tells the reducer how many they are, and wakes as many as there are free addresses, the
  * longest waiting first. While any waits it looks ten times a second, so that the waiters need not. See core's `claims/tickets.ts`.
  */
-import { closeSync, constants, openSync, unlinkSync, writeSync } from 'node:fs';
+import { closeSync, constants, fstatSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';
 import type { AgentFile, Files, RunPlace, SpaceWish } from '@hedgerow/core/claims';
 import {
@@ -29,7 +29,8 @@ export interface WaitersContext {
 /** A ticket that the agent has seen. */
 interface Seen {
   readonly ticket: TicketName | undefined;
-  readonly firstMs: number;
+  /** When its lease began. */
+  firstMs: number;
   wokenMs: number;
   /** The last kind of shortage for which it was woken. */
   shortage?: string;
@@ -40,7 +41,7 @@ type Queued = Seen & { readonly ticket: TicketName };
 const lookMs = 100;
 /** A waiter that found nothing when it was woken is woken again after this time, or when a block opens. */
 const wakeAgainMs = 250;
-/** Each ticket is removed after this time, so that those of killed processes stop counting. A live waiter creates it again. */
+/** A ticket is removed after this time, so that those of killed processes stop counting, unless it is a pipe with a reader. A live waiter creates it again. */
 const leaseMs = 5_000;
 
 /** The waiters of one run directory. */
@@ -117,7 +118,11 @@ export class Waiters {
         firstMs: nowMs,
         wokenMs: Number.NEGATIVE_INFINITY,
       };
-      const isExpired = nowMs - seen.firstMs >= leaseMs;
+      const isKnown = seen.ticket !== undefined && this.#wishes.has(seen.ticket.wish);
+      // Without its wish, as after a restart, the waiter must ask again.
+      const isDue = nowMs - seen.firstMs >= (isKnown ? leaseMs : wakeAgainMs);
+      const isExpired = isDue && !(isKnown && hasReader(`${ticketsPath(place)}/${name}`));
+      if (isDue) seen.firstMs = nowMs;
       if (isExpired) this.#wake(name, true);
       else this.#seen.set(name, seen);
       if (isExpired || seen.ticket === undefined) continue;
@@ -161,6 +166,18 @@ export class Waiters {
     const isWoken = wake(path, removes);
     if (!isWoken) files.unlink(path);
     return isWoken;
+  }
+}
+
+/** True for a pipe that a plugin has open. Does not wake it. */
+function hasReader(path: string): boolean {
+  try {
+    const fd = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
+    const isPipe = fstatSync(fd).isFIFO();
+    closeSync(fd);
+    return isPipe;
+  } catch {
+    return false;
   }
 }
 
