@@ -4,7 +4,9 @@
 /** The functions of `scripts/plugin/system.c`. They are added after the modules have loaded. */
 declare const system: {
   /** What is known of a file, or a positive errno. */
-  lstat(path: string): (import('@hedgerow/core/claims').FileStat & { readonly size: number }) | number;
+  lstat(
+    path: string,
+  ): (import('@hedgerow/core/claims').FileStat & { readonly size: number }) | number;
   /** Creates and opens a named pipe. Returns its descriptor, or -1. */
   openFifo(path: string): number;
   /** Sleeps until the descriptor has input, for at most `ms`, and discards the input. */

@@ -8,7 +8,13 @@ import {
   readAgent,
   type Shortage,
 } from '@hedgerow/core/claims';
-import { Asker, agentSocketPath, isLasting, shortageFor, ticketsPath } from '@hedgerow/core/internal/noSpace';
+import {
+  Asker,
+  agentSocketPath,
+  isLasting,
+  shortageFor,
+  ticketsPath,
+} from '@hedgerow/core/internal/noSpace';
 import type { Port, PortTicket } from '../port.ts';
 
 const firstPauseMs = 2;

@@ -14,7 +14,12 @@ import { addressesSeen, machineNamespaces, type Namespaces } from '../leaks/inde
 import type { GcReport } from '../report/index.ts';
 import { type NoteStore, readBlockNotes } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
-import { createHeartbeat, type HeartbeatIdentity, type Readiness } from './heartbeat.ts';
+import {
+  createHeartbeat,
+  type Heartbeat,
+  type HeartbeatIdentity,
+  type Readiness,
+} from './heartbeat.ts';
 import { type BlockKeeper, createBlockKeeper, type KeeperEvent } from './keeper.ts';
 import { keepLaidOut } from './keepLaidOut.ts';
 import { type Layout, layOut } from './layOut.ts';
@@ -32,9 +37,6 @@ export type RunEvent = KeeperEvent | Extract<Input, { readonly type: 'wanted' }>
 
 /** Orphans and leaks are rare and harmless: looking for them once a minute is enough. */
 const upkeepEveryPolls = 60;
-
-/** Tells plugins that they may sleep on their tickets. */
-const wakesWaiters = true;
 
 /** What `createRunDirectory` needs. */
 export interface RunDirectoryOptions
@@ -131,8 +133,7 @@ function start(
   names: ReturnType<typeof namesListener>,
 ): RunDirectory {
   const { files, place } = context;
-  const { member, name, cluster, runDir, uptimeSeconds = readUptimeSeconds } = options;
-  const { forgetRestMs = 24 * 3_600_000, namespaces = machineNamespaces } = options;
+  const { member, runDir, namespaces = machineNamespaces } = options;
   let stopped = false;
   const emit = (event: RunEvent): void => {
     setImmediate(() => {
@@ -141,8 +142,7 @@ function start(
   };
   const uncleaned: Diagnostic[] = [];
   void removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all));
-  const identity = { member, name, bootId, forgetRestMs, wakesWaiters, ...(cluster && { cluster }) };
-  const heartbeat = createHeartbeat(files, runDir, identity, uptimeSeconds, options.onStoodStill);
+  const heartbeat = heartbeatOf(options, bootId);
   const keeper = createBlockKeeper(context, emit);
   const waiters = waitersOf(options, context, keeper, emit);
   const wanted = keepLaidOut(layout, context, waiters, names.tell);
@@ -152,8 +152,7 @@ function start(
   function poll(): void {
     names.tell();
     keeper.poll();
-    wanted.look();
-    waiters.look();
+    for (const each of [wanted, waiters]) each.look();
     heartbeat.beat();
     tellTrouble(heartbeat);
     if (++polls % upkeepEveryPolls === 0) void upkeep.look();
@@ -183,6 +182,14 @@ function start(
       heartbeat.stop(why);
     },
   };
+}
+
+function heartbeatOf(options: RunDirectoryOptions, bootId: string): Heartbeat {
+  const { files, member, name, cluster, runDir, uptimeSeconds = readUptimeSeconds } = options;
+  const { forgetRestMs = 24 * 3_600_000, onStoodStill } = options;
+  const named = { member, name, bootId, ...(cluster && { cluster }) };
+  const identity = { ...named, forgetRestMs, wakesWaiters: true };
+  return createHeartbeat(files, runDir, identity, uptimeSeconds, onStoodStill);
 }
 
 function waitersOf(

@@ -138,11 +138,13 @@ export class Waiters {
   #serve(wish: SpaceWish, queue: readonly Queued[], hasOpened: boolean): boolean {
     const { files, place } = this.#context;
     const nowMs = this.#context.nowMs();
+    // In a long queue, most that were woken still wait for the CPU.
+    const againMs = Math.max(wakeAgainMs, 5 * queue.length);
     let free = freeForWish(files, place, wish);
     this.#tellShortage(wish, queue);
     for (const each of queue) {
       if (free <= 0) return true;
-      const isDue = hasOpened || nowMs - each.wokenMs >= wakeAgainMs;
+      const isDue = hasOpened || nowMs - each.wokenMs >= againMs;
       if (isDue) each.wokenMs = nowMs;
       if (!isDue || this.#wake(each.ticket.name)) free -= 1;
     }
