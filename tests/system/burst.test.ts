@@ -47,7 +47,8 @@ it('no ADD of a burst fails, and the agent opens few more blocks than they need'
   ];
   expect(new Set(addresses).size).toBe(150 + size);
   expect(namesIn('waiting')).toEqual([]);
-  expect(namesIn('pools/default/blocks').length).toBeLessThan((150 + size) / 16 + 10);
+  // After a burst the low watermark rises to `highFree`, which takes some blocks more.
+  expect(namesIn('pools/default/blocks').length).toBeLessThan((150 + size) / 16 + 20);
 });
 
 it('an agent that misses its heartbeats is called not running only when it is gone', async () => {
