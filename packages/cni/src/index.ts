@@ -8,4 +8,4 @@ export { supportedVersions } from './contract/versions.ts';
 export { type MinimalPort, main } from './deprecated.ts';
 export { nodeFiles } from './node/files.ts';
 export { nodePort } from './node/port.ts';
-export type { Port } from './port.ts';
+export type { Port, PortTicket } from './port.ts';

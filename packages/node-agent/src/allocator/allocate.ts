@@ -35,7 +35,7 @@ import {
   noSpaceMessage,
   shortageFor,
 } from '@hedgerow/core/internal/noSpace';
-import { answers } from '../api/socket.ts';
+import { answers } from '../rundir/answers.ts';
 import {
   allocationOf,
   attachmentOf,

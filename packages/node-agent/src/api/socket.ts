@@ -1,7 +1,8 @@
 /** Unix sockets that nobody else can open, and what to do with one that a killed agent left. */
 import { existsSync, lstatSync, unlinkSync } from 'node:fs';
-import { connect, type Server } from 'node:net';
+import type { Server } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { answers } from '../rundir/answers.ts';
 
 /** Removes a stale socket. Refuses when somebody still listens there: `already-running`, with these words. */
 export async function clearSocket(
@@ -22,18 +23,6 @@ export async function clearSocket(
   } catch (error) {
     return refuse('socket', `Cannot remove the stale socket ${path}: ${(error as Error).message}`);
   }
-}
-
-/** True if a process listens on the socket, even one that is too busy to accept. */
-export function answers(path: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(path);
-    socket.once('connect', () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EAGAIN'));
-  });
 }
 
 /** Listens with mode 0600 from the first instant: the umask does it, for listen makes the file at once. */
