@@ -99,11 +99,12 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'no-quorum': [{ pool, free: 0 }],
     storage: [{ pool, free: 0 }],
     migration: [{ pool, free: 0 }],
-    full: [false, true].map((isRestricted) => ({ pool, free: 0, isRestricted })),
+    full: [false, true].map((is) => ({ pool, free: 0, isRestricted: is, hasRanges: is })),
     stranded: [
       { ...surveyed, stranded: 14, held: 0 },
       { ...surveyed, stranded: 0, held: 1 },
     ],
+    'hold-down': [{ pool, free: 0, isRestricted: false, minutes: 1380 }],
     cooldown: [{ ...surveyed, cooling: 25, seconds: 22 }],
     'owners-unreachable': [surveyed],
   },
@@ -129,6 +130,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
   },
   'run-directory': {
     block: [{ action: 'withdraw', ...block, detail }],
+    cooldown: [{ ...block, seconds: 22 }],
     unwritable: [{ detail }],
     unsafe: [{ path: '/run/hedgerow', detail }],
     'records-lost': [{}],

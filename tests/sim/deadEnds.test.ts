@@ -1,5 +1,6 @@
 // No dead ends (L5): an operator who follows the recovery steps of `status` restores service.
-import { remediesOf } from '@hedgerow/core/internal/recovery';
+import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
+import { remediesOf, removalInMs } from '@hedgerow/core/internal/recovery';
 import * as testing from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
@@ -13,6 +14,16 @@ function planOf({ state, replica, clock, cluster }: testing.SimNode): readonly s
   if (state === undefined || replica === undefined) throw new Error('the node is down');
   const plan = remediesOf(state, { replica, nowMs: clock.localMs(cluster.nowMs) });
   return plan.map(({ action, members }) => [action, ...members].join(' '));
+}
+
+/** The wording of the last step of a node's plan. */
+function lastStepOf({ state, replica, clock, cluster }: testing.SimNode): string {
+  if (state === undefined || replica === undefined) throw new Error('the node is down');
+  const env = { replica, nowMs: clock.localMs(cluster.nowMs) };
+  const plan = remediesOf(state, env);
+  const waitMs = removalInMs({ state, env }, plan);
+  const context = { nameOf: String, isOperator: true, ...(waitMs && { removalInMs: waitMs }) };
+  return plan.map((remedy) => recoveryStep(remedy, context).summary).at(-1) ?? '';
 }
 
 function guardiansOf({ state, cluster }: testing.SimNode): readonly testing.SimNode[] {
@@ -48,7 +59,10 @@ describe('the recovery steps', () => {
       'check-others node-3 node-4',
       'reconnect node-3 node-4',
     ]);
-    cluster.runUntil(cluster.nowMs + minute);
+    const seconds = /permanently off appears .* in about (\d+) s/.exec(lastStepOf(at(cluster, 0)));
+    expect(Number(seconds?.[1])).toBeLessThanOrEqual(60);
+    cluster.runUntil(cluster.nowMs + Number(seconds?.[1]) * 1000 + 1000);
+    expect(lastStepOf(at(cluster, 0))).toMatch(/force-forget .* hold-down .*`--now`/);
     expect(planOf(at(cluster, 0))).toEqual([
       'check-others node-3 node-4',
       'reconnect node-3 node-4',

@@ -68,6 +68,11 @@ export function refusalOf(
         'its container may be using them, so nothing was changed: send DEL, then repeat the ADD; if that container is gone, release them with `hedgerow addr gc`';
       return cniError('held', refused.message, details);
     }
+    case 'not-here': {
+      const details =
+        'nothing was allocated; if you cannot wait for this address, request another, or none';
+      return cniError('requestRefused', refused.message, details);
+    }
     default: {
       const details = 'request another address, or none; nothing was allocated';
       return cniError('requestRefused', refused.message, details);

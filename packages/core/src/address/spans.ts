@@ -13,7 +13,7 @@ export interface Span {
   readonly last: bigint;
 }
 
-/** Parses `FIRST-LAST`, a prefix or one address. `192.0.2.10-50` names only the last byte of the end. */
+/** Parses `FIRST-LAST`, a prefix or one address. `192.0.2.10-50` names only the last byte of the end, and `fd00::10-50` its last group. */
 export function parseSpan(text: string): Result<Span> {
   if (typeof text !== 'string' || !text.includes('-')) return parseAligned(text);
   const [from = '', to = ''] = text.split(/-(.*)/s, 2).map((part) => part.trim());
@@ -21,13 +21,19 @@ export function parseSpan(text: string): Result<Span> {
     return notRange(text, 'write FIRST-LAST, as two addresses without a prefix length');
   const first = parseAddress(from);
   if (!first.ok) return first;
-  const isShort = first.value.family === 4 && /^\.?\d+$/.test(to);
-  const last = parseAddress(isShort ? from.replace(/\d+$/, to.replace('.', '')) : to);
+  const last = parseAddress(inFull(from, to));
   if (!last.ok) return last;
   const { family, value } = first.value;
   if (family !== last.value.family || value > last.value.value)
     return notRange(text, 'write two addresses of one family, the lower one first');
   return ok({ family, first: value, last: last.value.value });
+}
+
+/** The end of a range as a whole address. */
+function inFull(from: string, to: string): string {
+  const isDotted = from.includes('.');
+  if (isDotted && /^\.?\d+$/.test(to)) return from.replace(/\d+$/, to.replace('.', ''));
+  return !isDotted && /^[\da-f]{1,4}$/i.test(to) ? from.replace(/[\da-f]*$/i, to) : to;
 }
 
 function notRange(text: string, advice: string): Result<never> {

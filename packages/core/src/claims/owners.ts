@@ -1,6 +1,7 @@
 /**
  * `owners`: which node has which addresses of a pool, as its agent last knew. A hint for messages, nothing
- * is decided by it: text, a line `<prefix> <node>` each, the agent leaves out what does not fit.
+ * is decided by it: text, a line `<prefix> <node>` each, the agent leaves out what does not fit. The first matching line counts.
+ * A third word says why a requested block has not arrived; older plugins ignore it.
  */
 import { contains, formatPrefix, parsePrefix } from '../address/index.ts';
 import type { Address, Prefix } from '../address/types.ts';
@@ -11,7 +12,12 @@ import type { FileError, Files } from './types.ts';
 export interface OwnerHint {
   readonly prefix: Prefix;
   readonly name: string;
+  /** Why that node has not granted this block, if a container has just requested an address of it. */
+  readonly obstacle?: Obstacle;
 }
+
+/** `idle`: the block is open on its owner, but no container uses it. */
+export type Obstacle = 'in-use' | 'idle' | 'hold-down' | 'unreachable';
 
 /** At most so many bytes are written and read: some 2,000 prefixes. */
 export const maxOwnersBytes = 65_536;
@@ -24,8 +30,9 @@ export function writeOwners(
   owners: Iterable<OwnerHint>,
 ): FileError {
   let text = '';
-  for (const { prefix, name } of owners) {
-    const line = `${formatPrefix(prefix)} ${name.replace(/[^!-~]/g, '?').slice(0, 64)}\n`;
+  for (const { prefix, name, obstacle } of owners) {
+    const node = name.replace(/[^!-~]/g, '?').slice(0, 64);
+    const line = `${formatPrefix(prefix)} ${node}${obstacle === undefined ? '' : ` ${obstacle}`}\n`;
     if (text.length + line.length > maxOwnersBytes) break;
     text += line;
   }
@@ -39,12 +46,23 @@ export function ownerHint(
   pool: string,
   address: Address,
 ): string | undefined {
+  return ownerLine(files, place, pool, address)?.name;
+}
+
+/** The same, with the `Obstacle` if the agent knows it. A later agent may write others. */
+export function ownerLine(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  address: Address,
+): { readonly name: string; readonly obstacle: string } | undefined {
   const read = files.readText(`${poolPath(place, pool)}/owners`, maxOwnersBytes);
   if (typeof read === 'string') return undefined;
   for (const line of read.text.split('\n')) {
-    const [cidr = '', name = ''] = line.split(' ');
+    const [cidr = '', name = '', obstacle = ''] = line.split(' ');
     const prefix = parsePrefix(cidr);
-    if (prefix.ok && contains(prefix.value, address) && /^[!-~]{1,64}$/.test(name)) return name;
+    if (prefix.ok && contains(prefix.value, address) && /^[!-~]{1,64}$/.test(name))
+      return { name, obstacle };
   }
   return undefined;
 }

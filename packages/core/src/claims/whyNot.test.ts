@@ -40,9 +40,24 @@ test('not open here: it may be a moment later, unless another node has it', () =
     { prefix: prefixOf('10.244.8.0/23'), name: 'node-b' },
   ]);
   expect(request(bed, '10.244.9.1')).toMatch(
-    /^not-here: .* belongs to node node-b and was not transferred .*: try again/,
+    /^not-here: .* belongs to node node-b and was not transferred: .* addr show 10.244.9.1` on node-b$/,
   );
   expect(bed.remains()).toEqual([]);
+});
+
+test.each([
+  ['in-use', 'containers there use that block'],
+  ['idle', 'only after its cooldown of 30 s'],
+  ['hold-down', 'it is in hold-down'],
+  ['unreachable', 'that node is unreachable'],
+] as const)('not here: the obstacle %s is named', (obstacle, text) => {
+  const bed = bedOfTwo();
+  writeOwners(bed.files, bed.place, 'default', [
+    { prefix: prefixOf('10.244.9.0/30'), name: 'node-b', obstacle },
+    { prefix: prefixOf('10.244.8.0/23'), name: 'node-b' },
+  ]);
+  expect(request(bed, '10.244.9.1')).toContain(text);
+  expect(request(bed, '10.244.9.5')).toContain('does not know why');
 });
 
 test('not here: a block that is handed over gives nothing new', () => {

@@ -1,11 +1,11 @@
 /** Why a requested address cannot be given, in words: looked up once it is refused, so it may have changed. */
-import { formatAddress, formatPrefix } from '../address/index.ts';
+import { formatAddress, formatPrefix, sizeOf } from '../address/index.ts';
 import type { Address } from '../address/types.ts';
 import { blockOf } from '../book/index.ts';
 import type { RunPlace } from './layout.ts';
 import { holderAt } from './list.ts';
 import { unmarkedBlocks, unmarkedText } from './marks.ts';
-import { ownerHint } from './owners.ts';
+import { ownerHint, ownerLine } from './owners.ts';
 import { calledText, podOf } from './podName.ts';
 import type { OpenPool } from './poolFile.ts';
 import { blockState } from './publish.ts';
@@ -88,10 +88,33 @@ export function whyNotHere(
     const taken = owner === undefined ? '' : `, and in use by ${owner}`;
     return `${text} is being transferred, so this node no longer allocates from it${taken}`;
   }
-  const node = ownerHint(files, place, pool.name, address);
-  return node === undefined
+  const owner = ownerLine(files, place, pool.name, address);
+  return owner === undefined
     ? `${text} is not open on this node, and its agent has not opened it: see \`hedgerow status\``
-    : `${text} belongs to node ${node} and was not transferred (containers use or recently used that block, or that node did not answer): try again in a minute, or start the container there`;
+    : `${text} belongs to node ${owner.name} and was not transferred: ${obstacleText(pool, address, owner)}`;
+}
+
+function obstacleText(
+  pool: OpenPool,
+  address: Address,
+  { name, obstacle }: { readonly name: string; readonly obstacle: string },
+): string {
+  const show = `\`hedgerow addr show ${formatAddress(address)}\` on ${name}`;
+  const isSingle = sizeOf(blockOf(pool, address)) === 1n;
+  switch (obstacle) {
+    case 'in-use':
+      return isSingle
+        ? `a container there uses the address. Stop it first; ${show} names it`
+        : `containers there use that block. Stop them, or start this container on ${name}`;
+    case 'idle':
+      return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s. Try again then, or start the container on ${name}; ${show} gives the time left`;
+    case 'hold-down':
+      return `it is in hold-down, because its previous owner was forgotten. ${show} says for how long`;
+    case 'unreachable':
+      return `that node is unreachable. Restore the connection, or run \`hedgerow forget ${name}\` if it is permanently off`;
+    default:
+      return `this node does not know why. Run ${show}`;
+  }
 }
 
 function describe(pool: OpenPool, address: Address): string {

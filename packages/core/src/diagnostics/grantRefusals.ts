@@ -28,7 +28,9 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
     title: 'The donor has no space to grant',
     severity: 'info',
     impact,
-    steps: ['If all donors answer this, run `hedgerow pool add NAME=CIDR --authority-key FILE`.'],
+    steps: [
+      'If all donors answer this, add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.',
+    ],
     runbook,
     messages: {
       empty: () => 'nothing left in reserve',

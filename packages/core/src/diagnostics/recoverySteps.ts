@@ -37,6 +37,8 @@ export interface RecoveryContext {
   readonly nameOf: (member: string) => string;
   /** True if this node may forget members without an authority key. */
   readonly isOperator: boolean;
+  /** Set while the plan cannot propose to remove unreachable members yet: milliseconds until it can. */
+  readonly removalInMs?: number;
 }
 
 type Wording = (
@@ -45,6 +47,8 @@ type Wording = (
 ) => Omit<RecoveryStep, keyof Remedy>;
 
 const withKey = '--authority-key FILE';
+const holdDown =
+  'Addresses that may have been in use stay in hold-down (24 h by default). If the pool cannot spare them and none of those containers still runs, add `--now`; it has no effect afterwards.';
 
 /** The wording of each action. */
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
@@ -63,12 +67,12 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
     risk: 'Their containers stop. The machines can return only as new members.',
   }),
   forget: (members, isOperator) => ({
-    summary: `Forget each of these members that is permanently off, to reclaim its address space: ${names(members)}.`,
+    summary: `Forget each of these members that is permanently off, to reclaim its address space: ${names(members)}. ${holdDown}`,
     commands: members.map((each) => `hedgerow forget ${each}${isOperator ? '' : ` ${withKey}`}`),
     risk: 'If the member still runs containers, their addresses are allocated again after the hold-down. Power it off first.',
   }),
   'force-forget': (members) => ({
-    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it.`,
+    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it. ${holdDown}`,
     commands: [`hedgerow forget ${members.join(' ')} --unsafe ${withKey}`],
     risk: 'This cannot be undone. If one of them still runs beyond a network partition, or a member that joined them since, the cluster splits in two and both parts allocate the same addresses.',
   }),
@@ -106,5 +110,9 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
 /** Words a remedy. `members` keeps the ids; the texts and commands have names. */
 export function recoveryStep(remedy: Remedy, context: RecoveryContext): RecoveryStep {
   const named = remedy.members.map(context.nameOf);
-  return { ...remedy, ...recoveryActions[remedy.action](named, context.isOperator) };
+  const step = { ...remedy, ...recoveryActions[remedy.action](named, context.isOperator) };
+  const { removalInMs } = context;
+  if (remedy.action !== 'reconnect' || removalInMs === undefined) return step;
+  const later = `A step for members that are permanently off appears after three heartbeats without contact, in about ${Math.ceil(removalInMs / 1000)} s.`;
+  return { ...step, summary: `${step.summary} ${later}` };
 }

@@ -4,7 +4,7 @@ import { type AlarmArguments, alarms } from './alarms.ts';
 import { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
 import { type RefusalArguments, refusals } from './refusals.ts';
 import type { Advice, Catalogue, Diagnostic } from './types.ts';
-import { type WaitingArguments, waits } from './waiting.ts';
+import { cooldownAdvice, type WaitingArguments, waits } from './waiting.ts';
 
 /** Accepts only a cause of the given code, and only the arguments of that cause. */
 type Render<Codes, More = unknown> = <
@@ -79,7 +79,12 @@ export function isObjection(message: string, member: string): boolean {
 }
 
 /** The advice for an alarm or a waiting code; undefined for a code that this version does not know. */
-export function adviceFor(kind: 'alarm' | 'waiting', code: string): Advice | undefined {
+export function adviceFor(
+  kind: 'alarm' | 'waiting',
+  code: string,
+  cause?: string,
+): Advice | undefined {
+  if (code === 'run-directory' && cause === 'cooldown') return cooldownAdvice;
   const entries: Readonly<Record<string, Advice>> = kind === 'alarm' ? alarms : waits;
   const entry = Object.hasOwn(entries, code) ? entries[code] : undefined;
   if (entry === undefined) return undefined;

@@ -1,14 +1,14 @@
 /** Waiting codes: what a node cannot do yet, and why. Most clear without an operator. */
 import { durationText } from '../pool/index.ts';
 import { counted, forceForget, names, stillRunning } from './phrases.ts';
-import type { Catalogue, None } from './types.ts';
+import type { Advice, Catalogue, None } from './types.ts';
 
 type Peer = { readonly member: string };
 type Members = { readonly members: readonly string[] };
 type Block = { readonly pool: string; readonly prefix: string };
 type Detail = { readonly detail: string };
 type Quorum = { readonly quorum: number; readonly guardians: number; readonly reachable: number };
-type Shortage = { readonly pool: string; readonly free: number };
+type Shortage = { readonly pool: string; readonly free: number; readonly hasRanges?: boolean };
 
 /** Whether a node that has lost its quorum still allocates addresses. */
 export type Allocation =
@@ -68,6 +68,8 @@ export interface WaitingArguments {
     migration: Shortage;
     full: Surveyed;
     stranded: Surveyed & Members & { readonly stranded: number; readonly held: number };
+    /** `minutes`: until the first block on this node leaves its hold-down. */
+    'hold-down': Surveyed & { readonly minutes: number };
     cooldown: Surveyed & Members & { readonly cooling: number; readonly seconds: number };
     'owners-unreachable': Surveyed & Members;
   };
@@ -93,6 +95,7 @@ export interface WaitingArguments {
   };
   'run-directory': {
     block: Block & Detail & { readonly action: string };
+    cooldown: Block & { readonly seconds: number };
     unwritable: Detail;
     unsafe: Detail & { readonly path: string };
     'records-lost': None;
@@ -122,6 +125,12 @@ function shortage({ free }: Shortage): string {
   return free === 0 ? 'no free address on this node' : 'few free addresses on this node';
 }
 
+/** A wider prefix adds nothing to a pool with ranges. */
+function addAddresses({ pool, hasRanges }: Shortage): string {
+  const command = hasRanges === true ? `set ${pool} range+=FIRST-LAST` : `grow ${pool} CIDR`;
+  return `add addresses with \`hedgerow pool ${command}\``;
+}
+
 function request(args: Request): string {
   const { asking, donors, partnerLimit, answers } = args;
   const facts = [
@@ -139,14 +148,15 @@ function request(args: Request): string {
     return `${facts}. This node has reached its limit of ${partnerLimit} trading partners and asks no new one: run \`hedgerow leave\`, then join again`;
   }
   if (donors === 'unreachable') return `${facts}. Check the network with \`hedgerow doctor\``;
-  return `${facts}. If this lasts, stop containers or add addresses with \`hedgerow pool add\``;
+  return `${facts}. If this lasts, stop containers or ${addAddresses(args)}`;
 }
 
 function addresses(count: number): string {
   return count === 1 ? '1 free address is' : `${count} free addresses are`;
 }
 
-function strandedText({ members, stranded, held }: WaitingArguments['space']['stranded']): string {
+function strandedText(args: WaitingArguments['space']['stranded']): string {
+  const { members, stranded, held } = args;
   const places = [
     ...(stranded === 0 ? [] : [`${addresses(stranded)} stranded in partly used blocks`]),
     ...(held === 0
@@ -155,7 +165,15 @@ function strandedText({ members, stranded, held }: WaitingArguments['space']['st
           `${addresses(held)} in blocks that cannot be granted now (offline, in hold-down, reserved for a name, or on a node that cannot write)`,
         ]),
   ].join(' and ');
-  return `no block can move to this node: ${places}, on ${names(members)}. Start the container there, or add addresses with \`hedgerow pool add\``;
+  const first =
+    stranded > 0 ? 'Start the container there' : 'Run `hedgerow status` there for details';
+  return `no block can move to this node: ${places}, on ${names(members)}. ${first}, or ${addAddresses(args)}`;
+}
+
+function holdDownText(args: WaitingArguments['space']['hold-down']): string {
+  const { minutes } = args;
+  const left = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
+  return `this node's free addresses came from a forgotten member, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}. Only if that member's containers have all stopped, you can shorten the hold-down: see docs/runbooks/full-pool.md`;
 }
 
 function unacknowledged(member: string, isConnected: boolean): string {
@@ -167,6 +185,15 @@ function unacknowledged(member: string, isConnected: boolean): string {
 const routeMessages: Catalogue<WaitingArguments>['route']['messages'] = {
   prefix: ({ prefix, detail }) => `the route to ${prefix} cannot be updated: ${detail}`,
   several: ({ count, detail }) => `${count} routes cannot be updated: ${detail}`,
+};
+
+/** Replaces the advice of `run-directory` for its cause `cooldown`, which is no fault. */
+export const cooldownAdvice: Advice = {
+  title: 'A block waits for its cooldown',
+  severity: 'info',
+  impact: 'No node can allocate its addresses until the cooldown ends.',
+  steps: ['No action is needed. `hedgerow pool set NAME cooldown=TIME` shortens such waits.'],
+  runbook: 'docs/how-to/pools.md#keep-static-addresses',
 };
 
 /** All waiting codes. */
@@ -185,7 +212,7 @@ export const waits: Catalogue<WaitingArguments> = {
       'first-write': () => 'the agent is starting and has not written its register yet',
       listening: () => 'the agent is starting and listens briefly for other members',
       'no-quorum': () =>
-        'the agent cannot finish starting until it reaches a quorum of its guardians. `hedgerow status` lists them',
+        'the agent cannot finish starting until it reaches a quorum of its guardians. Start their agents or repair the network',
       'earlier-start': ({ waitMs }) =>
         `the agent is starting, and its guardians have not accepted its first write yet. If they are still in contact with an earlier start of this node, they wait three heartbeats (${durationText(waitMs)}) after its last one`,
       'write-refused': () =>
@@ -285,16 +312,17 @@ export const waits: Catalogue<WaitingArguments> = {
     steps: [
       'Run `hedgerow map` to see which nodes own the pool.',
       'Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.',
-      'Add addresses with `hedgerow pool add NAME=CIDR --authority-key FILE`.',
+      'Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.',
     ],
     runbook: 'docs/runbooks/full-pool.md',
     messages: {
       requesting: request,
-      full: ({ isRestricted }) =>
-        `the pool is full: every address${isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or add addresses with \`hedgerow pool add\``,
+      full: (args) =>
+        `the pool is full: every address${args.isRestricted ? ' that the network may use' : ''} is allocated. Stop containers, or ${addAddresses(args)}`,
       stranded: strandedText,
-      cooldown: ({ cooling, members, seconds }) =>
-        `no address is available yet: ${addresses(cooling)} in cooldown on ${names(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with the pool's \`rest\``,
+      'hold-down': holdDownText,
+      cooldown: ({ pool, cooling, members, seconds }) =>
+        `no address is available yet: ${addresses(cooling)} in cooldown on ${names(members)}, and the first can move here ${seconds === 0 ? 'now' : `in ${seconds} s`}. Try again then, or shorten the cooldown with \`hedgerow pool set ${pool} cooldown=TIME\``,
       'owners-unreachable': ({ members }) =>
         `no reachable member has a block to spare, and the rest of the pool belongs to ${names(members)}, which this node cannot reach. Restore the connection, or run \`hedgerow forget NAME\` for a node that is permanently off`,
       'no-quorum': ({ free }) =>
@@ -392,6 +420,8 @@ export const waits: Catalogue<WaitingArguments> = {
     messages: {
       block: ({ action, pool, prefix, detail }) =>
         `cannot ${action} block ${prefix} of pool ${pool} yet: ${detail}`,
+      cooldown: ({ prefix, seconds }) =>
+        `block ${prefix} is closing, and can move to another node when its cooldown ends in ${seconds} s`,
       unwritable: ({ detail }) => detail,
       unsafe: ({ path, detail }) =>
         `containers get no addresses here: the run directory ${path} ${detail}`,

@@ -90,3 +90,11 @@ test.each([
 ])('of a new pool %s, nodes own %j', (text, owned) => {
   expect(ownable(withLiftableExclusions(poolOf(text))).map(formatPrefix)).toEqual(owned);
 });
+
+test.each([
+  ['fd00:1::200-210', 'fd00:1::200-fd00:1::210'],
+  ['fd00:1::a-FF', 'fd00:1::a-fd00:1::ff'],
+  ['fd00:1::-ff', 'fd00:1::-fd00:1::ff'],
+])('the IPv6 range %s names only the last group of its end', (short, full) => {
+  expect(poolOf(`fd00:1::/64,range=${short}`).range).toEqual([full]);
+});

@@ -30,6 +30,7 @@ export const addressDetailSchema: z.ZodType<AddressDetail> = z.object({
   blockState: z.enum(['open', 'draining', 'absent']).exactOptional(),
   reserved: z.string().exactOptional(),
   holder: holder.exactOptional(),
+  holdDownLeftMs: count.exactOptional(),
   restLeftMs: count.exactOptional(),
   keptLeftMs: count.exactOptional(),
   keptFor: z.string().exactOptional(),

@@ -19,13 +19,14 @@ const nodeFields: readonly PropertyName[] = ['restMs', 'quota'];
 
 const poolSchema: z.ZodType<PoolReport> = z.object({
   ...layout,
-  ...propertySchemas<Omit<PoolReport, keyof typeof layout | 'grownFrom' | 'kept'>>(
-    ({ schema, unset, field }) => {
-      if (unset === 'default') return schema.or(z.literal(unset));
-      return unset === undefined && !nodeFields.includes(field) ? schema.exactOptional() : schema;
-    },
-  ),
+  ...propertySchemas<
+    Omit<PoolReport, keyof typeof layout | 'grownFrom' | 'isQuotaWaived' | 'kept'>
+  >(({ schema, unset, field }) => {
+    if (unset === 'default') return schema.or(z.literal(unset));
+    return unset === undefined && !nodeFields.includes(field) ? schema.exactOptional() : schema;
+  }),
   grownFrom: z.array(z.string()).exactOptional(),
+  isQuotaWaived: z.literal(true).exactOptional(),
   kept: addressesSchema,
 });
 

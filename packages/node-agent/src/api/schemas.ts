@@ -61,6 +61,8 @@ const poolStatus = z.object({
   blockLength: count,
   holdings: z.array(holding),
   free: z.object({ committed: count, reserve: count }),
+  disabled: z.literal(true).exactOptional(),
+  holdDownLeftMs: count.exactOptional(),
 });
 
 /** One of `GET /v1/migrations`. */
@@ -156,6 +158,7 @@ const poolMap = z.object({
   name: z.string(),
   prefix: z.string(),
   blockLength: count,
+  range: z.array(z.string()).exactOptional(),
   pieces: z.array(
     z.object({
       prefix: z.string(),

@@ -43,8 +43,16 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
       ),
     );
   }
-  if (troubles.length > 0) return troubles;
-  return [fine(`${status.name} is ${status.state}, up ${timeText(status.upMs)}`)];
+  const well = fine(`${status.name} is ${status.state}, up ${timeText(status.upMs)}`);
+  const disabled = status.pools
+    .filter((pool) => pool.disabled === true)
+    .map(({ name }) =>
+      warning(
+        `pool ${name} is disabled, so containers get no new addresses from it`,
+        `unless you are retiring it, run: hedgerow pool enable ${name}`,
+      ),
+    );
+  return [...(troubles.length > 0 ? troubles : [well]), ...disabled];
 }
 
 /** Are they there, and only ours? */

@@ -2,6 +2,7 @@ import { recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/dia
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, test } from 'vitest';
 import type { NodeReport, Status } from '../report/index.ts';
+import { checkAgent } from './agentChecks.ts';
 import { checks, diagnose } from './diagnose.ts';
 import { doctorText } from './doctorText.ts';
 import type { Facts, NetworkFacts } from './facts.ts';
@@ -296,5 +297,14 @@ test('a diagnosis counts the space of dead members, and ends with each command a
     `2. ${recovery[1]?.summary}`,
     `Risk: ${recovery[1]?.risk}`,
     'hedgerow forget fir oak --unsafe --authority-key FILE',
+  ]);
+});
+
+test('a disabled pool is a warning', () => {
+  const free = { committed: 0, reserve: 0 };
+  const pools = [{ ...pool, holdings: [], free, disabled: true as const }];
+  expect(checkAgent({ ...well, agent: { status: { ...status, pools } } })).toMatchObject([
+    { level: 'ok' },
+    { level: 'warning', message: expect.stringContaining('pool default is disabled') },
   ]);
 });

@@ -39,7 +39,8 @@ export function addressesText(addresses: readonly AddressReport[]): string {
 export function addressText(detail: AddressDetail): string {
   const { address, pool, block, blockState } = detail;
   if (pool === undefined) return `${address}\n${table([['pool', 'none: no pool contains it']])}`;
-  const here = { open: 'open here', draining: 'leaving this node', absent: 'not on this node' };
+  const absent = detail.owner?.isSelf === true ? 'not open' : 'not on this node';
+  const here = { open: 'open here', draining: 'leaving this node', absent };
   const rows: (readonly [string, string])[] = [
     ['pool', pool],
     ['block', `${block}  ${blockState === undefined ? '' : here[blockState]}`],
@@ -57,11 +58,15 @@ function ownerText({ owner }: AddressDetail): string {
   return `${who}, as part of ${prefix} version ${version}${disputed ? ', DISPUTED' : ''}`;
 }
 
-function holdText({ holder, reserved, restLeftMs, keptLeftMs, owner }: AddressDetail): string {
+function holdText(detail: AddressDetail): string {
+  const { holder, reserved, restLeftMs, keptLeftMs, holdDownLeftMs, owner } = detail;
   if (holder !== undefined) {
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
   }
   if (reserved !== undefined) return `no container: ${reserved}`;
+  if (holdDownLeftMs !== undefined) {
+    return `no container on this node; in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten`;
+  }
   if (keptLeftMs !== undefined) {
     return `no container; reserved for its previous holder for another ${timeText(keptLeftMs)}`;
   }

@@ -65,6 +65,8 @@ export interface AddressDetail {
   readonly reserved?: string;
   /** The attachment that holds it on this node. */
   readonly holder?: AddressHolder;
+  /** The remaining hold-down, in milliseconds, if this node inherited the address from a forgotten member. */
+  readonly holdDownLeftMs?: number;
   /** The remaining cooldown of a released address, in milliseconds. */
   readonly restLeftMs?: number;
   /** How long it remains kept for its previous sticky name, in milliseconds. Until then, others get it only as a last resort. */

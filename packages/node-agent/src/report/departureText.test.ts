@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { forgetPlanText, forgottenText, unsafePlanText } from './departureText.ts';
+import { forgetPlanText, forgottenText, lateNowText, unsafePlanText } from './departureText.ts';
 import { timeText } from './terminal.ts';
 import type { ForgetReport } from './types.ts';
 
@@ -63,4 +63,10 @@ test('times are rounded to what people say', () => {
     '2 h',
     '24 h',
   ]);
+});
+
+test('--now is called useless only once the space has passed to an heir', () => {
+  expect(lateNowText({ ...report, isGone: true, owned: [] })).toContain('no effect on birch');
+  expect(lateNowText({ ...report, isGone: true })).toBeUndefined();
+  expect(lateNowText({ ...report, owned: [] })).toBeUndefined();
 });

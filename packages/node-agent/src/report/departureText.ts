@@ -1,5 +1,5 @@
 /** What `hedgerow forget` says, for people. */
-import { amount, plural, shortId, timeText } from './terminal.ts';
+import { addressCount, plural, shortId, timeText } from './terminal.ts';
 import type { ForgetReport } from './types.ts';
 
 /** Pieces that are listed one by one. */
@@ -13,7 +13,7 @@ export function forgetPlanText(report: ForgetReport, now: boolean): string {
   const { owned } = report;
   const heard = heardText(report);
   const rows = owned.slice(0, maxRows).map((each) => {
-    return `  ${each.pool}  ${each.prefix}  ${amount(each.size)} addresses`;
+    return `  ${each.pool}  ${each.prefix}  ${addressCount(each.size)}`;
   });
   const more = owned.length - rows.length;
   return [
@@ -44,7 +44,7 @@ export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): 
   const who = reports.map(whoText).join(', ');
   const rows = reports.map((each) => {
     const size = each.owned.reduce((sum, { size: more }) => sum + more, 0);
-    return `  ${whoText(each)}: ${amount(size)} addresses in ${plural(each.owned.length, 'prefix')}`;
+    return `  ${whoText(each)}: ${addressCount(size)} in ${plural(each.owned.length, 'prefix')}`;
   });
   return [
     `Force-forget ${who} without a quorum of guardians: you confirm that each is permanently off.`,
@@ -62,6 +62,12 @@ export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): 
 function restText({ restMs }: ForgetReport, now: boolean): string {
   if (now) return 'The addresses can be allocated again immediately (--now).';
   return `Addresses that may have been in use are allocated again only after a hold-down of ${timeText(restMs)}.`;
+}
+
+/** The warning for `--now` on a member whose space has already passed to an heir; undefined for any other member. */
+export function lateNowText(report: ForgetReport): string | undefined {
+  if (!report.isGone || report.owned.length > 0) return undefined;
+  return `warning: --now has no effect on ${whoText(report)}, which was already removed. A hold-down that has begun continues: "hedgerow status" on the heir shows when it ends, and docs/runbooks/full-pool.md says how to shorten it.`;
 }
 
 /** How a `forget` ended that was carried out. */

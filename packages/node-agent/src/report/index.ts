@@ -29,7 +29,7 @@ export type {
 } from './admittingTypes.ts';
 export type { BlockAddress, BlockReport } from './blockTypes.ts';
 export type { Counts } from './counts.ts';
-export { forgetPlanText, forgottenText, unsafePlanText } from './departureText.ts';
+export { forgetPlanText, forgottenText, lateNowText, unsafePlanText } from './departureText.ts';
 export { disputesText, ruledText } from './disputeText.ts';
 export type { DisputeReport, DisputesReport, NamedMember, RulingPlan } from './disputeTypes.ts';
 export { entryText } from './entryText.ts';

@@ -37,7 +37,8 @@ function poolMap({ view, members }: MapSources, pool: Pool): PoolMap {
     .map(([member, addresses]) =>
       shareOf(prefix, member, members.get(member)?.name ?? '', addresses),
     );
-  return { name: pool.name, prefix: pool.prefix, blockLength: pool.blockLength, pieces, shares };
+  const { name, blockLength, range } = pool;
+  return { name, prefix: pool.prefix, blockLength, ...(range && { range }), pieces, shares };
 }
 
 function shareOf(pool: Prefix, member: MemberId, name: string, addresses: bigint): MapShare {

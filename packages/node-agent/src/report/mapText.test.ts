@@ -141,3 +141,10 @@ describe('the badge of a member', () => {
     expect([letters(26), letters(62), letters(100)]).toEqual([26, 62, 62]);
   });
 });
+
+test('a pool with ranges says that the shares count more than those', () => {
+  const pools = half.pools.map((pool) => ({ ...pool, range: ['10.0.0.200-10.0.0.210'] }));
+  expect(mapText({ ...half, pools }, { colour: false })).toMatch(
+    /whole prefix\. Only 10.0.0.200-10.0.0.210 is allocated automatically\.$/,
+  );
+});

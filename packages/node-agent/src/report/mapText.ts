@@ -79,7 +79,14 @@ function poolText(pool: PoolMap, report: Drawn, badges: Badges, screen: Screen):
   const title = `${pool.name}  ${pool.prefix}  ${plural(pool.pieces.length, 'prefix')}, ${cell}`;
   const legend = [...pool.shares].sort((a, b) => orderOf(a, badges) - orderOf(b, badges));
   const shares = legend.map((share) => shareRow(share, pool, report, badges, colour));
-  return [title, table(rows), ...keyOf(uses, cells), table(shares)].join('\n');
+  return [title, table(rows), ...keyOf(uses, cells), table(shares), ...rangeNote(pool)].join('\n');
+}
+
+function rangeNote({ range }: PoolMap): readonly string[] {
+  if (range === undefined) return [];
+  return [
+    `  The shares count the whole prefix. Only ${range.join(', ')} is allocated automatically.`,
+  ];
 }
 
 /** As people look for a letter: capitals first, then small ones, then digits. */

@@ -64,3 +64,7 @@ test('what a change did', () => {
     'Look out.',
   ]);
 });
+
+test('a default quota that does not limit containers is not shown as 90%', () => {
+  expect(poolsText([{ ...lan, isQuotaWaived: true }])).toContain('quota=default');
+});

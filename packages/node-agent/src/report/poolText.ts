@@ -43,6 +43,7 @@ export function changedPoolText({ before, after, warnings }: PoolPlan): string {
 /** The value as it is typed on a command line; a list yields one string per item. */
 function valuesOf(pool: PoolReport, { field, format, listed }: PoolProperty): readonly string[] {
   const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
+  if (field === 'quota' && pool.isQuotaWaived === true) return ['default'];
   if (values[field] !== undefined) return format(values[field]);
   if (field === 'disabled') return ['false'];
   return listed === 'lines' ? [] : ['default'];

@@ -29,6 +29,8 @@ export interface PoolReport {
   readonly stickyMs: number;
   /** The percentage of the pool that one member may own. */
   readonly quota: number;
+  /** Present if `quota` is the default and the pool is so small that containers on one node may use all of it. */
+  readonly isQuotaWaived?: true;
   /** This node opens a block when it has fewer free addresses than this. */
   readonly lowFree: number;
   /** This node returns an empty block to its reserve if more free addresses than this remain without it. */

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { addressesText } from './addressText.ts';
+import { addressesText, addressText } from './addressText.ts';
 import type { NodeReport } from './nodeTypes.ts';
 import { statusText } from './statusText.ts';
 import type { Status } from './types.ts';
@@ -193,4 +193,25 @@ test('steps follow the alarms of one code, and each runbook is named once', () =
     'ALARMS\n  ! clone: one\n  ! clone: two\n    1. Stop it.\n    2. Start it.\n    Runbook: clone.md',
     'waiting\n  - a\n  - b\n  - c\n    Runbook: routes.md',
   ]);
+});
+
+test('a pool says that it is disabled, or when its hold-down ends', () => {
+  const textOf = (more: Partial<Status['pools'][number]>): string =>
+    statusText({ ...status, pools: status.pools.map((pool) => ({ ...pool, ...more })) }, plain);
+  expect(textOf({ disabled: true })).toMatch(/disabled: .* hedgerow pool enable default/);
+  const holdings = [
+    { prefix: '10.0.0.9/32', version: 1, use: 'resting', used: 0, size: 1 } as const,
+  ];
+  expect(textOf({ holdings, holdDownLeftMs: 82_800_000 })).toMatch(
+    /hold-down +1 address\n.* usable in 23 h/,
+  );
+});
+
+test('an address in hold-down says so, and for how long', () => {
+  const block = '10.0.0.9/32';
+  const owner = { member: 'a', name: '', prefix: block, version: 1, disputed: false, isSelf: true };
+  const detail = { address: '10.0.0.9', pool: 'default', block, owner, holdDownLeftMs: 600_000 };
+  expect(addressText({ ...detail, blockState: 'absent' })).toMatch(
+    /not open\n.*this node.*\n.*in hold-down for another 10 min/,
+  );
 });

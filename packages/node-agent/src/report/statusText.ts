@@ -7,6 +7,7 @@ import { offlineText } from './offlineText.ts';
 import { recoveryLines } from './recoveryText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
 import {
+  addressCount,
   amount,
   plural,
   type Screen,
@@ -108,9 +109,23 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
   const free = `${used} in use, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
   const rows = rowsOf(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
-  const notes = [scatteredText(pool.name, nodes), strandedText(pool.name, nodes)];
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
-  return [...lines, ...notes.filter((note) => note !== undefined)].join('\n');
+  return [...lines, ...notesOf(pool, nodes).filter((note) => note !== undefined)].join('\n');
+}
+
+function notesOf(
+  { name, disabled, holdDownLeftMs }: PoolStatus,
+  nodes: readonly NodeReport[] | undefined,
+): readonly (string | undefined)[] {
+  if (disabled === true)
+    return [
+      `  disabled: no node allocates new addresses. To undo that, run: hedgerow pool enable ${name}`,
+    ];
+  const holdDown =
+    holdDownLeftMs === undefined
+      ? undefined
+      : `  addresses of a forgotten member are in hold-down here; the first are usable in ${timeText(holdDownLeftMs)}`;
+  return [holdDown, scatteredText(name, nodes), strandedText(name, nodes)];
 }
 
 /** Reserve comes in a piece for each power of two: many pieces are one row. */
@@ -127,7 +142,7 @@ function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[]
 function rowOf(holding: HoldingStatus): readonly string[] {
   const { prefix, use, used, size, usable = size, closed } = holding;
   if (use !== 'committed')
-    return [prefix, use === 'resting' ? 'hold-down' : use, `${amount(size)} addresses`];
+    return [prefix, use === 'resting' ? 'hold-down' : use, addressCount(size)];
   if (closed) return [prefix, use, `${used} in use; closed to new allocations`];
   const kept = usable < size ? `; ${size - usable} of ${size} cannot be allocated` : '';
   return [prefix, use, `${used} of ${usable} in use${kept}`];

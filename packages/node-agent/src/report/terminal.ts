@@ -59,6 +59,11 @@ export function amount(addresses: number): string {
   return addresses < Number.MAX_SAFE_INTEGER ? `${addresses}` : '2^53 or more';
 }
 
+/** An `amount` with its noun: "1 address", "256 addresses". */
+export function addressCount(addresses: number): string {
+  return addresses === 1 ? '1 address' : `${amount(addresses)} addresses`;
+}
+
 /** Characters of an id that a person reads: the first 8 are the same for all, and nobody makes a key for 8 others. */
 const idLength = 16;
 

@@ -104,6 +104,10 @@ export interface PoolStatus {
   readonly holdings: readonly HoldingStatus[];
   /** Free addresses in open blocks, and addresses in reserve. Capped at 2^53 - 1. */
   readonly free: { readonly committed: number; readonly reserve: number };
+  /** Present if the pool allocates no new addresses. */
+  readonly disabled?: true;
+  /** Milliseconds until the first of its holdings leaves the hold-down. Absent if none is in hold-down. */
+  readonly holdDownLeftMs?: number;
 }
 
 /** One prefix that this node owns. `used` is 0 unless it is an open (`committed`) block. */
@@ -178,6 +182,8 @@ export interface PoolMap {
   readonly name: string;
   readonly prefix: Cidr;
   readonly blockLength: number;
+  /** The pool's ranges, if it has any. Nodes own the addresses outside them too, so `pieces` and `shares` include those. */
+  readonly range?: readonly string[];
   /** Disjoint, in address order. */
   readonly pieces: readonly MapPiece[];
   /** Largest first. */

@@ -61,7 +61,11 @@ function isContainerBridge(
   );
 }
 
-function networkText({ name }: Pool, found: HostNetwork, routers: readonly Address[]): string {
+function networkText(
+  { name, range }: Pool,
+  found: HostNetwork,
+  routers: readonly Address[],
+): string {
   const { device, prefix } = found;
   const network = `overlaps ${formatPrefix(prefix)}, the network of ${device} on this host`;
   const meaning =
@@ -75,9 +79,11 @@ function networkText({ name }: Pool, found: HostNetwork, routers: readonly Addre
       `If no container uses the bridge, remove it: ip link delete ${device}. Otherwise move that network out of the pool`
     );
   }
+  // Ranges already say which addresses containers may have.
+  const exclude = range === undefined ? ' exclude=CIDR' : '';
   return (
     `${network}: ${meaning}. Choose another prefix for one of them; or, if containers are meant to be on ` +
-    `that network itself (macvlan), run: hedgerow pool set ${name} routes=none gateway=ROUTER exclude=CIDR`
+    `that network itself (macvlan), run: hedgerow pool set ${name} routes=none gateway=ROUTER${exclude}`
   );
 }
 

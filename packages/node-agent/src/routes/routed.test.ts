@@ -110,3 +110,10 @@ test('a pool that is the LAN is fine once it excludes hosts and names the router
   const told = `${lan},exclude=192.0.2.0/28,gateway=192.0.2.254`;
   expect(overlapWarnings(pools(told), near, [])).toEqual([]);
 });
+
+test('a LAN pool with a range is not told to exclude addresses', () => {
+  const near = { networks: [eth0], routers: [] };
+  expect(overlapWarnings(pools('lan=192.0.2.200-210/24'), near, [])).toEqual([
+    expect.stringMatching(/pool set lan routes=none gateway=ROUTER$/),
+  ]);
+});

@@ -178,7 +178,7 @@ describe('a block', () => {
     free('10.0.1.5', 'draining');
     mkdirSync(join(pods, 'resting/10.0.1.5'));
     run.poll();
-    expect(run.problems()).toMatchObject([heldUp('released a moment ago')]);
+    expect(run.problems()).toMatchObject([{ cause: 'cooldown' }]);
     expect((await told()).filter((event) => Array.isArray(event))).toEqual([]);
     now += 31_000;
     run.poll();

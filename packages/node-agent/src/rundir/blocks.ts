@@ -41,13 +41,13 @@ export interface BlockRef {
 
 /**
  * Where a block stands after a step.
- * - `waiting`: not yet; `reason` says why, and the same call may be repeated.
+ * - `waiting`: not yet; `reason` says why, `cooldownMs` is set if only the cooldown is left, and the same call may be repeated.
  * - `wiped`: containers may use addresses of it that look free; `lost` says what is gone without our doing.
  */
 export type BlockOutcome =
   | { readonly kind: 'published' | 'closed' | 'withdrawn' }
   | { readonly kind: 'wiped'; readonly lost: Lost }
-  | { readonly kind: 'waiting'; readonly reason: string };
+  | { readonly kind: 'waiting'; readonly reason: string; readonly cooldownMs?: number };
 
 /** The block that was published on this boot, its mark and so its entries, or the number of the notes. */
 export type Lost = Extract<Input, { readonly type: 'wiped' }>['lost'];
@@ -149,7 +149,8 @@ export function withdrawStep(context: BlockContext, block: BlockRef): BlockOutco
   const prefix = prefixOf(block.prefix);
   const drained = drainedState(files, place, block.pool, prefix, restMs, context.wallMs());
   if (drained.kind === 'busy') return waiting(`addresses still in use: ${drained.taken}`);
-  if (drained.kind === 'resting') return waiting('its last address was released a moment ago');
+  if (drained.kind === 'resting')
+    return { kind: 'waiting', reason: 'in cooldown', cooldownMs: drained.leftMs };
   if (drained.kind === 'failed') return failed('inspect the block', drained.error);
   return noted(context, block, 'removed') ?? remove(context, block);
 }

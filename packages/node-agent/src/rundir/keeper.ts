@@ -187,6 +187,10 @@ function isHalfClosed({ notes }: BlockContext, { pool, prefix, area }: Lying): b
 
 function problemOf({ pool, prefix, goal, outcome }: Kept): readonly Diagnostic[] {
   if (outcome.kind !== 'waiting') return [];
+  if (outcome.cooldownMs !== undefined) {
+    const seconds = Math.ceil(outcome.cooldownMs / 1000);
+    return [waiting('run-directory', 'cooldown', { pool, prefix, seconds })];
+  }
   const args = { action: goal, pool, prefix, detail: outcome.reason };
   return [waiting('run-directory', 'block', args)];
 }

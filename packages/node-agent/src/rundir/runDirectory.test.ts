@@ -1,6 +1,7 @@
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { askForBlock, readAgentFile, runPlace } from '@hedgerow/core/claims';
+import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeFiles } from './nodeFiles.ts';
 import {
@@ -90,9 +91,9 @@ test('pools that change are told to plugins, with their rest; what cannot be wri
   mkdirSync(join(pods, 'resting/10.0.1.5'));
   run.withdraw(block);
   run.poll();
-  expect(run.problems().map(({ args }) => args['detail'])).toContainEqual(
-    expect.stringContaining('released a moment ago'),
-  );
+  const cooling = run.problems().find(({ cause }) => cause === 'cooldown');
+  expect(cooling?.message).toMatch(/when its cooldown ends in 3\d{3} s$/);
+  expect(adviceFor('waiting', 'run-directory', 'cooldown')).toMatchObject({ severity: 'info' });
   run.setPools([{ ...pool, restMs: 0 }]);
   run.poll();
   expect(run.problems()).toEqual([]);

@@ -20,7 +20,7 @@ export {
   openUnconfirmed,
 } from './open.ts';
 export { endWiped, quarantine } from './quarantine.ts';
-export { leastRestMs, postpone, restsDue, valueChanged } from './rests.ts';
+export { holdDownLeftMs, leastRestMs, postpone, restsDue, valueChanged } from './rests.ts';
 export { rulingsDue } from './rulings.ts';
 export { isClosable, isServing, shut, shutAll, shutEmptiest, shutEmpty } from './shut.ts';
 export { capacityOf, sharesIn, sizeIn, usableShares } from './usable.ts';

@@ -3,6 +3,7 @@
  * the forgotten member, the rest goes on (see guarding/stillHeard.ts).
  */
 import { overlaps, prefixOf } from '../../address/index.ts';
+import type { Prefix } from '../../address/types.ts';
 import type { Piece } from '../contract/index.ts';
 import type { Turn } from '../state/index.ts';
 import { blockKey, estateOf, type NodeState } from '../state/index.ts';
@@ -46,6 +47,23 @@ function isAbout(state: NodeState, key: string, { pool, prefix }: Piece): boolea
       blockKey(pool, each.prefix) === key &&
       overlaps(prefixOf(each.prefix), piece),
   );
+}
+
+/** Milliseconds until the first hold-down in a pool ends on this node, within `area` if given. Undefined if there is none. */
+export function holdDownLeftMs(
+  state: NodeState,
+  name: string,
+  nowMs: number,
+  area?: readonly Prefix[],
+): number | undefined {
+  let first: number | undefined;
+  for (const { pool, prefix, use } of estateOf(state).holdings) {
+    if (use !== 'resting' || pool !== name) continue;
+    if (area?.some((each) => overlaps(each, prefixOf(prefix))) === false) continue;
+    const untilMs = state.rests.get(blockKey(pool, prefix));
+    if (untilMs !== undefined) first = Math.min(first ?? untilMs, untilMs);
+  }
+  return first === undefined ? undefined : Math.max(0, Math.ceil(first - nowMs));
 }
 
 /** When the hold-down of a record would have ended at the previous heir; infinite if that is not known. */

@@ -20,6 +20,7 @@ export { keepPromise, onRequest, refuseGrant } from './donor.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
 export { dropPastPartners } from './partners.ts';
 export { pruneDue } from './prune.ts';
+export { isQuotaWaived } from './quota.ts';
 export { isScarce } from './scarce.ts';
 export { blocksFor, bounded, onSurvey, stockOf } from './stock.ts';
 export { acknowledge, dropPassedOn, isTakeable, onGrant, retryWaiting } from './taker.ts';

@@ -3,10 +3,16 @@ import { bitsOf, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, usableShares } from '../blocks/index.ts';
-import type { Turn } from '../state/index.ts';
+import type { NodeState, Turn } from '../state/index.ts';
 
 /** One node can run containers on all addresses of a pool up to this size. */
 const oneNodePool = 1024;
+
+/** True if the quota does not stop a waiting container: it is the default, and one node could fill the pool. */
+export function isQuotaWaived(state: NodeState, pool: Pool): boolean {
+  const isDefault = pool.quota === undefined && state.said.quota === undefined;
+  return isDefault && capacityOf(pool).addresses <= oneNodePool;
+}
 
 /**
  * The prefix length of the largest piece, at most as large as was asked for, with which `member` stays within its share;
@@ -22,9 +28,8 @@ export function withinQuota(
 ): number | undefined {
   const quota = pool.quota === undefined ? state.tuning.quota : pool.quota / 100;
   if (quota >= 1) return length;
-  const { blocks, addresses } = capacityOf(pool);
-  const isDefault = (): boolean => pool.quota === undefined && state.said.quota === undefined;
-  if (blocks === 0 || (isWaiting && addresses <= oneNodePool && isDefault())) return length;
+  const { blocks } = capacityOf(pool);
+  if (blocks === 0 || (isWaiting && isQuotaWaived(state, pool))) return length;
   const bits = bitsOf(prefixOf(pool.prefix).family);
   const owned = Number(usableShares(env.replica.view, pool).get(member) ?? 0n);
   const left = blocks * 2 ** (bits - pool.blockLength) * quota - owned;

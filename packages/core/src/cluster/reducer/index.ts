@@ -7,7 +7,7 @@
 
 export { defaultTuning, estateOf, isSettled } from './deprecated.ts';
 export { hear } from './happenings.ts';
-export { remediesOf } from './remedies.ts';
+export { remediesOf, removalInMs } from './remedies.ts';
 export {
   alarmsOf,
   areBlocksConfirmed,

@@ -30,6 +30,14 @@ export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[
   return isOwnSealed(node) || isCensusRunning(node) ? [] : clusterRemedies(node);
 }
 
+/** Milliseconds until the plan of a blocked node says how to remove its unreachable members. Undefined for any other plan. */
+export function removalInMs(node: Node, plan: readonly Remedy[]): number | undefined {
+  const [first, last] = [plan[0], plan.at(-1)];
+  if (first?.action !== 'check-others' || last?.action !== 'reconnect') return undefined;
+  const leastMissedMs = Math.min(...last.members.map((member) => missedMs(node, member)));
+  return Math.max(0, silentHeartbeats * node.state.tuning.heartbeatMs - leastMissedMs);
+}
+
 function quarantineRemedy({ state, env }: Node): RecoveryAction | undefined {
   if (!state.quarantined || state.hasLeft) return undefined;
   if (!state.isInDoubt) return 'accept-loss';

@@ -1,10 +1,13 @@
 /** What a node tells about itself: its phase, what it waits for and why. Reads the state, changes nothing. */
+import { prefixOf } from '../../address/index.ts';
+import { usableBlocks } from '../../book/automatic.ts';
+import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { type Allocation, alarm, waiting } from '../../diagnostics/index.ts';
 import { type Holding, isTradedOut, mostTraded, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
-import { capacityOf, freeCommitted, isServing } from '../blocks/index.ts';
+import { capacityOf, freeCommitted, holdDownLeftMs, isServing } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
@@ -219,14 +222,13 @@ function waitingForSpace(
     return [waiting('space', 'migration', { pool: name, free })];
   const connected = [...state.peers.values()].some((peer) => peer.connected);
   if (latest?.shortage !== undefined && (connected || latest.shortage.kind !== 'unreachable'))
-    return [waitingInVain(latest, latest.shortage, free, env?.nowMs)];
+    return [waitingInVain(state, pool, latest, latest.shortage, env?.nowMs)];
   const owners = env?.replica.view.shares(name);
   const ownsAll = owners?.size === 1 && owners.has(state.member);
   const others = connected ? 'reachable' : 'unreachable';
   return [
     waiting('space', 'requesting', {
-      pool: name,
-      free,
+      ...shortageIn(state, pool),
       donors: ownsAll ? 'none' : others,
       ...(round?.asked === undefined ? {} : { asking: round.asked }),
       ...(isTradedOut(estateOf(state)) ? { partnerLimit: mostTraded } : {}),
@@ -265,18 +267,30 @@ function answersOf({ answers }: ReadOnly<Demand>, search: ReadOnly<Search> | und
   ];
 }
 
+function shortageIn(state: NodeState, pool: Pool) {
+  const ranges = pool.range === undefined ? {} : { hasRanges: true };
+  return { pool: pool.name, free: freeCommitted(state, pool), ...ranges };
+}
+
 /** What the last survey found. */
 function waitingInVain(
-  { pool, excluded }: ReadOnly<Search>,
+  state: NodeState,
+  pool: Pool,
+  { excluded }: ReadOnly<Search>,
   { kind, members, stranded, held, cooling, cooldownMs = 0, atMs }: Shortage,
-  free: number,
   nowMs: number = atMs,
 ): Waiting {
-  const about = { pool, free, isRestricted: excluded.length > 0 };
+  const about = { ...shortageIn(state, pool), isRestricted: excluded.length > 0 };
   if (kind === 'full') return waiting('space', 'full', about);
   if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...about, members });
-  if (kind === 'stranded')
-    return waiting('space', 'stranded', { ...about, members, stranded, held });
+  if (kind === 'stranded') {
+    const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
+    // A container that can start on another node need not wait for the hold-down here.
+    const leftMs = stranded > 0 ? undefined : holdDownLeftMs(state, pool.name, nowMs, area);
+    return leftMs === undefined
+      ? waiting('space', 'stranded', { ...about, members, stranded, held })
+      : waiting('space', 'hold-down', { ...about, minutes: Math.ceil(leftMs / 60_000) });
+  }
   const seconds = Math.max(0, Math.ceil((atMs + cooldownMs - nowMs) / 1000));
   return waiting('space', 'cooldown', { ...about, members, cooling, seconds });
 }

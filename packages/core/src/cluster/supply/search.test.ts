@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { waiting } from '../../diagnostics/index.ts';
 import type { Message, Stock } from '../contract/index.ts';
 import { founder, pool, root } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
@@ -63,4 +64,32 @@ it.each<[string, Partial<Stock>, string]>([
     );
   node.hears(founder, { type: 'stock', pool: pool.name, id, ...none, owned: 65_536, ...stock });
   expect(node.waiting.find(({ code }) => code === 'space')?.cause).toBe(cause);
+});
+
+it('an heir whose only free addresses are in hold-down says when that ends', () => {
+  const record = running().estate.holdings[0]?.record ?? '';
+  const holdings = [
+    {
+      pool: pool.name,
+      prefix: pool.prefix,
+      version: root.version,
+      record,
+      use: 'resting',
+    } as const,
+  ];
+  const node = running({ past: { holdings } });
+  node.does({ type: 'wanted', pool: pool.name });
+  node.waits(1_000);
+  expect(node.waiting.find(({ code }) => code === 'space')).toMatchObject({
+    cause: 'hold-down',
+    message: expect.stringContaining('in hold-down for another 24 h'),
+  });
+});
+
+it.each([
+  [false, '`hedgerow pool grow lan CIDR`'],
+  [true, '`hedgerow pool set lan range+=FIRST-LAST`'],
+])('a full pool (with ranges: %s) is extended with %s', (hasRanges, command) => {
+  const args = { pool: 'lan', free: 0, isRestricted: false, hasRanges };
+  expect(waiting('space', 'full', args).message).toContain(command);
 });

@@ -115,6 +115,26 @@ it('what a container has it keeps, nobody gets it again, and the same after a re
   expect(told('default').exclude).toEqual([`${address}/32`]);
 });
 
+it('the default quota is reported as waived only in a small pool', () => {
+  expect(poolNamed('lan')?.isQuotaWaived).toBe(true);
+  expect(must(plan('lan', 'quota=90%')).after.isQuotaWaived).toBeUndefined();
+  expect(must(plan('default', 'disabled=true')).after.isQuotaWaived).toBeUndefined();
+});
+
+it('replacing a list names the dropped addresses, and how to put them back', () => {
+  change('lan', 'range=192.0.2.100-192.0.2.199');
+  const dropped = (text: string) =>
+    must(plan('lan', text)).warnings.filter((each) => each.includes('replaced'));
+  expect(dropped('range=192.0.2.150-192.0.2.220')).toEqual([
+    expect.stringMatching(
+      /: 192.0.2.100-192.0.2.149\. .* set lan range\+=192.0.2.100-192.0.2.149$/,
+    ),
+  ]);
+  for (const text of ['range=192.0.2.90-220', 'range-=192.0.2.100', 'range=default'])
+    expect(dropped(text)).toEqual([]);
+  change('lan', 'range=default');
+});
+
 it('an authority does not vote itself out while pools are as they are by its word alone', () => {
   change('lan', 'quota=40%');
   const next = createKey().member;

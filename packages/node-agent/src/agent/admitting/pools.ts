@@ -1,5 +1,5 @@
 /** What pools are like, and how an authority changes them while they are in use. */
-import { ok, type Result, refuse } from '@hedgerow/core';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
 import {
   contains,
   formatAddress,
@@ -18,10 +18,14 @@ import {
   addedPrefixes,
   findSetting,
   fixedKeys,
+  formatSpan,
+  parseSpan,
   poolProperties,
   rangeWarnings,
   splitSettings,
+  withoutSpans,
 } from '@hedgerow/core/internal/pool';
+import { isQuotaWaived } from '@hedgerow/core/internal/quota';
 import {
   type Pool,
   type Properties,
@@ -87,7 +91,11 @@ export function planPool(
     change,
     before,
     after,
-    warnings: [...warningsOf(before, next), ...newRangeWarnings(pool, next)],
+    warnings: [
+      ...warningsOf(before, next),
+      ...newRangeWarnings(pool, next),
+      ...droppedWarnings(pool, next, changes),
+    ],
   });
 }
 
@@ -142,6 +150,7 @@ export function reportOf(parts: Parts, pool: Pool): PoolReport {
     quota: pool.quota ?? Math.round(state.tuning.quota * 100),
     ...watermarksOf(state, pool),
   };
+  const { disabled: _, ...enabled } = pool;
   const properties = poolProperties
     .map(({ field, unset }) => [field, local[field] ?? pool[field] ?? unset])
     .filter(([, value]) => value !== undefined);
@@ -149,6 +158,7 @@ export function reportOf(parts: Parts, pool: Pool): PoolReport {
     ...{ name, prefix, blockLength, subnet },
     ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
     ...Object.fromEntries(properties),
+    ...(isQuotaWaived(state, enabled) && { isQuotaWaived: true }),
     kept: keptIn(parts, pool),
   };
 }
@@ -194,6 +204,29 @@ function newRangeWarnings(before: Pool, after: Pool): readonly string[] {
   return rangeWarnings(after)
     .filter((warning) => !known.includes(warning))
     .map((warning) => `warning: ${warning}`);
+}
+
+const droppedMeans = {
+  range: 'no longer allocated automatically',
+  static: 'no longer static',
+  exclude: 'no longer excluded',
+} as const;
+
+/** `KEY=` replaces a whole list, and is easily typed for `KEY+=`: names what that drops. */
+function droppedWarnings(before: Pool, after: Pool, changes: readonly string[]): readonly string[] {
+  const replaced = splitSettings(changes)
+    .filter(({ sign, value }) => sign === undefined && value !== 'default')
+    .map(({ key }) => findSetting(key)?.key);
+  return (['range', 'static', 'exclude'] as const).flatMap((key) => {
+    if (!replaced.includes(key) || after[key] === undefined) return [];
+    const spansOf = (pool: Pool) => (pool[key] ?? []).map((item) => must(parseSpan(item)));
+    const dropped = withoutSpans(spansOf(before), spansOf(after)).map(formatSpan);
+    if (dropped.length === 0) return [];
+    const undo = dropped.map((item) => `${key}+=${item}`).join(' ');
+    return [
+      `warning: ${key}= replaced the whole list, so these addresses are ${droppedMeans[key]}: ${dropped.join(', ')}. To put them back, run: hedgerow pool set ${before.name} ${undo}`,
+    ];
+  });
 }
 
 /** Containers that run use the gateway that they were told, whatever the pool says later. */

@@ -12,6 +12,7 @@ import {
 import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
 import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
+import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, ForeignStatus, ReleaseReport } from '../../report/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
@@ -39,6 +40,7 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   const restLeftMs = restLeft(nodeFiles, placeOf(parts), rest, address, Date.now());
   const keptLeftMs = keptLeftOf(parts, pool, address);
   const keptFor = keptAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
+  const heldMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
   const owner = ownerIn(parts, pool, address);
   const foreign = parts.foreign.reports.find((each) => each.address === written);
   return ok({
@@ -51,6 +53,7 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
     ...(holder === undefined ? {} : { holder }),
     ...(holder === undefined && restLeftMs > 0 ? { restLeftMs: Math.round(restLeftMs) } : {}),
     ...(holder === undefined && keptLeftMs > 0 ? { keptLeftMs: Math.round(keptLeftMs) } : {}),
+    ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
     ...(keptFor === undefined ? {} : { keptFor }),
     ...(owner === undefined ? {} : { owner }),
   });

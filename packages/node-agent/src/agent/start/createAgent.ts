@@ -96,7 +96,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   parts.obey = (told) => void (hearRevocation(parts, told) || obeyLeave(parts, told));
   const lan = watchLan(parts);
   const names = watchNames(parts);
-  parts.shell.connect(portsOf(parts, telling, lan, names));
+  parts.shell.connect(portsOf(parts, telling, lan, names, hints.look));
   hints.changed();
   greet(parts, start.value, found.value);
   names.look();
@@ -141,7 +141,13 @@ function publishFence(parts: Parts): boolean {
   return parts.isFencePublished;
 }
 
-function portsOf(parts: Parts, telling: Telling, lan: LanWatch, names: NamesWatch): ShellPorts {
+function portsOf(
+  parts: Parts,
+  telling: Telling,
+  lan: LanWatch,
+  names: NamesWatch,
+  onIdle: () => void,
+): ShellPorts {
   const { state, lateStore, transport, runDirectory, log, events } = parts;
   return {
     persist: ({ register, update }) => {
@@ -188,7 +194,10 @@ function portsOf(parts: Parts, telling: Telling, lan: LanWatch, names: NamesWatc
       if (event.type === 'names') names.changed();
       onEvent(parts, event);
     },
-    idle: telling.soon,
+    idle: () => {
+      telling.soon();
+      onIdle();
+    },
     fail: (error) => {
       log.error(
         { error: error.stack },

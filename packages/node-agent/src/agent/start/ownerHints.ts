@@ -8,6 +8,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
 import type { Parts } from '../parts/index.ts';
+import { type Obstacles, watchObstacles } from './obstacles.ts';
 
 /** Most lines of a file. */
 const maxHints = 4096;
@@ -21,6 +22,7 @@ const pauseMsAMember = 10;
 interface OwnerHints {
   /** The map or a name changed. */
   changed(): void;
+  readonly look: Obstacles['look'];
   stop(): void;
 }
 
@@ -28,21 +30,30 @@ interface OwnerHints {
 export function createOwnerHints(parts: Parts): OwnerHints {
   let timer: NodeJS.Timeout | undefined;
   let pauseMs = 0;
+  // A plugin waits for a new finding, so it is written at once.
+  const obstacles = watchObstacles(parts, (isNew) => (isNew ? write() : changed()));
+  function changed(): void {
+    timer ??= setTimeout(write, pauseMs);
+  }
   function write(): void {
+    clearTimeout(timer);
     timer = undefined;
     const startMs = performance.now();
     const { view, members, present } = parts.env.replica;
     for (const { name } of parts.pools) {
-      parts.runDirectory.setOwners(name, ownerHints(view, name, members, parts.state.key.member));
+      const owners = ownerHints(view, name, members, parts.state.key.member);
+      parts.runDirectory.setOwners(name, [...obstacles.hints(name), ...owners]);
     }
     const costMs = performance.now() - startMs;
     pauseMs = Math.max(minPauseMs, costMs / costShare, present.size * pauseMsAMember);
   }
   return {
-    changed: () => {
-      timer ??= setTimeout(write, pauseMs);
+    changed,
+    look: obstacles.look,
+    stop() {
+      obstacles.stop();
+      clearTimeout(timer);
     },
-    stop: () => clearTimeout(timer),
   };
 }
 

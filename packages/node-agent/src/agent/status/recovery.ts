@@ -1,7 +1,7 @@
 /** The recovery plan of this node, with commands that an operator can paste. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
-import { isServing, remediesOf } from '@hedgerow/core/internal/recovery';
+import { isServing, remediesOf, removalInMs } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 
@@ -14,11 +14,14 @@ export function recoveryOf({
   env,
 }: Pick<Parts, 'shell' | 'env'>): Pick<Status, 'hasOpenBlock' | 'recovery'> {
   const { members, admissions } = env.replica;
+  const plan = remediesOf(state, env);
+  const waitMs = removalInMs({ state, env }, plan);
   const context = {
+    ...(waitMs === undefined ? {} : { removalInMs: waitMs }),
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
   };
-  const recovery = remediesOf(state, env).map((remedy) => recoveryStep(remedy, context));
+  const recovery = plan.map((remedy) => recoveryStep(remedy, context));
   return { hasOpenBlock: isServing(state), ...(recovery.length === 0 ? {} : { recovery }) };
 }
 

@@ -16,6 +16,7 @@ import {
 import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
 import { prefixesOf, withheldSpans } from '@hedgerow/core/internal/pool';
+import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import {
   type Counts,
@@ -110,7 +111,11 @@ function described<Told extends Waiting>(
   kind: 'alarm' | 'waiting',
   told: Told,
 ): Told & StatusAdvice {
-  return { ...told, message: withNames(parts, told.message), ...adviceFor(kind, told.code) };
+  return {
+    ...told,
+    message: withNames(parts, told.message),
+    ...adviceFor(kind, told.code, told.cause),
+  };
 }
 
 function routeWaiting({
@@ -147,7 +152,12 @@ function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
     .filter(({ use }) => use === 'reserve')
     .flatMap(({ prefix }) => subtract(prefixOf(prefix), excluded))
     .reduce((sum, part) => Math.min(sum + sizeNumber(part), Number.MAX_SAFE_INTEGER), 0);
-  return { name, prefix, blockLength, holdings, free: { committed, reserve } };
+  const heldMs = holdDownLeftMs(shell.state, name, env.nowMs);
+  return {
+    ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
+    ...(pool.disabled === true ? { disabled: true } : {}),
+    ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
+  };
 }
 
 function guardianStatus({ shell, env }: Parts): GuardianStatus {

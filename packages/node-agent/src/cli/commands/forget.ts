@@ -8,6 +8,7 @@ import {
   type ForgetReport,
   forgetPlanText,
   forgottenText,
+  lateNowText,
   shortId,
   unsafePlanText,
 } from '../../report/index.ts';
@@ -66,8 +67,11 @@ export const forget: CommandSpec = {
       ? await ordersOf(context, plans.value)
       : await orderOf(context, member, 'forget');
     if (!orders.ok) return orders;
+    const late = now ? plans.value.flatMap((plan) => lateNowText(plan) ?? []) : [];
+    for (const warning of late) io.err(warning);
     if (unsafe || !first.isGone) {
-      io.err(unsafe ? unsafePlanText(plans.value, now) : forgetPlanText(first, now));
+      const isNow = now && late.length < plans.value.length;
+      io.err(unsafe ? unsafePlanText(plans.value, isNow) : forgetPlanText(first, isNow));
       const meant = yes ? ok(undefined) : await confirm(io, wordOf(plans.value));
       if (!meant.ok) return meant;
     }
