@@ -168,7 +168,7 @@ groups:
             When no address is free, new containers fail with CNI code 11.
             1. Run `hedgerow map` to see which nodes own the pool.
             2. Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.
-            3. Add addresses with `hedgerow pool add NAME=CIDR --authority-key FILE`.
+            3. Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.
           runbook: docs/runbooks/full-pool.md
       - alert: HedgerowPoolNearlyFull
         expr: sum by (pool) (hedgerow_pool_addresses{use="used"}) / sum by (pool) (hedgerow_pool_addresses) > 0.9
@@ -181,7 +181,7 @@ groups:
             When no address is free, new containers fail with CNI code 11.
             1. Run `hedgerow map` to see which nodes own the pool.
             2. Reclaim the space of permanently stopped nodes with `hedgerow forget NAME`.
-            3. Add addresses with `hedgerow pool add NAME=CIDR --authority-key FILE`.
+            3. Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.
           runbook: docs/runbooks/full-pool.md
       - alert: HedgerowGuardiansOutOfReach
         expr: hedgerow_guardians{reachable="yes"} <= on (instance) (hedgerow_guardians{reachable="no"} > 0)

@@ -225,6 +225,9 @@ function waitingForSpace(
     return [waitingInVain(state, pool, latest, latest.shortage, env?.nowMs)];
   const owners = env?.replica.view.shares(name);
   const ownsAll = owners?.size === 1 && owners.has(state.member);
+  const isUsedUp = ownsAll && free === 0 && env !== undefined;
+  const holdDown = isUsedUp && waitingForHoldDown(state, pool, latest?.excluded ?? [], env.nowMs);
+  if (holdDown) return [holdDown];
   const others = connected ? 'reachable' : 'unreachable';
   return [
     waiting('space', 'requesting', {
@@ -272,6 +275,20 @@ function shortageIn(state: NodeState, pool: Pool) {
   return { pool: pool.name, free: freeCommitted(state, pool), ...ranges };
 }
 
+/** Undefined unless this node has addresses outside `excluded` in hold-down. */
+function waitingForHoldDown(
+  state: NodeState,
+  pool: Pool,
+  excluded: ReadOnly<Search>['excluded'],
+  nowMs: number,
+): Waiting | undefined {
+  const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
+  const leftMs = holdDownLeftMs(state, pool.name, nowMs, area);
+  if (leftMs === undefined) return undefined;
+  const about = { ...shortageIn(state, pool), isRestricted: excluded.length > 0 };
+  return waiting('space', 'hold-down', { ...about, minutes: Math.ceil(leftMs / 60_000) });
+}
+
 /** What the last survey found. */
 function waitingInVain(
   state: NodeState,
@@ -284,12 +301,9 @@ function waitingInVain(
   if (kind === 'full') return waiting('space', 'full', about);
   if (kind === 'unreachable') return waiting('space', 'owners-unreachable', { ...about, members });
   if (kind === 'stranded') {
-    const area = usableBlocks(bookPool(pool), excluded.map(prefixOf));
     // A container that can start on another node need not wait for the hold-down here.
-    const leftMs = stranded > 0 ? undefined : holdDownLeftMs(state, pool.name, nowMs, area);
-    return leftMs === undefined
-      ? waiting('space', 'stranded', { ...about, members, stranded, held })
-      : waiting('space', 'hold-down', { ...about, minutes: Math.ceil(leftMs / 60_000) });
+    const here = stranded > 0 ? undefined : waitingForHoldDown(state, pool, excluded, nowMs);
+    return here ?? waiting('space', 'stranded', { ...about, members, stranded, held });
   }
   const seconds = Math.max(0, Math.ceil((atMs + cooldownMs - nowMs) / 1000));
   return waiting('space', 'cooldown', { ...about, members, cooling, seconds });
