@@ -51,7 +51,8 @@ it('a short time apart after a long quiet one changes nothing', () => {
   cluster.runUntil(20 * minute);
   const before = entries();
   const pairs = divide(cluster);
-  cluster.runUntil(cluster.nowMs + 5 * minute);
+  // After three heartbeats, owners with a quorum replace the guardians on the other side.
+  cluster.runUntil(cluster.nowMs + 1.5 * tuning.heartbeatMs);
   for (const [one, other] of pairs) cluster.links.mend(one, other);
   cluster.runUntil(cluster.nowMs + 5 * minute);
   expect(entries()).toBe(before);

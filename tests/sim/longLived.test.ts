@@ -55,7 +55,7 @@ it('a census reaches more members than are asked at a time', () => {
   const guardians = members
     .flatMap(({ member }) => cluster.nodesOf(member))
     .filter((each) => each !== heir);
-  const lost = [owner, ...guardians.slice(0, 2)];
+  const lost = [owner, ...guardians.slice(0, members.length / 2)];
   for (const node of lost) bury(node, 'die');
   pass(cluster, 4);
   // As an operator does: first the ordinary way, for each of them.
