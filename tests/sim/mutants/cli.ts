@@ -1,5 +1,6 @@
 // Hunts all mutants, or those named, and says which seed found each. With `--record` what became of them goes into
 // docs/simulation/mutants.json, after each, and into docs/reference/simulation.md; others there stay as they are.
+// `--again` starts with the seed that found each mutant last time, which is several times faster.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { type MutantResult, withMutants } from '../report/protocolMutants.ts';
@@ -13,6 +14,7 @@ const { values, positionals } = parseArgs({
     seeds: { type: 'string', default: '100' },
     nodes: { type: 'string', default: '5' },
     record: { type: 'boolean', default: false },
+    again: { type: 'boolean', default: false },
     shrink: { type: 'string', default: '1000' },
     'shrink-steps': { type: 'string', default: '20000000' },
     invariant: { type: 'string' },
@@ -25,18 +27,32 @@ const chosen = mutants.filter(({ name }) => positionals.length === 0 || position
 const events: number[] = [];
 const survivors: string[] = [];
 for (const mutant of chosen) {
-  const found = await kill(mutant, {
+  const found = await hunt(mutant);
+  if (found.events !== undefined) events.push(found.events);
+  if (found.message === undefined && mutant.equivalent === undefined) survivors.push(mutant.name);
+  process.stdout.write(`${mutant.name}: ${told(found)} (${mutant.says})\n`);
+  if (values.record) record(mutant, found);
+}
+
+async function hunt(mutant: Mutant): Promise<Kill> {
+  const options = {
     firstSeed: 0,
     maxSeeds: Number(values.seeds),
     nodes: Number(values.nodes),
     shrinkRuns: Number(values.shrink),
     shrinkSteps: Number(values['shrink-steps']),
     ...(values.invariant === undefined ? {} : { invariant: values.invariant }),
-  });
-  if (found.events !== undefined) events.push(found.events);
-  if (found.message === undefined && mutant.equivalent === undefined) survivors.push(mutant.name);
-  process.stdout.write(`${mutant.name}: ${told(found)} (${mutant.says})\n`);
-  if (values.record) record(mutant, found);
+  };
+  const { seed = 0 } = (values.again && recorded().find(({ name }) => name === mutant.name)) || {};
+  if (seed > 0) {
+    const found = await kill(mutant, { ...options, firstSeed: seed, maxSeeds: 1 });
+    if (found.message !== undefined) return { ...found, seeds: seed + 1 };
+  }
+  return kill(mutant, options);
+}
+
+function recorded(): readonly MutantResult[] {
+  return JSON.parse(readFileSync(RESULTS, 'utf8'));
 }
 
 function told({ message, seeds, situation, invariant, events }: Kill): string {
@@ -47,7 +63,7 @@ function told({ message, seeds, situation, invariant, events }: Kill): string {
 
 /** In the order of the list of mutants; what is no mutant any more goes. */
 function record({ name, says, equivalent }: Mutant, found: Kill): void {
-  const before = JSON.parse(readFileSync(RESULTS, 'utf8')) as readonly MutantResult[];
+  const before = recorded();
   const known = new Map<string, unknown>(before.map((each) => [each.name, each]));
   known.set(name, { name, says, equivalent, ...found, mutant: undefined });
   const results = mutants.flatMap((each) => known.get(each.name) ?? []);

@@ -86,6 +86,10 @@ function runnerOf({ faults: given, invariant }: KillOptions): Run {
   };
 }
 
+/** The original code, and whether it passes each run. Most mutants die in the same few seeds. */
+let loadedOriginal: Promise<Testing> | undefined;
+const passed = new Map<string, boolean>();
+
 /** Hunts one mutant. It is dead when there is a message. What the original breaks as well does not count. */
 export async function kill(mutant: Mutant, options: KillOptions): Promise<Kill> {
   const testing = await loadTesting(mutant);
@@ -95,9 +99,14 @@ export async function kill(mutant: Mutant, options: KillOptions): Promise<Kill> 
     return { mutant, seeds: 0, situation, ...nothing, message };
   }
   const run = runnerOf(options);
-  const original = await loadTesting(undefined);
-  const isFair = (seed: number, nodes: number, lastsMs: number): boolean =>
-    run(original, seed, nodes, lastsMs).violation === undefined;
+  loadedOriginal ??= loadTesting(undefined);
+  const original = await loadedOriginal;
+  const isFair = (seed: number, nodes: number, lastsMs: number): boolean => {
+    const key = JSON.stringify([seed, nodes, lastsMs, options.invariant, options.faults]);
+    const isPassed = passed.get(key) ?? run(original, seed, nodes, lastsMs).violation === undefined;
+    passed.set(key, isPassed);
+    return isPassed;
+  };
   const shortened = (seed: number, found: Outcome): Shrunk | undefined => {
     const limits = {
       maxRuns: options.shrinkRuns,

@@ -28,7 +28,7 @@ export function mutantsSection(mutants: readonly MutantResult[]): string {
     '',
     `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. The checkers detect ${killed.length} of ${mutants.length}:`,
     `${killed.length - played.length} in random runs, and ${played.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${alike.length} are equivalent to the original code.`,
-    'A violation counts only if the original code passes the same run. "Events" is the length of the shrunk trace.',
+    'A violation counts only if the original code passes the same run. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
     '',
     table(['mutant', 'bug', 'seeds needed', 'detected by', 'events'], mutants.map(rowOf)),
   ].join('\n');
