@@ -65,7 +65,10 @@ function told({ message, seeds, situation, invariant, events }: Kill): string {
 function record({ name, says, equivalent }: Mutant, found: Kill): void {
   const before = recorded();
   const known = new Map<string, unknown>(before.map((each) => [each.name, each]));
-  known.set(name, { name, says, equivalent, ...found, mutant: undefined });
+  // Shrinking takes most of the time, so a run without it keeps the last length.
+  const last = found.seed === undefined ? undefined : before.find((each) => each.name === name);
+  const events = found.events ?? last?.events;
+  known.set(name, { name, says, equivalent, ...found, events, mutant: undefined });
   const results = mutants.flatMap((each) => known.get(each.name) ?? []);
   const text = `${JSON.stringify(results, undefined, 2)}\n`;
   writeFileSync(RESULTS, text);

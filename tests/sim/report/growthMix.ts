@@ -36,6 +36,6 @@ export function growthRun(seed: number): {
   const spare = { name: 'spare', prefix: prefix(0, 11), ...layout };
   return {
     script: { seed, nodes: 4 + (seed % 3), lastsMs: 600_000, events: { faults } },
-    options: { pools, spare },
+    options: { pools, spare, countsWaiters: seed % 5 !== 0 },
   };
 }

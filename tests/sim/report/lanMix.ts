@@ -68,6 +68,7 @@ export function lanRun(seed: number): {
       tuning: { heartbeatMs: 20_000, reclaimMs: 300_000, forgetRestMs: 600_000 },
       runDir: claimsRunDir,
       fillsPools: true,
+      countsWaiters: seed % 7 !== 0,
       ...(hasOffline ? { offlineBlocks: 1 } : {}),
     },
   };

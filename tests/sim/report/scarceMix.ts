@@ -51,6 +51,7 @@ export function scarceRun(seed: number): {
       founders: 1,
       tuning: { heartbeatMs: 20_000, reclaimMs: 300_000, forgetRestMs: 3_600_000 },
       fillsPools: true,
+      countsWaiters: seed % 4 !== 0,
     },
   };
 }

@@ -62,6 +62,8 @@ export interface ClusterOptions {
   readonly operator?: 'early' | 'late';
   /** Ends the run with containers that use up the pools, stop, and start on other nodes (L8). For pools of a few hundred addresses. */
   readonly fillsPools?: boolean;
+  /** Agents tell the reducer how many containers wait for an address. Default: they do not, as with plugins of 45f18412. */
+  readonly countsWaiters?: boolean;
   /** Records a readable trace of all events. */
   readonly isTraced?: boolean;
   /** Invariants whose violation does not end the run, for scenarios that show a known limit. */

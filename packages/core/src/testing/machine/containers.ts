@@ -17,10 +17,13 @@ export class SimContainers implements Containers {
   private readonly node: Machine;
   private readonly confirmation: Confirmation;
   private readonly byId = new Map<string, Container>();
+  /** The containers that wait for any address, if the agent counts them. */
+  private readonly waiting: Set<string> | undefined;
   private count = 0;
 
   /** @internal */
-  constructor(node: Machine, confirmation: Confirmation) {
+  constructor(node: Machine, confirmation: Confirmation, countsWaiters = false) {
+    this.waiting = countsWaiters ? new Set() : undefined;
     this.node = node;
     this.confirmation = confirmation;
   }
@@ -75,6 +78,7 @@ export class SimContainers implements Containers {
     }
     this.running.length = 0;
     this.byId.clear();
+    this.waiting?.clear();
     this.isWiped = false;
     this.confirmation.reboot();
     node.run.reboot();
@@ -94,15 +98,18 @@ export class SimContainers implements Containers {
     const awaited: SpaceWish[] = [];
     const more = { name, isLast: cluster.nowMs >= untilMs, awaited };
     const addresses = mayGet ? node.run.add(id, pools, cluster.nowMs, more) : undefined;
+    this.waiting?.delete(id);
     if (addresses !== undefined) return this.got(id, addresses, name);
     node.look?.();
-    const wishes = awaited.length > 0 ? awaited : pools.map((pool) => ({ pool }));
+    const counted = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
+    const wishes = awaited.length > 0 ? awaited : pools.map((pool) => ({ pool, ...counted }));
     for (const wish of wishes) node.take({ type: 'wanted', ...wish });
     if (cluster.nowMs >= untilMs || isTakenOff) {
       this.failures += 1;
       this.stop(id);
       return;
     }
+    if (awaited.length === 0) this.waiting?.add(id);
     const { boots } = this;
     cluster.after(lookAgainMs, () => {
       if (boots === this.boots) this.attempt(id, untilMs, name);

@@ -38,7 +38,7 @@ import { isArmedAfterSend, killsAmong } from './writing.ts';
 export type NodeParts = Pick<
   SimNode,
   'signer' | 'disk' | 'run' | 'tuning' | 'zone' | 'memory' | 'rules'
->;
+> & { readonly countsWaiters?: boolean };
 
 /** What is there while the agent's process runs. */
 interface Running {
@@ -101,7 +101,7 @@ export class SimNode implements Machine {
     this.rules = parts.rules;
     this.host = index % 250;
     this.random = new Random(cluster.seed, 1_000 + index);
-    this.containers = new SimContainers(this, this.confirmation);
+    this.containers = new SimContainers(this, this.confirmation, parts.countsWaiters);
   }
 
   get isUp(): boolean {

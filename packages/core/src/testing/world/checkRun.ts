@@ -41,6 +41,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   runDir: undefined,
   operator: undefined,
   fillsPools: undefined,
+  countsWaiters: undefined,
   isTraced: undefined,
   tolerated: undefined,
   maxSteps: ['whole number', 1],

@@ -116,6 +116,7 @@ export class Cluster implements World<SimNode> {
       memory: this.replicas.memory(signer),
       rules: this.replicas.rules(signer),
       zone: zoneOf(this.nodes.length, options),
+      countsWaiters: options.countsWaiters ?? false,
     });
     node.offlineBlocks = options.offlineBlocks ?? 0;
     this.nodes.push(node);
