@@ -11,12 +11,14 @@ const PATTERNS = {
     'tests/model/register/*.test.ts',
     'tests/system/crash.test.ts',
     'tests/sim/{apart,deadMembers,generated,guide,hubs,longLived,newcomer,partialMesh}.test.ts',
+    'tests/sim/{guardianSituations,lostGuardians}.test.ts',
     'tests/sim/{quarantine,regressions*,replaced,replica,scattered,unforgotten,wiped}.test.ts',
   ],
   system: [
     '**/*.system.test.ts',
     'tests/{browser,callers,conformance,kubernetes,network,packages,redteam}/**',
     'tests/cni/{arm64,fileSystems,interrupted,upheaval}.test.ts',
+    'tests/system/{firstNode,forgetAfter,largeCluster}.test.ts',
     'tests/system/{authorities,demo,diskFull,forgotten,lifecycle,monitoring,revoked}.test.ts',
   ],
 };

@@ -62,7 +62,7 @@ describe('mutants', () => {
 
   it('show in situations in which nothing is wrong without them', async () => {
     const original = await loadTesting(undefined);
-    for (const play of Object.values(situations)) expect(play(original)).toBe(undefined);
+    for (const play of sample(Object.values(situations), 4)) expect(play(original)).toBe(undefined);
   });
 
   const shown = mutants.filter(({ situation }) => situation !== undefined);

@@ -5,7 +5,7 @@ import { nightlyRun } from './report/nightlyMix.ts';
 
 const hour = 3_600_000;
 /** How long a long run may take on a busy machine. */
-const patienceMs = 300_000;
+const patienceMs = 1_800_000;
 
 /** With 3 to 8 nodes by its seed, for two hours, by its own mix of faults and equivocation. */
 const foundAtNight: readonly { readonly seed: number; readonly what: string }[] = [

@@ -11,8 +11,8 @@ import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
 import { claimsRunDir } from './claimsRunDir.ts';
 
-const batches = 10;
-const perBatch = 20;
+const batches = 20;
+const perBatch = 10;
 const firstSeeds = Array.from({ length: batches }, (_, at) => at * perBatch);
 
 /** Every so many seeds run with the real claims and the agent's own block keeper: `npm run sim -- --claims`. */

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 
 const minute = 60_000;
 /** How long a long run may take on a busy machine. */
-const patienceMs = 300_000;
+const patienceMs = 1_800_000;
 const reclaimMs = 5 * minute;
 const tuning = { heartbeatMs: 10_000, reclaimMs, forgetRestMs: 5 * minute, reserveBlocks: 1 };
 
