@@ -1,5 +1,5 @@
 // Breakages of the one road to the disk: what follows from a write happens too early, or is forgotten.
-import { type Mutant, mutant } from './types.ts';
+import { type Mutant, mutant, shownIn } from './types.ts';
 
 const writes = 'cluster/commit/commit.ts';
 const stores =
@@ -42,18 +42,24 @@ export const ordering: readonly Mutant[] = [
     '  env.replica.abandon();',
     '',
   ),
-  mutant(
-    'releaseBeforeEmpty',
-    'a block is withdrawn without a check that it is empty',
-    'cluster/supply/watermarks.ts',
-    "      shut(turn, 'spare', pool.name, block.prefix);",
-    "      shut(turn, 'spare', pool.name, block.prefix);\n      noteWithdrawn(turn, pool.name, block.prefix);\n      intend(turn, { kind: 'change', change: { kind: 'release', pool: pool.name, block: block.prefix } });",
+  shownIn(
+    'countOutdated',
+    mutant(
+      'releaseBeforeEmpty',
+      'a block is withdrawn without a check that it is empty',
+      'cluster/supply/watermarks.ts',
+      "      shut(turn, 'spare', pool.name, block.prefix);",
+      "      shut(turn, 'spare', pool.name, block.prefix);\n      noteWithdrawn(turn, pool.name, block.prefix);\n      intend(turn, { kind: 'change', change: { kind: 'release', pool: pool.name, block: block.prefix } });",
+    ),
   ),
-  mutant(
-    'keepToOneself',
-    'a node neither gossips its entries nor compares sets',
-    'cluster/replication/sync.ts',
-    "    send(turn, member, { type: 'syncHash', hash: env.replica.mark() });",
-    '',
+  shownIn(
+    'gossipMissed',
+    mutant(
+      'keepToOneself',
+      'a node neither gossips its entries nor compares sets',
+      'cluster/replication/sync.ts',
+      "    send(turn, member, { type: 'syncHash', hash: env.replica.mark() });",
+      '',
+    ),
   ),
 ];

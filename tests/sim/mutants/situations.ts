@@ -10,6 +10,7 @@ import { forgottenStop } from './forgottenStop.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { holdDowns } from './holdDowns.ts';
 import { migrating } from './migrating.ts';
+import { outdated } from './outdated.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
 import { replacing } from './replacing.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
@@ -182,6 +183,7 @@ export const situations = {
   ...holdDowns,
   ...following,
   ...replacing,
+  ...outdated,
 };
 
 /** Name of a situation. */
