@@ -83,7 +83,7 @@ describe.skipIf(blocked)('a pool that is the network of the hosts', () => {
 
   it('gives containers addresses there, which all hosts reach, and the router stays the router', async () => {
     const warnings = await cluster(...pagePools());
-    expect(warnings).toBe('');
+    expect(warnings).toMatch(/^note: pool lan: .* strand up to 15 free addresses.*\n$/);
     const router = await lan.addHost('router', '192.0.2.254');
     const { ipam, ...plugin } = firstPlugin(pageNetwork('/etc/cni/net.d/30-lan.conflist'));
     const connect = async ({ host, node }: Member, name: string): Promise<[Namespace, string]> => {

@@ -91,7 +91,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
 
     it('adds a pool and changes one, and reads what the page shows', async () => {
       const { alder, maple } = hosts;
-      for (const command of ['$ hedgerow pool add green', '$ hedgerow pool set lan']) {
+      for (const command of ['$ hedgerow pool add green', '$ hedgerow pool set lan gateway=']) {
         const { stdout } = await alder.type(line(command, '', pools));
         expect(stdout.split('\n').filter((row) => !shows(pools, row))).toEqual([]);
       }

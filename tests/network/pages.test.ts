@@ -48,7 +48,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
     it('has containers that reach each other on all three networks', async () => {
       const [first, ...others] = all;
       const made = await first.type(pageLine(cni, 'hedgerow init'));
-      expect(made.stderr).toBe('');
+      expect(made.stderr).toMatch(/^note: pool lan: .* strand up to 15 free addresses.*\n$/);
       first.start(agent);
       await first.type(ready);
       for (const other of others) await join(other, lastLine(made.stdout));
