@@ -159,11 +159,11 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       expect(seen).toEqual([client.address, addressOf(client.node)]);
     });
 
-    it('refuses to change the prefix of a pool, in an Event', async () => {
-      edit(config, (text) => text.replace('10.245.0.0/20', '10.245.0.0/16'));
+    it('refuses to narrow the prefix of a pool, in an Event', async () => {
+      edit(config, (text) => text.replace('10.245.0.0/20', '10.245.0.0/21'));
       await lab().sh(page.after('Then apply the folder:'));
       const event = await lab().eventually(`${kubectlHedgerow} events | grep 'prefix of pool lab'`);
-      expect(event).toContain('cannot change from 10.245.0.0/20 to 10.245.0.0/16');
+      expect(event).toContain('cannot change from 10.245.0.0/20 to 10.245.0.0/21');
     });
   });
 });

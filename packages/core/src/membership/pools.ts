@@ -72,20 +72,23 @@ export class Pools {
     return this.#wanted;
   }
 
-  /** What a current pool would be with these properties. */
-  preview(pool: Pool, properties: Properties): Pool {
-    this.#look();
-    const declared = this.#changed(this.#born.get(pool.name) ?? pool);
+  /** What a current pool would be with these properties. Static, because the type of an instance is released and must not grow. */
+  static preview(pools: Pools, pool: Pool, properties: Properties): Pool {
+    pools.#look();
+    const declared = pools.#changed(pools.#born.get(pool.name) ?? pool);
     return withFormerSubnets(withProperties(declared, properties));
   }
 
   /** What the pool of this request would be once it is carried out, or why it never will be. */
-  previewAddition(request: Pick<AdditionBody, 'pool' | 'grows'>): Result<Pool> {
-    this.#look();
-    const next = afterAddition([...this.#born.values()], request);
+  static previewAddition(
+    pools: Pools,
+    request: Pick<AdditionBody, 'pool' | 'grows'>,
+  ): Result<Pool> {
+    pools.#look();
+    const next = afterAddition([...pools.#born.values()], request);
     if (!next.ok) return next;
     const pool = byName(next.value).get(request.pool.name) as Pool;
-    return ok(withFormerSubnets(this.#changed(pool)));
+    return ok(withFormerSubnets(pools.#changed(pool)));
   }
 
   /** Takes a word whose signature was checked. */

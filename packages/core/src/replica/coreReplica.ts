@@ -15,6 +15,8 @@ import type { Accepted, ReplicaCore } from './core.ts';
 import { defaultDiffBytes, maxLogs, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
 import { logMarkLength } from './log.ts';
 import { withoutCutProof } from './logHead.ts';
+import { Roster } from './roster.ts';
+import { EntrySet } from './set.ts';
 import type { Place, Portion, Received, Replica, Sender, Update, Vector, Volume } from './types.ts';
 
 /** So many places of our own log go again with what follows them, at most. Comparing sets brings the others. */
@@ -61,7 +63,7 @@ export abstract class CoreReplica implements Replica {
   }
 
   get memberChanges(): number {
-    return this.core.set.roster.changes;
+    return Roster.changesOf(this.core.set.roster);
   }
 
   get present(): ReadonlyMap<MemberId, MemberBody> {
@@ -85,7 +87,7 @@ export abstract class CoreReplica implements Replica {
   }
 
   recordsBy(writer: MemberId): readonly RecordId[] {
-    return this.core.set.recordsBy(writer);
+    return EntrySet.recordsBy(this.core.set, writer);
   }
 
   prepare(entries: readonly SignedEntry[]): Update | undefined {

@@ -35,8 +35,8 @@ export class Roster {
   }
 
   /** See `Replica.memberChanges`. */
-  get changes(): number {
-    return this.#changes;
+  static changesOf(roster: Roster): number {
+    return roster.#changes;
   }
 
   /** Takes a new entry, after the ledger has. */

@@ -100,9 +100,9 @@ export class EntrySet {
   }
 
   /** See `Replica.recordsBy`. */
-  recordsBy(writer: MemberId): readonly RecordId[] {
+  static recordsBy(set: EntrySet, writer: MemberId): readonly RecordId[] {
     const ids: RecordId[] = [];
-    for (let each = this.#written.get(writer); each !== undefined; each = each.before)
+    for (let each = set.#written.get(writer); each !== undefined; each = each.before)
       ids.push(each.id);
     return ids.reverse();
   }

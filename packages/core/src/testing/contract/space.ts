@@ -48,7 +48,7 @@ export class Space {
   /** All pools that were there from the start, in order. */
   readonly all: readonly Pool[];
   /** True if one of the first pools lies in `spare`, and so has room to grow. */
-  readonly hasRoom: boolean;
+  readonly hasRoom?: boolean;
   private readonly pools = new Map<string, PoolSpace>();
   private readonly ranges = new Map<string, BlockRange>();
   private readonly usable = new Map<number, readonly number[]>();

@@ -3,6 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, parsePrefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { growthLevel } from '@hedgerow/core/internal/levels';
+import { Pools } from '@hedgerow/core/internal/pool';
 import { type Pool, parseProperties } from '@hedgerow/core/pool';
 import type { GrowthPlan } from '../../report/index.ts';
 import { checkLevel } from '../entrance/index.ts';
@@ -30,7 +31,7 @@ export function planGrowth(
     return refuse('same', `Pool ${name} already has the prefix ${prefix}. Nothing was changed.`);
   const { blockLength, subnet } = pool;
   const request = { pool: { name, prefix, blockLength, subnet }, grows: pool.prefix };
-  const next = pools.previewAddition(request);
+  const next = Pools.previewAddition(pools, request);
   if (!next.ok) return unchanged(next.error);
   const grown = next.value;
   // What it keeps counts against the limit on exclusions.

@@ -19,6 +19,7 @@ import {
   findSetting,
   fixedKeys,
   formatSpan,
+  Pools,
   parseSpan,
   poolProperties,
   rangeWarnings,
@@ -62,7 +63,7 @@ export function planPool(
   const { admissions, pools } = parts.env.replica;
   const allowed = checkAuthority(admissions.authorities.current, writer);
   if (!allowed.ok) return allowed;
-  const next = pools.preview(pool, properties.value);
+  const next = Pools.preview(pools, pool, properties.value);
   const [before, after] = [reportOf(parts, pool), reportOf(parts, next)];
   if (JSON.stringify(before) === JSON.stringify(after)) {
     const kept =
