@@ -81,14 +81,24 @@ export const offline: readonly Mutant[] = [
     'state.isLeaving ? [] : choose(',
     'choose(',
   ),
-  one(
-    'keptThoughScarce',
-    'offlineClosedForOthers',
-    'an empty offline block is closed for a starved node',
-    'cluster/blocks/shut.ts',
-    'if (isOpen && isMarkedOffline(state, pool, prefix)) return [];',
-    '',
-  ),
+  {
+    name: 'offlineClosedForOthers',
+    says: 'an empty offline block is closed for a starved node',
+    situation: 'keptThoughScarce',
+    // A waiting node names the block that it wants, so the offer and the closing must both allow it.
+    patches: [
+      {
+        file: 'cluster/blocks/shut.ts',
+        search: "block?.phase !== 'open' || isMarkedOffline(state, pool, prefix)",
+        replace: "block?.phase !== 'open'",
+      },
+      {
+        file: 'cluster/exchange/stock.ts',
+        search: ' || isMarkedOffline(turn.state, pool, prefix)',
+        replace: '',
+      },
+    ],
+  },
   one(
     'keptThoughScarce',
     'offlineWithdrawn',
