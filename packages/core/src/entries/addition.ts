@@ -39,7 +39,7 @@ export function addedPrefixes({ pool, grows }: AdditionBody): readonly Prefix[] 
 
 /**
  * The roots of lineage of a pool that a record adds, or of the addresses by which it grows one: all are its writer's. They are in
- * force with the record, and are no entries of their own: nobody can publish a root that names what it adds.
+ * force with the record, and are not separate entries: no member can publish a root that names what it adds.
  */
 export function addedRoots(record: SignedRecord): readonly RecordBody[] {
   const request = additionIn(record)?.body;

@@ -82,7 +82,7 @@ export interface AuthoritiesBody {
   readonly authorities: readonly MemberId[];
 }
 
-/** The wish of an authority for one more pool, or for a wider one. It is there once whoever owns the keystone has added it: see `keystoneOf`. */
+/** An authority's request to add or grow a pool. It takes effect once the keystone's owner has carried it out: see `keystoneOf`. */
 export interface AdditionBody {
   readonly network: NetworkId;
   /** Counts wishes for a pool of this name, from 1: the highest counts until there is one. */

@@ -77,7 +77,7 @@ export function isLevel({ body }: SignedRegister): boolean {
 /** The levels in one replicated set. See the top of this file. */
 export class Levels {
   readonly #verify: Verify;
-  /** Checked only when somebody asks for that member: a start would otherwise verify one more signature for each. */
+  /** Verified on the first lookup of that member: a start would otherwise verify one more signature per member. */
   readonly #unchecked = new Map<MemberId, (() => number)[]>();
   readonly #checked = new Map<MemberId, number>();
   #needed: number;

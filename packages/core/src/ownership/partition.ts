@@ -45,7 +45,7 @@ export class Partition {
     this.shares.clear();
   }
 
-  /** Widens the base until it covers this prefix, which must be of its family. Nobody owns the new addresses yet. */
+  /** Widens the base until it covers this prefix, which must be of its family. The new addresses have no owner yet. */
   widen(prefix: Prefix): void {
     while (!covers(this.base, prefix)) {
       const wider = enclosingPrefix(this.base, this.base.length - 1);

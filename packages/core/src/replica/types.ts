@@ -119,7 +119,7 @@ export interface Replica {
   readonly size: number;
   has(id: RecordId): boolean;
   get(id: RecordId): SignedEntry | undefined;
-  /** Entry ids of the ownership records that a member signed, whoever published them, in order of arrival. Not stable, and absent like `fences`. */
+  /** Entry ids of the ownership records that a member signed, regardless of publisher, in order of arrival. Not stable, and absent like `fences`. */
   recordsBy?(writer: MemberId): readonly RecordId[];
   /**
    * The update that publishes these entries under our own client, without applying it. Entries already in

@@ -94,7 +94,7 @@ async function readInside(path: string): Promise<string> {
   return (await promisify(execFile)('nsenter', [`-n${path}`, 'cat', ...files])).stdout;
 }
 
-/** A path of each mounted namespace. Where something else was mounted over one, nobody can reach it any more. */
+/** A path of each mounted namespace. One that a later mount covers is unreachable. */
 async function reachablePaths(): Promise<ReadonlyMap<string, string>> {
   const paths = new Map<string, string>();
   await eachInTurns(await mountedNamespaces(), ({ inode, path }) => {

@@ -1,4 +1,4 @@
-/** Looks for garbage and leaks: at the start of the agent, once a minute, and when somebody asks. All of it runs in slices. */
+/** Looks for garbage and leaks: at the start of the agent, once a minute, and on request. All of it runs in slices. */
 import { type Files, type RunPlace, type Swept, sweepSteps } from '@hedgerow/core/claims';
 import { putBackSteps } from '@hedgerow/core/internal/scans';
 import {

@@ -239,7 +239,7 @@ export function backlogOf({ backlogs }: NodeState, pool: string, nowMs: number):
   return backlog !== undefined && nowMs - backlog.atMs < backlogMs ? backlog.blocks : 1;
 }
 
-/** How much this node keeps at hand of a pool: as it was told, else as the pool says, else as by default, which is less in a small pool. */
+/** This node's watermarks for a pool: its own options, else the pool's properties, else the defaults, which are lower in a small pool. */
 export function watermarksOf(
   { said, tuning, small }: Pick<NodeState, 'said' | 'tuning' | 'small'>,
   pool: Pool,

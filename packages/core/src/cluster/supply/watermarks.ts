@@ -3,7 +3,7 @@
  * the reserve runs low, withdraws blocks that stay empty.
  *
  * Guarantees: a wish leads to one write with enough blocks for the ADDs that wait, however often it is repeated; a block is withdrawn only while
- * `highFree` free addresses and the low mark remain without it, or it has no usable address, or somebody waits for space that is scarce (`exchange/scarce.ts`).
+ * `highFree` free addresses and the low mark remain without it, or it has no usable address, or another node waits for scarce space (`exchange/scarce.ts`).
  * The pace of ADDs raises the low mark, up to `highFree`, for blocks that are at hand in reserve; others are asked for no more than
  * without it.
  */

@@ -97,7 +97,7 @@ export function givenByOwner(): Checker {
   };
 }
 
-/** Who adds or widens a pool has all the new addresses from then on, and nobody may have had any of these addresses before. */
+/** The node that adds or grows a pool owns all new addresses, and none of them may have had an owner before. */
 function found(
   owners: Map<number, string>,
   { cluster, member, name }: Machine,
