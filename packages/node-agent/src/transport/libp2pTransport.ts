@@ -153,7 +153,12 @@ export class Libp2pTransport implements Transport {
     const members = to === undefined ? this.connected() : [to];
     // What is lost is told again at the next connection.
     const protocol = keyProtocol(this.#options.network);
-    for (const member of members) void tellNotice(this.#node, protocol, member, told);
+    for (const member of members) {
+      // A revoked node can connect while the old key is accepted, and must not learn the new one.
+      void this.#doorkeeper.gate
+        .awaits(member)
+        .then((isMember) => isMember && tellNotice(this.#node, protocol, member, told));
+    }
   }
 
   async orderLeave(to: MemberId, order: Uint8Array): Promise<boolean> {

@@ -84,6 +84,21 @@ describe('somebody who is no member', () => {
     expect(stranger.messages).toEqual([]);
   });
 
+  it('is not sent the pre-shared keys until it is one', async () => {
+    const members = new Set<string>();
+    const a = await knowing(members);
+    const [late, stranger] = [await started(2), await started(3)];
+    for (const each of [stranger, late]) {
+      await dial(each, a);
+      await until(() => a.events.includes(`+${each.member}`));
+      a.transport.tellKeys(bytes('keys'), each.member);
+    }
+    members.add(late.member);
+    stranger.transport.send(a.member, resend(1));
+    await until(() => late.messages.length === 1 && stranger.events.at(-1) === `-${a.member}`);
+    expect(stranger.messages).toEqual([]);
+  });
+
   it('that was one until now is turned away at its next word', async () => {
     const b = await started(2);
     const members = new Set([b.member]);
