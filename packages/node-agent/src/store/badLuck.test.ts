@@ -32,7 +32,7 @@ describe('bad luck', () => {
       error: { message: expect.stringContaining('Nothing was changed') },
     });
     expect(must(full.loadRegister()).ballot.counter).toBe(1);
-    expect(full.updateLog().count).toBe(1);
+    expect(must(full.loadUpdates())).toHaveLength(1);
     must(full.persist({ register: registerAt(2) }));
     const roomy = stores.reopen(full);
     must(roomy.persist({ register: registerAt(3), updates: [large] }));

@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { checkpointRow } from './checkpointRow.ts';
 import { connect } from './database.ts';
 import {
   checkUnused,
@@ -36,6 +37,7 @@ function everything(store: Store): unknown {
     store.loadRegister(),
     store.loadAcceptors(),
     store.loadUpdates(),
+    store.loadCheckpoint(),
     store.notes(''),
     store.tokens(),
   ];
@@ -51,6 +53,7 @@ beforeEach(() => {
   must(createState(stores.directory, key, contents));
   const store = stores.open();
   must(store.appendUpdates([bytesOf('an-update'), new Uint8Array(0)]));
+  must(store.persistCheckpoint(bytesOf('a-checkpoint')));
   must(store.putNotes({ 'a-name': 'a-value' }));
   must(store.noteToken({ id: 'a-token', invitation: bytesOf('an-invitation') }, stranger.member));
   must(store.noteToken({ id: 'revoked-token', invitation: bytesOf('another') }, 'a-user'));
@@ -69,6 +72,7 @@ function flipped(file: Buffer, at: number, bit: number): Buffer {
 it.each([
   ['meta', '/ip4/127.0.0.1'],
   ['updates', 'an-update'],
+  ['checkpoint', 'a-checkpoint'],
   ['notes', 'a-name'],
   ['notes', 'a-value'],
   ['tokens', 'an-invitation'],
@@ -106,13 +110,14 @@ it('a flipped bit anywhere after the header is refused as damage, or changes no 
 
 it('a row that changes while the agent runs is refused when it is read', () => {
   const database = connect(path);
-  const log = must(updateLog(database, path));
+  const log = updateLog(database, path);
   database.exec(
-    `UPDATE updates SET bytes = x'00'; UPDATE notes SET value = ''; UPDATE tokens SET revoked = 0`,
+    `UPDATE updates SET bytes = x'00'; UPDATE notes SET value = ''; UPDATE tokens SET revoked = 0; UPDATE checkpoint SET compacted = 1`,
   );
   const notes = notesOf(database, path);
   const reads = [
     log.read(1),
+    checkpointRow(database, path).loadCheckpoint(),
     notes.note('a-name'),
     notes.notes(''),
     tokensOf(database, path).tokens(),
@@ -138,6 +143,7 @@ it.each([
   ],
   ['has a wrong application id', (): void => alter('PRAGMA application_id = 1')],
   ['lacks a table', (): void => alter('DROP TABLE notes')],
+  ['lacks the table of the checkpoint', (): void => alter('DROP TABLE checkpoint')],
 ])("a file that %s is damaged, not another program's", (_, damage) => {
   damage();
   const { size } = statSync(path);
@@ -145,15 +151,28 @@ it.each([
   expect(statSync(path).size).toBe(size);
 });
 
+/** Opens a migrated store, which has no checkpoint, and compares the rest with what was written. */
+function expectMigrated(): void {
+  const store = stores.open();
+  expect(must(store.loadCheckpoint())).toBeUndefined();
+  must(store.persistCheckpoint(bytesOf('a-checkpoint')));
+  expect(everything(stores.reopen(store))).toEqual(written);
+}
+
+it('schema 7 gets the table for a checkpoint', () => {
+  alter('DROP TABLE checkpoint; PRAGMA user_version = 7');
+  expectMigrated();
+});
+
 it('schema 6 gets its checksums in one transaction, or stays as it is', () => {
   const dropped = Object.keys(rowSums).map((table) => `ALTER TABLE ${table} DROP COLUMN sum;`);
   const failing = `CREATE TRIGGER failing BEFORE UPDATE ON token_uses BEGIN SELECT raise(FAIL, 'no'); END`;
-  alter(`${dropped.join('')} PRAGMA user_version = 6; ${failing}`);
+  alter(`${dropped.join('')} DROP TABLE checkpoint; PRAGMA user_version = 6; ${failing}`);
   const before = readFileSync(path);
   expect(codeOf(openStore(stores.directory))).toBe('storage-io');
   expect(readFileSync(path).equals(before)).toBe(true);
   alter('DROP TRIGGER failing');
-  expect(everything(stores.reopen(stores.open()))).toEqual(written);
+  expectMigrated();
 });
 
 it('only a damaged state is set aside, and an interrupted move is finished', () => {

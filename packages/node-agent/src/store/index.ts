@@ -9,4 +9,4 @@ export { exportedSchema, schemaOf, schemaOf623671a } from './schema.ts';
 export { checkUnused, createState, keyPath, openState, type State } from './state.ts';
 export { checkStateDirectory, prepareStateDirectory } from './stateDirectory.ts';
 export { databasePath, openStore } from './store.ts';
-export type { KnownToken, NewStore, Store } from './types.ts';
+export type { KnownToken, NewStore, Store, TokenUse } from './types.ts';

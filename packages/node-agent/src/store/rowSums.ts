@@ -8,6 +8,7 @@ import { crc32 } from 'node:zlib';
 export const rowSums = {
   meta: 'row_sum(name, value)',
   updates: 'row_sum(bytes)',
+  checkpoint: 'row_sum(bytes, compacted)',
   notes: 'row_sum(name, value)',
   tokens: 'row_sum(id, invitation, revoked)',
   token_uses: 'row_sum(token, member)',

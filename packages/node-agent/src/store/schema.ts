@@ -7,12 +7,17 @@ import { rowSums } from './rowSums.ts';
 /**
  * The schema this program writes. Before 4 a cluster admitted nobody by name; before 5 the node that ran `init` gave members up by
  * its own word; before 6 guardians did not keep what shows that another guardian might propose a value. Such a state is of no cluster of today.
- * Before 7 only registers had a checksum.
+ * Before 7 only registers had a checksum. Before 8 there was no checkpoint.
  */
-const schemaVersion = 7;
+const schemaVersion = 8;
 
 /** See rowSums.ts. A column that a migration adds needs a default. */
 const sum = 'sum INTEGER NOT NULL DEFAULT 0';
+
+/** At most one row. `compacted` is 1 once the updates that the checkpoint covers are removed. */
+const checkpointTable = `CREATE TABLE checkpoint (
+    id INTEGER PRIMARY KEY CHECK (id = 1), bytes BLOB NOT NULL, compacted INTEGER NOT NULL, ${sum}
+  ) STRICT;`;
 
 /** The SQL that makes the next schema out of each older one, by the number of the older one. */
 export type Migrations = Readonly<Record<number, string>>;
@@ -28,6 +33,7 @@ const migrations: Migrations = {
         `ALTER TABLE ${table} ADD COLUMN ${sum}; UPDATE ${table} SET sum = ${rowSums[table]};`,
     )
     .join('\n'),
+  7: checkpointTable,
 };
 
 /** The schema of the release 623671a. No migration leads on from it, because its cluster has no authority: it is imported. */
@@ -49,6 +55,8 @@ export const schema: string = `
   CREATE TABLE register (member TEXT PRIMARY KEY, value TEXT NOT NULL, sum TEXT NOT NULL) STRICT;
   -- entries of the replicated set, in the order in which they came
   CREATE TABLE updates (id INTEGER PRIMARY KEY, bytes BLOB NOT NULL, ${sum}) STRICT;
+  -- the latest checkpoint of the replicated set
+  ${checkpointTable}
   -- small things to remember: what this boot published, intents
   CREATE TABLE notes (name TEXT PRIMARY KEY, value TEXT NOT NULL, ${sum}) STRICT, WITHOUT ROWID;
   -- registers that are kept for others, as JSON with the SHA-256 of that text, until their epoch is over

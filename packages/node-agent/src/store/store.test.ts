@@ -37,7 +37,6 @@ describe('a store', () => {
     const again = stores.reopen(store);
     expect(must(again.loadRegister())).toEqual(registerAt(2));
     expect(must(again.loadUpdates()).map((u) => [...u])).toEqual([[7], [8, 9], [10]]);
-    expect(again.updateLog()).toEqual({ count: 3, bytes: 4 });
   });
 
   it('is never created twice', () => {
@@ -69,19 +68,34 @@ describe('a store', () => {
     expect(must(again.readUpdate(1_000_000))).toBe(undefined);
   });
 
-  it('compacts its log into larger updates', () => {
+  it('keeps the latest checkpoint, and whether the updates were replaced since', () => {
     must(createStore(stores.directory, contents));
-    const store = stores.open();
-    const many = Array.from({ length: 1500 }, (_, i) => new Uint8Array(20).fill(i % 256));
-    expect(store.worthCompacting()).toBe(false);
-    must(store.appendUpdates(many));
-    expect(store.worthCompacting()).toBe(true);
-    must(store.compact([new Uint8Array(15_000).fill(1)]));
-    expect(store.worthCompacting()).toBe(false);
-    const again = stores.reopen(store);
-    expect(again.updateLog()).toEqual({ count: 1, bytes: 15_000 });
-    must(again.appendUpdates(many));
-    expect(again.worthCompacting()).toBe(true);
+    let store = stores.open();
+    expect(must(store.loadCheckpoint())).toBeUndefined();
+    for (const bytes of [Uint8Array.of(1), Uint8Array.of(2, 2)]) {
+      const before = must(store.loadUpdates());
+      must(store.persistCheckpoint(bytes));
+      store = stores.reopen(store);
+      expect(must(store.loadCheckpoint())).toEqual({ bytes, isCompacted: false });
+      expect(must(store.loadUpdates())).toEqual(before);
+      must(store.compact([bytes]));
+      store = stores.reopen(store);
+      expect(must(store.loadCheckpoint())).toEqual({ bytes, isCompacted: true });
+      expect(must(store.loadUpdates())).toEqual([bytes]);
+    }
+  });
+
+  it('does not grow from checkpoint to checkpoint', () => {
+    must(createStore(stores.directory, contents));
+    const sizes = Array.from({ length: 8 }, (_, generation) => {
+      const store = stores.open();
+      must(store.appendUpdates(Array.from({ length: 500 }, () => new Uint8Array(600))));
+      must(store.persistCheckpoint(new Uint8Array(100_000).fill(generation)));
+      must(store.compact([new Uint8Array(5000)]));
+      stores.close(store);
+      return statSync(databasePath(stores.directory)).size;
+    });
+    expect(sizes.at(-1)).toBe(sizes[2]);
   });
 
   it('remembers notes', () => {

@@ -5,6 +5,7 @@ import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
 import { acceptorRows } from './acceptorRows.ts';
+import { checkpointRow } from './checkpointRow.ts';
 import { durably, guarded, openDatabase, type Stored, storageRefusal } from './database.ts';
 import { readMeta } from './meta.ts';
 import { notesOf } from './notes.ts';
@@ -57,9 +58,7 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
   if (!loaded.ok) return loaded;
   const acceptors = acceptorRows(database, path);
   if (!acceptors.ok) return acceptors;
-  const log = updateLog(database, path);
-  if (!log.ok) return log;
-  const { append, grown, load, numberOf, read, size, worthCompacting, compact } = log.value;
+  const { append, load, numberOf, read, compact } = updateLog(database, path);
   let last = loaded.value;
 
   const persist = (write: Write): Stored<void> => {
@@ -74,7 +73,6 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
     });
     if (!written.ok) return written;
     last = next;
-    grown(updates);
     return written;
   };
 
@@ -88,9 +86,8 @@ function storeOn(database: DatabaseSync, path: string, options: StoreOptions): S
     readUpdate: read,
     persist,
     appendUpdates: (updates) => persist({ updates }),
-    updateLog: size,
-    worthCompacting,
     compact,
+    ...checkpointRow(database, path),
     ...notesOf(database, path),
     ...tokensOf(database, path),
     close: () => database.close(),

@@ -9,7 +9,7 @@ import type { Store } from './types.ts';
 export function tokensOf(
   database: DatabaseSync,
   path: string,
-): Pick<Store, 'tokens' | 'noteToken' | 'revokeToken'> {
+): Pick<Store, 'tokens' | 'noteToken' | 'revokeToken' | 'dropTokens'> {
   const all = database.prepare(`${selectChecked('id, invitation, revoked', 'tokens')} ORDER BY id`);
   const uses = database.prepare(
     `${selectChecked('member', 'token_uses')} WHERE token = ? ORDER BY member`,
@@ -45,5 +45,14 @@ export function tokensOf(
         if (member !== undefined) use.run(id, member);
       }),
     revokeToken: (id) => durably(database, path, () => revoke.run(id).changes > 0),
+    dropTokens: (ids, single) =>
+      durably(database, path, () => {
+        for (const id of ids) {
+          database.prepare('DELETE FROM tokens WHERE id = ?').run(id);
+          database.prepare('DELETE FROM token_uses WHERE token = ?').run(id);
+        }
+        const drop = database.prepare('DELETE FROM token_uses WHERE token = ? AND member = ?');
+        for (const use of single) drop.run(...use);
+      }),
   };
 }

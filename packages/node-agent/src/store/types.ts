@@ -34,6 +34,16 @@ export interface KnownToken {
   readonly members: readonly MemberId[];
 }
 
+/** A member that joined with a token. */
+export type TokenUse = readonly [token: MemberId, member: MemberId];
+
+/** A checkpoint in the store. */
+interface StoredCheckpoint {
+  readonly bytes: Uint8Array;
+  /** False while the log still has updates that the checkpoint covers. */
+  readonly isCompacted: boolean;
+}
+
 /** What one durable write contains. */
 export interface Write {
   readonly register?: Versioned;
@@ -66,13 +76,13 @@ export interface Store {
   persist(write: Write): Stored<void>;
   /** Updates that came from others. */
   appendUpdates(updates: readonly Uint8Array[]): Stored<void>;
-  /** How long the log of updates is since it was compacted last. */
-  updateLog(): { readonly count: number; readonly bytes: number };
-  /** True when the log has so many small updates that it is worth `compact`. */
-  worthCompacting(): boolean;
+  /** The latest checkpoint, if there is one. */
+  loadCheckpoint(): Stored<StoredCheckpoint | undefined>;
+  /** Replaces the stored checkpoint. The updates stay until `compact`. */
+  persistCheckpoint(bytes: Uint8Array): Stored<void>;
   /**
-   * Replaces the log by these updates, which must contain all that the log contains. Numbers of updates from before it stand for others
-   * afterwards.
+   * Replaces the log by these updates, which must contain all of it that the stored checkpoint does not cover. Earlier numbers of
+   * updates are reused.
    */
   compact(whole: readonly Uint8Array[]): Stored<void>;
   /** A note, or undefined. */
@@ -87,6 +97,8 @@ export interface Store {
   noteToken(token: Pick<KnownToken, 'id' | 'invitation'>, member?: MemberId): Stored<void>;
   /** Nobody joins by this token here any more. Answers whether it is known. */
   revokeToken(id: MemberId): Stored<boolean>;
+  /** Removes tokens with all their uses, and single uses, in one transaction. */
+  dropTokens(ids: readonly MemberId[], uses: readonly TokenUse[]): Stored<void>;
   /** Gives the lock back. Nothing may be called afterwards. */
   close(): void;
 }

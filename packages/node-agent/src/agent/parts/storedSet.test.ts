@@ -42,6 +42,7 @@ it('a set that is loaded in parts has every entry on disk alone, compacted or no
     return update;
   });
   must(store.appendUpdates(updates));
+  must(store.persistCheckpoint(Uint8Array.of(1)));
   const full: Store = { ...store, compact: () => refuse('storage-full', 'no room') };
   const areCompacted = [full, store, store].map((on) => {
     const again = start(on);
@@ -49,7 +50,7 @@ it('a set that is loaded in parts has every entry on disk alone, compacted or no
     expect(Buffer.concat([...again.snapshot()]).equals(Buffer.concat([...first.snapshot()]))).toBe(
       true,
     );
-    return store.updateLog().count < 100;
+    return must(store.loadUpdates()).length < 100;
   });
   expect(areCompacted).toEqual([false, true, true]);
 });

@@ -50,7 +50,8 @@ export function openSet(
   const loaded = load(store, replica, log);
   if (!loaded.ok) return loaded;
   votes.loaded();
-  if (store.worthCompacting()) compact(store, replica, log);
+  const checkpoint = store.loadCheckpoint();
+  if (checkpoint.ok && checkpoint.value?.isCompacted === false) compact(store, replica, log);
   return ok({ replica, shelve });
 }
 
