@@ -1,42 +1,33 @@
-// What a cluster has to remember of nodes that left, in the simulator: half of them are replaced each day. Run with
-//   npm run bench -- --only churn [--nodes 100] [--days 30] [--write]
+// What a cluster has to remember of nodes that are gone, in the simulator: half of them are replaced each day. Run with
+//   npm run bench -- --only churn [--nodes 100] [--days 30] [--no-coalescing] [--own-replicas] [--write]
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
 import { estateBytes } from '../packages/core/src/register/estateBytes.ts';
-import { allFaultEvents, type SimNode } from '../packages/core/src/testing/index.ts';
-import { Crowd } from './crowd/crowd.ts';
+import type { SimNode } from '../packages/core/src/testing/index.ts';
+import { countEntries, countPieces, Turnover } from './churn/turnover.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 
 const { values } = parseArgs({
   options: {
     nodes: { type: 'string', default: '100' },
     days: { type: 'string', default: '30' },
+    'no-coalescing': { type: 'boolean', default: false },
+    'own-replicas': { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
   },
 });
-const count = Number(values.nodes);
+const nodes = Number(values.nodes);
 const days = Number(values.days);
-const perDay = Math.round(count / 2);
-const dayMs = 86_400_000;
-/** Signs of life are most of what happens in a month. */
-const pace = { heartbeatMs: 600_000, syncMs: 600_000, reclaimMs: 3 * 3_600_000 } as const;
+const perDay = Math.round(nodes / 2);
+const isPlain = values['no-coalescing'];
 
-const crowd = new Crowd(count, 1, { isOneByOne: true, pace });
-const { cluster } = crowd;
+const cluster = {
+  areReplicasShared: !values['own-replicas'],
+  ...(isPlain && { featureLevels: [0] }),
+};
+const turnover = new Turnover({ nodes, perDay, cluster });
+const { crowd } = turnover;
 
-/** The oldest but the first leaves, and is switched off once it has; then somebody new comes. */
-function replaceOne(untilMs: number): void {
-  const [first, oldest] = crowd.living as readonly [SimNode, SimNode];
-  leave?.play(cluster, [cluster.nodes.indexOf(oldest)]);
-  if (crowd.until(() => !oldest.isUp, 1_000) === undefined) throw new Error('one did not leave');
-  // Its disk is scrapped: each has the whole set, and thousands of them are more than this machine holds.
-  oldest.disk.updates.length = 0;
-  cluster.addNode(first).start();
-  crowd.pass(Math.max(0, untilMs - cluster.nowMs));
-}
-
-const leave = allFaultEvents.find(({ name }) => name === 'leave');
-const entries = (): number => crowd.living[0]?.replica?.size ?? Number.NaN;
 const both = (of: (node: SimNode) => number): string => {
   const all = crowd.living.map(of);
   return `${median(all)} / ${Math.max(...all)}`;
@@ -48,34 +39,29 @@ const serving = (): number => {
   const served = [...before].filter(([node, had]) => node.containers.running.length > had);
   return served.length / before.size;
 };
+const row = (cells: readonly unknown[]): string => `| ${cells.join(' | ')} |`;
 
-const section = createSection(`A cluster of ${count} whose nodes are replaced, simulated`);
-section.print(`Each day, ${perDay} of ${count} nodes leave one at a time, and as many join. Every member keeps all entries of the replicated set permanently. A node also stores its own
-register, and those that it guards or has guarded. A register counts grants for each recipient until that member is gone, and for each donor permanently.
-Heartbeats and anti-entropy run every 10 minutes, and the reclaim delay is 3 h. All checkers are on.
+/** Kinds of entry with a column of their own. */
+const kinds = ['grant', 'reclaim', 'coalesce', 'proof'];
+let last = { replaced: 0, size: 0, counts: countEntries(turnover.replica) };
 
-Machine: ${machine(tmpdir())};
-${circumstances()}.
+/** The size of the set and the view, and the entries per replacement since the last row. */
+function setCells(): readonly unknown[] {
+  const { replica, replaced } = turnover;
+  const now = { replaced, size: replica.size, counts: countEntries(replica) };
+  const each = (added: number): string =>
+    replaced === 0 ? '' : (added / (replaced - last.replaced)).toFixed(1);
+  const added = kinds.map((kind) => (now.counts.get(kind) ?? 0) - (last.counts.get(kind) ?? 0));
+  const all = now.size - last.size;
+  const others = all - added.reduce((sum, count) => sum + count);
+  const { pieces, prefixes } = countPieces(replica);
+  const cells = [replaced, pieces, prefixes, now.size, ...[all, ...added, others].map(each)];
+  last = now;
+  return cells;
+}
 
-| day | replaced | entries in the set | new entries per replacement | own register, bytes | recipients | donors | registers of others | peers remembered | connections, maximum | allocating |
-| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
-crowd.serveAll();
-let last = entries();
-let lastDay = 0;
-const beganMs = cluster.nowMs;
-for (let day = 0; day <= days; day += 1) {
-  for (let number = 1; day > 0 && number <= perDay; number += 1)
-    replaceOne(beganMs + dayMs * (day - 1 + number / perDay));
-  progress(`day ${day} of ${days}`);
-  if (day % Math.ceil(days / 6) !== 0) continue;
-  const replaced = perDay * (day - lastDay);
-  const each = replaced === 0 ? '' : ((entries() - last) / replaced).toFixed(1);
-  [last, lastDay] = [entries(), day];
-  const cells = [
-    day,
-    perDay * day,
-    last,
-    each,
+function nodeCells(): readonly unknown[] {
+  return [
     both(({ disk }) => estateBytes(disk.register.estate).length),
     both(({ disk }) => Object.keys(disk.register.estate.out).length),
     both(({ disk }) => Object.keys(disk.register.estate.in).length),
@@ -84,8 +70,44 @@ for (let day = 0; day <= days; day += 1) {
     crowd.connections().at(-1),
     `${(100 * serving()).toFixed(0)} %`,
   ];
-  section.print(`| ${cells.join(' | ')} |`);
 }
+
+const title = `A cluster of ${nodes} whose nodes are replaced, simulated`;
+const section = createSection(isPlain ? `${title} without coalescing` : title);
+section.print(`Each day, ${perDay} of ${nodes} nodes are replaced, one at a time. Every other one leaves; the rest die and are forgotten at once, with a
+hold-down of one day. To save CPU time, a day is compressed into an hour of virtual time. In that time, heartbeats run every minute and anti-entropy every
+5 minutes, and the reclaim delay is 10 minutes. All checkers are on.
+
+A piece is a prefix with one record in the ownership view. "Prefixes" counts what remains if the adjacent pieces of each owner are merged.
+The columns after "per replacement" divide those new entries by kind.
+
+Machine: ${machine(tmpdir())};
+${circumstances()}.
+
+| day | replaced | pieces | prefixes | entries in the set | per replacement | grants | reclaims | coalesced | register proofs | others |
+| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
+const nodeRows: string[] = [];
+let worst = 0;
+for (let day = 0; day <= days; day += 1) {
+  if (day > 0) turnover.passDay();
+  const { pieces, prefixes } = countPieces(turnover.replica);
+  worst = Math.max(worst, pieces / prefixes);
+  progress(`day ${day} of ${days}, ${(process.cpuUsage().user / 1e6).toFixed(0)} CPU seconds`);
+  if (day % Math.ceil(days / 6) !== 0) continue;
+  section.print(row([day, ...setCells()]));
+  nodeRows.push(row([day, ...nodeCells()]));
+}
+turnover.endHoldDowns();
+const settled = countPieces(turnover.replica);
 section.print(`
-The run took ${(process.cpuUsage().user / 60e6).toFixed(0)} CPU minutes.`);
+At the end of a day there were at most ${worst.toFixed(2)} pieces per prefix. Once the last hold-down had ended, there were ${settled.pieces} pieces for ${settled.prefixes} prefixes.
+
+A node also stores its own register, and those that it guards or has guarded. A register counts grants for each recipient until that member is gone, and
+for each donor permanently. Two numbers are the median and the maximum over all nodes.
+
+| day | own register, bytes | recipients | donors | registers of others | peers remembered | connections, maximum | allocating |
+| ---: | ---: | ---: | ---: | ---: | ---: | ---: | ---: |
+${nodeRows.join('\n')}
+
+The run took ${(process.cpuUsage().user / 60e6).toFixed(1)} CPU minutes.`);
 if (values.write) section.write();

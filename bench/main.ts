@@ -71,7 +71,7 @@ Options of cluster: --nodes 3,10,20,50, --idle 60, --quick
 Options of members: --nodes 50,1000,5000, --idle 60
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
 Options of thousands: --nodes 1000
-Options of churn: --nodes 100, --days 30
+Options of churn: --nodes 100, --days 30, --no-coalescing, --own-replicas (nodes share no replicas: slower)
 Options of unattended: --days 7, --seed 1
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 15, --idle 120

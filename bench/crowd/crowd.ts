@@ -4,6 +4,7 @@ import { networkIdOf } from '../../packages/core/src/membership/index.ts';
 import {
   allCheckers,
   Cluster,
+  type ClusterOptions,
   type Machine,
   type SimNode,
 } from '../../packages/core/src/testing/index.ts';
@@ -26,6 +27,8 @@ export interface Coming {
   readonly isOneByOne?: boolean;
   /** Default: as of an agent that is told nothing else. */
   readonly pace?: Pace;
+  /** Overrides of the cluster's options. */
+  readonly options?: ClusterOptions;
 }
 
 /** Between two that come one after the other. Milliseconds. */
@@ -45,7 +48,7 @@ export class Crowd {
   constructor(
     count: number,
     linkMs: number,
-    { isOneByOne = false, pace = defaultTuning }: Coming = {},
+    { isOneByOne = false, pace = defaultTuning, options = {} }: Coming = {},
   ) {
     this.linkMs = linkMs;
     this.pace = pace;
@@ -54,7 +57,7 @@ export class Crowd {
         this.servedMs.set(node, node.cluster.nowMs);
     };
     const checkers = () => [
-      ...allCheckers(),
+      ...(options.checkers ?? allCheckers)(),
       { invariant: 'none', says: 'notes who serves', stepped },
     ];
     const counts: Tally['add'] = (parcel) => this.tally.add(parcel);
@@ -64,9 +67,10 @@ export class Crowd {
       tokenPlaces,
       linkMs,
       counts,
-      checkers,
       areReplicasShared: isOneByOne,
       isGossipPaced: isOneByOne,
+      ...options,
+      checkers,
     });
     this.tally = new Tally(networkIdOf(this.cluster.genesis));
     this.tally.isOn = !isOneByOne;

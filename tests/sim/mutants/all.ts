@@ -2,6 +2,7 @@ import { accepting } from './accepting.ts';
 import { advising } from './advising.ts';
 import { believing } from './believing.ts';
 import { bursts } from './bursts.ts';
+import { coalescing } from './coalescing.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
 import { giving } from './giving.ts';
@@ -36,6 +37,7 @@ export const mutants: readonly Mutant[] = [
   ...offline,
   ...starvation,
   ...growing,
+  ...coalescing,
   ...bursts,
   ...names,
 ];

@@ -7,6 +7,7 @@ import { edgeSites } from './edgeSites.ts';
 import { following } from './following.ts';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
+import { fragments } from './fragments.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { holdDowns } from './holdDowns.ts';
 import { migrating } from './migrating.ts';
@@ -184,6 +185,7 @@ export const situations = {
   ...following,
   ...replacing,
   ...outdated,
+  ...fragments,
 };
 
 /** Name of a situation. */

@@ -7,6 +7,7 @@ import {
   simulate,
   type Violation,
 } from '@hedgerow/core/testing';
+import { coalesceFrom } from './coalesceMix.ts';
 import { growthFrom } from './growthMix.ts';
 import { lanFrom } from './lanMix.ts';
 import { meshFrom } from './meshMix.ts';
@@ -47,6 +48,7 @@ const turns = [
   migrationFrom,
   meshFrom,
   outageFrom,
+  coalesceFrom,
   offlineFrom,
   scarceFrom,
   lanFrom,

@@ -12,6 +12,7 @@ import {
 } from '@hedgerow/core/testing';
 
 import { migrationRun } from '../migrationMix.ts';
+import { coalesceFrom, withCoalescing } from './coalesceMix.ts';
 import { growthFrom, growthRun } from './growthMix.ts';
 import { lanFrom, lanRun } from './lanMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
@@ -116,6 +117,11 @@ export function nightlyRun(seed: number): {
     const at = seed - offlineFrom;
     const from = [smallFrom, 0, smallFrom, migrationFrom, smallFrom][at % 5] as number;
     return withOffline(seed, nightlyRun(from + at));
+  }
+  if (seed >= coalesceFrom) {
+    const at = seed - coalesceFrom;
+    const from = [smallFrom, 0, outageFrom, growthFrom, smallFrom, 0, scarceFrom][at % 7] as number;
+    return withCoalescing(seed, nightlyRun(from + at));
   }
   if (seed >= migrationFrom) {
     const [script, options] = migrationRun(testing, seed - migrationFrom);

@@ -1,5 +1,6 @@
 // docs/reference/simulation.md out of what was measured. No number here is written by hand.
 import { faultNames, faultTable, isSpecial } from '@hedgerow/core/testing';
+import { coalesceFrom } from './coalesceMix.ts';
 import { type CodeScore, codeMutantsSection } from './codeMutants.ts';
 import type { Convergence } from './convergence.ts';
 import { crashSection } from './crashes.ts';
@@ -94,6 +95,11 @@ const mixes = [
   ],
   ['partial mesh', meshFrom, '14 nodes for 30 min, with refused dials and connection limits'],
   ['migration', migrationFrom, '2 to 6 nodes for 10 min, beside another allocator'],
+  [
+    'coalescing',
+    coalesceFrom,
+    'a general, small, outage, growth or scarce run of at most 30 min, with more fragments, in which owners coalesce their space',
+  ],
   [
     'offline',
     offlineFrom,

@@ -69,6 +69,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('accept'), from: member, counter, record, rest }),
   z.strictObject({ kind: z.literal('acknowledged'), to: member, counter }),
   z.strictObject({ kind: z.literal('addPool'), record }),
+  z.strictObject({ kind: z.literal('coalesce'), record }),
   z.strictObject({ kind: z.literal('reclaim'), ...heir }),
   z.strictObject({
     kind: z.literal('seal'),

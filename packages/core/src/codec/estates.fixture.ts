@@ -105,6 +105,7 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
   ),
   acknowledged: fc.record({ kind: fc.constant('acknowledged'), to: member, counter }),
   addPool: fc.record({ kind: fc.constant('addPool'), record: adding }),
+  coalesce: fc.record({ kind: fc.constant('coalesce'), record: recordOf('coalesce') }),
   reclaim: heirOf('reclaim'),
   seal: heirOf('seal'),
   takeBack: fc.record(

@@ -8,8 +8,8 @@ export type RecordId = string;
 
 /**
  * What a record does. The writer of a grant is the owner of its predecessors. `pool`: that owner keeps what it has, and adds the
- * pool that an authority wants: its wish lies beside the record as `certificate`. `coalesce`, by which pieces that came home are one
- * again, is understood and not made yet: a cluster that lives for years will want fewer records.
+ * pool that an authority wants: its wish lies beside the record as `certificate`. `coalesce`: that owner keeps what it has, by one
+ * record in place of several.
  */
 export type RecordKind = 'genesis' | 'grant' | 'reclaim' | 'take-back' | 'coalesce' | 'pool';
 

@@ -12,6 +12,7 @@ import { ok, refuse } from '../result.ts';
 import { applyAddPool } from './addPool.ts';
 import { applyInherit, applyPublished, applyShut, isShut, toPublish } from './census.ts';
 import type { Change, Changed } from './changes.ts';
+import { applyCoalesce } from './coalesce.ts';
 import { containing, normalise, overlapping, without } from './holdings.ts';
 import { applyPrune, applyReclaim, applyTakeBack } from './recovery.ts';
 import { withRecord } from './taking.ts';
@@ -39,6 +40,8 @@ export function applyChange(estate: Estate, change: Change): Changed {
       return applyAcknowledged(estate, change);
     case 'addPool':
       return applyAddPool(estate, change);
+    case 'coalesce':
+      return applyCoalesce(estate, change);
     case 'reclaim':
     case 'seal':
       return applyReclaim(estate, change);

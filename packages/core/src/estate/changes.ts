@@ -34,12 +34,19 @@ export type Change =
   /** `to` accepted every grant up to `counter`. */
   | { readonly kind: 'acknowledged'; readonly to: MemberId; readonly counter: number }
   | Pooling
+  | Coalescing
   | Recovery
   | Census;
 
 /** One more pool, by a record of kind `pool` over the holding that has the keystone. */
 export interface Pooling {
   readonly kind: 'addPool';
+  readonly record: SignedRecord;
+}
+
+/** One record of kind `coalesce` in place of those of the holdings that fill its prefix. Guardians of 45f18412 cannot read this change. */
+export interface Coalescing {
+  readonly kind: 'coalesce';
   readonly record: SignedRecord;
 }
 

@@ -7,6 +7,7 @@ export { maxPredecessors } from '../deprecated.ts';
 export { isShut } from './census.ts';
 export { applyChange } from './change.ts';
 export type { Census, Change, ChangeRefusal, Recovery } from './changes.ts';
+export { coalesceBodies } from './coalesce.ts';
 export { acknowledgedCounter, firstEstate } from './estate.ts';
 export {
   containing,

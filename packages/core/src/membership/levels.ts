@@ -22,6 +22,9 @@ export const featureLevel = 1;
 /** The level that can read a request to grow a pool. */
 export const growthLevel = 1;
 
+/** The level at which a guardian can read the change `coalesce`. The record itself is readable at level 0. */
+export const coalesceLevel = 1;
+
 /** Fixed by the release 45f18412. Any other field of a pool needs level 1. */
 const fieldsOfLevel0: ReadonlySet<string> = new Set([
   'name',

@@ -32,6 +32,16 @@ it('sends a released agent no survey, and a request without the field that it wo
   expect(version9.encode({ type: 'survey', pool: 'p', id: 1, excluded: [] })).toBeUndefined();
 });
 
+it('sends a released agent no register write that coalesces', () => {
+  const write = (kind: string) =>
+    ({
+      type: 'register',
+      ask: { type: 'accept', body: { kind: 'step', step: { changes: [{ kind }] } } },
+    }) as unknown as Message;
+  expect(version9.encode(write('boot'))).toEqual(encodeMessage(write('boot')));
+  expect(version9.encode(write('coalesce'))).toBeUndefined();
+});
+
 it.each(['upgraded', 'released'])(
   'an upgraded and a released agent use the released version when the %s one dials',
   async (dialler) => {

@@ -44,15 +44,26 @@ function inVersion9(message: Message): Message {
   return request;
 }
 
+/** True for a register write with the change `coalesce`. */
+function coalesces(message: Message): boolean {
+  if (message.type !== 'register' || message.ask.type !== 'accept') return false;
+  const { body } = message.ask;
+  return (
+    body.kind !== 'keep' && body.step?.changes.some(({ kind }) => kind === 'coalesce') === true
+  );
+}
+
 /** Released with 45f18412. */
 export const version9: DirectVersion = {
   version: 9,
   encode: (message) =>
-    typesOfVersion9.has(message.type) ? encodeMessage(inVersion9(message)) : undefined,
+    typesOfVersion9.has(message.type) && !coalesces(message)
+      ? encodeMessage(inVersion9(message))
+      : undefined,
   decode: decodeMessage,
 };
 
-/** Adds `survey`, `stock`, `names` and `request.isWaiting`. */
+/** Adds `survey`, `stock`, `names`, `request.isWaiting` and the change `coalesce`. */
 const version10: DirectVersion = { version: 10, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */

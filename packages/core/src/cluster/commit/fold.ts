@@ -12,7 +12,7 @@ import {
   reservedBlock,
 } from '../../estate/index.ts';
 import { grantable, withoutExcluded, withoutKept } from '../blocks/index.ts';
-import { refuseGrant } from '../exchange/index.ts';
+import { mayCoalesce, refuseGrant } from '../exchange/index.ts';
 import type { Applied, Intent, Turn } from '../state/index.ts';
 import { estateOf } from '../state/index.ts';
 
@@ -58,7 +58,8 @@ function whomItShuts(intent: Intent): MemberId | undefined {
 
 /** The change that an intent means now, or undefined when it changes no estate. */
 function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefined {
-  if (intent.kind === 'change') return intent.change;
+  if (intent.kind === 'change')
+    return intent.change.kind !== 'coalesce' || mayCoalesce(turn) ? intent.change : undefined;
   if (intent.kind !== 'grant') return undefined;
   const { state, env } = turn;
   const pool = state.pools.get(intent.pool);

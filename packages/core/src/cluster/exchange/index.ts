@@ -16,6 +16,7 @@ export {
   roundsDue,
 } from './asker.ts';
 export { askForThis } from './certain.ts';
+export { coalesceDue, mayCoalesce } from './coalesce.ts';
 export { keepPromise, onRequest, refuseGrant } from './donor.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
 export { dropPastPartners } from './partners.ts';

@@ -2,7 +2,7 @@
 
 import { restsDue } from '../blocks/index.ts';
 import { censusWakeMs, takeLeftovers } from '../census/index.ts';
-import { dropPastPartners, pruneDue } from '../exchange/index.ts';
+import { coalesceDue, dropPastPartners, pruneDue } from '../exchange/index.ts';
 import {
   dropHoldDowns,
   dropOver,
@@ -43,6 +43,7 @@ export function registersDue(turn: Turn): void {
     watchKept(turn);
     takeLeftovers(turn);
     pruneDue(turn);
+    coalesceDue(turn);
     dropPastPeers(turn);
     dropPastDiffs(turn);
     dropPastPartners(turn);

@@ -8,7 +8,13 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
-import type { Estate, Guardian, GuardianSet } from '../../estate/index.ts';
+import {
+  type Estate,
+  type Guardian,
+  type GuardianSet,
+  type Holding,
+  normalise,
+} from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import { bornRecord, guardianKey, quorumOf, type Stuck, signStuck } from '../../register/index.ts';
 import { keptKey, rulesOf, takeUp } from '../guarding/index.ts';
@@ -95,5 +101,14 @@ function ours(view: OwnershipView, estate: Estate): Estate {
     if (status !== 'active' && status !== 'dominated') return true;
     return view.lookup(pool, prefix)?.owner === estate.member;
   });
-  return { ...estate, holdings };
+  const current = holdings.map((each) => asCoalesced(view, estate.member, each));
+  return { ...estate, holdings: normalise(current) };
+}
+
+/** A guardian may have published a `coalesce` that this node did not know to be decided. A grant from the earlier record would contradict it. */
+function asCoalesced(view: OwnershipView, member: MemberId, holding: Holding): Holding {
+  const shown = view.lookup(holding.pool, holding.prefix);
+  if (shown?.owner !== member || shown.version <= holding.version) return holding;
+  const { record, version } = shown;
+  return view.kindOf(record) === 'coalesce' ? { ...holding, record, version } : holding;
 }

@@ -1,6 +1,7 @@
 /** All checkers, fresh for one run. */
 import type { Checker } from '../contract/index.ts';
 import { afterTheEnd } from './afterTheEnd.ts';
+import { coalesced } from './coalesced.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
 import { grownSafely } from './grownSafely.ts';
@@ -50,6 +51,7 @@ export function allCheckers(): readonly Checker[] {
     offlineServed(),
     namesKnown(),
     reclaimed(),
+    coalesced(),
     quiet(),
     noStorm(),
     guarded(),

@@ -64,6 +64,11 @@ export interface ClusterOptions {
   readonly fillsPools?: boolean;
   /** Agents tell the reducer how many containers wait for an address. Default: they do not, as with plugins of 45f18412. */
   readonly countsWaiters?: boolean;
+  /**
+   * The feature levels that nodes announce, in turn: with `[1, 1, 0]` every third node stands for an agent of 45f18412. An owner
+   * coalesces its space only if all its guardians have level 1. Default: no node announces one.
+   */
+  readonly featureLevels?: readonly number[];
   /** Records a readable trace of all events. */
   readonly isTraced?: boolean;
   /** Invariants whose violation does not end the run, for scenarios that show a known limit. */

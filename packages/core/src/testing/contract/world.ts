@@ -73,6 +73,8 @@ export interface Machine {
   offlineBlocks?: number;
   /** How far its wall clock is ahead of virtual time, in milliseconds. Default: 0. */
   wallErrorMs?: number;
+  /** The feature level that it announces at its next start. Default: 0, as an agent of 45f18412. */
+  featureLevel?: number;
   /** The last number of the host's address. */
   host: number;
   /** Starts the agent from its disk, with any confirmations from the operator or signals from the machine. */

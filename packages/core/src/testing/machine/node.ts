@@ -74,6 +74,7 @@ export class SimNode implements Machine {
   writeErrors = 0;
   offlineBlocks?: number = 0;
   wallErrorMs?: number = 0;
+  featureLevel?: number = 0;
   /** Overrides of the default tuning, which apply from the next start. */ tuning: Partial<Tuning>;
   host: number;
   /** The zone that it announces. */ readonly zone: string;
@@ -135,7 +136,7 @@ export class SimNode implements Machine {
     const { isLeaving, offlineBlocks = 0 } = this;
     const names = disk.names === undefined ? {} : { names: disk.names };
     this.take({ ...input, ...words, ...names, found, isLeaving, offlineBlocks });
-    this.take({ type: 'announce', body: this.announcement() });
+    this.take({ type: 'announce', body: this.announcement(), level: this.featureLevel ?? 0 });
     cluster.links.started(this);
     this.pollSoon(10);
   }

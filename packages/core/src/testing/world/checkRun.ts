@@ -42,6 +42,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   operator: undefined,
   fillsPools: undefined,
   countsWaiters: undefined,
+  featureLevels: undefined,
   isTraced: undefined,
   tolerated: undefined,
   maxSteps: ['whole number', 1],

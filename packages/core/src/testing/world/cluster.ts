@@ -119,6 +119,10 @@ export class Cluster implements World<SimNode> {
       countsWaiters: options.countsWaiters ?? false,
     });
     node.offlineBlocks = options.offlineBlocks ?? 0;
+    // A copy of a machine runs the same version.
+    const { featureLevels = [] } = options;
+    const original = this.nodesOf(signer.member)[0] ?? node;
+    node.featureLevel = featureLevels[original.index % featureLevels.length] ?? 0;
     this.nodes.push(node);
     this.byMember.set(signer.member, [...this.nodesOf(signer.member), node]);
     this.registers.stored(node, disk.register, true);

@@ -1,0 +1,102 @@
+/**
+ * Coalescing: one new record for adjacent holdings that came by different records. No address changes its owner or its use.
+ *
+ * Blocks in hold-down keep their records. Hold-down reports name them by these, and a census infers from a record of the kind
+ * `reclaim` that its space may still be in hold-down.
+ */
+import { covers, formatPrefix, halves, mergePrefixes, prefixOf } from '../address/index.ts';
+import type { Prefix } from '../address/types.ts';
+import type { NetworkId } from '../crypto/types.ts';
+import { maxPredecessors } from '../entries/entryShape.ts';
+import { recordId } from '../entries/names.ts';
+import type { RecordBody } from '../entries/types.ts';
+import { ok, refuse } from '../result.ts';
+import { toPublish } from './census.ts';
+import type { Changed, Coalescing } from './changes.ts';
+import { normalise, overlapping } from './holdings.ts';
+import { grantBody } from './pick.ts';
+import type { Estate, Holding } from './types.ts';
+
+/** A prefix may consist of this many pieces of the view. Coalescing two would cost as many records as it can save. */
+const mostPieces = 2;
+
+/** The records that would coalesce these holdings. With more than 16 predecessors, a prefix takes several rounds. */
+export function coalesceBodies(estate: Estate, network: NetworkId): readonly RecordBody[] {
+  const usable = estate.holdings.filter(({ use }) => use !== 'resting');
+  return [...groupBy(usable, ({ pool }) => pool)].flatMap(([pool, holdings]) =>
+    [...byAggregate(holdings)]
+      .flatMap(([prefix, parts]) => fragmented(prefix, parts))
+      .map(([prefix, parts]): RecordBody => {
+        const whole = { ...estate, holdings: parts };
+        const body = grantBody(whole, network, pool, formatPrefix(prefix), estate.member);
+        return { ...body, kind: 'coalesce' };
+      }),
+  );
+}
+
+/** A prefix, and the holdings that fill it. */
+type Filled = readonly [Prefix, readonly Holding[]];
+
+/** The largest prefixes that the holdings of one pool fill. Both are in address order, so one pass suffices. */
+function* byAggregate(holdings: readonly Holding[]): Generator<Filled, void> {
+  let end = 0;
+  for (const prefix of mergedPrefixes(holdings)) {
+    const start = end;
+    while (end < holdings.length && isInside(holdings[end] as Holding, prefix)) end += 1;
+    yield [prefix, holdings.slice(start, end)];
+  }
+}
+
+/** The largest parts of a prefix that have too many pieces, and few enough records for one successor. */
+function fragmented(prefix: Prefix, parts: readonly Holding[]): readonly Filled[] {
+  if (parts.length <= mostPieces) return [];
+  const byRecord = groupBy(parts, ({ record }) => record);
+  if (byRecord.size > maxPredecessors) {
+    const within = (half: Prefix): Holding[] => parts.filter((part) => isInside(part, half));
+    return (halves(prefix) ?? []).flatMap((half) => fragmented(half, within(half)));
+  }
+  const pieces = byRecord.size === 1 ? 1 : [...byRecord.values()].flatMap(mergedPrefixes).length;
+  return pieces > mostPieces ? [[prefix, parts]] : [];
+}
+
+/** Gives the holdings in a prefix their new record, which stays in the estate until it is published. */
+export function applyCoalesce(estate: Estate, { record }: Coalescing): Changed {
+  const { body } = record;
+  const { network, pool, prefix, version } = body;
+  const parts = overlapping(estate.holdings, pool, prefixOf(prefix));
+  const isFilled = mergedPrefixes(parts).map(formatPrefix).join() === prefix;
+  if (!isFilled || parts.some(({ use }) => use === 'resting')) {
+    return refuse('not-reserve', `${prefix} is not wholly in reserve or open here`);
+  }
+  const id = recordId(body);
+  const expected = grantBody(estate, network, pool, prefix, estate.member);
+  if (id !== recordId({ ...expected, kind: 'coalesce' })) {
+    return refuse('record', `the record does not follow those by which ${prefix} is held here`);
+  }
+  const replaced = new Set(parts);
+  const holdings = estate.holdings.map((each) =>
+    replaced.has(each) ? { ...each, version, record: id } : each,
+  );
+  return ok({ ...toPublish(estate, [record]), holdings: normalise(holdings) });
+}
+
+function mergedPrefixes(holdings: readonly Holding[]): readonly Prefix[] {
+  return mergePrefixes(holdings.map(({ prefix }) => prefixOf(prefix)));
+}
+
+function isInside({ prefix }: Holding, around: Prefix): boolean {
+  return covers(around, prefixOf(prefix));
+}
+
+function groupBy(
+  holdings: readonly Holding[],
+  keyOf: (holding: Holding) => string,
+): ReadonlyMap<string, readonly Holding[]> {
+  const groups = new Map<string, Holding[]>();
+  for (const holding of holdings) {
+    const group = groups.get(keyOf(holding));
+    if (group === undefined) groups.set(keyOf(holding), [holding]);
+    else group.push(holding);
+  }
+  return groups;
+}

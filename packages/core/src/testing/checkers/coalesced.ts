@@ -1,0 +1,76 @@
+/** L10: owners coalesce their space, and send that change to no agent that cannot read it. */
+import { mergePrefixes, prefixOf } from '../../address/index.ts';
+import type { Input } from '../../cluster/contract/index.ts';
+import { coalesceLevel } from '../../membership/levels.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+import { hasNoQuorum } from '../truth/index.ts';
+
+/** An owner coalesces at its next heartbeat, and may need a second round. */
+const graceBeats = 3;
+
+/** Counts the pieces of each owner in its view, at the end. */
+export function coalesced(): Checker {
+  const changedAtMs = new Map<string, number>();
+  return {
+    invariant: 'L10',
+    says: 'an owner has at most twice as many pieces as prefixes',
+    register({ member, cluster }, before, after) {
+      // The owner's own coalescing does not extend its time.
+      const isOwn = after.unpublished?.some(({ body }) => body.kind === 'coalesce') === true;
+      if (before?.holdings !== after.holdings && !isOwn) changedAtMs.set(member, cluster.nowMs);
+      return undefined;
+    },
+    stepped(node, input) {
+      if (isUpgraded(node) || !asksToCoalesce(input)) return undefined;
+      return `${node.name} is asked to vote for a change that its version cannot read`;
+    },
+    settled({ nodes, nowMs }) {
+      for (const node of nodes.filter(isBound)) {
+        const graceMs = graceBeats * (node.state?.tuning.heartbeatMs ?? 0);
+        if (nowMs - (changedAtMs.get(node.member) ?? 0) < graceMs) continue;
+        const problem = tooManyPieces(node);
+        if (problem !== undefined) return problem;
+      }
+      return undefined;
+    },
+  };
+}
+
+function isUpgraded({ featureLevel = 0 }: Machine): boolean {
+  return featureLevel >= coalesceLevel;
+}
+
+function asksToCoalesce(input: Input): boolean {
+  if (input.type !== 'message' || input.message.type !== 'register') return false;
+  const { ask } = input.message;
+  if (ask.type !== 'accept' || ask.body.kind === 'keep') return false;
+  return ask.body.step?.changes.some(({ kind }) => kind === 'coalesce') === true;
+}
+
+/** True for an honest owner in service, without a hold-down, whose guardians have a quorum and have announced the level. */
+function isBound({ state, replica, cluster, member }: Machine): boolean {
+  if (!state?.booted || state.quarantined || state.isLeaving || cluster.liars.has(member))
+    return false;
+  const { holdings, guardians } = state.register.value.estate;
+  if (guardians.members.length < 2 || hasNoQuorum(cluster, member)) return false;
+  if (
+    holdings.some(({ pool, prefix, use }) => use === 'resting' || cluster.isTainted(pool, prefix))
+  )
+    return false;
+  return guardians.members.every(
+    (each) => (replica?.levels?.of(each.member) ?? 0) >= coalesceLevel,
+  );
+}
+
+function tooManyPieces({ replica, state, member, name }: Machine): string | undefined {
+  // The view still shows a grant in flight as the donor's.
+  if (state?.register.value.estate.outbox.length !== 0) return undefined;
+  const owned = [...(replica?.view.ownedBy(member) ?? [])];
+  for (const pool of state.pools.keys()) {
+    const pieces = owned.filter((each) => each.pool === pool).map(({ prefix }) => prefixOf(prefix));
+    const { length } = mergePrefixes(pieces);
+    if (pieces.length > 2 * length)
+      return `${name} owns ${length} prefixes of pool ${pool} in ${pieces.length} pieces`;
+  }
+  return undefined;
+}

@@ -1,0 +1,32 @@
+// Owners coalesce their space, so the view does not fragment while nodes die and are forgotten.
+import * as testing from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { countPieces, Turnover } from '../../bench/churn/turnover.ts';
+import { sample } from '../support/sample.ts';
+import { fragments } from './mutants/fragments.ts';
+import { coalesceFrom } from './report/coalesceMix.ts';
+import { nightlyRun } from './report/nightlyMix.ts';
+
+/** Pieces per prefix after 30 replacements, once the last hold-down has ended. */
+function ratioAt(level: number): number {
+  const turnover = new Turnover({ nodes: 10, perDay: 10, cluster: { featureLevels: [level] } });
+  for (let day = 0; day < 3; day += 1) turnover.passDay();
+  turnover.endHoldDowns();
+  const { pieces, prefixes } = countPieces(turnover.replica);
+  return pieces / prefixes;
+}
+
+it('pieces stay within twice the prefixes when nodes leave and are forgotten, but not without coalescing', () => {
+  expect(ratioAt(1)).toBeLessThanOrEqual(2);
+  expect(ratioAt(0)).toBeGreaterThan(2);
+});
+
+it.each(Object.entries(fragments))('%s', (_, play) => {
+  expect(play(testing)).toBe(undefined);
+});
+
+const seeds = Array.from({ length: 14 }, (_, at) => coalesceFrom + 3 + at);
+it.each(sample(seeds, 14))('seed %i breaks no invariant', (seed) => {
+  const { script, options } = nightlyRun(seed);
+  expect(testing.simulate(script, options).violation).toBe(undefined);
+});

@@ -1,0 +1,246 @@
+// Situations in which an owner has a fragmented prefix to coalesce. Each returns what is wrong, or nothing.
+import { signRecord } from '@hedgerow/core/entries';
+import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { guardiansOf, kill } from './replacing.ts';
+import { at, clusterOf, forget, minute, separate, type Testing, tuning, wait } from './stage.ts';
+
+const absent = 'the situation does not come about';
+
+const pools = [
+  { name: 'default', prefix: '10.32.0.0/16', blockLength: 26, subnet: 'pool' },
+] as const;
+
+type Holding = SimNode['disk']['register']['estate']['holdings'][number];
+
+/** The holdings in a node's register, whether or not it knows of them. */
+function holdingsOf({ cluster, member }: SimNode): readonly Holding[] {
+  return cluster.registers.of(member).flatMap(({ holdings }) => holdings);
+}
+
+function heldBy(node: SimNode, kind: string): readonly Holding[] {
+  const view = at(node.cluster, 0).replica?.view;
+  return holdingsOf(node).filter(({ record }) => view?.kindOf(record) === kind);
+}
+
+/** No node has announced a level yet. The heir, which is not the first node, has one record per holding of a forgotten member. */
+function afterForget(all: Testing, now: boolean): { cluster: Cluster; heir: SimNode } {
+  const cluster = clusterOf(all, 1, 11, { pools });
+  const victim = cluster.nodes.find(
+    (node) =>
+      node.index > 0 && holdingsOf(node).length > 3 && !guardiansOf(node).includes(at(cluster, 0)),
+  ) as SimNode;
+  kill(all, victim);
+  wait(cluster, minute);
+  forget(cluster, victim, now);
+  wait(cluster, minute);
+  const heir = cluster.nodes.find((node) => node.isUp && heldBy(node, 'reclaim').length > 2);
+  if (heir === undefined) throw new Error(`${absent}: no heir has fragments`);
+  return { cluster, heir };
+}
+
+function upgrade(nodes: readonly SimNode[]): void {
+  for (const node of nodes) {
+    node.featureLevel = 1;
+    node.take({ type: 'announce', body: node.announcement(), level: 1 });
+  }
+}
+
+/** A container on this node requests the first address of a prefix. */
+function seek(node: SimNode, prefix: string): void {
+  node.take({ type: 'wanted', pool: 'default', requested: prefix.replace(/\/\d+$/, '/32') });
+}
+
+/** What the checkers say once the cluster has been idle, or that it has a dispute although all are honest. */
+function verdict(cluster: Cluster): string | undefined {
+  wait(cluster, 3 * minute);
+  cluster.quiet = { sent: cluster.links.sent, steps: cluster.steps, sinceMs: cluster.nowMs };
+  wait(cluster, 3 * minute);
+  const [dispute] = cluster.nodes.flatMap(({ replica }) => replica?.view.disputes() ?? []);
+  if (dispute !== undefined) return `honest members dispute ${dispute.prefix}`;
+  cluster.settled();
+  return cluster.violation?.message;
+}
+
+/** The heir coalesces the inherited space once the hold-down has ended, and others learn of it. */
+function heirCoalesces(all: Testing): string | undefined {
+  const { cluster, heir } = afterForget(all, false);
+  const resting = (): readonly Holding[] => holdingsOf(heir).filter(({ use }) => use === 'resting');
+  const before = JSON.stringify(resting());
+  if (resting().length === 0) return `${absent}: nothing is in hold-down`;
+  upgrade(cluster.nodes);
+  wait(cluster, minute);
+  if (JSON.stringify(resting()) !== before) return 'a block in hold-down got another record';
+  wait(cluster, tuning.forgetRestMs);
+  return (
+    verdict(cluster) ?? (heldBy(heir, 'coalesce').length > 0 ? undefined : 'nothing is coalesced')
+  );
+}
+
+/** The heir waits for its last guardian to be upgraded, but for no other member. */
+function oneGuardianIsOld(all: Testing): string | undefined {
+  const { cluster, heir } = afterForget(all, true);
+  const [old, ...others] = guardiansOf(heir).filter((node) => node !== heir) as [SimNode];
+  upgrade([heir, ...others]);
+  wait(cluster, minute);
+  if (cluster.violation !== undefined) return cluster.violation.message;
+  upgrade([old]);
+  wait(cluster, minute);
+  return heldBy(heir, 'coalesce').length > 0 ? verdict(cluster) : 'nothing is coalesced';
+}
+
+/** Upgrades these nodes. As soon as the heir knows of it, `cut` is applied to its link to each other node. */
+function proposeCutOff(
+  heir: SimNode,
+  nodes: readonly SimNode[],
+  cut: (other: SimNode) => void,
+): void {
+  const { cluster } = heir;
+  const isKnown = (): boolean =>
+    nodes.every(({ member }) => heir.replica?.levels?.of(member) === 1);
+  upgrade(nodes);
+  for (let ms = 0; ms < minute && !isKnown(); ms += 1) wait(cluster, 1);
+  cluster.tried.add('partition');
+  for (const other of cluster.nodes) if (other !== heir) cut(other);
+  wait(cluster, 2 * tuning.heartbeatMs);
+  if (!heir.state?.register.writing?.some(({ change }) => change?.kind === 'coalesce'))
+    throw new Error(`${absent}: no write is under way`);
+}
+
+/** While the heir's write waits, one of its guardians is replaced by an old agent. */
+function guardianBecomesOld(all: Testing): string | undefined {
+  const { cluster, heir } = afterForget(all, true);
+  const before = guardiansOf(heir).filter((node) => node !== heir);
+  proposeCutOff(heir, [heir, ...before], (other) => separate(cluster, heir, other));
+  kill(all, before[0] as SimNode);
+  wait(cluster, 3 * minute);
+  if (guardiansOf(heir).every(({ featureLevel }) => featureLevel === 1))
+    return `${absent}: no old agent became a guardian`;
+  cluster.links.mendAll();
+  wait(cluster, 2 * minute);
+  return cluster.violation?.message;
+}
+
+/** The heir has an open block amid its fragments. */
+function withOpenBlock(all: Testing): { cluster: Cluster; heir: SimNode } {
+  const { cluster, heir } = afterForget(all, true);
+  seek(heir, heldBy(heir, 'reclaim').at(-1)?.prefix ?? '');
+  wait(cluster, 5_000);
+  if (!heldBy(heir, 'reclaim').some(({ use }) => use === 'committed'))
+    throw new Error(`${absent}: no block has opened`);
+  return { cluster, heir };
+}
+
+/** While the heir's write waits, a guardian reclaims the reserve that it is about. */
+function reclaimedMeanwhile(all: Testing): string | undefined {
+  const { cluster, heir } = withOpenBlock(all);
+  const living = cluster.nodes.filter(({ isUp }) => isUp);
+  proposeCutOff(heir, living, (other) => separate(cluster, heir, other));
+  wait(cluster, 2 * tuning.reclaimMs);
+  if (holdingsOf(heir).some(({ use }) => use === 'reserve'))
+    return `${absent}: nothing is reclaimed`;
+  cluster.links.mendAll();
+  return verdict(cluster);
+}
+
+/** The guardians decide and publish the heir's write, and die before the heir learns of it. A census returns its register. */
+function decidedUnknown(all: Testing): string | undefined {
+  const { cluster, heir } = withOpenBlock(all);
+  const take = heir.take.bind(heir);
+  heir.take = (input) => {
+    if (input.type !== 'message' || input.message.type !== 'registerAnswer') take(input);
+  };
+  proposeCutOff(
+    heir,
+    cluster.nodes.filter(({ isUp }) => isUp),
+    () => {},
+  );
+  heir.crash('test', false);
+  heir.take = take;
+  wait(cluster, 2 * tuning.reclaimMs);
+  if (heldBy(heir, 'coalesce').length === 0) return `${absent}: no guardian published the record`;
+  const lost = guardiansOf(heir).filter((node) => node !== heir && node.index > 0);
+  for (const fault of ['dieBeyond', 'forgetUnsafe']) cluster.tried.add(fault);
+  for (const node of lost) kill(all, node);
+  heir.start();
+  wait(cluster, minute);
+  all.tellGiveUp(
+    at(cluster, 0),
+    lost.map(({ member }) => member),
+  );
+  wait(cluster, 3 * minute);
+  if (heir.replica?.registers.givenBack(heir.member) === undefined)
+    return `${absent}: the register is not returned`;
+  const stale = holdingsOf(heir).find(
+    ({ pool, prefix, record }) => heir.replica?.view.lookup(pool, prefix)?.record !== record,
+  );
+  return stale && `${stale.prefix} is held by a record that has a successor there`;
+}
+
+/** A second record for one of the heir's fragments appears before it coalesces them. */
+function fragmentIsDisputed(all: Testing): string | undefined {
+  const { cluster, heir } = afterForget(all, true);
+  const [held] = heldBy(heir, 'reclaim') as [Holding];
+  const entries = heir.replica?.ids().map((id) => heir.replica?.get(id)) ?? [];
+  const reclaim = entries.find(
+    (entry) =>
+      entry?.type === 'ownership' &&
+      entry.body.kind === 'reclaim' &&
+      entry.body.prefix === held.prefix,
+  );
+  const victim = cluster.nodes.find(({ isDead }) => isDead) as SimNode;
+  if (reclaim?.type !== 'ownership') return `${absent}: the reclaim is not in the set`;
+  const { member: owner } = at(cluster, 0);
+  const second = signRecord(victim.signer, { ...reclaim.body, owner, kind: 'grant' });
+  cluster.liars.add(victim.member);
+  cluster.tried.add('equivocate');
+  at(cluster, 0).take({ type: 'membership', entries: [second] });
+  wait(cluster, 5_000);
+  if (!heir.replica?.view.lookup(held.pool, held.prefix)?.disputed) return `${absent}: no dispute`;
+  upgrade(cluster.nodes);
+  wait(cluster, minute);
+  const isKept = holdingsOf(heir).some(({ record }) => record === held.record);
+  return isKept ? undefined : 'disputed space shares a record with undisputed space';
+}
+
+/** One of two members has fragments, and its disk is restored from a snapshot that has all its grants. */
+function aloneAndRestored(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 2, 2);
+  const [owner, other] = [at(cluster, 0), at(cluster, 1)];
+  const move = (to: SimNode, block: string): boolean => {
+    for (let times = 0; times < 30; times += 1) {
+      seek(to, block);
+      wait(cluster, 2_000);
+      if (to.replica?.view.lookup('default', block)?.owner === to.member) return true;
+    }
+    return false;
+  };
+  const lastReserve = (): string =>
+    holdingsOf(owner)
+      .findLast(({ use }) => use === 'reserve')
+      ?.prefix.replace(/\d+$/, '26') ?? '';
+  const block = lastReserve();
+  if (!move(other, block) || !move(owner, block)) return `${absent}: ${block} does not move`;
+  wait(cluster, minute);
+  const { length } = owner.disk.history;
+  upgrade(cluster.nodes);
+  wait(cluster, minute);
+  for (const fault of ['restore', 'rollback']) cluster.tried.add(fault);
+  owner.crash('test', false);
+  owner.disk.rollBack(owner.disk.history.length - length);
+  owner.memory.forget();
+  owner.featureLevel = 0;
+  owner.start();
+  wait(cluster, 2_000);
+  return move(other, lastReserve()) ? undefined : "an honest member's grant is refused";
+}
+
+/** By name. */
+export const fragments = {
+  heirCoalesces,
+  oneGuardianIsOld,
+  guardianBecomesOld,
+  reclaimedMeanwhile,
+  decidedUnknown,
+  fragmentIsDisputed,
+  aloneAndRestored,
+};

@@ -1,0 +1,25 @@
+// Runs in which nodes announce their feature level, so that owners coalesce their space.
+import { type ClusterOptions, Random, type Script } from '@hedgerow/core/testing';
+
+/** Seeds from this one on play this mix. */
+export const coalesceFrom = 4_240_000_000;
+
+interface Run {
+  readonly script: Script;
+  readonly options: ClusterOptions;
+}
+
+/** Faults that fragment the space: requested addresses, bursts, and members that come and go. */
+const fragmenting = { seek: 60, surge: 6, die: 4, forget: 20, join: 4 } as const;
+
+/** A run of another mix, for at most half an hour, with more fragments. In every fourth, some agents are of release 45f18412. */
+export function withCoalescing(seed: number, { script, options }: Run): Run {
+  if (!('faults' in script.events)) throw new Error('a mix has rates of faults');
+  const random = new Random(seed, 13);
+  const events = { ...script.events, faults: { ...fragmenting, ...script.events.faults } };
+  const featureLevels = random.chance(0.25) ? [1, 1, 1, 1, 0] : [1];
+  return {
+    script: { ...script, seed, lastsMs: Math.min(script.lastsMs, 1_800_000), events },
+    options: { ...options, featureLevels },
+  };
+}
