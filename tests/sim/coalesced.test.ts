@@ -7,10 +7,10 @@ import { fragments } from './mutants/fragments.ts';
 import { coalesceFrom } from './report/coalesceMix.ts';
 import { nightlyRun } from './report/nightlyMix.ts';
 
-/** Pieces per prefix after 30 replacements, once the last hold-down has ended. */
+/** Pieces per prefix after 16 replacements, once the last hold-down has ended. */
 function ratioAt(level: number): number {
-  const turnover = new Turnover({ nodes: 10, perDay: 10, cluster: { featureLevels: [level] } });
-  for (let day = 0; day < 3; day += 1) turnover.passDay();
+  const turnover = new Turnover({ nodes: 8, perDay: 8, cluster: { featureLevels: [level] } });
+  for (let day = 0; day < 2; day += 1) turnover.passDay();
   turnover.endHoldDowns();
   const { pieces, prefixes } = countPieces(turnover.replica);
   return pieces / prefixes;

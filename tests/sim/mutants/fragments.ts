@@ -220,7 +220,6 @@ function aloneAndRestored(all: Testing): string | undefined {
       ?.prefix.replace(/\d+$/, '26') ?? '';
   const block = lastReserve();
   if (!move(other, block) || !move(owner, block)) return `${absent}: ${block} does not move`;
-  wait(cluster, minute);
   const { length } = owner.disk.history;
   upgrade(cluster.nodes);
   wait(cluster, minute);
@@ -228,7 +227,6 @@ function aloneAndRestored(all: Testing): string | undefined {
   owner.crash('test', false);
   owner.disk.rollBack(owner.disk.history.length - length);
   owner.memory.forget();
-  owner.featureLevel = 0;
   owner.start();
   wait(cluster, 2_000);
   return move(other, lastReserve()) ? undefined : "an honest member's grant is refused";

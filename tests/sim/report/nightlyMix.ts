@@ -120,7 +120,7 @@ export function nightlyRun(seed: number): {
   }
   if (seed >= coalesceFrom) {
     const at = seed - coalesceFrom;
-    const from = [smallFrom, 0, outageFrom, growthFrom, smallFrom, 0, scarceFrom][at % 7] as number;
+    const from = [smallFrom, 0, outageFrom, growthFrom, 0, 0, scarceFrom][at % 7] as number;
     return withCoalescing(seed, nightlyRun(from + at));
   }
   if (seed >= migrationFrom) {
