@@ -99,7 +99,6 @@ export class Turnover {
         throw new Error(`${node.name} has not gone five days after it was replaced`);
       }
       node.disk.updates.length = 0;
-      node.disk.history.length = 0;
       node.memory.forget();
       this.departed.delete(node);
     }

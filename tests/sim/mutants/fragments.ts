@@ -18,7 +18,7 @@ function holdingsOf({ cluster, member }: SimNode): readonly Holding[] {
 }
 
 function heldBy(node: SimNode, kind: string): readonly Holding[] {
-  const view = at(node.cluster, 0).replica?.view;
+  const view = node.cluster.nodes[0]?.replica?.view;
   return holdingsOf(node).filter(({ record }) => view?.kindOf(record) === kind);
 }
 
@@ -94,7 +94,7 @@ function proposeCutOff(
   nodes: readonly SimNode[],
   cut: (other: SimNode) => void,
 ): void {
-  const { cluster } = heir;
+  const cluster = heir.cluster as Cluster;
   const isKnown = (): boolean =>
     nodes.every(({ member }) => heir.replica?.levels?.of(member) === 1);
   upgrade(nodes);
@@ -193,7 +193,8 @@ function fragmentIsDisputed(all: Testing): string | undefined {
   const second = signRecord(victim.signer, { ...reclaim.body, owner, kind: 'grant' });
   cluster.liars.add(victim.member);
   cluster.tried.add('equivocate');
-  at(cluster, 0).take({ type: 'membership', entries: [second] });
+  // This input publishes whatever it is given.
+  at(cluster, 0).take({ type: 'membership', entries: [second as never] });
   wait(cluster, 5_000);
   if (!heir.replica?.view.lookup(held.pool, held.prefix)?.disputed) return `${absent}: no dispute`;
   upgrade(cluster.nodes);
