@@ -65,6 +65,8 @@ function plainOf(message: Message): unknown {
       return { ...message, update: bytesOf(message.update) };
     case 'syncVector':
       return { ...message, vector: bytesOf(message.vector) };
+    case 'checkpoint':
+      return { ...message, proof: message.proof.map(encodeEntry) };
     case 'grant':
       return { ...message, record: encodeEntry(message.record) };
     case 'censusAnswer': {

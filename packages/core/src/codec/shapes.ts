@@ -1,5 +1,6 @@
 // The shape and the bounds of every direct message. Unknown types and unknown keys are refused: a new
 // meaning gets a new protocol id, never a field that old members silently drop.
+
 import * as z from 'zod';
 import { maxNames } from '../claims/namesFile.ts';
 import type {
@@ -16,6 +17,7 @@ import {
   maxSurveyExcluded,
 } from '../cluster/contract/index.ts';
 import { digestLength, toHex } from '../crypto/index.ts';
+import type { MembershipEntry } from '../entries/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
 import { order } from './estateShapes.ts';
@@ -55,6 +57,14 @@ const record = payload.transform((bytes, context): SignedRecord => {
   const entry = decodeEntry(bytes);
   if (entry.ok && entry.value.type === 'ownership') return entry.value;
   context.addIssue(entry.ok ? 'not a record of ownership' : entry.error.message);
+  return z.NEVER;
+});
+
+const membership = payload.transform((bytes, context): MembershipEntry => {
+  const entry = decodeEntry(bytes);
+  if (entry.ok && (entry.value.type === 'admission' || entry.value.type === 'authorities'))
+    return entry.value;
+  context.addIssue(entry.ok ? 'not a proof of membership' : entry.error.message);
   return z.NEVER;
 });
 
@@ -119,6 +129,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     proof: z.exactOptional(payload),
     isSmall: z.exactOptional(z.literal(true)),
     asks: z.exactOptional(z.literal(true)),
+    checkpoint: z.exactOptional(hash),
   }),
   z.strictObject({
     type: z.literal('request'),
@@ -171,11 +182,12 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     isLeaving: z.literal(true).exactOptional(),
   }),
   z.strictObject({ type: z.literal('resend'), after: counter }),
-  z.strictObject({ type: z.literal('syncHash'), hash }),
+  z.strictObject({ type: z.literal('syncHash'), hash, checkpoint: z.exactOptional(hash) }),
   z.strictObject({
     type: z.literal('syncVector'),
     hash,
     vector: payload,
+    checkpoint: z.exactOptional(hash),
     reply: z.boolean(),
   }),
   z.strictObject({ type: z.literal('syncUpdate'), update: payload, more: z.boolean() }),
@@ -183,8 +195,29 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('syncSlice'),
     slice,
     hashes: z.array(z.string().max(64)).length(16),
+    checkpoint: z.exactOptional(hash),
   }),
-  z.strictObject({ type: z.literal('syncIds'), slice, ids, reply: z.boolean() }),
+  z.strictObject({
+    type: z.literal('syncIds'),
+    slice,
+    ids,
+    reply: z.boolean(),
+    checkpoint: z.exactOptional(hash),
+  }),
+  z.strictObject({
+    type: z.literal('checkpoint'),
+    generation: counter,
+    id: z.union([hash, z.literal('')]),
+    proof: z.array(membership).max(64),
+  }),
+  z.strictObject({ type: z.literal('checkpointRequest'), id: hash, offset: counter }),
+  z.strictObject({
+    type: z.literal('checkpointPart'),
+    id: hash,
+    offset: counter,
+    total: counter,
+    bytes: payload,
+  }),
   z.strictObject({ type: z.literal('register'), ask }),
   z.strictObject({ type: z.literal('registerAnswer'), answer }),
   z.strictObject({ type: z.literal('heartbeat'), bootNonce: nonce, isLast: z.boolean() }),

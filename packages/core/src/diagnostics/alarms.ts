@@ -1,8 +1,9 @@
 /** Alarms: conditions that need an operator. Each stays raised until its cause is gone. */
-import { forceForget, joinAnew } from './phrases.ts';
+import { counted, forceForget, joinAnew, names } from './phrases.ts';
 import type { Catalogue, None } from './types.ts';
 
 type Block = { readonly pool: string; readonly prefix: string };
+type Offer = { readonly id: string; readonly generation: number };
 type Peer = { readonly member: string };
 
 /** The arguments of each cause of each alarm. `start` is the random id of one start of an agent. */
@@ -34,6 +35,12 @@ export interface AlarmArguments {
   abstains: { 'unknown-start': { readonly start: string } };
   strays: { 'blocks-not-owned': None };
   revoked: { revoked: None };
+  checkpoint: {
+    overdue: { readonly members: readonly string[] };
+    unconfirmed: Offer;
+    conflict: Offer;
+    'space-lost': Block & { readonly blocks: number };
+  };
 }
 
 const checkPeer = (member: string): string =>
@@ -223,6 +230,30 @@ export const alarms: Catalogue<AlarmArguments> = {
     messages: {
       'blocks-not-owned': () =>
         'containers use addresses in blocks that this node does not own, after a rejoin, a disk rollback or a dispute resolution. The owner may allocate them again. Find the containers with `hedgerow addr ls` and restart them',
+    },
+  },
+  checkpoint: {
+    title: 'Checkpoints are overdue, or this node cannot follow them',
+    severity: 'warning',
+    impact:
+      'Without checkpoints, the replicated set keeps growing. A node that is behind allocates from its open blocks, but its routes and its list of members become stale.',
+    steps: [
+      'Run `hedgerow status` on this node and on two others, and compare their checkpoints.',
+      'If checkpoints are overdue, upgrade, start or forget the members that are missing.',
+      'If the others have the checkpoint that the alarm names, run `hedgerow checkpoint take ID` on this node.',
+    ],
+    runbook: 'docs/runbooks/checkpoint.md',
+    messages: {
+      overdue: ({ members }) =>
+        members.length > 0
+          ? `the first checkpoint is overdue, so the replicated set keeps growing. It waits for ${names(members)}: upgrade the agent there, or forget a member that is permanently off`
+          : 'a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of more than half of the members and no open dispute: start or forget unreachable members, and run `hedgerow dispute ls`',
+      unconfirmed: ({ id, generation }) =>
+        `this node is behind the cluster, and too few members that it knows confirm checkpoint ${generation}. Check that \`hedgerow status\` shows this id on two other members, then run \`hedgerow checkpoint take ${id}\``,
+      conflict: ({ id, generation }) =>
+        `a peer has checkpoint ${generation}, which does not follow from this node's. Compare \`hedgerow status\` on all members. If most show this id, run \`hedgerow checkpoint take ${id}\``,
+      'space-lost': ({ pool, prefix, blocks }) =>
+        `the last checkpoint gives ${counted(blocks, 'open block')} of this node to another member (first: ${prefix} of pool ${pool}), so addresses may be duplicated. This node allocates no new addresses there. Stop its containers, forget it on another member, and run \`hedgerow rejoin TOKEN\``,
     },
   },
   revoked: {

@@ -61,6 +61,11 @@ export class Fences {
     this.recheck();
   }
 
+  /** The members that have made a statement. Static, because the type of an instance must not grow. */
+  static writersOf(fences: Fences): readonly MemberId[] {
+    return [...fences.#pools.values()].flatMap(({ latest }) => [...latest.keys()]);
+  }
+
   /** Members, their roles or their departures may have changed. */
   recheck(): void {
     this.#derived.clear();

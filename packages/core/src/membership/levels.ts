@@ -16,8 +16,11 @@ import { memberShape } from '../entries/shapeFields.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 import type { Pool, Properties } from '../pool/types.ts';
 
-/** The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing pools. */
-export const featureLevel = 1;
+/** The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing pools; 2 adds checkpoints. */
+export const featureLevel = 2;
+
+/** The level that can take a checkpoint. */
+export const checkpointLevel = 2;
 
 /** The level that can read a request to grow a pool. */
 export const growthLevel = 1;
@@ -77,6 +80,11 @@ export function isLevel({ body }: SignedRegister): boolean {
   return body.owner === carrier;
 }
 
+/** The member whose level an entry claims to carry. */
+export function memberOfLevel({ body }: SignedRegister): MemberId | undefined {
+  return readAnnouncement(body.certificate)?.[0];
+}
+
 /** The levels in one replicated set. See the top of this file. */
 export class Levels {
   readonly #verify: Verify;
@@ -85,13 +93,13 @@ export class Levels {
   readonly #checked = new Map<MemberId, number>();
   #needed: number;
 
-  /** `pools`: those of the genesis. */
-  constructor(pools: readonly Pool[], verify: Verify) {
+  /** `pools`: those of the genesis. `least`: what the set needs in any case. */
+  constructor(pools: readonly Pool[], verify: Verify, least = 0) {
     this.#verify = verify;
-    this.#needed = Math.max(0, ...pools.map(levelOfPool));
+    this.#needed = Math.max(least, ...pools.map(levelOfPool));
   }
 
-  /** The lowest level that can read the genesis and the whole set. It never falls, because entries are never removed. */
+  /** The lowest level that can read the genesis and the whole set. It never falls. */
   get needed(): number {
     return this.#needed;
   }

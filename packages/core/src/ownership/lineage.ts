@@ -46,7 +46,13 @@ function keepsRules(record: RecordState): boolean {
   }
   if (record.version !== highest + 1) return false;
   if ((kind === 'coalesce' || kind === 'pool') && owner !== giver) return false;
-  return claimsOf(record).length > 0;
+  const claims = claimsOf(record);
+  return claims.length > 0 && claims.every(wasOwned);
+}
+
+/** False where a record of a base had given the addresses away before the checkpoint. */
+function wasOwned({ parent, region }: Claim): boolean {
+  return parent.owns?.some((each) => covers(each, region)) ?? true;
 }
 
 /** Who had what the record takes. Whatever is judged has predecessors: roots are in force from the start. */

@@ -142,6 +142,8 @@ export class RecordState {
   fallen = false;
   /** How many pieces of the partition this record owns now. */
   pieces = 0;
+  /** Of a record of a checkpoint's base, which has no predecessors: the parts of its prefix that it owned there. */
+  declare owns?: readonly Prefix[];
   /** Which record claims what of this one; only kept once two of them overlapped. */
   claims: ClaimList<RecordState> | undefined = undefined;
 

@@ -1,16 +1,19 @@
 // Where each record stands. A verdict needs a record, its predecessors and theirs, so it does not depend
 // on the order of arrival. Records wait for predecessors by id; what one more record settles spreads to
 // its followers with a list of work, never by recursion: a chain may have any length.
-import { type Prefix, parseCidr, prefixOf } from '../address/index.ts';
+
+import { covers, type Prefix, parseCidr, prefixOf } from '../address/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { addedRoots, additionIn } from '../entries/addition.ts';
 import { recordId } from '../entries/names.ts';
 import type { RecordBody, RecordId, SignedRecord } from '../entries/types.ts';
 import { appended } from '../shortLists.ts';
+import { BaseVersions } from './base.ts';
 import { needsCertificate, type Verdict, verdictOf } from './lineage.ts';
 import { Lists } from './lists.ts';
 import { follow, lead, none, type Owner, RecordState } from './partition.ts';
 import type { Partitions } from './pools.ts';
+import type { BaseRecord } from './types.ts';
 
 type Work = readonly [RecordState, 'active' | 'void'];
 
@@ -35,6 +38,7 @@ export class Records {
     MemberId | undefined,
     readonly [RecordState, SignedRecord]
   >();
+  private base: BaseVersions | undefined;
   private readonly owners = new Map<MemberId, Owner>();
   /** Records that add pools. */
   private readonly adding = new Map<RecordState, SignedRecord>();
@@ -87,6 +91,27 @@ export class Records {
     state.standing = 'active';
     this.states.set(state.id, state);
     return state;
+  }
+
+  /** Starts from the records of a base, in place of roots. Throws on one that lies outside its pool. */
+  addBase(records: readonly BaseRecord[]): readonly RecordState[] {
+    this.base = new BaseVersions(records);
+    return records.map((record) => {
+      const prefix = prefixOf(record.prefix);
+      const owns = record.owns.map(prefixOf);
+      if (!this.partitions.grow(record.pool, prefix) || !owns.every((each) => covers(prefix, each)))
+        throw new Error(`${record.prefix} does not fit pool ${record.pool}`);
+      const state = this.describe(record.id, record, prefix);
+      state.standing = 'active';
+      state.owns = owns;
+      this.states.set(state.id, state);
+      return state;
+    });
+  }
+
+  /** See `OwnershipView.isOld`. */
+  isOld({ pool, prefix, version }: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean {
+    return this.base?.hasReached(pool, prefixOf(prefix), version) === true;
   }
 
   /**
@@ -168,7 +193,7 @@ export class Records {
     );
     return bodies.flatMap((body): Work[] => {
       const id = recordId(body);
-      if (this.states.has(id)) return [];
+      if (this.states.has(id) || this.isOld(body)) return [];
       const root = this.describe(id, body, prefixOf(body.prefix));
       this.states.set(id, root);
       lead(this.waiting.take(id), root);
@@ -239,7 +264,7 @@ export class Records {
     if (predecessors.some((each) => this.voids.has(each))) return undefined;
     const prefix = parseCidr(body.prefix);
     if (!prefix.ok || (kind === 'pool' && !this.mayAdd(record, prefix.value))) return undefined;
-    return this.describe(id, body, prefix.value);
+    return this.isOld(body) ? undefined : this.describe(id, body, prefix.value);
   }
 
   /** Who owns the keystone adds pools, and nobody else. */
@@ -249,7 +274,11 @@ export class Records {
     );
   }
 
-  private describe(id: RecordId, body: RecordBody, prefix: Prefix): RecordState {
+  private describe(
+    id: RecordId,
+    body: Pick<RecordBody, 'owner' | 'pool' | 'version' | 'kind'>,
+    prefix: Prefix,
+  ): RecordState {
     let owner = this.owners.get(body.owner);
     if (owner === undefined) {
       owner = { member: body.owner, live: new Set() };

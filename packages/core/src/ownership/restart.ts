@@ -30,7 +30,8 @@ export function restart(
   const suspects = new Set<RecordState>();
   for (const record of records) {
     const claims = claimsOf(record);
-    if (record.predecessors.length === 0) new Placement(record, record.prefix, undefined);
+    const own = record.predecessors.length === 0 ? (record.owns ?? [record.prefix]) : [];
+    for (const prefix of own) new Placement(record, prefix, undefined);
     record.fallen = standing.isAgainst(record, claims);
     for (const { parent, region } of record.fallen ? [] : claims) {
       if (new Placement(record, region, parent).suspicious) suspects.add(parent);

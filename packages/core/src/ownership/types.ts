@@ -1,7 +1,14 @@
 /** What follows from the records that are known, as plain data. */
+
 import type { Cidr } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
-import type { RecordId, RecordKind, SignedAddition, SignedRecord } from '../entries/types.ts';
+import type {
+  RecordBody,
+  RecordId,
+  RecordKind,
+  SignedAddition,
+  SignedRecord,
+} from '../entries/types.ts';
 
 /** Where a record stands in the view. */
 export type RecordStatus =
@@ -42,6 +49,26 @@ export interface Added {
   readonly record: RecordId;
   readonly version: number;
   readonly addition: SignedAddition;
+}
+
+/** A record that still owns addresses, without its predecessors. */
+export interface BaseRecord {
+  readonly id: RecordId;
+  readonly pool: string;
+  readonly prefix: Cidr;
+  readonly version: number;
+  readonly owner: MemberId;
+  readonly kind: RecordKind;
+  /** The parts of its prefix that no later record has taken. */
+  readonly owns: readonly Cidr[];
+}
+
+/** An undisputed view without its history. */
+export interface ViewBase {
+  readonly records: readonly BaseRecord[];
+  readonly added: readonly Added[];
+  /** Records that a dispute resolution voided. A member that was off may still hold space by one. */
+  readonly fallen: readonly RecordId[];
 }
 
 /** A record by which somebody may have addresses that its giver gave away more than once. */
@@ -111,6 +138,15 @@ export interface OwnershipView {
   readonly pools: readonly string[];
   /** Records that added pools, in the order in which they came into force here. It only grows. */
   readonly added: readonly Added[];
+  /** True if it starts from a checkpoint. Not stable. */
+  readonly hasBase?: boolean;
+  /**
+   * True if the last checkpoint has this version, or a higher one, at any of these addresses. Such a record is part of the checkpoint's
+   * history or contradicts it; either way it changes nothing. Not stable.
+   */
+  isOld?(record: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean;
+  /** The view without its history; undefined while addresses are disputed. Not stable. */
+  toBase?(): ViewBase | undefined;
   /** Canonical bytes of the whole view: equal sets of records give equal bytes, whatever the order. */
   canonicalBytes(): Uint8Array;
 }

@@ -3,6 +3,7 @@
 // does not depend on the order in which records come, and one more costs only what it touches.
 //
 // Rulings alone take something back. They are rare: the map is made anew when somebody looks next.
+
 import {
   type Cidr,
   covers,
@@ -27,11 +28,13 @@ import { inLineage, restart, standingOf } from './restart.ts';
 import { Standing } from './standing.ts';
 import type {
   Added,
+  BaseRecord,
   Contender,
   Dispute,
   Ownership,
   OwnershipView,
   RecordStatus,
+  ViewBase,
   ViewChange,
 } from './types.ts';
 import { viewBytes } from './viewBytes.ts';
@@ -50,6 +53,8 @@ export interface ViewOptions {
   readonly registerOf?: (record: SignedRecord) => MemberId | undefined;
   /** Keys that ever were authorities: a pool grows only at the request of one. Call `recheck` when there are more. Default: none. */
   readonly authorities?: ReadonlySet<MemberId>;
+  /** What a checkpoint says, in place of the roots. Not stable. */
+  readonly base?: ViewBase | undefined;
 }
 
 /** A view of the roots alone. Throws on roots that overlap or belong to another network. */
@@ -59,6 +64,7 @@ export function createView(options: ViewOptions): OwnershipView {
 
 class View implements OwnershipView {
   readonly added: Added[] = [];
+  readonly hasBase: boolean;
   private readonly network: NetworkId;
   private readonly partitions: Partitions;
   private readonly records: Records;
@@ -72,14 +78,24 @@ class View implements OwnershipView {
   /** Made when asked for, dropped when a record of that pool becomes active: asked far more often. */
   private readonly sharesOf = new Map<string, ReadonlyMap<MemberId, bigint>>();
 
-  constructor({ network, roots, certified, registerOf, authorities }: ViewOptions) {
+  /** Records that fell before the checkpoint. */
+  private readonly fallen: ReadonlySet<RecordId>;
+
+  constructor({ network, roots, certified, registerOf, authorities, base }: ViewOptions) {
     this.network = network;
     this.partitions = new Partitions(roots);
     this.records = new Records(network, this.partitions, certified, registerOf, authorities);
-    for (const body of roots) {
-      const root = this.records.addRoot(body);
-      const { suspicious } = new Placement(root, root.prefix, undefined);
-      if (suspicious) throw new Error(`two roots own addresses of ${body.prefix}`);
+    this.hasBase = base !== undefined;
+    this.fallen = new Set(base?.fallen);
+    this.added.push(...(base?.added ?? []));
+    const first = base
+      ? this.records.addBase(base.records)
+      : roots.map((body) => this.records.addRoot(body));
+    for (const root of first) {
+      for (const prefix of root.owns ?? [root.prefix]) {
+        const { suspicious } = new Placement(root, prefix, undefined);
+        if (suspicious) throw new Error(`two roots own addresses of ${formatPrefix(prefix)}`);
+      }
     }
   }
 
@@ -184,6 +200,7 @@ class View implements OwnershipView {
   }
 
   status(id: RecordId): RecordStatus | undefined {
+    if (this.fallen.has(id)) return 'fallen';
     const state = this.records.get(id);
     if (state === undefined) return this.records.isVoid(id) ? 'void' : undefined;
     this.settle();
@@ -202,6 +219,29 @@ class View implements OwnershipView {
   disputes(): readonly Dispute[] {
     this.settle();
     return this.equivocations.list();
+  }
+
+  isOld(record: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean {
+    return this.records.isOld(record);
+  }
+
+  toBase(): ViewBase | undefined {
+    if (this.disputes().length > 0) return undefined;
+    const records = new Map<RecordId, BaseRecord & { owns: Cidr[] }>();
+    for (const piece of this.pools.flatMap((pool) => [...this.pieces(pool)])) {
+      const { record: id, pool, version, owner } = piece;
+      if (piece.disputed) return undefined;
+      const { prefix, kind } = this.records.get(id) as RecordState;
+      const first = { id, pool, prefix: formatPrefix(prefix), version, owner, kind, owns: [] };
+      if (!records.has(id)) records.set(id, first);
+      records.get(id)?.owns.push(piece.prefix);
+    }
+    const fallen = [...this.records.active()].flatMap(({ id, fallen }) => (fallen ? [id] : []));
+    return {
+      records: [...records.values()],
+      added: this.added.toSorted((a, b) => (a.record < b.record ? -1 : 1)),
+      fallen: [...new Set([...this.fallen, ...fallen])].sort(),
+    };
   }
 
   canonicalBytes(): Uint8Array {

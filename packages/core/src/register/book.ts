@@ -25,8 +25,19 @@ import type { RegisterBook, StopProof } from './types.ts';
  * An empty book. Throws nothing: proofs come from anywhere, and what proves nothing is left aside. `trust.authorities` may grow:
  * see `RegisterBook.recheck`.
  */
-export function createRegisterBook(network: NetworkId, trust: GiveUpTrust): RegisterBook {
-  return new Book(network, trust);
+export function createRegisterBook(
+  network: NetworkId,
+  trust: GiveUpTrust,
+  base?: BookBase,
+): RegisterBook {
+  return new Book(network, trust, base);
+}
+
+/** What a checkpoint says of registers. It needs no proofs. */
+interface BookBase {
+  readonly guardians: ReadonlyMap<MemberId, readonly GuardianSet[]>;
+  readonly ended: ReadonlyMap<MemberId, unknown>;
+  readonly tombstones: { has(member: MemberId): boolean };
 }
 
 class Book implements RegisterBook {
@@ -42,15 +53,21 @@ class Book implements RegisterBook {
   /** Overrides on the order of keys that are no authorities, as far as votes are known. */
   private readonly unordered = new Map<MemberId, Override[]>();
 
-  constructor(network: NetworkId, trust: GiveUpTrust) {
+  private readonly retired: BookBase['tombstones'] | undefined;
+
+  constructor(network: NetworkId, trust: GiveUpTrust, base: BookBase | undefined) {
     this.network = network;
     this.trust = trust;
     this.stops = new KnownStops(network);
+    this.retired = base?.tombstones;
+    for (const [owner, sets] of base?.guardians ?? [])
+      for (const set of sets) this.sets.add(owner, set);
+    for (const owner of base?.ended.keys() ?? []) this.end(owner);
   }
 
   add(entry: SignedRegister, place: Told['place'] = { entry }): boolean {
     const { body } = entry;
-    if (body.network !== this.network) return false;
+    if (body.network !== this.network || this.retired?.has(body.owner)) return false;
     const decoded = decodeProof(body.certificate);
     if (!decoded.ok || decoded.value.owner !== body.owner) return false;
     const proof = decoded.value;
@@ -86,7 +103,7 @@ class Book implements RegisterBook {
   }
 
   isGone(member: MemberId): boolean {
-    return this.gone.has(member);
+    return this.gone.has(member) || this.retired?.has(member) === true;
   }
 
   isOverridden(member: MemberId): boolean {

@@ -90,6 +90,14 @@ export class Bodies implements Shelf {
     this.#collect(run);
   }
 
+  /** Removes positions that a checkpoint has replaced. */
+  drop(places: readonly DocPlace[]): void {
+    for (const place of places) {
+      const { client, clock } = place;
+      if (this.#root._map.delete(keyOf(place))) this.#collect({ client, clock, length: 1 });
+    }
+  }
+
   /** Puts one collected struct in the place of so many, and of those beside them that were collected before. */
   #collect({ client, clock, length }: Run): void {
     if (length === 0) return;

@@ -4,7 +4,7 @@ import type { Digest } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { SignedEntry } from '../entries/index.ts';
 import type { ViewChange } from '../ownership/index.ts';
-import type { Ledger } from './ledger.ts';
+import { isRetiredIn, type Ledger } from './ledger.ts';
 import { Log, type Offer } from './log.ts';
 import { strangers } from './logHead.ts';
 import type { Packer } from './outgoing.ts';
@@ -42,8 +42,8 @@ export interface Content {
 
 /** The content of one replica. */
 export class OwnContent implements Content {
-  readonly set: EntrySet;
-  readonly log: Log;
+  set: EntrySet;
+  log: Log;
 
   constructor({ set, log }: Pick<Content, 'set' | 'log'>) {
     this.set = set;
@@ -65,11 +65,11 @@ export class OwnContent implements Content {
     const left = { gap: 0, taken: 0, stranger: 0 };
     const unknown = strangers(places, log, set.ledger.admissions.roots);
     for (const place of places) {
-      if (unknown.has(place.client)) {
+      if (unknown.has(place.client) || isRetiredIn(set.ledger, place.publisher)) {
         left.stranger += 1;
         continue;
       }
-      const kept = keep(place, log.at(place.client, 0));
+      const kept = keep(place, log.at(place.client, log.floor(place.client)));
       const offer = log.offer(kept);
       if (offer === 'gap' || offer === 'taken') left[offer] += 1;
       offered(place, offer);
@@ -83,6 +83,18 @@ export class OwnContent implements Content {
       change.disputes.push(...effect.disputes);
     }
     return { places: fresh, added, change, left };
+  }
+
+  /** Takes over a position that another content has accepted. False if it does not follow in its log here. */
+  keep(place: Place): boolean {
+    if (this.log.offer(place) !== 'new') return false;
+    const { client, publisher, clock, id, entry } = place;
+    const isNew = this.set.add(place, entry) !== undefined;
+    this.log.count(
+      place,
+      isNew ? this.#authorOf({ client, publisher, clock, id, entry }) : publisher,
+    );
+    return true;
   }
 
   /**

@@ -1,8 +1,10 @@
 // What both replicas are: a set of entries, a log of places for each publisher, and what we publish ourselves.
 // It takes places that passed a gate and knows no encoding.
+import type { Checkpoint } from '../checkpoint/index.ts';
 import type { Digest } from '../crypto/index.ts';
 import type { RecordId, SignedEntry } from '../entries/index.ts';
 import { type Refusal, refuse } from '../result.ts';
+import { cutAt, lostEntries } from './adopt.ts';
 import { type Content, type LeftOut, OwnContent, type Taken } from './content.ts';
 import type { Ledger } from './ledger.ts';
 import { isHalfFull } from './limits.ts';
@@ -70,6 +72,21 @@ export class ReplicaCore {
     return new ReplicaCore(this.#packer, new OwnContent(stored));
   }
 
+  /** Continues from a checkpoint: see `adoptCheckpoint`. */
+  adopt(checkpoint: Checkpoint): { dropped: readonly Place[]; lost: readonly SignedEntry[] } {
+    const content = this.#content;
+    if (!(content instanceof OwnContent)) throw new Error('shared replicas take no checkpoints');
+    const after = cutAt(content, checkpoint);
+    const lost = lostEntries(content, after);
+    const published = content.log.next(this.client);
+    this.#isFromPast ||= published > 0 && after.content.log.next(this.client) > published;
+    content.set = after.content.set;
+    content.log = after.content.log;
+    this.#again.clear();
+    this.#doubted.clear();
+    return { dropped: after.dropped, lost };
+  }
+
   /** The client of our own log. */
   get client(): number {
     return this.#packer.client;
@@ -114,7 +131,8 @@ export class ReplicaCore {
   /** See `Replica.proof`. */
   proof(): readonly Place[] {
     const { client } = this.#packer;
-    return headOf(this.log.of(client), client);
+    // After the cut, the checkpoint proves the membership.
+    return this.log.floor(client) > 0 ? [] : headOf(this.log.of(client), client);
   }
 
   /** See `Content.take`. `own`: prepared here. `isTold`: by a peer, and not by our own disk. */

@@ -1,5 +1,6 @@
 // The half of a replica that does not depend on its encoding.
 
+import type { Checkpoint, Proposals } from '../checkpoint/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { type RecordId, recordId, type SignedEntry } from '../entries/index.ts';
 import type { MemberBody } from '../entries/types.ts';
@@ -28,6 +29,27 @@ export abstract class CoreReplica implements Replica {
 
   protected constructor(core: ReplicaCore) {
     this.core = core;
+  }
+
+  /** @internal */
+  static coreOf(replica: Replica): ReplicaCore {
+    if (replica instanceof CoreReplica) return replica.core;
+    throw new Error('checkpoints need a plain or a Yjs replica');
+  }
+
+  /** @internal See `adoptCheckpoint`. */
+  static adopt(replica: Replica, checkpoint: Checkpoint): readonly SignedEntry[] {
+    const { dropped, lost } = CoreReplica.coreOf(replica).adopt(checkpoint);
+    (replica as CoreReplica).dropBodies?.(dropped);
+    return lost;
+  }
+
+  get checkpoint(): Checkpoint | undefined {
+    return this.core.set.ledger.checkpoint;
+  }
+
+  get proposals(): Proposals | undefined {
+    return this.core.set.ledger.proposals;
   }
 
   get view(): OwnershipView {
@@ -141,7 +163,7 @@ export abstract class CoreReplica implements Replica {
     const { client, log } = this.core;
     if (first?.client !== client || first.clock - since > mostBefore) return [];
     const places: Place[] = [];
-    for (let clock = since; clock < first.clock; clock += 1)
+    for (let clock = Math.max(since, log.floor(client)); clock < first.clock; clock += 1)
       places.push(log.at(client, clock) as Place);
     return places;
   }
@@ -220,6 +242,9 @@ export abstract class CoreReplica implements Replica {
     }
     return first;
   }
+
+  /** Frees what it holds of positions that a checkpoint has replaced. */
+  protected dropBodies?(places: readonly Place[]): void;
 
   /** Bytes that an accepted place adds to an update, at most. */
   protected abstract sizeOf(place: Place): number;

@@ -1,5 +1,6 @@
 // What follows from a set of entries: the view, the register book, the admissions, the pools and the rulings. The view believes
 // the certificates that the book can check, and what authorities ruled. All are functions of the set of entries alone.
+import { type Checkpoint, Proposals, voteCarrier } from '../checkpoint/index.ts';
 import type { Verify } from '../crypto/index.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import type {
@@ -11,7 +12,7 @@ import type {
 } from '../entries/index.ts';
 import { Fences, isStatement } from '../fence/index.ts';
 import { Admissions, type TrustRoots } from '../membership/admissions.ts';
-import { isLevel, Levels } from '../membership/levels.ts';
+import { checkpointLevel, isLevel, Levels } from '../membership/levels.ts';
 import { Pools } from '../membership/pools.ts';
 import { Rulings } from '../membership/rulings.ts';
 import type { Genesis } from '../membership/types.ts';
@@ -27,6 +28,12 @@ export interface Ledger {
   readonly rulings: Rulings;
   readonly fences?: Fences | undefined;
   readonly levels?: Levels | undefined;
+  /** Not stable, like the fields below. */
+  readonly network?: NetworkId | undefined;
+  readonly checkpoint?: Checkpoint | undefined;
+  readonly proposals?: Proposals | undefined;
+  /** A new ledger of the same cluster, which starts from a checkpoint or from the roots. The base's entries are not entered yet. */
+  readonly restart?: ((checkpoint: Checkpoint | undefined) => Ledger) | undefined;
 }
 
 /** What a ledger is made of. */
@@ -42,17 +49,31 @@ export interface LedgerOptions {
 const unchanged: ViewChange = { changed: [], disputes: [] };
 
 /** A ledger of the roots alone. Throws on roots that overlap or belong to another network. */
-export function createLedger({ network, roots, verify, trust }: LedgerOptions): Ledger {
+export function createLedger(options: LedgerOptions): Ledger {
+  return ledgerFrom(options, undefined);
+}
+
+/** True for a member of which only the tombstone is left. */
+export function isRetiredIn({ checkpoint }: Ledger, member: MemberId): boolean {
+  return checkpoint?.base.tombstones.has(member) === true;
+}
+
+function ledgerFrom(options: LedgerOptions, checkpoint: Checkpoint | undefined): Ledger {
+  const { network, roots, verify, trust } = options;
+  const base = checkpoint?.base;
   const admissions = new Admissions(trust);
   const { ever: authorities } = admissions.authorities;
-  const registers = createRegisterBook(network, { authorities, verify });
+  const registers = createRegisterBook(network, { authorities, verify }, base);
   const certified = registers.vouchedBy.bind(registers);
-  const view = createView({ network, roots, certified, registerOf, authorities });
+  const view = createView({ network, roots, certified, registerOf, authorities, base });
   const pools = new Pools(trust.pools, admissions.authorities, view);
   const rulings = new Rulings(admissions.authorities);
   const fences = new Fences(admissions, registers, verify);
-  const levels = new Levels(trust.pools, verify);
-  return { view, registers, admissions, pools, rulings, fences, levels };
+  const levels = new Levels(trust.pools, verify, base === undefined ? 0 : checkpointLevel);
+  const proposals = new Proposals((base?.generation ?? 0) + 1, verify);
+  const restart = (next: Checkpoint | undefined): Ledger => ledgerFrom(options, next);
+  const checkpoints = { network, checkpoint, proposals, restart };
+  return { view, registers, admissions, pools, rulings, fences, levels, ...checkpoints };
 }
 
 function registerOf({ certificate }: SignedRecord): MemberId | undefined {
@@ -93,10 +114,14 @@ export function enter(
 
 /** A proof about a register, or the statement about a migration that travels as one. */
 function enterProof(
-  { view, registers, fences }: Ledger,
+  { view, registers, fences, proposals }: Ledger,
   entry: SignedRegister,
   place: Readonly<{ entry: SignedEntry }>,
 ): ViewChange {
+  if (entry.body.owner === voteCarrier) {
+    proposals?.add(entry);
+    return unchanged;
+  }
   if (isStatement(entry)) {
     fences?.add(entry);
     return unchanged;
@@ -109,6 +134,7 @@ function enterProof(
 /** Others may be members and authorities now: who may rule, and whose orders count. */
 function enterMembership(ledger: Ledger, entry: MembershipEntry): ViewChange {
   const { view, registers, admissions, rulings } = ledger;
+  if (entry.type === 'admission' && isRetiredIn(ledger, entry.body.member)) return unchanged;
   const { ever } = admissions.authorities;
   const before = ever.size;
   admissions.add(entry);

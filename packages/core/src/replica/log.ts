@@ -1,5 +1,6 @@
 // Who published what at which place. First come stays: a place never changes its entry, and a log has no
 // holes. Two replicas whose logs agree on every place have the same set; the reverse need not hold.
+import type { LogCut } from '../checkpoint/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { appended } from '../shortLists.ts';
 import type { Place, Volume } from './types.ts';
@@ -8,6 +9,9 @@ import type { Place, Volume } from './types.ts';
 interface Run {
   places: readonly Place[];
   length: number;
+  /** The clock of `places[0]`. A checkpoint has replaced the positions before it. */
+  readonly floor: number;
+  readonly publisher: MemberId;
 }
 
 /** What offering a place came to. */
@@ -24,6 +28,7 @@ export class Log {
   readonly #counts = new Map<MemberId, number>();
   /** Sums over all places, in whatever order they came. */
   #marks: readonly [number, number] = [0, 0];
+  #size = 0;
   /** Made when asked for, dropped when a place is added. */
   #vector: ReadonlyMap<number, number> | undefined;
 
@@ -34,7 +39,32 @@ export class Log {
     for (const [publisher, volume] of other.#volumes) log.#volumes.set(publisher, volume);
     for (const [publisher, count] of other.#counts) log.#counts.set(publisher, count);
     log.#marks = other.#marks;
+    log.#size = other.#size;
     return log;
+  }
+
+  /** Logs without positions, which continue after these cuts. */
+  static startingAt(cuts: readonly LogCut[]): Log {
+    const log = new Log();
+    for (const { client, publisher, next } of cuts) {
+      log.#runs.set(client, { places: [], length: next, floor: next, publisher });
+      log.#counts.set(publisher, (log.#counts.get(publisher) ?? 0) + 1);
+    }
+    return log;
+  }
+
+  /** How many positions it holds. */
+  get size(): number {
+    return this.#size;
+  }
+
+  /** The first clock that no checkpoint has replaced. */
+  floor(client: number): number {
+    return this.#runs.get(client)?.floor ?? 0;
+  }
+
+  publisherOf(client: number): MemberId | undefined {
+    return this.#runs.get(client)?.publisher;
   }
 
   /** The first clock of this publisher that is missing: 0 for an unknown one. */
@@ -44,12 +74,16 @@ export class Log {
 
   /** Appends a place that follows, and says so ('new'); leaves everything as it is otherwise. */
   offer(place: Place): Offer {
-    const run = this.#runs.get(place.client) ?? { places: [], length: 0 };
+    const { client, publisher } = place;
+    const run = this.#runs.get(client) ?? { places: [], length: 0, floor: 0, publisher };
+    if (place.clock < run.floor) return 'known';
     if (place.clock > run.length) return 'gap';
     if (place.clock < run.length) {
-      return run.places[place.clock]?.id === place.id ? 'known' : 'taken';
+      return run.places[place.clock - run.floor]?.id === place.id ? 'known' : 'taken';
     }
-    if (run.places.length > run.length) run.places = run.places.slice(0, run.length);
+    const held = run.length - run.floor;
+    if (run.places.length > held) run.places = run.places.slice(0, held);
+    this.#size += 1;
     this.#vector = undefined;
     run.places = appended(run.places, place);
     run.length += 1;
@@ -88,13 +122,14 @@ export class Log {
   /** The place at this clock; undefined for one that is missing. */
   at(client: number, clock: number): Place | undefined {
     const run = this.#runs.get(client);
-    return run !== undefined && clock < run.length ? run.places[clock] : undefined;
+    return run !== undefined && clock < run.length ? run.places[clock - run.floor] : undefined;
   }
 
-  /** All places of one publisher, in order. */
-  *of(client: number): Generator<Place> {
-    const { places, length } = this.#runs.get(client) ?? { places: [], length: 0 };
-    for (let clock = 0; clock < length; clock += 1) yield places[clock] as Place;
+  /** The places that it holds of one publisher, in order, before the clock `end`. */
+  *of(client: number, end: number = Number.POSITIVE_INFINITY): Generator<Place> {
+    const { places = [], length = 0, floor = 0 } = this.#runs.get(client) ?? {};
+    for (let clock = floor; clock < Math.min(length, end); clock += 1)
+      yield places[clock - floor] as Place;
   }
 
   /** Tells logs apart that have other places, whatever stands there. It is no secret how: who makes two look equal gains nothing. */
@@ -114,9 +149,9 @@ export class Log {
     for (const each of this.#runs)
       if (each[1].length > (vector.get(each[0]) ?? 0)) behind.push(each);
     behind.sort(([one], [other]) => other - one);
-    for (const [client, { places, length }] of behind) {
-      for (let clock = vector.get(client) ?? 0; clock < length; clock += 1) {
-        yield places[clock] as Place;
+    for (const [client, { places, length, floor }] of behind) {
+      for (let clock = Math.max(floor, vector.get(client) ?? 0); clock < length; clock += 1) {
+        yield places[clock - floor] as Place;
       }
     }
   }
@@ -124,8 +159,8 @@ export class Log {
   /** How many places are at or after a vector. */
   countMissing(vector: ReadonlyMap<number, number>): number {
     let count = 0;
-    for (const [client, { length }] of this.#runs) {
-      count += Math.max(0, length - (vector.get(client) ?? 0));
+    for (const [client, { length, floor }] of this.#runs) {
+      count += Math.max(0, length - Math.max(floor, vector.get(client) ?? 0));
     }
     return count;
   }

@@ -1,5 +1,6 @@
 // The grow-only set of entries: join is union, nothing ever leaves. What is derived from it (hash,
 // members, view, registers) depends only on which entries it has, never on who published them or in what order.
+import type { Checkpoint } from '../checkpoint/index.ts';
 import { type Digest, toHex } from '../crypto/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, SignedEntry } from '../entries/types.ts';
@@ -56,6 +57,17 @@ export class EntrySet {
     set.#size = other.#size;
     set.#written = new Map(other.#written);
     set.#hash = other.#hash;
+    return set;
+  }
+
+  /** A set of the same cluster that has only the base of a checkpoint, or nothing. */
+  static startingFrom(other: EntrySet, checkpoint: Checkpoint | undefined): EntrySet {
+    const ledger = other.ledger.restart?.(checkpoint);
+    if (ledger === undefined) throw new Error('checkpoints need a ledger from createLedger');
+    const set = new EntrySet(ledger, other.#digest);
+    // These entries are in no log.
+    for (const [id, entry] of checkpoint?.base.entries ?? [])
+      set.add({ client: 0, publisher: entry.writer, clock: 0, id, entry }, entry);
     return set;
   }
 

@@ -1,3 +1,4 @@
+import type { Checkpoint, Proposals } from '../checkpoint/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { MemberBody, RecordId, SignedEntry } from '../entries/types.ts';
 import type { Fences } from '../fence/index.ts';
@@ -115,6 +116,10 @@ export interface Replica {
   readonly fences?: Fences | undefined;
   /** Which entries the members' agents can read. Not stable, and absent like `fences`. */
   readonly levels?: Levels | undefined;
+  /** The checkpoint that the set continues from; undefined before the first. Not stable. */
+  readonly checkpoint?: Checkpoint | undefined;
+  /** The proposals for the next checkpoint. Not stable, and absent like `fences`. */
+  readonly proposals?: Proposals | undefined;
   /** Number of distinct entries (by entry id). */
   readonly size: number;
   has(id: RecordId): boolean;

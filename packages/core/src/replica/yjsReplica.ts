@@ -189,6 +189,10 @@ export class YjsReplica extends CoreReplica {
     }
   }
 
+  protected override dropBodies(places: readonly Place[]): void {
+    this.#bodies.drop(places as readonly DocPlace[]);
+  }
+
   protected override sizeOf({ bytes = 0 }: Place): number {
     return structOverhead + bytes;
   }

@@ -2,11 +2,13 @@
  * What a dispute stops: new commits and grants in the disputed addresses, and new addresses in
  * committed blocks there. Addresses that are live stay; nothing is decided by a tie-break.
  */
+
 import { overlaps, prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { type Estate, without } from '../../estate/index.ts';
 import type { Dispute, OwnershipView } from '../../ownership/types.ts';
 import { estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import { isContradicted } from './contradicted.ts';
 import { withoutExcluded } from './excluded.ts';
 import { shut } from './shut.ts';
 
@@ -32,6 +34,8 @@ export function certain(state: NodeState, view: OwnershipView, estate: Estate): 
   if (holdings.some(({ record }) => view.status(record) === 'fallen')) {
     holdings = holdings.filter(({ record }) => view.status(record) !== 'fallen');
   }
+  if (holdings.some((each) => isContradicted(state, view, each)))
+    holdings = holdings.filter((each) => !isContradicted(state, view, each));
   return holdings === estate.holdings ? estate : { ...estate, holdings };
 }
 

@@ -4,6 +4,7 @@
  * Tells by: nothing.
  * Never: open a block without the proof of a durable write, or its offline mark.
  */
+export { closeContradicted } from './contradicted.ts';
 export { certain, grantable, usableEstate, watchDisputes } from './disputes.ts';
 export { onWithheld, recount, withoutExcluded, withoutForbidden } from './excluded.ts';
 export { withoutKept, yieldKept } from './kept.ts';

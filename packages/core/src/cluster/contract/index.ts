@@ -20,7 +20,7 @@ export {
   type Piece,
   type Stock,
 } from './messages.ts';
-export { completeTuning, defaultTuning, type Tuning } from './tuning.ts';
+export { checkpointTuning, completeTuning, defaultTuning, type Tuning } from './tuning.ts';
 export type {
   Alarm,
   BlockStock,

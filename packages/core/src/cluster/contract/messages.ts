@@ -1,6 +1,8 @@
 /** What members say to each other directly. */
+
 import type { Cidr } from '../../address/types.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
+import type { MembershipEntry } from '../../entries/index.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { RecordId, SignedRecord } from '../../entries/types.ts';
 import type { Change } from '../../estate/changes.ts';
@@ -75,6 +77,8 @@ export type Message =
       readonly isSmall?: true;
       /** The sender still waits for a greeting of the receiver, and wants one: the first was lost. */
       readonly asks?: true;
+      /** The id of the sender's checkpoint, once it has one. Likewise in the messages that compare sets. */
+      readonly checkpoint?: string;
     }
   /** B asks A for space: nothing durable, safe to repeat. `length`: prefix length wanted; 128: see `oneAddress` in the exchange. */
   | {
@@ -135,22 +139,45 @@ export type Message =
   /** B misses grants: send again those after `after`. */
   | { readonly type: 'resend'; readonly after: number }
   /** Anti-entropy: what `Replica.mark` says first, vectors only where they differ, ids only where vectors are equal. */
-  | { readonly type: 'syncHash'; readonly hash: string }
+  | { readonly type: 'syncHash'; readonly hash: string; readonly checkpoint?: string }
   | {
       readonly type: 'syncVector';
       readonly hash: string;
       readonly vector: Vector;
+      readonly checkpoint?: string;
       readonly reply: boolean;
     }
   | { readonly type: 'syncUpdate'; readonly update: Update; readonly more: boolean }
   /** For the rare case of equal vectors and different hashes: hashes of the 16 parts of a slice of ids. */
-  | { readonly type: 'syncSlice'; readonly slice: string; readonly hashes: readonly string[] }
+  | {
+      readonly type: 'syncSlice';
+      readonly slice: string;
+      readonly hashes: readonly string[];
+      readonly checkpoint?: string;
+    }
   /** Ids of the sender's entries that start with the hex digits of `slice`. */
   | {
       readonly type: 'syncIds';
       readonly slice: string;
       readonly ids: readonly RecordId[];
+      readonly checkpoint?: string;
       readonly reply: boolean;
+    }
+  /** Which checkpoint the sender has: generation 0 and an empty id for none. `proof` shows its membership to a peer that is behind. */
+  | {
+      readonly type: 'checkpoint';
+      readonly generation: number;
+      readonly id: string;
+      readonly proof: readonly MembershipEntry[];
+    }
+  /** Asks for the bytes of the receiver's checkpoint from this offset. */
+  | { readonly type: 'checkpointRequest'; readonly id: string; readonly offset: number }
+  | {
+      readonly type: 'checkpointPart';
+      readonly id: string;
+      readonly offset: number;
+      readonly total: number;
+      readonly bytes: Uint8Array;
     }
   /** A proposer asks a guardian about a register. */
   | { readonly type: 'register'; readonly ask: Ask<Estate, Change> }

@@ -49,6 +49,18 @@ export interface Tuning {
   readonly meshUpTo: number;
   /** Members drawn at random that a node of a larger cluster stays connected to, beside those that it must hear. */
   readonly neighbours: number;
+  /** A checkpoint is due after this many entries, and one more for each member. Default: 1,024. */
+  readonly checkpointEntries?: number;
+  /** The least time between two checkpoints. A member that has ended stays listed for four of them. Default: 6 hours. */
+  readonly checkpointMs?: number;
+}
+
+/** The tunables of checkpoints, with their defaults. */
+export function checkpointTuning({
+  checkpointEntries = 1024,
+  checkpointMs = 21_600_000,
+}: Partial<Tuning>): Required<Pick<Tuning, 'checkpointEntries' | 'checkpointMs'>> {
+  return { checkpointEntries, checkpointMs };
 }
 
 /** Of each pool. Every open block is one holding of the register. */

@@ -86,6 +86,10 @@ export type Input =
   | { readonly type: 'dropName'; readonly pool: string; readonly prefix: Cidr }
   /** A `persistOffline` effect has ended. With a `failure`, it left the database as it was. */
   | { readonly type: 'offlineStored'; readonly failure?: string }
+  /** A `persistCheckpoint` effect has ended. With a `failure`, it left the database as it was. Not stable. */
+  | { readonly type: 'checkpointStored'; readonly failure?: string }
+  /** An operator confirms the checkpoint that this node has downloaded and cannot confirm itself. Not stable. */
+  | { readonly type: 'takeCheckpoint'; readonly id: string }
   /** A `persistAcceptor` effect is durable. Exactly one of these two follows each. */
   | { readonly type: 'acceptorPersisted'; readonly owner: MemberId; readonly epoch: number }
   | { readonly type: 'acceptorPersistFailed'; readonly owner: MemberId; readonly epoch: number }
@@ -181,6 +185,13 @@ export type ClusterEvent =
   | { readonly type: 'fences' }
   /** The addresses that are kept for names have changed. Tell plugins soon, and store the table when convenient. */
   | { readonly type: 'names' }
+  /** The set continues from this stored checkpoint: stored updates may be replaced by a snapshot. `isChecked`: this node computed it. */
+  | {
+      readonly type: 'checkpoint';
+      readonly generation: number;
+      readonly id: string;
+      readonly isChecked: boolean;
+    }
   | { readonly type: 'alarm'; readonly alarm: Alarm }
   /** How a `forget` ended. `refused` changed nothing; `heir` has everything when it is done. */
   | {
@@ -221,6 +232,8 @@ export type Effect =
   | { readonly type: 'dropAcceptor'; readonly owner: MemberId; readonly epoch: number }
   /** Durably replaces the record of the offline blocks. Answered by `offlineStored`. Occurs only on a node that has or had some. */
   | { readonly type: 'persistOffline'; readonly marks: OfflineMarks }
+  /** Durably replaces the stored checkpoint. Answered by `checkpointStored`. Occurs only on a node that announces feature level 2. */
+  | { readonly type: 'persistCheckpoint'; readonly bytes: Uint8Array }
   /** Entries received from others: store when convenient; losing them costs one anti-entropy round. */
   | { readonly type: 'storeLater'; readonly update: Update }
   | { readonly type: 'send'; readonly to: MemberId; readonly message: Message }
@@ -298,6 +311,8 @@ export interface Alarm {
     /** containers live in blocks that this node found in its run directory and does not own */
     | 'strays'
     | 'revoked'
+    /** checkpoints are overdue, or this node cannot follow them */
+    | 'checkpoint'
     /** this store suspects itself and keeps no registers in their present epochs any more */
     | 'abstains';
   /** Which of the code's causes applies, and the values in the message: see docs/reference/diagnostics.md. */

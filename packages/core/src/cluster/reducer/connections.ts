@@ -30,11 +30,16 @@ export function onConnected(turn: Turn, member: MemberId): void {
  * lasts, and nobody greets twice without being asked.
  */
 export function askForGreetings(turn: Turn): void {
-  const { booted, isInDoubt, needsConfirmation, peers, register } = turn.state;
+  const { booted, isInDoubt, needsConfirmation, register } = turn.state;
   const isStarting = !booted && !isInDoubt && needsConfirmation;
   const isDoubtful = register.doubt !== undefined && isKeptAlone(turn.state);
-  if (!isStarting && !isDoubtful) return;
-  for (const [member, { connected: isUp }] of peers) if (isUp) greet(turn, member, { asks: true });
+  if (isStarting || isDoubtful) greetAll(turn);
+}
+
+/** Exchanges `hello` with all connected members again. */
+export function greetAll(turn: Turn): void {
+  for (const [member, { connected: isUp }] of turn.state.peers)
+    if (isUp) greet(turn, member, { asks: true });
 }
 
 function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): void {

@@ -1,13 +1,19 @@
 /** Who hears of what happened in other rooms, and in which order. */
 
-import { recount, watchDisputes } from '../blocks/index.ts';
+import { closeContradicted, recount, watchDisputes } from '../blocks/index.ts';
 import { retryWaiting } from '../exchange/index.ts';
 import { answerEarly } from '../guarding/index.ts';
 import { peersChanged } from '../peering/index.ts';
-import { learnGiven, learnProof, learnReclaims, membersChanged } from '../register/index.ts';
+import {
+  learnGiven,
+  learnProof,
+  learnReclaims,
+  membersChanged,
+  readOwn,
+} from '../register/index.ts';
 import type { Happening, Turn } from '../state/index.ts';
 import { ensureAll } from '../supply/index.ts';
-import { judgeConnections } from './connections.ts';
+import { greetAll, judgeConnections } from './connections.ts';
 
 /**
  * True where this node may have to stay connected to others than before. In a large cluster that does not follow from every member
@@ -21,6 +27,21 @@ function mayChangePeers({ state }: Turn, happening: Happening): boolean {
   const { owner } = happening;
   if (stayConnectedTo === undefined) return true;
   return owner === member || keptEpochs.has(owner) || stayConnectedTo.has(owner);
+}
+
+/** The set was replaced: everything that follows from new entries is looked at again. */
+function onCheckpoint(turn: Turn, isChecked: boolean): void {
+  const { state } = turn;
+  peersChanged(turn);
+  if (!isChecked) {
+    hear(turn, { type: 'proof', owner: state.member });
+    // Reserve may have been reclaimed by records that this node will never see.
+    if (state.booted && state.register.proposing !== undefined) readOwn(turn);
+  }
+  hear(turn, { type: 'members' });
+  hear(turn, { type: 'records', records: [] });
+  closeContradicted(turn);
+  if (!isChecked) greetAll(turn);
 }
 
 /** Carries a happening to those who have to act on it, at once. */
@@ -46,6 +67,8 @@ export function hear(turn: Turn, happening: Happening): void {
       learnReclaims(turn, happening.records);
       learnGiven(turn, happening.records);
       return retryWaiting(turn);
+    case 'checkpoint':
+      return onCheckpoint(turn, happening.isChecked);
     case 'joined':
       // Before, it asked nobody for space.
       return turn.state.booted ? ensureAll(turn) : undefined;

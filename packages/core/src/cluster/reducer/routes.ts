@@ -1,7 +1,16 @@
 /** Which room an input, or a message of another member, is for. */
+
 import type { MemberId } from '../../crypto/types.ts';
 import { endWiped, onWithheld, openingDue } from '../blocks/index.ts';
 import { answerOwn, onCensus, onCensusAnswer, onGiveUp } from '../census/index.ts';
+import {
+  hasOtherCheckpoint,
+  onCheckpointNotice,
+  onCheckpointPart,
+  onCheckpointRequest,
+  onCheckpointStored,
+  onTakeCheckpoint,
+} from '../checkpoints/index.ts';
 import { persisted, persistFailed } from '../commit/index.ts';
 import type { Input, Message } from '../contract/index.ts';
 import {
@@ -76,6 +85,10 @@ export function route(turn: Turn, input: Input): void {
       return onStart(turn, input);
     case 'offlineStored':
       return onOfflineStored(turn, input.failure);
+    case 'checkpointStored':
+      return onCheckpointStored(turn, input);
+    case 'takeCheckpoint':
+      return onTakeCheckpoint(turn, input);
     case 'persisted':
       return persisted(turn, input);
     case 'persistFailed':
@@ -175,13 +188,21 @@ function onRegister(turn: Turn, from: MemberId, message: Local): void {
 function onMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void {
   const { from, message } = input;
   if (message.type === 'hello') introduce(turn, from, message);
+  // These judge their sender themselves: a node that is behind may not know it as a member yet.
+  if (message.type === 'checkpoint') return onCheckpointNotice(turn, from, message);
+  if (message.type === 'checkpointRequest') return onCheckpointRequest(turn, from, message);
+  if (message.type === 'checkpointPart') return onCheckpointPart(turn, from, message);
+  const isDropped = hasOtherCheckpoint(turn, from, message);
   if (!turn.env.replica.admissions.isAdmitted(from)) return;
   heard(turn, from);
-  onMemberMessage(turn, input);
+  if (!isDropped) onMemberMessage(turn, input, message);
 }
 
-function onMemberMessage(turn: Turn, input: Extract<Input, { type: 'message' }>): void {
-  const { from, message } = input;
+type MemberMessage = Exclude<Message, { type: `checkpoint${string}` }>;
+type MessageInput = Extract<Input, { type: 'message' }>;
+
+function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage): void {
+  const { from } = input;
   switch (message.type) {
     case 'hello':
       return onHello(turn, from, message);

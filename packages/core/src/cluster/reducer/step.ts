@@ -12,6 +12,7 @@
 
 import { rulingsDue } from '../blocks/index.ts';
 import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts';
+import { checkpointsDue } from '../checkpoints/index.ts';
 import { flush } from '../commit/index.ts';
 import type { Effect, Env, Input } from '../contract/index.ts';
 import { addWanted } from '../exchange/index.ts';
@@ -66,6 +67,10 @@ const always = (): boolean => true;
 
 /** The order of the stages. Each may queue writes for `commit`, which comes after them all. */
 const stages: readonly Stage[] = [
+  {
+    does: checkpointsDue,
+    because: 'a checkpoint replaces the set that all other stages read',
+  },
   {
     does: poolsDue,
     because: 'what a pool excludes counts for all that the other stages open and give',

@@ -4,7 +4,7 @@ import type { AcceptorRecord, Versioned } from '../../register/index.ts';
 import type { Effect, Input } from '../contract/index.ts';
 
 /** What a disk is asked to store. */
-export type Write = Extract<Effect, { type: 'persist' | 'persistAcceptor' }>;
+export type Write = Extract<Effect, { type: 'persist' | 'persistAcceptor' | 'persistCheckpoint' }>;
 
 /** The register of this node, and those that it keeps for others. */
 export class TestDisk {
@@ -22,6 +22,7 @@ export class TestDisk {
 
   /** Stores it, and says so. */
   store(write: Write): Input {
+    if (write.type === 'persistCheckpoint') return { type: 'checkpointStored' };
     if (write.type === 'persist') {
       this.register = write.register ?? this.register;
       return { type: 'persisted', write: write.write };
@@ -33,6 +34,8 @@ export class TestDisk {
 
   /** Stores nothing, and says so. */
   refuse(write: Write): Input {
+    if (write.type === 'persistCheckpoint')
+      return { type: 'checkpointStored', failure: 'disk full' };
     if (write.type === 'persist') {
       return { type: 'persistFailed', write: write.write, reason: 'disk full' };
     }

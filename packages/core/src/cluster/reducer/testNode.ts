@@ -204,6 +204,7 @@ export class TestNode {
     switch (effect.type) {
       case 'persist':
       case 'persistAcceptor':
+      case 'persistCheckpoint':
         if (!this.isDiskSlow) return [this.#disk.store(effect)];
         this.#writes.push(effect);
         return [];

@@ -3,6 +3,7 @@
 import { restsDue } from '../blocks/index.ts';
 import { censusWakeMs, takeLeftovers } from '../census/index.ts';
 import { coalesceDue, dropPastPartners, pruneDue } from '../exchange/index.ts';
+import { checkpointsBeat, checkpointsWakeMs } from '../checkpoints/index.ts';
 import {
   dropHoldDowns,
   dropOver,
@@ -44,6 +45,7 @@ export function registersDue(turn: Turn): void {
     takeLeftovers(turn);
     pruneDue(turn);
     coalesceDue(turn);
+    checkpointsBeat(turn);
     dropPastPeers(turn);
     dropPastDiffs(turn);
     dropPastPartners(turn);
@@ -59,7 +61,7 @@ export function registersDue(turn: Turn): void {
 export function registersWakeMs(state: NodeState, nowMs: number): number {
   const { proposing, isSetStale, moveAtMs, lookAtMs } = state.register;
   let atMs = Math.min(state.heartbeatAtMs, proposing?.timeoutAtMs ?? Number.POSITIVE_INFINITY);
-  atMs = Math.min(atMs, censusWakeMs(state));
+  atMs = Math.min(atMs, censusWakeMs(state), checkpointsWakeMs(state));
   for (const { dueMs } of state.seeds.values()) atMs = Math.min(atMs, dueMs);
   if (!state.booted || state.quarantined) return atMs;
   const lookMs = Math.max(moveAtMs, isSetStale ? 0 : lookAtMs);

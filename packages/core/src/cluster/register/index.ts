@@ -30,6 +30,7 @@ export {
   learnCounters,
   learnProof,
   learnReclaims,
+  requireConfirmation,
   start,
   trustAlone,
 } from './start.ts';

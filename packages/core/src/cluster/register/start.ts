@@ -147,6 +147,11 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
   if (isKeptAlone(state) && hash === env.replica.mark()) register.doubt = undefined;
 }
 
+/** A member has a later checkpoint, so others exist that this disk may not know of: an unbooted start waits for one of them to confirm it. */
+export function requireConfirmation({ state }: Turn): void {
+  if (!state.booted && isKeptAlone(state)) writable(state).needsConfirmation = true;
+}
+
 /** This node gives all other members up: nobody is left who could confirm its register. */
 export function trustAlone({ state }: Turn): void {
   writable(state).needsConfirmation = false;

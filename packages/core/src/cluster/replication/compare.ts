@@ -60,7 +60,10 @@ const firstLookMs = 1_000;
 export function firstLookEndsMs(state: NodeState): number | undefined {
   const metMs = state.isNew ? inCompanySinceMs(state) : undefined;
   // A large set comes in many parts.
-  const partEndsMs = state.diffFrom?.untilMs ?? 0;
+  const partEndsMs = Math.max(
+    state.diffFrom?.untilMs ?? 0,
+    state.checkpoints?.download?.untilMs ?? 0,
+  );
   return metMs === undefined ? undefined : Math.max(metMs + firstLookMs, partEndsMs);
 }
 

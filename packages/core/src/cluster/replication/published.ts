@@ -4,12 +4,13 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { Turn } from '../state/index.ts';
 
 /**
- * True when the set has this record in force. That the set knows the same body under another signature is not enough:
+ * True when the set has this record in force, or a checkpoint has passed it. That the set knows the same body under another signature is not enough:
  * the record would wait for its votes for ever.
  */
 export function isPublished(turn: Turn, record: SignedRecord): boolean {
-  const status = turn.env.replica.view.status(recordId(record.body));
-  return status === 'active' || status === 'dominated';
+  const { view } = turn.env.replica;
+  const status = view.status(recordId(record.body));
+  return status === 'active' || status === 'dominated' || view.isOld?.(record.body) === true;
 }
 
 /** True for a record that can be in force as it is. One that was taken over needs the votes of guardians beside it. */

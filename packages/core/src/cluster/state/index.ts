@@ -13,6 +13,7 @@ export type {
   RecoveryCase,
   RecoveryKind,
 } from './cases.ts';
+export type { Checkpoints, Computed, Download, Offered, Report } from './checkpoints.ts';
 export type { Durable } from './durable.ts';
 export { isAwaitedHere, isKept, type Names } from './names.ts';
 export {
@@ -55,6 +56,7 @@ export {
 export {
   alarmOf,
   broken,
+  carriesCheckpointId,
   deliver,
   endCall,
   type Happening,

@@ -17,6 +17,7 @@ import type { AcceptorState, Ask, Rules, Seed, Seen } from '../../register/index
 import type { Update } from '../../replica/types.ts';
 import type { Alarm, Input } from '../contract/index.ts';
 import type { Censuses, EndedRegister, ErrandCase, RecoveryCase } from './cases.ts';
+import type { Checkpoints } from './checkpoints.ts';
 import type { Names } from './names.ts';
 import type {
   BlockState,
@@ -225,6 +226,10 @@ export interface Slices {
   readonly names: {
     /** Absent unless a pool's addresses follow names. */
     names?: Names;
+  };
+  readonly checkpoints: {
+    /** Absent until this node first has to do with checkpoints. */
+    checkpoints?: Checkpoints;
   };
   readonly census: { readonly censuses: Censuses };
   readonly leaving: {

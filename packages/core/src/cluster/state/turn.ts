@@ -27,6 +27,8 @@ export type Happening =
   | { readonly type: 'records'; readonly records: readonly SignedRecord[] }
   /** Other guardians keep this node's register now. */
   | { readonly type: 'guardians' }
+  /** The set continues from a new checkpoint. Unless this node computed it, anything in the set may have changed. */
+  | { readonly type: 'checkpoint'; readonly isChecked: boolean }
   /** This node is new no more: it goes by its set. */
   | { readonly type: 'joined' };
 
@@ -65,7 +67,22 @@ export function send(turn: Turn, to: string, message: Message): void {
     const triedMs = isOver || isCallDue(turn, to) ? lastMs : before.triedMs;
     sliceOf(state, 'state').called.set(to, { sinceMs, triedMs, lastMs });
   }
-  turn.effects.push({ type: 'send', to, message });
+  const checkpoint = env.replica.checkpoint?.id;
+  const isStamped = checkpoint !== undefined && carriesCheckpointId(message);
+  turn.effects.push({
+    type: 'send',
+    to,
+    message: isStamped ? { ...message, checkpoint } : message,
+  });
+}
+
+const stamped = ['hello', 'syncHash', 'syncVector', 'syncSlice', 'syncIds'] as const;
+
+/** True for the messages that mean something only between peers with the same checkpoint. `send` adds its id to them. */
+export function carriesCheckpointId(
+  message: Message,
+): message is Extract<Message, { type: (typeof stamped)[number] }> {
+  return (stamped as readonly string[]).includes(message.type);
 }
 
 /** True for a member that nobody called for a while: whether it comes shows with the next message. */

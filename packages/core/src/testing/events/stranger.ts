@@ -71,6 +71,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
     syncUpdate: { type: 'syncUpdate', update, more: true },
     syncSlice: { type: 'syncSlice', slice: '', hashes: Array(16).fill(zeros) },
     syncIds: { type: 'syncIds', slice: '', ids: [], reply: true },
+    ...aboutCheckpoint([admission]),
     ...aboutRegister(target),
     heartbeat: { type: 'heartbeat', bootNonce: 'x', isLast: false },
     heartbeatReply: { type: 'heartbeatReply', bootNonce: 'x' },
@@ -133,5 +134,16 @@ function aboutSurvey(pool: string): Record<'survey' | 'stock', Message> {
   return {
     survey: { type: 'survey', pool, id: 0, excluded: [] },
     stock: { type: 'stock', pool, id: 0, reserve: [], idle: [], ...counts },
+  };
+}
+
+function aboutCheckpoint(
+  proof: Extract<Message, { type: 'checkpoint' }>['proof'],
+): Record<'checkpoint' | 'checkpointRequest' | 'checkpointPart', Message> {
+  const [id, offset] = [zeros, 0];
+  return {
+    checkpoint: { type: 'checkpoint', generation: 9, id, proof },
+    checkpointRequest: { type: 'checkpointRequest', id, offset },
+    checkpointPart: { type: 'checkpointPart', id, offset, total: 1, bytes: new Uint8Array(1) },
   };
 }

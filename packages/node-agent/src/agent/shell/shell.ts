@@ -128,6 +128,9 @@ export class Shell {
       case 'persistOffline':
         this.#answers.push(persistOffline(effect.marks, ports));
         return;
+      case 'persistCheckpoint':
+        this.#answers.push({ type: 'checkpointStored', failure: 'not stored by this shell' });
+        return;
       case 'dropAcceptor':
         return ports.dropAcceptor(effect.owner, effect.epoch);
       case 'storeLater':

@@ -1,0 +1,18 @@
+/**
+ * Checkpoints as data: the base, its encoding, and the votes that decide it.
+ * @module
+ */
+export { baseId, checkpointOf, maxCheckpointBytes, readCheckpoint } from './codec.ts';
+export { Tombstones } from './tombstones.ts';
+export type { Base, Checkpoint, LogCut } from './types.ts';
+export {
+  type Choice,
+  checkpointQuorum,
+  decidedBy,
+  leastVoters,
+  type Proposal,
+  Proposals,
+  signCut,
+  signVote,
+  voteCarrier,
+} from './votes.ts';

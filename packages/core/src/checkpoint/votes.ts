@@ -1,0 +1,196 @@
+/**
+ * Proposals for the next checkpoint and the votes on them, as entries of the set.
+ *
+ * Like feature levels, they travel as register proofs whose owner is no member. The id of a proof leaves out its writer, so each has a
+ * second signature inside.
+ */
+
+import { decode, encode } from 'cborg';
+import * as z from 'zod';
+import {
+  concat,
+  type MemberId,
+  type NetworkId,
+  type Signer,
+  signatureLength,
+  type Verify,
+} from '../crypto/index.ts';
+import { type SignedRegister, signRegister } from '../entries/index.ts';
+import { idShape, memberShape } from '../entries/shapeFields.ts';
+import type { Checkpoint } from './types.ts';
+
+/** The owner that these entries name. */
+export const voteCarrier = 'checkpoint-vote';
+
+/** A cut travels in parts of this size, which fit into one entry. Bytes. */
+const partBytes = 15_000;
+
+/** Enough for the longest vector. */
+const maxParts = 128;
+
+/** A cluster with fewer living members makes no checkpoints. */
+export const leastVoters = 3;
+
+/** One base in one round. */
+export interface Choice {
+  readonly generation: number;
+  readonly round: number;
+  readonly id: string;
+}
+
+/** What the set has of one choice. */
+export interface Proposal extends Choice {
+  readonly votes: ReadonlyMap<MemberId, Uint8Array>;
+  /** The encoded cut, by proposer. A faulty member can attach a wrong cut to any choice. */
+  readonly cuts: ReadonlyMap<MemberId, Uint8Array>;
+}
+
+/**
+ * The votes that decide a checkpoint. From four voters up, two quorums share two members, so one member that lies or was rolled back cannot
+ * decide two.
+ */
+export function checkpointQuorum(voters: number): number {
+  return voters <= leastVoters ? 2 : Math.floor((voters + 1) / 2) + 1;
+}
+
+type Part = readonly [index: number, count: number, bytes: Uint8Array];
+
+function signingBytes(network: NetworkId, choice: Choice, part: Part | null): Uint8Array {
+  const { generation, round, id } = choice;
+  return encode(['hedgerow/checkpoint-vote/1', network, generation, round, id, part]);
+}
+
+function entryOf(
+  signer: Signer,
+  network: NetworkId,
+  choice: Choice,
+  part: Part | null,
+): SignedRegister {
+  const { generation, round, id } = choice;
+  const signature = signer.sign(signingBytes(network, choice, part));
+  const certificate = encode([signer.member, generation, round, id, part, signature]);
+  return signRegister(signer, { network, owner: voteCarrier, certificate });
+}
+
+/** The signer's vote. */
+export function signVote(signer: Signer, network: NetworkId, choice: Choice): SignedRegister {
+  return entryOf(signer, network, choice, null);
+}
+
+/** The entries that tell other members from which cut to compute this choice. */
+export function signCut(
+  signer: Signer,
+  network: NetworkId,
+  choice: Choice,
+  cut: Uint8Array,
+): readonly SignedRegister[] {
+  const count = Math.ceil(cut.length / partBytes);
+  return Array.from({ length: count }, (_, index) => {
+    const bytes = cut.subarray(index * partBytes, (index + 1) * partBytes);
+    return entryOf(signer, network, choice, [index, count, bytes]);
+  });
+}
+
+/** The voters of a checkpoint whose votes are valid, if they are a quorum. */
+export function decidedBy(checkpoint: Checkpoint, verify: Verify): readonly MemberId[] | undefined {
+  const { network, voters } = checkpoint.base;
+  const bytes = signingBytes(network, checkpoint, null);
+  const signers = [...new Set(voters)].filter((member) => {
+    const signature = checkpoint.votes.get(member);
+    return signature?.length === signatureLength && verify(member, bytes, signature);
+  });
+  const isDecided =
+    voters.length >= leastVoters && signers.length >= checkpointQuorum(voters.length);
+  return isDecided ? signers : undefined;
+}
+
+function statementShape() {
+  const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array);
+  return z.tuple([
+    z.string().regex(memberShape),
+    z.int(),
+    z.int().min(1),
+    z.string().regex(idShape),
+    z.tuple([z.int().min(0), z.int().min(1).max(maxParts), bytes]).nullable(),
+    bytes.refine(({ length }) => length === signatureLength),
+  ]);
+}
+
+let shape: ReturnType<typeof statementShape> | undefined;
+
+function readStatement(bytes: Uint8Array): z.infer<NonNullable<typeof shape>> | undefined {
+  shape ??= statementShape();
+  try {
+    return shape.parse(decode(bytes, { strict: true }));
+  } catch {
+    return undefined;
+  }
+}
+
+interface Collected extends Choice {
+  readonly votes: Map<MemberId, Uint8Array>;
+  readonly cuts: Map<MemberId, Uint8Array>;
+  readonly parts: Map<MemberId, Map<number, Uint8Array>>;
+}
+
+/** The proposals for one generation. */
+export class Proposals {
+  readonly #generation: number;
+  readonly #verify: Verify;
+  readonly #all = new Map<string, Collected>();
+  readonly #latest = new Map<MemberId, Proposal>();
+
+  constructor(generation: number, verify: Verify) {
+    this.#generation = generation;
+    this.#verify = verify;
+  }
+
+  get size(): number {
+    return this.#all.size;
+  }
+
+  /** The highest round first; within a round, the lowest id. */
+  all(): readonly Proposal[] {
+    return [...this.#all.values()].sort((a, b) => b.round - a.round || (a.id < b.id ? -1 : 1));
+  }
+
+  /** What a member voted for in its highest round. */
+  latestOf(member: MemberId): Proposal | undefined {
+    return this.#latest.get(member);
+  }
+
+  /** Takes an entry whose owner is `voteCarrier`. One that is malformed, forged or of another generation changes nothing. */
+  add({ body }: SignedRegister): void {
+    const read = readStatement(body.certificate);
+    if (read?.[1] !== this.#generation) return;
+    const [member, generation, round, id, part, signature] = read;
+    const choice = { generation, round, id };
+    if (!this.#verify(member, signingBytes(body.network, choice, part), signature)) return;
+    const proposal = this.#proposalOf(choice);
+    if (part !== null) return addPart(proposal, member, part);
+    proposal.votes.set(member, signature);
+    if (round > (this.#latest.get(member)?.round ?? 0)) this.#latest.set(member, proposal);
+  }
+
+  #proposalOf(choice: Choice): Collected {
+    const key = `${choice.round} ${choice.id}`;
+    const proposal = this.#all.get(key) ?? {
+      ...choice,
+      votes: new Map(),
+      cuts: new Map(),
+      parts: new Map(),
+    };
+    this.#all.set(key, proposal);
+    return proposal;
+  }
+}
+
+function addPart({ cuts, parts }: Collected, member: MemberId, [index, count, bytes]: Part): void {
+  if (cuts.has(member)) return;
+  const known = (parts.get(member) ?? new Map<number, Uint8Array>()).set(index, bytes);
+  parts.set(member, known);
+  const inOrder = Array.from({ length: count }, (_, at) => known.get(at));
+  if (!inOrder.every((each) => each !== undefined)) return;
+  cuts.set(member, concat(...inOrder));
+  parts.delete(member);
+}

@@ -1,0 +1,114 @@
+// Small clusters of real reducers decide checkpoints, and nodes that missed them catch up.
+import { describe, expect, it } from 'vitest';
+import { checkpointQuorum } from '../../checkpoint/index.ts';
+import { entriesAfterCut } from '../../replica/checkpoints.ts';
+import { TestCluster } from '../reducer/testCluster.ts';
+import { announced } from '../reducer/testEntries.ts';
+import { checkpointStatus } from './status.ts';
+
+const tuning = { checkpointEntries: 8, checkpointMs: 60_000 };
+const five = [...'abcde'];
+let renames = 0;
+
+/** The member announces level 2, and a new name, which is one more entry. */
+function announce(cluster: TestCluster, member: string) {
+  const body = { ...announced(member)[0]?.body, name: `${member}${++renames}` };
+  cluster.does(member, { type: 'announce', body, level: 2 });
+}
+
+function upgraded(members: readonly string[], old: readonly string[] = []) {
+  const cluster = new TestCluster([...members, ...old], tuning);
+  for (const member of members) announce(cluster, member);
+  return cluster;
+}
+
+/** Enough entries and time for one more checkpoint. */
+function age(cluster: TestCluster, by = 'a') {
+  for (let count = 0; count < 30; count += 1) announce(cluster, by);
+  cluster.pass(130_000);
+}
+
+function statusOf(cluster: TestCluster, member: string) {
+  const { state, env } = cluster.of(member).turn();
+  return checkpointStatus(state, env);
+}
+
+const generations = (cluster: TestCluster, members: readonly string[]) =>
+  members.map((member) => statusOf(cluster, member).generation);
+
+describe('a checkpoint', () => {
+  it('needs quorums that share two members, except among three', () => {
+    expect([3, 4, 5, 6, 7, 100].map(checkpointQuorum)).toEqual([2, 3, 4, 4, 5, 51]);
+  });
+
+  it('shortens the logs of all members and changes no view', () => {
+    const cluster = upgraded(five);
+    const { replica } = cluster.of('c');
+    const view = replica.view.canonicalBytes();
+    age(cluster);
+    expect(generations(cluster, five)).toEqual([1, 1, 1, 1, 1]);
+    expect(entriesAfterCut(replica)).toBeLessThan(8);
+    expect(replica.view.canonicalBytes()).toEqual(view);
+    expect(new Set(five.map((member) => cluster.of(member).replica.mark())).size).toBe(1);
+    expect(five.flatMap((member) => cluster.of(member).alarms)).toEqual([]);
+  });
+
+  it('lets members join and get space afterwards', () => {
+    const cluster = upgraded(five);
+    age(cluster);
+    cluster.join('f');
+    announce(cluster, 'f');
+    cluster.pass(120_000);
+    expect(statusOf(cluster, 'f').id).toBe(statusOf(cluster, 'a').id);
+    const [held] = cluster.of('f').estate.holdings;
+    expect(cluster.of('b').replica.view.lookup('default', held.prefix)?.owner).toBe('f');
+  });
+
+  it('waits for a member of an earlier release, and names it', () => {
+    const cluster = upgraded([...'abcd'], ['e']);
+    age(cluster);
+    cluster.pass(700_000);
+    expect(statusOf(cluster, 'a')).toMatchObject({
+      generation: 0,
+      waitsFor: ['e'],
+      isOverdue: true,
+    });
+    announce(cluster, 'e');
+    cluster.pass(130_000);
+    expect(statusOf(cluster, 'a')).toMatchObject({ generation: 1, waitsFor: [], isOverdue: false });
+  });
+
+  it('is not made by two members, or without a quorum', () => {
+    const two = upgraded(['a', 'b']);
+    age(two);
+    const cluster = upgraded(five);
+    cluster.down('d', 'e');
+    age(cluster);
+    expect([...generations(two, ['a', 'b']), ...generations(cluster, five)]).toEqual(
+      Array(7).fill(0),
+    );
+  });
+
+  it('is made while the first member is off, which catches up across several', () => {
+    const cluster = upgraded(five);
+    cluster.down('a');
+    for (let count = 0; count < 3; count += 1) age(cluster, 'b');
+    expect(generations(cluster, five)).toEqual([0, 3, 3, 3, 3]);
+    cluster.up('a');
+    cluster.pass(40_000);
+    expect(cluster.of('a').replica.mark()).toBe(cluster.of('b').replica.mark());
+    expect(statusOf(cluster, 'a').generation).toBe(3);
+  });
+
+  it('is taken only after the disk has stored it', () => {
+    const cluster = upgraded(five);
+    const node = cluster.of('e');
+    node.isDiskSlow = true;
+    age(cluster);
+    node.fail();
+    expect(generations(cluster, ['a', 'e'])).toEqual([1, 0]);
+    node.isDiskSlow = false;
+    cluster.pass(70_000);
+    expect(statusOf(cluster, 'e').generation).toBe(1);
+  });
+});

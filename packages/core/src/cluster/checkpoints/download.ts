@@ -1,0 +1,89 @@
+/** A node that cannot compute a peer's checkpoint downloads it, in parts and from one peer at a time. */
+
+import { maxCheckpointBytes, readCheckpoint } from '../../checkpoint/index.ts';
+import { concat, type MemberId } from '../../crypto/index.ts';
+import type { Message } from '../contract/index.ts';
+import { type Download, type Report, send, type Turn } from '../state/index.ts';
+import { isConnected, mayBeTold } from './notices.ts';
+import { consider } from './trust.ts';
+import { writable } from './writable.ts';
+
+/** Every part but the last has this size, so a faulty peer cannot stretch a download. Bytes. */
+const partBytes = 256 * 1024;
+
+/** How long a peer has to send one part, and how long it is not asked again after a download from it. Milliseconds. */
+const patienceMs = 10_000;
+
+function patienceOf({ state }: Turn): number {
+  return Math.min(patienceMs, 3 * state.tuning.heartbeatMs);
+}
+
+/** Starts a download if a peer reports a checkpoint that this node lacks. Returns when to look again. */
+export function downloadDue(turn: Turn): number {
+  const slice = writable(turn);
+  const { nowMs } = turn.env;
+  if (slice.download !== undefined) {
+    const { untilMs, peer } = slice.download;
+    if (nowMs < untilMs && isConnected(turn.state, peer)) return untilMs;
+    endDownload(turn, slice.download);
+  }
+  const sources = [...slice.reports].filter(([peer, report]) => isSource(turn, peer, report));
+  const [first] = sources.sort(([, a], [, b]) => a.askAtMs - b.askAtMs);
+  if (first === undefined) return Number.POSITIVE_INFINITY;
+  const [peer, { id, askAtMs }] = first;
+  if (nowMs < askAtMs) return askAtMs;
+  slice.download = { peer, id, parts: [], offset: 0, untilMs: 0 };
+  return askForPart(turn, slice.download);
+}
+
+function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Report): boolean {
+  const own = turn.env.replica.checkpoint;
+  const offered = writable(turn).offered?.checkpoint;
+  if (id === own?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
+  return generation >= (own?.generation ?? 1);
+}
+
+function askForPart(turn: Turn, download: Download): number {
+  const { peer, id, offset } = download;
+  send(turn, peer, { type: 'checkpointRequest', id, offset });
+  download.untilMs = turn.env.nowMs + patienceOf(turn);
+  return download.untilMs;
+}
+
+function endDownload(turn: Turn, { peer, id }: Download): void {
+  const slice = writable(turn);
+  const report = slice.reports.get(peer);
+  if (report?.id === id) report.askAtMs = turn.env.nowMs + patienceOf(turn);
+  slice.download = undefined;
+  slice.lookAtMs = 0;
+}
+
+/** A peer asks for a part of this node's checkpoint. */
+export function onCheckpointRequest(
+  turn: Turn,
+  from: MemberId,
+  { id, offset }: Extract<Message, { type: 'checkpointRequest' }>,
+): void {
+  const { checkpoint } = turn.env.replica;
+  if (checkpoint?.id !== id || !mayBeTold(turn, from)) return;
+  const bytes = checkpoint.bytes.subarray(offset, offset + partBytes);
+  send(turn, from, { type: 'checkpointPart', id, offset, total: checkpoint.bytes.length, bytes });
+}
+
+/** A part arrived. */
+export function onCheckpointPart(
+  turn: Turn,
+  from: MemberId,
+  { id, offset, total, bytes }: Extract<Message, { type: 'checkpointPart' }>,
+): void {
+  const { download } = writable(turn);
+  if (download?.peer !== from || download.id !== id || download.offset !== offset) return;
+  if (total > maxCheckpointBytes || bytes.length !== Math.min(partBytes, total - offset))
+    return endDownload(turn, download);
+  download.parts.push(bytes);
+  download.offset += bytes.length;
+  if (download.offset < total) return void askForPart(turn, download);
+  endDownload(turn, download);
+  const read = readCheckpoint(concat(...download.parts));
+  if (read.ok && read.value.id === id) consider(turn, read.value);
+}

@@ -1,0 +1,73 @@
+/** When a node looks at checkpoints: after its set or a peer's report has changed, at a deadline, and once per heartbeat. */
+
+import { alarm } from '../../diagnostics/index.ts';
+import { checkpointLevel } from '../../membership/levels.ts';
+import { closeContradicted } from '../blocks/index.ts';
+import { checkpointTuning } from '../contract/index.ts';
+import { alarmOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import { downloadDue } from './download.ts';
+import { tellPeers } from './notices.ts';
+import { checkpointStatus, isDue } from './status.ts';
+import { switchDue } from './take.ts';
+import { offeredDue } from './trust.ts';
+import { votingDue } from './vote.ts';
+import { writable } from './writable.ts';
+
+/** A checkpoint is overdue once it has been due for this many times `checkpointMs`: a day by default. */
+const overdueIntervals = 4;
+
+/** A shell that does not announce the level may not know the effects of checkpoints. */
+function takesPart({ level = 0 }: NodeState): boolean {
+  return level >= checkpointLevel;
+}
+
+/** Called in every step. */
+export function checkpointsDue(turn: Turn): void {
+  const { state, env } = turn;
+  if (!takesPart(state)) return;
+  switchDue(turn);
+  const slice = writable(turn);
+  const { proposals, size } = env.replica;
+  if (slice.taking !== undefined || proposals === undefined) return;
+  if (slice.lookedAtSize === size && env.nowMs < slice.lookAtMs) return;
+  slice.lookedAtSize = size;
+  const deadlines = [
+    votingDue(turn, proposals),
+    offeredDue(turn),
+    slice.computeAtMs,
+    slice.retryAtMs,
+  ];
+  if (slice.taking === undefined) deadlines.push(downloadDue(turn));
+  slice.lookAtMs = Math.min(...deadlines.filter((atMs) => atMs > env.nowMs));
+}
+
+/** When `checkpointsDue` must run again. */
+export function checkpointsWakeMs(state: NodeState): number {
+  const { checkpoints } = state;
+  const isIdle = !takesPart(state) || checkpoints === undefined || checkpoints.taking !== undefined;
+  return isIdle ? Number.POSITIVE_INFINITY : checkpoints.lookAtMs;
+}
+
+/** Called once per heartbeat. */
+export function checkpointsBeat(turn: Turn): void {
+  if (!takesPart(turn.state)) return;
+  writable(turn).lookAtMs = 0;
+  tellPeers(turn);
+  closeContradicted(turn);
+  watchOverdue(turn);
+}
+
+function watchOverdue(turn: Turn): void {
+  const { state, env } = turn;
+  const slice = writable(turn);
+  slice.dueSinceMs = isDue(turn) ? (slice.dueSinceMs ?? env.nowMs) : undefined;
+  const limitMs = overdueIntervals * checkpointTuning(state.tuning).checkpointMs;
+  const waitedMs = env.nowMs - (slice.dueSinceMs ?? env.nowMs);
+  if (waitedMs < Math.max(limitMs, 10 * state.tuning.heartbeatMs))
+    return lower(turn, 'checkpoint', 'overdue');
+  const { waitsFor: members } = checkpointStatus(state, env);
+  const raised = alarm('checkpoint', 'overdue', { members });
+  if (alarmOf(turn, 'checkpoint', 'overdue')?.message !== raised.message)
+    lower(turn, 'checkpoint', 'overdue');
+  raise(turn, 'overdue', raised);
+}

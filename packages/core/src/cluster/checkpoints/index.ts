@@ -1,0 +1,12 @@
+/**
+ * Owns: proposing checkpoints, voting on them, downloading and taking them.
+ * May call: blocks, guarding, members, register, writes.
+ * Tells by: the happening `checkpoint`.
+ * Never: change a register because of a checkpoint.
+ */
+export { onCheckpointPart, onCheckpointRequest } from './download.ts';
+export { checkpointsBeat, checkpointsDue, checkpointsWakeMs } from './due.ts';
+export { hasOtherCheckpoint, onCheckpointNotice } from './notices.ts';
+export { type CheckpointStatus, checkpointStatus } from './status.ts';
+export { onCheckpointStored } from './take.ts';
+export { onTakeCheckpoint } from './trust.ts';

@@ -1,0 +1,90 @@
+/**
+ * Peers tell each other which checkpoint they have. Sets are compared only between peers with the same one, and a `hello` from another
+ * generation confirms no start: its sender may have dropped the evidence of a rollback.
+ */
+
+import type { MemberId } from '../../crypto/index.ts';
+import { verifyEntry } from '../../entries/index.ts';
+import { provesAdmission } from '../../membership/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
+import type { Message } from '../contract/index.ts';
+import { requireConfirmation } from '../register/index.ts';
+import { carriesCheckpointId, type NodeState, send, type Turn } from '../state/index.ts';
+import { writable } from './writable.ts';
+
+type Notice = Extract<Message, { type: 'checkpoint' }>;
+
+/** Votes that spread by gossip arrive within this time, which saves the download. Milliseconds. */
+const votesMs = 2_000;
+
+/** True for a member, and for a retired one: that needs the checkpoint to learn that it has ended. */
+export function mayBeTold({ env }: Turn, peer: MemberId): boolean {
+  const { admissions } = env.replica;
+  return (
+    admissions.isAdmitted(peer) || (isRetired(env.replica, peer) && !admissions.isRevoked(peer))
+  );
+}
+
+/** Connected, whether or not this node knows it as a member. */
+export function isConnected({ peers, strangers }: NodeState, peer: MemberId): boolean {
+  return peers.get(peer)?.connected === true || strangers.has(peer);
+}
+
+/** Notes the checkpoint id of a `hello` or an anti-entropy message. True if it is not this node's: drop the message then. */
+export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message): boolean {
+  if (!carriesCheckpointId(message)) return false;
+  const [id, own] = [message.checkpoint ?? '', turn.env.replica.checkpoint?.id ?? ''];
+  if (id === '' && own === '') return false;
+  if (!mayBeTold(turn, from)) return id !== own;
+  const { reports } = writable(turn);
+  if (reports.get(from)?.id !== id) reports.set(from, { id, askAtMs: 0 });
+  if (id !== own) tell(turn, from);
+  return id !== own;
+}
+
+/** A peer says which checkpoint it has. It may have joined after this node's last checkpoint, so the notice proves its membership. */
+export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): void {
+  const { replica, nowMs } = turn.env;
+  const { generation, id } = notice;
+  const own = replica.checkpoint?.generation ?? 0;
+  if (generation < own && mayBeTold(turn, from)) tell(turn, from);
+  if (!replica.admissions.isAdmitted(from) && !provesMembership(turn, from, notice)) return;
+  const slice = writable(turn);
+  const known = slice.reports.get(from);
+  const isProposed = replica.proposals?.all().some((each) => each.id === id) === true;
+  const firstMs = isProposed ? nowMs + Math.min(votesMs, turn.state.tuning.heartbeatMs) : 0;
+  const askAtMs =
+    known?.id === id ? Math.max(known.askAtMs, known.generation ? 0 : firstMs) : firstMs;
+  slice.reports.set(from, { id, generation, askAtMs });
+  slice.lookAtMs = 0;
+  if (generation > own) requireConfirmation(turn);
+}
+
+function provesMembership({ state, env }: Turn, from: MemberId, { proof }: Notice): boolean {
+  const { admissions } = env.replica;
+  if (admissions.isRevoked(from) || isRetired(env.replica, from)) return false;
+  const isSigned = proof.every(
+    (entry) => entry.body.network === state.network && verifyEntry(entry, env.verify),
+  );
+  return isSigned && provesAdmission(admissions.roots, from, proof);
+}
+
+function tell(turn: Turn, peer: MemberId): void {
+  const { checkpoint, admissions } = turn.env.replica;
+  const { generation = 0, id = '' } = checkpoint ?? {};
+  const proof = admissions.proofOf(turn.state.member) ?? [];
+  send(turn, peer, { type: 'checkpoint', generation, id, proof });
+}
+
+/** Tells every connected peer that is not known to have this node's checkpoint, and drops the reports of peers that are gone. */
+export function tellPeers(turn: Turn): void {
+  const { state, env } = turn;
+  const { reports } = writable(turn);
+  for (const peer of reports.keys()) if (!isConnected(state, peer)) reports.delete(peer);
+  const id = env.replica.checkpoint?.id;
+  if (id === undefined) return;
+  for (const peer of [...state.peers.keys(), ...state.strangers]) {
+    const isUninformed = isConnected(state, peer) && reports.get(peer)?.id !== id;
+    if (isUninformed && mayBeTold(turn, peer)) tell(turn, peer);
+  }
+}

@@ -1,0 +1,79 @@
+/** Whether a checkpoint is due, and what it waits for. Changes nothing. */
+
+import { leastVoters } from '../../checkpoint/index.ts';
+import type { MemberId } from '../../crypto/index.ts';
+import { checkpointLevel } from '../../membership/levels.ts';
+import { entriesAfterCut } from '../../replica/checkpoints.ts';
+import { checkpointTuning, type Env } from '../contract/index.ts';
+import { type Knowledge, livingMembers } from '../members/index.ts';
+import type { NodeState } from '../state/index.ts';
+
+/** What `status` shows of checkpoints. */
+export interface CheckpointStatus {
+  /** 0 before the first checkpoint. */
+  readonly generation: number;
+  /** Empty before the first checkpoint. */
+  readonly id: string;
+  /** Entries since the last checkpoint, and how many make the next one due. */
+  readonly entries: number;
+  readonly dueAt: number;
+  readonly isOverdue: boolean;
+  /** Members whose agents cannot take a checkpoint. The first one waits for them. */
+  readonly waitsFor: readonly MemberId[];
+  /** A checkpoint that this node has downloaded and not taken, with the members that voted for it or report it. */
+  readonly offered?: {
+    readonly generation: number;
+    readonly id: string;
+    readonly members: readonly MemberId[];
+  };
+}
+
+/** Every member votes, so the votes alone must not make the next checkpoint due. */
+function dueAt({ state, env }: Knowledge): number {
+  const members = env.replica.present.size;
+  return Math.max(checkpointTuning(state.tuning).checkpointEntries + members, 4 * members);
+}
+
+/** True if the cluster is large enough for checkpoints, and the logs are long enough for the next one. */
+export function isDue(known: Knowledge): boolean {
+  if (entriesAfterCut(known.env.replica) < dueAt(known)) return false;
+  return livingMembers(known).length >= leastVoters;
+}
+
+/** Living members that have not announced the feature level of checkpoints. After the first one, sponsors admit no such member. */
+export function lackingLevel(known: Knowledge): readonly MemberId[] {
+  const { checkpoint, levels } = known.env.replica;
+  if (checkpoint !== undefined) return [];
+  return livingMembers(known).filter((member) => (levels?.of(member) ?? 0) < checkpointLevel);
+}
+
+/** The members that voted for a checkpoint or report that they have it. */
+export function witnessesOf(
+  { checkpoints }: NodeState,
+  { checkpoint, voters }: { checkpoint: { readonly id: string }; voters: readonly MemberId[] },
+): ReadonlySet<MemberId> {
+  const reporting = [...(checkpoints?.reports ?? [])].filter(([, { id }]) => id === checkpoint.id);
+  return new Set([...voters, ...reporting.map(([peer]) => peer)]);
+}
+
+/** See `CheckpointStatus`. */
+export function checkpointStatus(state: NodeState, env: Pick<Env, 'replica'>): CheckpointStatus {
+  const known = { state, env };
+  const { generation = 0, id = '' } = env.replica.checkpoint ?? {};
+  const offered = state.checkpoints?.offered;
+  return {
+    generation,
+    id,
+    entries: entriesAfterCut(env.replica),
+    dueAt: dueAt(known),
+    isOverdue: [...state.alarms.values()].some(({ cause }) => cause === 'overdue'),
+    waitsFor: lackingLevel(known).toSorted(),
+    ...(offered && {
+      offered: {
+        generation: offered.checkpoint.generation,
+        id: offered.checkpoint.id,
+        members: [...witnessesOf(state, offered)].sort(),
+      },
+    }),
+  };
+}

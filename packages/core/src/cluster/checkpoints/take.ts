@@ -1,0 +1,54 @@
+/** Taking a checkpoint: it is stored first, and then the replica cuts its logs. After a crash in between, the next start loads it. */
+
+import type { Checkpoint } from '../../checkpoint/index.ts';
+import { adoptCheckpoint } from '../../replica/checkpoints.ts';
+import { checkpointTuning, type Input } from '../contract/index.ts';
+import { lower, type Turn } from '../state/index.ts';
+import { intend } from '../writes/index.ts';
+import { tellPeers } from './notices.ts';
+import { writable } from './writable.ts';
+
+/** Stores a checkpoint, unless another is being taken. `isChecked`: this node has computed its base. */
+export function take(turn: Turn, checkpoint: Checkpoint, isChecked: boolean): void {
+  const slice = writable(turn);
+  if (slice.taking !== undefined || turn.env.nowMs < slice.retryAtMs) return;
+  slice.taking = { checkpoint, isChecked, isStored: false };
+  turn.effects.push({ type: 'persistCheckpoint', bytes: checkpoint.bytes });
+}
+
+/** A `persistCheckpoint` effect has ended. */
+export function onCheckpointStored(
+  turn: Turn,
+  { failure }: Extract<Input, { type: 'checkpointStored' }>,
+): void {
+  const slice = writable(turn);
+  if (slice.taking === undefined) return;
+  slice.taking.isStored = true;
+  if (failure === undefined) return;
+  slice.taking = undefined;
+  slice.retryAtMs = turn.env.nowMs + turn.state.tuning.persistRetryMs;
+  slice.lookAtMs = slice.retryAtMs;
+}
+
+/** Cuts the logs once the checkpoint is stored. It waits for the write in flight, whose positions could fall before the cut. */
+export function switchDue(turn: Turn): void {
+  const { state, env, effects } = turn;
+  const slice = writable(turn);
+  if (slice.taking?.isStored !== true || state.inFlight !== undefined) return;
+  const { checkpoint, isChecked } = slice.taking;
+  const lost = adoptCheckpoint(env.replica, checkpoint);
+  if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
+  slice.taking = slice.offered = slice.download = slice.turn = slice.dueSinceMs = undefined;
+  slice.computed.clear();
+  slice.wrongCuts.clear();
+  slice.lookAtMs = 0;
+  if (isChecked) slice.notBeforeMs = env.nowMs + checkpointTuning(state.tuning).checkpointMs;
+  for (const subject of ['offered', 'overdue']) lower(turn, 'checkpoint', subject);
+  const { generation, id } = checkpoint;
+  effects.push({ type: 'event', event: { type: 'checkpoint', generation, id, isChecked } });
+  turn.happens(turn, { type: 'checkpoint', isChecked });
+  effects.push({ type: 'event', event: { type: 'ownership', records: [] } });
+  const members = [...env.replica.members.values()];
+  effects.push({ type: 'event', event: { type: 'members', members } });
+  tellPeers(turn);
+}

@@ -1,0 +1,21 @@
+/** Makes this module's slice of the state writable. */
+
+import { checkpointTuning } from '../contract/index.ts';
+import { type Checkpoints, sliceOf, type Turn } from '../state/index.ts';
+
+/** For this module alone. */
+export function writable({ state, env }: Turn): Checkpoints {
+  const slice = sliceOf(state, 'checkpoints');
+  slice.checkpoints ??= {
+    reports: new Map(),
+    computed: new Map(),
+    wrongCuts: new Set(),
+    computeAtMs: 0,
+    retryAtMs: 0,
+    notBeforeMs:
+      env.nowMs + Math.min(state.tuning.heartbeatMs, checkpointTuning(state.tuning).checkpointMs),
+    lookedAtSize: -1,
+    lookAtMs: 0,
+  };
+  return slice.checkpoints;
+}

@@ -1,0 +1,66 @@
+/** The state of making and taking checkpoints. None of it is stored. Times are monotonic milliseconds. */
+
+import type { Base, Checkpoint } from '../../checkpoint/index.ts';
+import type { MemberId } from '../../crypto/index.ts';
+
+/** Which checkpoint a peer has. Before the first, the generation is 0 and the id is empty. */
+export interface Report {
+  readonly id: string;
+  /** Absent if the peer has only sent the id. */
+  readonly generation?: number;
+  /** Before this time the checkpoint is not requested from this peer. */
+  askAtMs: number;
+}
+
+/** A checkpoint that is arriving in parts. */
+export interface Download {
+  readonly peer: MemberId;
+  readonly id: string;
+  readonly parts: Uint8Array[];
+  offset: number;
+  untilMs: number;
+}
+
+/** A downloaded checkpoint that this node could not compute itself. */
+export interface Offered {
+  readonly checkpoint: Checkpoint;
+  /** The members whose votes it carries. */
+  readonly voters: readonly MemberId[];
+  /** Since when this node has had such a checkpoint: this one, or earlier ones. */
+  readonly sinceMs: number;
+}
+
+/** A proposal's base, as this node computed it. `isHarmless` is absent until it has been checked for a vote. */
+export interface Computed {
+  readonly base: Base;
+  isHarmless?: boolean;
+}
+
+/** See the top of this file. */
+export interface Checkpoints {
+  /** By connected peer. */
+  readonly reports: Map<MemberId, Report>;
+  download?: Download | undefined;
+  offered?: Offered | undefined;
+  /** A checkpoint on its way to the disk, or stored and waiting for the write in flight. */
+  taking?:
+    | { readonly checkpoint: Checkpoint; readonly isChecked: boolean; isStored: boolean }
+    | undefined;
+  /** By the id of the base. */
+  readonly computed: Map<string, Computed>;
+  /** Proposed cuts that did not give their id here. */
+  readonly wrongCuts: Set<Uint8Array>;
+  /** After a wrong cut, no other is computed before this time. */
+  computeAtMs: number;
+  /** After a failed write, no checkpoint is stored before this time. */
+  retryAtMs: number;
+  /** This node neither proposes nor votes before this time. */
+  notBeforeMs: number;
+  /** Since when a checkpoint has been due. */
+  dueSinceMs?: number | undefined;
+  /** When this node proposes, unless a round after `round` begins first. */
+  turn?: { readonly round: number; readonly atMs: number } | undefined;
+  /** The size of the set at the last look, and the time of the next look if it stays the same. */
+  lookedAtSize: number;
+  lookAtMs: number;
+}

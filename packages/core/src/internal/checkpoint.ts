@@ -1,0 +1,12 @@
+/** Checkpoints, for the agent and for tests. */
+export * from '../checkpoint/index.ts';
+export { type CheckpointStatus, checkpointStatus } from '../cluster/checkpoints/index.ts';
+export { checkpointTuning } from '../cluster/contract/index.ts';
+export {
+  adoptCheckpoint,
+  baseAt,
+  entriesAfterCut,
+  isRetired,
+  wholeCut,
+} from '../replica/checkpoints.ts';
+export { retentionGenerations } from '../replica/fold.ts';

@@ -1,0 +1,72 @@
+/** What a replica has once it takes a checkpoint: the base, and the entries after the cut at their old positions. */
+
+import {
+  type Base,
+  type Checkpoint,
+  checkpointOf,
+  maxCheckpointBytes,
+} from '../checkpoint/index.ts';
+import { equalBytes } from '../crypto/index.ts';
+import { recordId, type SignedEntry } from '../entries/index.ts';
+import { setText } from '../register/quorum.ts';
+import { type Content, OwnContent } from './content.ts';
+import { livingIn, matters } from './fold.ts';
+import { Log } from './log.ts';
+import { EntrySet } from './set.ts';
+import type { Place } from './types.ts';
+
+type Held = Pick<Content, 'set' | 'log'>;
+
+/** The result of `cutAt`. */
+export interface AfterCut {
+  readonly content: OwnContent;
+  /** The positions that are no longer in the logs. */
+  readonly dropped: readonly Place[];
+}
+
+/** Changes nothing in `before`. Throws if the base contradicts itself or the genesis. */
+export function cutAt(before: Held, checkpoint: Checkpoint): AfterCut {
+  const { logs, tombstones } = checkpoint.base;
+  const log = Log.startingAt(logs.filter(({ publisher }) => !tombstones.has(publisher)));
+  const content = new OwnContent({ set: EntrySet.startingFrom(before.set, checkpoint), log });
+  const dropped: Place[] = [];
+  for (const place of before.log.missing(new Map())) {
+    const isKept = !tombstones.has(place.publisher) && content.keep(place);
+    if (!isKept) dropped.push(place);
+  }
+  return { content, dropped };
+}
+
+/**
+ * Dropped entries that the new set still needs, to be published again. There are such entries where a restored member has used one
+ * position twice, or a retired member published after the cut.
+ */
+export function lostEntries(before: Held, { content, dropped }: AfterCut): readonly SignedEntry[] {
+  const { view } = before.set.ledger;
+  return dropped.flatMap((place) => {
+    if (content.set.has(place.id)) return [];
+    const { entry } = place;
+    const status = entry.type === 'ownership' ? view.status(recordId(entry.body)) : undefined;
+    return status !== 'void' && status !== 'fallen' && matters(content.set, entry) ? [entry] : [];
+  });
+}
+
+/** True if taking this base would change neither the view, nor the living members, nor their guardians. */
+export function changesNothing(before: Held, base: Base): boolean {
+  const trial = checkpointOf(base, 1, new Map());
+  if (trial.bytes.length > maxCheckpointBytes) return false;
+  const [now, then] = [before.set, cutAt(before, trial).content.set];
+  const isSameView = equalBytes(
+    now.ledger.view.canonicalBytes(),
+    then.ledger.view.canonicalBytes(),
+  );
+  return isSameView && membersOf(now) === membersOf(then);
+}
+
+function membersOf(set: EntrySet): string {
+  const lines = livingIn(set).map((member) => {
+    const guardians = set.ledger.registers.latest(member);
+    return `${member} ${guardians && setText(guardians)}`;
+  });
+  return lines.join('\n');
+}

@@ -1,0 +1,84 @@
+/** Checkpoint operations on a replica. They are functions, because the types of replicas are released and must not grow. */
+
+import { type Base, type Checkpoint, decidedBy } from '../checkpoint/index.ts';
+import type { MemberId, Verify } from '../crypto/index.ts';
+import { type SignedEntry, verifyEntry } from '../entries/index.ts';
+import { changesNothing, cutAt } from './adopt.ts';
+import { readOr } from './bodies.ts';
+import { CoreReplica } from './coreReplica.ts';
+import { type Cut, canFold, fold } from './fold.ts';
+import type { Replica } from './types.ts';
+
+/** True for a member that ended so long ago that only its tombstone is left. */
+export function isRetired(replica: Pick<Replica, 'checkpoint'>, member: MemberId): boolean {
+  return replica.checkpoint?.base.tombstones.has(member) === true;
+}
+
+/** How many entries the logs hold after the cut. An entry at two positions counts twice. */
+export function entriesAfterCut(replica: Replica): number {
+  return replica instanceof CoreReplica ? CoreReplica.coreOf(replica).log.size : replica.size;
+}
+
+/** The cut after everything that a replica has. */
+export function wholeCut(replica: Replica): Cut {
+  return CoreReplica.coreOf(replica).log.vector();
+}
+
+/** True if the replica has all entries before this cut. */
+export function hasCut(replica: Replica, cut: Cut): boolean {
+  return canFold(CoreReplica.coreOf(replica), cut);
+}
+
+/** The next base at a cut. Undefined if entries are missing or unreadable, or addresses are disputed. */
+export function baseAt(replica: Replica, cut: Cut): Base | undefined {
+  const core = CoreReplica.coreOf(replica);
+  return canFold(core, cut) ? readOr(() => fold(core, cut), undefined) : undefined;
+}
+
+/** True if the replica would say the same of addresses, living members and guardians after taking this base. */
+export function isHarmless(replica: Replica, base: Base): boolean {
+  return readOr(() => changesNothing(CoreReplica.coreOf(replica), base), false);
+}
+
+/** True if a base cuts every log at or after the replica's own checkpoint, as each of its successors does. */
+export function continues(
+  { checkpoint }: Replica,
+  { logs, tombstones, generation }: Base,
+): boolean {
+  if (checkpoint === undefined) return true;
+  const cut = new Map(logs.map(({ client, next }) => [client, next]));
+  const isPassed = ({ client, publisher, next }: Base['logs'][number]): boolean =>
+    tombstones.has(publisher) || (cut.get(client) ?? 0) >= next;
+  return generation > checkpoint.generation && checkpoint.base.logs.every(isPassed);
+}
+
+/**
+ * Verifies what can be verified of a downloaded checkpoint without its history: the signatures of its entries, that a view can start
+ * from it, and the votes of a quorum of admitted members. Returns those members.
+ */
+export function verifiedVoters(
+  replica: Replica,
+  checkpoint: Checkpoint,
+  verify: Verify,
+): readonly MemberId[] | undefined {
+  const core = CoreReplica.coreOf(replica);
+  const { network, entries } = checkpoint.base;
+  const voters = network === core.set.ledger.network ? decidedBy(checkpoint, verify) : undefined;
+  const isSigned = (entry: SignedEntry): boolean =>
+    entry.body.network === network && verifyEntry(entry, verify);
+  if (voters === undefined || ![...entries.values()].every(isSigned)) return undefined;
+  try {
+    const { admissions } = cutAt(core, checkpoint).content.set.ledger;
+    return voters.every((member) => admissions.wasAdmitted(member)) ? voters : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Makes a replica continue from a checkpoint, which must be on disk. No update may be prepared and not yet received. Returns entries that
+ * the replica had and the checkpoint lacks: publish them again. At a start, call it on the empty replica before loading updates.
+ */
+export function adoptCheckpoint(replica: Replica, checkpoint: Checkpoint): readonly SignedEntry[] {
+  return CoreReplica.adopt(replica, checkpoint);
+}

@@ -1,0 +1,175 @@
+/**
+ * Computes the base of a checkpoint from the previous base and the entries before a cut. Every node that has those entries computes the
+ * same base, so a node checks a proposal by computing it.
+ */
+
+import { type Base, type LogCut, Tombstones, voteCarrier } from '../checkpoint/index.ts';
+import type { MemberId } from '../crypto/index.ts';
+import {
+  entryId,
+  type RecordBody,
+  type RecordId,
+  recordId,
+  type SignedEntry,
+  type SignedRegister,
+} from '../entries/index.ts';
+import type { GuardianSet } from '../estate/index.ts';
+import { Fences, isStatement } from '../fence/index.ts';
+import { isLevel, memberOfLevel } from '../membership/levels.ts';
+import { decodeProof } from '../register/index.ts';
+import type { Content } from './content.ts';
+import { isRetiredIn, type Ledger } from './ledger.ts';
+import { EntrySet } from './set.ts';
+
+/** A member that has ended stays listed for this many generations, so that grants to it can still be settled against its register. */
+export const retentionGenerations = 4;
+
+/** Guardian sets kept per register. A record that is published late needs the set that voted for it. */
+const keptSets = 8;
+
+/** Reconfiguration proofs kept per register, to seed guardians that were missed. */
+const keptProofs = 2;
+
+/** The first missing position of each log. */
+export type Cut = ReadonlyMap<number, number>;
+
+/** True if the logs have every position before the cut, and the cut does not go back behind their checkpoint. */
+export function canFold({ log }: Pick<Content, 'log'>, cut: Cut): boolean {
+  for (const [client, next] of cut) if (next < 1 || next > log.next(client)) return false;
+  for (const client of log.vector().keys())
+    if ((cut.get(client) ?? 0) < log.floor(client)) return false;
+  return true;
+}
+
+/** The next base, for a cut of which `canFold` is true. Undefined if addresses are disputed before the cut. */
+export function fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Base | undefined {
+  const previous = content.set.ledger.checkpoint;
+  const set = EntrySet.startingFrom(content.set, previous);
+  const entries = new Map(previous?.base.entries);
+  const logs: LogCut[] = [];
+  for (const [client, next] of [...cut].sort(([a], [b]) => a - b)) {
+    logs.push({ client, publisher: content.log.publisherOf(client) as MemberId, next });
+    for (const { id, clock, publisher, entry } of content.log.of(client, next)) {
+      set.add({ id, client, clock, publisher, entry }, entry);
+      entries.set(id, entry);
+    }
+  }
+  const view = set.ledger.view.toBase?.();
+  if (view === undefined) return undefined;
+  const generation = (previous?.generation ?? 0) + 1;
+  const owners = registerOwners(previous?.base, entries.values());
+  const ended = endedIn(set.ledger, owners, generation);
+  const retired = toRetire(set.ledger, ended, entries.values(), generation);
+  for (const member of retired) ended.delete(member);
+  const kept = new Map([...entries].filter(([, entry]) => matters(set, entry, retired)));
+  for (const { addition } of view.added) kept.set(entryId(addition), addition);
+  const listed = owners.filter((owner) => !retired.has(owner));
+  return {
+    ...view,
+    network: set.ledger.network as string,
+    generation,
+    parent: previous?.id ?? '',
+    logs,
+    guardians: new Map(listed.map((owner) => [owner, latestSets(set.ledger, owner)])),
+    ended,
+    voters: livingIn(set),
+    tombstones: (previous?.base.tombstones ?? new Tombstones()).with(retired),
+    entries: kept,
+  };
+}
+
+/** Members that are admitted and announced, and have not ended. Sorted. */
+export function livingIn({ roster, ledger }: EntrySet): readonly MemberId[] {
+  return [...roster.lists.present.keys()]
+    .filter((each) => ledger.admissions.isAdmitted(each))
+    .sort();
+}
+
+/** Members whose registers have a proof. Sorted. */
+function registerOwners(previous: Base | undefined, entries: Iterable<SignedEntry>): MemberId[] {
+  const owners = new Set(previous?.guardians.keys());
+  for (const entry of entries) {
+    if (entry.type !== 'register' || previous?.tombstones.has(entry.body.owner)) continue;
+    if (decodeProof(entry.body.certificate).ok) owners.add(entry.body.owner);
+  }
+  return [...owners].sort();
+}
+
+function endedIn(
+  { registers, checkpoint }: Ledger,
+  owners: readonly MemberId[],
+  generation: number,
+): Map<MemberId, number> {
+  const gone = owners.filter((owner) => registers.isGone(owner));
+  return new Map(gone.map((owner) => [owner, checkpoint?.base.ended.get(owner) ?? generation]));
+}
+
+/** Members that ended long enough ago, and on which nothing depends: no address, no other member's admission and no migration fence. */
+function toRetire(
+  { view, admissions, fences }: Ledger,
+  ended: ReadonlyMap<MemberId, number>,
+  entries: Iterable<SignedEntry>,
+  generation: number,
+): ReadonlySet<MemberId> {
+  const due = new Set<MemberId>();
+  for (const [member, since] of ended)
+    if (generation - since >= retentionGenerations) due.add(member);
+  for (const pool of view.pools) for (const owner of view.shares(pool).keys()) due.delete(owner);
+  for (const { member } of admissions.roots.founders) due.delete(member);
+  for (const member of fences === undefined ? [] : Fences.writersOf(fences)) due.delete(member);
+  const sponsors = [...entries].filter(
+    (entry) => entry.type === 'admission' && !due.has(entry.body.member),
+  );
+  for (const { writer } of sponsors) due.delete(writer);
+  return due;
+}
+
+function latestSets({ registers }: Ledger, owner: MemberId): readonly GuardianSet[] {
+  const latest = registers.latest(owner)?.epoch ?? 1;
+  const epochs = Array.from({ length: keptSets }, (_, at) => latest - keptSets + 1 + at);
+  return epochs.flatMap((epoch) => registers.setOf(owner, epoch) ?? []);
+}
+
+/** True for an entry that says something which a base of this set does not say in another form. */
+export function matters(
+  { ledger, roster }: EntrySet,
+  entry: SignedEntry,
+  retiring: ReadonlySet<MemberId> = new Set(),
+): boolean {
+  const isListed = (member: MemberId): boolean =>
+    !retiring.has(member) && !isRetiredIn(ledger, member);
+  switch (entry.type) {
+    case 'ownership':
+      return isUnsettled(ledger, recordId(entry.body), entry.body);
+    case 'member': {
+      const { member, sequence } = entry.body;
+      const known = roster.lists.members.get(member)?.sequence ?? 0;
+      return isListed(member) && ledger.admissions.wasAdmitted(member) && sequence >= known;
+    }
+    case 'admission':
+      return isListed(entry.body.member);
+    case 'register':
+      return isListed(entry.body.owner) && proofMatters(ledger, entry);
+    default:
+      return true;
+  }
+}
+
+/** True for a record that waits for a predecessor or a proof, or that the view has neither seen nor passed. */
+function isUnsettled({ view }: Ledger, id: RecordId, body: RecordBody): boolean {
+  const status = view.status(id);
+  return status === 'pending' || (status === undefined && view.isOld?.(body) !== true);
+}
+
+function proofMatters({ registers }: Ledger, entry: SignedRegister): boolean {
+  if (entry.body.owner === voteCarrier) return false;
+  if (isStatement(entry)) return true;
+  if (isLevel(entry)) {
+    const member = memberOfLevel(entry);
+    return member !== undefined && !registers.isGone(member);
+  }
+  const proof = decodeProof(entry.body.certificate);
+  if (!proof.ok) return false;
+  const latest = registers.latest(entry.body.owner)?.epoch ?? 0;
+  return 'kind' in proof.value || proof.value.epoch >= latest - keptProofs;
+}
