@@ -2,8 +2,8 @@
 
 import { restsDue } from '../blocks/index.ts';
 import { censusWakeMs, takeLeftovers } from '../census/index.ts';
-import { coalesceDue, dropPastPartners, pruneDue } from '../exchange/index.ts';
 import { checkpointsBeat, checkpointsWakeMs } from '../checkpoints/index.ts';
+import { coalesceDue, dropPastPartners, pruneDue } from '../exchange/index.ts';
 import {
   dropHoldDowns,
   dropOver,
