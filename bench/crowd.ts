@@ -110,7 +110,7 @@ const section = createSection('Simultaneous joins, simulated');
 section.print(`The real protocol code runs in virtual time. One node owns the pool. All others start at the same moment, know the addresses of up to four members,
 and request a block. A connection takes six one-way trips; admission by token is not modelled. Messages and bytes (before encryption) are counted until
 every node is served, and on until all replicated sets have converged. Gossip follows gossipsub with a mesh degree of three. Other peers receive
-message ids once a second, which count as messages.
+message ids once a second, which count as messages. A batch of updates is one message, and so is the reply to a request for ids.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.

@@ -19,8 +19,10 @@ const longNames = new Map<string, string>();
 const storeLength = 16;
 /** An id of gossip, with its mark and length. */
 const idBytes = 14;
-/** What goes around gossip: the frame of its stream, marks and lengths, and the topic. */
-const aroundGossip = 12 + 8 + gossipTopic.length;
+/** What goes around each update: marks and lengths, and the topic. */
+const aroundUpdate = 8 + gossipTopic.length;
+/** The same with the frame of the stream, which the updates of a batch share. */
+const aroundGossip = 12 + aroundUpdate;
 
 /** How many, and how much. */
 export interface Weight {
@@ -46,8 +48,9 @@ export class Tally {
   readonly add = (parcel: Parcel): void => {
     if (!this.isOn) return;
     if ('ids' in parcel) this.count('ids', idBytes * parcel.ids + aroundGossip);
-    else if ('update' in parcel) this.count('gossip', this.weigh(parcel.update) + aroundGossip);
-    else this.count(kindOf(parcel.message), this.sizeOf(parcel.message));
+    else if ('message' in parcel) this.count(kindOf(parcel.message), this.sizeOf(parcel.message));
+    else if (parcel.isBatched) this.count('gossip', this.weigh(parcel.update) + aroundUpdate, 0);
+    else this.count('gossip', this.weigh(parcel.update) + aroundGossip);
   };
 
   /** All kinds together. */
@@ -64,9 +67,9 @@ export class Tally {
     this.kinds.clear();
   }
 
-  private count(kind: string, bytes: number): void {
+  private count(kind: string, bytes: number, messages: number = 1): void {
     const weight = this.kinds.get(kind) ?? { messages: 0, bytes: 0 };
-    weight.messages += 1;
+    weight.messages += messages;
     weight.bytes += bytes;
     this.kinds.set(kind, weight);
   }

@@ -1,5 +1,6 @@
 import { accepting } from './accepting.ts';
 import { advising } from './advising.ts';
+import { batching } from './batching.ts';
 import { believing } from './believing.ts';
 import { bursts } from './bursts.ts';
 import { coalescing } from './coalescing.ts';
@@ -22,6 +23,7 @@ import { views } from './views.ts';
 /** All mutants. */
 export const mutants: readonly Mutant[] = [
   ...ordering,
+  ...batching,
   ...accepting,
   ...giving,
   ...estates,

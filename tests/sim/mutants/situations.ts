@@ -9,6 +9,7 @@ import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
 import { forgottenStop } from './forgottenStop.ts';
 import { fragments } from './fragments.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
+import { gossipBurst } from './gossipBurst.ts';
 import { holdDowns } from './holdDowns.ts';
 import { migrating } from './migrating.ts';
 import { outdated } from './outdated.ts';
@@ -178,6 +179,7 @@ export const situations = {
   restricted,
   grownApart,
   gaveWay,
+  gossipBurst,
   ...migrating,
   ...deadEnds,
   ...edgeSites,

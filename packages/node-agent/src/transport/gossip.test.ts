@@ -1,7 +1,7 @@
 // Gossip goes over every connection of two members, however it came about and whatever was before it.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from '@libp2p/interface';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, it, vi } from 'vitest';
 import { Gate } from './gate.ts';
 import { gossipService, startGossip } from './gossip.ts';
 import { createNode, defaultLimits } from './node.ts';
@@ -17,10 +17,10 @@ async function gossiper(n: number, admits: () => boolean = () => true) {
   const node = await createNode(options, gossipService(new Gate(admits)));
   closeLater(async () => node.stop());
   await node.start();
-  const heard: unknown[] = [];
+  const heard: string[] = [];
   const publish = startGossip(node.services.gossip, new Squeezer(network), (_from, update) => {
-    heard.push(update);
-    return 'accept';
+    heard.push(new TextDecoder().decode(update));
+    return heard.at(-1) === 'ignored' ? 'ignore' : 'accept';
   });
   return { node, heard, publish };
 }
@@ -67,4 +67,22 @@ it('where the two learn only after some seconds that they are members', async ()
   expect(await a.publish(bytes('too early'))).toEqual(new Set());
   areMembers = true;
   await expectHeard(a, b);
+});
+
+it('a node under load forwards batches, whose updates arrive in order and are validated one by one', async () => {
+  const [a, b, c] = [await gossiper(1), await gossiper(2), await gossiper(3)];
+  for (const end of [a, c]) await end.node.dial(b.node.getMultiaddrs());
+  await expectHeard(a, c);
+  const receiving = c.node.services.gossip as unknown as {
+    handleReceivedRpc(from: unknown, rpc: { readonly messages: readonly unknown[] }): unknown;
+  };
+  const received = vi.spyOn(receiving, 'handleReceivedRpc');
+  // More than a peer decodes of one message.
+  const updates = Array.from({ length: 600 }, (_, at) => `burst ${at}`);
+  await Promise.all([...updates, 'ignored', 'burst end'].map((text) => a.publish(bytes(text))));
+  const heard = (): readonly string[] => c.heard.filter((text) => !text.startsWith('news'));
+  await until(() => heard().length > updates.length);
+  expect(heard()).toEqual([...updates, 'burst end']);
+  const sizes = received.mock.calls.map(([, { messages }]) => messages.length);
+  expect(Math.max(...sizes)).toBeGreaterThan(1);
 });

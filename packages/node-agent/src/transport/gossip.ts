@@ -5,6 +5,7 @@
 // whoever sends them. A message is passed on only after the validator accepted it.
 import { createHash } from 'node:crypto';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { GossipBatches } from '@hedgerow/core/internal/gossip';
 import {
   type GossipSub,
   type GossipSubComponents,
@@ -86,6 +87,7 @@ export function gossipService(gate: Gate): GossipService {
     const registrar = { value: forMembers(components, gate) };
     const service = create(Object.create(components, { registrar }));
     keepOpenStreams(service);
+    forwardInBatches(service);
     // It wants identify only to hear of peers.
     return Object.assign(service, { [serviceDependencies]: [] });
   };
@@ -102,6 +104,51 @@ function keepOpenStreams(service: GossipSub): void {
   const set = streams.set.bind(streams);
   streams.set = (peer, stream) =>
     stream.rawStream.status === 'open' ? set(peer, stream) : streams;
+}
+
+/** One message of gossipsub's wire format: any number of updates, and control messages. */
+interface Rpc {
+  readonly subscriptions: readonly unknown[];
+  readonly messages: readonly { readonly data?: Uint8Array }[];
+  readonly control?: unknown;
+}
+
+/** The methods by which gossipsub sends. Its class has them, its interface does not. */
+interface Sending {
+  sendRpc(to: MemberId, rpc: Rpc): boolean;
+  forwardMessage(...given: unknown[]): void;
+}
+
+/**
+ * gossipsub sends each update in a message of its own; under load we put several into one. They keep their ids and are validated one
+ * by one, so the receiver needs to know nothing of batches. Control messages, and the updates that answer them, never wait.
+ */
+function forwardInBatches(service: GossipSub): void {
+  const sending = service as unknown as Sending;
+  const sendRpc = sending.sendRpc.bind(sending);
+  const forwardMessage = sending.forwardMessage.bind(sending);
+  let [isForwarding, isSent] = [false, false];
+  const batches = new GossipBatches<MemberId, Rpc['messages'][number]>({
+    nowMs: () => performance.now(),
+    after: (ms, then) => void setTimeout(then, ms).unref(),
+    send: (to, messages) => {
+      isSent = sendRpc(to, { subscriptions: [], messages });
+    },
+  });
+  sending.forwardMessage = (...given) => {
+    isForwarding = true;
+    try {
+      forwardMessage(...given);
+    } finally {
+      isForwarding = false;
+    }
+  };
+  sending.sendRpc = (to, rpc) => {
+    const [message] = rpc.messages;
+    if (message === undefined || rpc.control !== undefined) return sendRpc(to, rpc);
+    batches[isForwarding ? 'forward' : 'publish'](to, message, message.data?.length ?? 0);
+    return isForwarding || isSent;
+  };
 }
 
 /** Subscribes; returns what publishes. The promise says who is sent an update, or hears of it from others. */

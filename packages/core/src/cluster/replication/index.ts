@@ -5,6 +5,7 @@
  * Never: judge an entry by what this node happens to know.
  */
 export { askForDiff, dropPastDiffs } from './askForDiff.ts';
+export { GossipBatches } from './batches.ts';
 export { compareDue, compareWith, endNew, firstLookEndsMs } from './compare.ts';
 export { isInSet, isPublished, isSigned, isWhole } from './published.ts';
 export { absorb, receiveUpdate } from './receive.ts';

@@ -88,6 +88,8 @@ export type Parcel =
   | {
       /** Entries of the replicated set, for all members. */
       readonly update: Update;
+      /** True if it travels in the same message as the update before it. */
+      readonly isBatched?: boolean;
     }
   | {
       /** The number of ids. */

@@ -52,8 +52,8 @@ export class SimLinks implements Links {
     this.relay = new Relay({
       peersOf: (node) => this.peersOf(node),
       travelMs: (from, to) => this.travel.messageMs(pairOf(from, to)),
-      carry: (from, to, update) => this.carry(from, to, { update }),
-      carriesInVain: (update) => options.counts?.({ update }),
+      carry: (from, to, parcel) => this.carry(from, to, parcel),
+      carriesInVain: (parcel) => options.counts?.(parcel),
       tellIds: (ids) => options.counts?.({ ids }),
       cluster,
     });
@@ -75,6 +75,7 @@ export class SimLinks implements Links {
   dial(one: Machine, other: Machine): void {
     if (!this.wires.mayDial(one, other)) return;
     this.wires.link(one, other);
+    if (this.peering.isRelayed) this.relay.connected(one, other);
     one.take({ type: 'connected', peer: other.member });
     other.take({ type: 'connected', peer: one.member });
     this.peering.linked(one, other);
@@ -186,9 +187,8 @@ export class SimLinks implements Links {
   }
 
   private spread(from: Machine, update: Update): void {
-    const { isRelayed } = this.peering;
-    const peers = isRelayed ? this.relay.begins(from, update) : this.peersOf(from);
-    for (const to of peers) this.carry(from, to, { update });
+    if (this.peering.isRelayed) this.relay.publish(from, update);
+    else for (const to of this.peersOf(from)) this.carry(from, to, { update });
   }
 
   refuse(): void {

@@ -2,17 +2,23 @@
  * Gossip where not all are connected to all, as the agent's gossipsub carries it:
  *
  *  1. Who publishes an update sends it to its mesh: some three of those that it is connected to.
- *  2. Whoever takes it passes it on to its own mesh, also to those that have it from others.
+ *  2. Whoever takes it passes it on to its own mesh, also to those that have it from others. Under load it sends batches, and a
+ *     crash loses those that wait.
  *  3. Once a second a node tells some of the others by ids what it took last. They fetch what they lack.
  *
- * Meshes need no timers of their own: they are filled up when something goes over one of them, as their last second left them.
+ * A node whose mesh is too small adds a peer as soon as the two connect. Meshes need no timers of their own: they are filled up when something goes over one of them, as their last second left them.
  */
 import type { Input } from '../../cluster/contract/index.ts';
+import { GossipBatches } from '../../cluster/replication/index.ts';
 import type { Update } from '../../replica/types.ts';
 import { mixed } from '../chance/index.ts';
-import type { Machine, World } from '../contract/index.ts';
+import type { Machine, Parcel, World } from '../contract/index.ts';
 
 type Gossip = Extract<Input, { type: 'gossip' }>;
+type Carried = Extract<Parcel, { update: Update }>;
+
+/** Plain updates have no bytes: this is about what a compressed entry takes. */
+const entryBytes = 400;
 
 /** Members of a mesh: fewer are filled up to as many as are wanted, and with the most nobody else is let in. */
 const mesh = { fewest: 2, wanted: 3, most: 8 } as const;
@@ -30,9 +36,9 @@ interface Carrier {
   peersOf(node: Machine): readonly Machine[];
   /** How long something travels from one to the other. */
   travelMs(from: Machine, to: Machine): number;
-  carry(from: Machine, to: Machine, update: Update): void;
+  carry(from: Machine, to: Machine, parcel: Carried): void;
   /** An update goes to somebody who has it: for who counts, too. */
-  carriesInVain(update: Update): void;
+  carriesInVain(parcel: Carried): void;
   /** So many ids go to somebody: for who counts bytes. */
   tellIds(count: number): void;
 }
@@ -47,6 +53,8 @@ interface Gossiper {
   readonly taken: (readonly Update[])[];
   latest: Update[];
   isTelling: boolean;
+  /** What waits to be forwarded, and in which life of the node. */
+  outgoing?: { readonly life: number; readonly batches: GossipBatches<Machine, Update> };
 }
 
 /** See the head of this file. */
@@ -62,13 +70,22 @@ export class Relay {
     this.carrier = carrier;
   }
 
-  /** Its author has it, and sends it to these. */
-  begins(author: Machine, update: Update): readonly Machine[] {
+  /** Two nodes have connected. As in gossipsub's `graftOnSubscribe`, a node whose mesh is too small does not wait for its next second. */
+  connected(one: Machine, other: Machine): void {
+    const sizes = [one, other].map((node) => this.pruned(node).size);
+    if (Math.min(...sizes) >= mesh.fewest || Math.max(...sizes) >= mesh.most) return;
+    this.gossiperOf(one).mesh.add(other);
+    this.gossiperOf(other).mesh.add(one);
+  }
+
+  /** Its author has it, and sends it. */
+  publish(author: Machine, update: Update): void {
     this.takes(author, update);
     const own = this.meshOf(author);
     const others = this.carrier.peersOf(author).filter((each) => !own.includes(each));
     const missing = Math.max(0, mesh.wanted - own.length);
-    return missing === 0 ? own : [...own, ...this.draw(author, others, missing)];
+    const peers = missing === 0 ? own : [...own, ...this.draw(author, others, missing)];
+    for (const to of peers) this.batchesOf(author).publish(to, update, sizeOf(update));
   }
 
   /** The node that works on gossip at this moment does not pass it on. */
@@ -85,11 +102,39 @@ export class Relay {
     to.take(gossip);
     if (this.isRefused || !to.isUp || to.pausedUntilMs > carrier.cluster.nowMs) return;
     this.takes(to, update);
-    const taken = this.takenBy(update);
     for (const next of this.meshOf(to)) {
-      if (next === from) continue;
-      if (taken[next.index] === undefined) carrier.carry(to, next, update);
-      else carrier.carriesInVain(update);
+      if (next !== from) this.batchesOf(to).forward(next, update, sizeOf(update));
+    }
+  }
+
+  private batchesOf(node: Machine): GossipBatches<Machine, Update> {
+    const { cluster } = this.carrier;
+    const gossiper = this.gossiperOf(node);
+    const { life } = node;
+    if (gossiper.outgoing?.life === life) return gossiper.outgoing.batches;
+    const after = (ms: number, then: () => void): void =>
+      cluster.after(ms, () => {
+        if (node.life !== life || !node.isUp) return;
+        if (node.pausedUntilMs > cluster.nowMs) after(node.pausedUntilMs - cluster.nowMs, then);
+        else then();
+      });
+    const batches = new GossipBatches<Machine, Update>({
+      nowMs: () => cluster.nowMs,
+      after,
+      send: (to, updates) => this.send(node, to, updates),
+    });
+    gossiper.outgoing = { life, batches };
+    return batches;
+  }
+
+  /** One message. It is dropped if the connection ended while it waited. */
+  private send(from: Machine, to: Machine, updates: readonly Update[]): void {
+    const { carrier } = this;
+    if (!carrier.peersOf(from).includes(to)) return;
+    for (const [at, update] of updates.entries()) {
+      const parcel = { update, isBatched: at > 0 };
+      if (this.takenBy(update)[to.index] === undefined) carrier.carry(from, to, parcel);
+      else carrier.carriesInVain(parcel);
     }
   }
 
@@ -139,16 +184,22 @@ export class Relay {
     return [...this.gossiperOf(node).mesh].filter((each) => peers.includes(each));
   }
 
+  /** A node's mesh, after removing the peers that are no longer connected. */
+  private pruned(node: Machine): ReadonlySet<Machine> {
+    const peers = this.carrier.peersOf(node);
+    const own = this.gossiperOf(node).mesh;
+    for (const each of own) if (!peers.includes(each)) own.delete(each);
+    return own;
+  }
+
   /** Fills up a mesh, once a second. */
   private fill(node: Machine): void {
     const gossiper = this.gossiperOf(node);
     const beats = Math.floor((this.carrier.cluster.nowMs + gossiper.phaseMs) / beatMs);
     if (beats === gossiper.beats) return;
     gossiper.beats = beats;
-    const peers = this.carrier.peersOf(node);
-    for (const each of gossiper.mesh) if (!peers.includes(each)) gossiper.mesh.delete(each);
-    if (gossiper.mesh.size >= mesh.fewest) return;
-    const others = peers.filter((each) => !gossiper.mesh.has(each));
+    if (this.pruned(node).size >= mesh.fewest) return;
+    const others = this.carrier.peersOf(node).filter((each) => !gossiper.mesh.has(each));
     for (const other of this.draw(node, others, mesh.wanted - gossiper.mesh.size)) {
       const theirs = this.gossiperOf(other).mesh;
       if (theirs.size >= mesh.most) continue;
@@ -177,14 +228,14 @@ export class Relay {
     }
   }
 
-  /** What somebody lacks comes after two more travels: its question, and the answer. */
+  /** What somebody lacks comes after two more travels: its question, and the answer, which is one message. */
   private fetch(from: Machine, to: Machine, updates: readonly Update[]): void {
     const { carrier } = this;
     carrier.cluster.after(2 * carrier.travelMs(from, to), () => {
       const lacking = updates.filter((each) => this.takenBy(each)[to.index] === undefined);
       if (lacking.length === 0 || !carrier.peersOf(from).includes(to)) return;
       carrier.tellIds(lacking.length);
-      for (const update of lacking) carrier.carry(from, to, update);
+      this.send(from, to, lacking);
     });
   }
 
@@ -201,6 +252,10 @@ export class Relay {
       return from[at] as Machine;
     });
   }
+}
+
+function sizeOf(update: Update): number {
+  return update instanceof Uint8Array ? update.length : entryBytes * update.places.length;
 }
 
 /** Nodes do not have their seconds at the same moment. */

@@ -1,0 +1,83 @@
+/**
+ * Paces the gossip that one node forwards. The agent's transport and the simulator both send through this class.
+ *
+ * A quiet node forwards each update at once. A node under load collects updates, and sends each peer one message per interval.
+ * Guarantees: an update waits for at most one interval; each peer gets updates in the order in which they were added; no batch
+ * exceeds its bounds, unless it is a single update.
+ */
+
+/** Part of the protocol: peers accept up to 512 updates and 512 KiB in one message. */
+export const gossipPace = {
+  /** A node that has forwarded this many messages within `windowMs` is under load. Raising it costs messages in a mass join. */
+  atOnce: 16,
+  windowMs: 1_000,
+  /** Raising it saves messages, and delays an update by as much at each hop. */
+  intervalMs: 100,
+  maxUpdates: 256,
+  maxBytes: 262_144,
+} as const;
+
+/** The clock and the network of the caller. */
+export interface BatchPorts<Peer, Item> {
+  /** Monotonic milliseconds. */
+  nowMs(): number;
+  after(ms: number, then: () => void): void;
+  /** Sends one message. */
+  send(to: Peer, items: readonly Item[]): void;
+}
+
+/** The updates that wait at one node. Memory is bounded by one full batch per peer. */
+export class GossipBatches<Peer, Item> {
+  readonly #ports: BatchPorts<Peer, Item>;
+  readonly #waiting = new Map<Peer, { readonly items: Item[]; bytes: number }>();
+  #window = { sinceMs: Number.NEGATIVE_INFINITY, sent: 0 };
+  #isLoaded = false;
+
+  constructor(ports: BatchPorts<Peer, Item>) {
+    this.#ports = ports;
+  }
+
+  /** Forwards another member's update of so many bytes: now, or with the next batch. */
+  forward(to: Peer, item: Item, bytes: number): void {
+    this.#add(to, item, bytes);
+    if (this.#isLoaded) return;
+    const nowMs = this.#ports.nowMs();
+    if (nowMs - this.#window.sinceMs >= gossipPace.windowMs)
+      this.#window = { sinceMs: nowMs, sent: 0 };
+    this.#window.sent += 1;
+    if (this.#window.sent <= gossipPace.atOnce) this.#send(to);
+    else this.#collect();
+  }
+
+  /** Sends this node's own update now, behind what waits for that peer: no other node could supply it after a crash. */
+  publish(to: Peer, item: Item, bytes: number): void {
+    this.#add(to, item, bytes);
+    this.#send(to);
+  }
+
+  #add(to: Peer, item: Item, bytes: number): void {
+    const before = this.#waiting.get(to);
+    const isFull = before?.items.length === gossipPace.maxUpdates;
+    if (isFull || (before?.bytes ?? 0) + bytes > gossipPace.maxBytes) this.#send(to);
+    const batch = this.#waiting.get(to) ?? { items: [], bytes: 0 };
+    batch.items.push(item);
+    batch.bytes += bytes;
+    this.#waiting.set(to, batch);
+  }
+
+  /** The load ends with the first interval that leaves nothing to send. */
+  #collect(): void {
+    this.#isLoaded = true;
+    this.#ports.after(gossipPace.intervalMs, () => {
+      this.#isLoaded = false;
+      if (this.#waiting.size > 0) this.#collect();
+      for (const to of [...this.#waiting.keys()]) this.#send(to);
+    });
+  }
+
+  #send(to: Peer): void {
+    const batch = this.#waiting.get(to);
+    this.#waiting.delete(to);
+    if (batch !== undefined) this.#ports.send(to, batch.items);
+  }
+}
