@@ -9,6 +9,8 @@ import { parseArgs } from 'node:util';
 import { Afterwards } from './crowd/afterwards.ts';
 import { Crowd } from './crowd/crowd.ts';
 import { type Line, plot } from './crowd/plot.ts';
+import { release, releasedCrowd } from './crowd/release.ts';
+import type { Weight } from './crowd/tally.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 
 const { values } = parseArgs({
@@ -34,35 +36,50 @@ interface Formed {
   readonly medianMs: number;
   readonly lastMs: number;
   readonly kilobytes: number;
+  /** Per node, until all sets are equal. */
+  readonly messages: number;
+  readonly convergedMs: number;
 }
 
 const formed: Formed[] = [];
 const kinds: string[] = [];
 const afterwards = new Afterwards();
 
+/** Runs a crowd until every node is served, and on until all sets are equal. */
+function converge(
+  crowd: Crowd,
+): Formed & { readonly served: number; readonly untilServed: Weight } {
+  const { linkMs, tally, cluster } = crowd;
+  const count = cluster.nodes.length;
+  const served = crowd.serveAll();
+  const [medianMs, lastMs] = [median(served), served.at(-1) ?? Number.NaN];
+  const untilServed = tally.all;
+  const convergedMs = lastMs + (crowd.until(() => crowd.areEqual(), 10) ?? Number.NaN);
+  const [messages, kilobytes] = [tally.all.messages / count, tally.all.bytes / count / 1000];
+  const figures = { medianMs, lastMs, convergedMs, messages, kilobytes };
+  return { count, linkMs, served: served.length, untilServed, ...figures };
+}
+
 function join(count: number, linkMs: number): void {
   progress(`${count} nodes, links of ${linkMs} ms`);
   const startedMs = performance.now();
   const crowd = new Crowd(count, linkMs);
-  const served = crowd.serveAll();
-  const [medianMs, lastMs] = [median(served), served.at(-1) ?? Number.NaN];
-  const untilServed = { ...crowd.tally.all };
-  const equalMs = crowd.until(() => crowd.areEqual(), 10) ?? Number.NaN;
-  const { messages, bytes } = crowd.tally.all;
-  formed.push({ count, linkMs, medianMs, lastMs, kilobytes: bytes / count / 1000 });
+  const result = converge(crowd);
+  const { served, medianMs, lastMs, untilServed, convergedMs, messages, kilobytes } = result;
+  formed.push(result);
   const seconds = (performance.now() - startedMs) / 1000;
   const cells = [
     count,
     linkMs,
-    served.length,
+    served,
     medianMs.toFixed(0),
     lastMs.toFixed(0),
     untilServed.messages.toFixed(0),
     (untilServed.bytes / 1e6).toFixed(1),
-    ((lastMs + equalMs) / 1000).toFixed(1),
-    (messages / count).toFixed(0),
-    (bytes / count / 1000).toFixed(0),
-    (bytes / 1e6).toFixed(1),
+    (convergedMs / 1000).toFixed(1),
+    messages.toFixed(0),
+    kilobytes.toFixed(0),
+    ((kilobytes * count) / 1000).toFixed(1),
     seconds.toFixed(0),
   ];
   section.print(`| ${cells.join(' | ')} |`);
@@ -90,6 +107,17 @@ function kindsOf({ tally, cluster }: Crowd): string {
     ((cluster.nodes[0]?.replica?.size ?? 0) / cluster.nodes.length).toFixed(1),
   ];
   return `| ${cells.join(' | ')} |`;
+}
+
+/** The same join in the last release, and this build's figures as ratios to it. */
+async function besideRelease(ours: Formed): Promise<string> {
+  const { count, linkMs } = ours;
+  progress(`${count} nodes of ${release}, links of ${linkMs} ms`);
+  const theirs = converge(await releasedCrowd(count, linkMs));
+  const figures = (['medianMs', 'lastMs', 'convergedMs', 'messages', 'kilobytes'] as const).map(
+    (key) => `${theirs[key].toFixed(0)} (${(ours[key] / theirs[key]).toFixed(2)})`,
+  );
+  return `| ${[count, linkMs, ...figures].join(' | ')} |`;
 }
 
 /** Leaves a plot beside the page, one line for each length of links. */
@@ -121,6 +149,14 @@ for (const linkMs of lengths) {
   for (const count of counts)
     if (linkMs === lengths[0] || count <= mostByLength) join(count, linkMs);
 }
+section.print(`
+Release ${release} [forwards no batches](../explanation/protocol/replicated-set.md#synchronization). Its code ran the same joins, with the same model of gossipsub and the same counting.
+Each cell has the release's figure, and in parentheses the ratio of this build to it. Each row is one run; the slowest node and the moment of convergence vary most between runs.
+
+| nodes | latency, ms | half served, ms | all served, ms | converged, ms | messages per node | KB per node |
+| ---: | ---: | ---: | ---: | ---: | ---: | ---: |`);
+const compared = Math.max(...counts.filter((count) => count <= mostByLength));
+for (const ours of formed) if (ours.count === compared) section.print(await besideRelease(ours));
 section.print('');
 draw('crowd-time', 'Time until every node has an address', 'ms', ({ lastMs }) => lastMs);
 draw('crowd-bytes', 'Bytes sent per node until convergence', 'KB', ({ kilobytes }) => kilobytes);

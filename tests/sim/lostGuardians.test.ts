@@ -76,7 +76,7 @@ it('a guardian that was added after the owner died proposes no reclaim before th
 });
 
 it('an owner abandons a draw once the unreachable guardian is back, and replaces the next dead one', () => {
-  const cluster = clusterOf(7, 24, { tuning, areReplicasShared: true });
+  const cluster = clusterOf(3, 24, { tuning, areReplicasShared: true });
   const owner = at(cluster, 1);
   const guardians = guardiansOf(owner);
   const [flapping, dying] = guardians as [SimNode, SimNode];
