@@ -134,6 +134,19 @@ groups:
             3. Until then, do not run `hedgerow forget NAME --now` for the previous owner.
           runbook: docs/runbooks/orphaned-allocations.md
       - alert: HedgerowAlarm
+        expr: sum by (instance, code) (hedgerow_alarms{code="checkpoint"}) > 0
+        labels:
+          severity: warning
+          code: checkpoint
+        annotations:
+          summary: "{{ $labels.instance }}: Checkpoints are overdue, or this node cannot follow them."
+          description: |-
+            Without checkpoints, the replicated set keeps growing. A node that is behind allocates from its open blocks, but its routes and its list of members become stale.
+            1. Run `hedgerow status` on this node and on two others, and compare their checkpoints.
+            2. If checkpoints are overdue, upgrade, start or forget the members that are missing.
+            3. If the others have the checkpoint that the alarm names, run `hedgerow checkpoint take ID` on this node.
+          runbook: docs/runbooks/checkpoint.md
+      - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="revoked"}) > 0
         labels:
           severity: critical

@@ -51,6 +51,12 @@ export const alarmExamples: Examples<AlarmArguments> = {
   abstains: { 'unknown-start': [{ start: '731d' }] },
   strays: { 'blocks-not-owned': [{}] },
   revoked: { revoked: [{}] },
+  checkpoint: {
+    overdue: [{ members: [member] }, { members: [] }],
+    unconfirmed: [{ id: '5c1e', generation: 12 }],
+    conflict: [{ id: '5c1e', generation: 12 }],
+    'space-lost': [{ pool, prefix, blocks: 2 }],
+  },
 };
 
 const routes = { prefix: [{ prefix, detail }], several: [{ count: 12, detail }] } as const;

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Message } from '../cluster/contract/index.ts';
 import { fakeSigner, toHex } from '../crypto/index.ts';
 import { signRecord } from '../entries/index.ts';
+import { membership } from '../replica/fixtures.ts';
 import { must } from '../result.ts';
 import { ballot, signature } from './estates.fixture.ts';
 import { bytesOf, decodeMessage, encodeMessage, maxFrameBytes, maxSyncIds } from './index.ts';
@@ -167,7 +168,10 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
     held: counter,
     owned: counter,
   }),
-  syncHash: fc.record({ type: fc.constant('syncHash'), hash }),
+  syncHash: fc.record(
+    { type: fc.constant('syncHash'), hash, checkpoint: hash },
+    { requiredKeys: ['type', 'hash'] },
+  ),
   syncVector: fc.record({
     type: fc.constant('syncVector'),
     hash,
@@ -190,6 +194,24 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
   heartbeatReply: fc.record({ type: fc.constant('heartbeatReply'), bootNonce: hash }),
   collect: fc.record({ type: fc.constant('collect'), owner: member }),
   stillHeard: fc.record({ type: fc.constant('stillHeard'), owner: member }),
+  checkpoint: fc.record({
+    type: fc.constant('checkpoint'),
+    generation: counter,
+    id: hash,
+    proof: fc.constantFrom([], [membership(0)]),
+  }),
+  checkpointRequest: fc.record({
+    type: fc.constant('checkpointRequest'),
+    id: hash,
+    offset: counter,
+  }),
+  checkpointPart: fc.record({
+    type: fc.constant('checkpointPart'),
+    id: hash,
+    offset: counter,
+    total: counter,
+    bytes,
+  }),
   holdDown: fc.constant({
     type: 'holdDown',
     owner: `12D3KooW${'A'.repeat(44)}`,

@@ -1,0 +1,164 @@
+// Both kinds of replica compute the same base from a cut, and continue from it.
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { baseId, checkpointOf, readCheckpoint } from '../checkpoint/index.ts';
+import { fakeSigner } from '../crypto/index.ts';
+import { recordId, signAdmission, signRecord } from '../entries/index.ts';
+import { must } from '../result.ts';
+import { adoptCheckpoint, baseAt, entriesAfterCut, isRetired, wholeCut } from './checkpoints.ts';
+import { announcement, authority, grant, network, proof, sample } from './fixtures.ts';
+import { retentionGenerations } from './fold.ts';
+import { kinds, makePlain, makeYjs, publish, pull } from './testReplicas.ts';
+
+/** The next checkpoint, as it comes back from a disk. */
+function next(replica, cut = wholeCut(replica)) {
+  return must(readCheckpoint(checkpointOf(baseAt(replica, cut), 1, new Map()).bytes));
+}
+
+/** The owner of `before` grants a prefix of it. */
+function passOn({ body }, owner, prefix = body.prefix) {
+  const lineage = { version: body.version + 1, predecessors: [recordId(body)] };
+  return signRecord(fakeSigner(body.owner), { ...body, ...lineage, owner, prefix });
+}
+
+const admission = (member) =>
+  signAdmission(authority, { network, member, sequence: 1, role: 'member', salt: '0'.repeat(32) });
+const ownerOf = (replica, prefix) => replica.view.lookup('default', prefix)?.owner;
+
+/** Samples of all sorts, without those that make a dispute or a second guardian set for one epoch. */
+const undisputed = Array.from({ length: 120 }, (_, n) => n).filter(
+  (n) => n % 7 !== 6 && n % 36 !== 20,
+);
+
+describe.each(kinds)('a %s replica', (_, make) => {
+  it('has the view of the whole history, wherever the cut is', () => {
+    const order = fc.shuffledSubarray(undisputed, { minLength: 2, maxLength: 40 });
+    const property = fc.property(order, fc.nat(), (numbers, at) => {
+      const entries = numbers.map(sample);
+      const [whole, cut] = [make('a'), make('a')];
+      publish(whole, ...entries);
+      const early = 1 + (at % (entries.length - 1));
+      publish(cut, ...entries.slice(0, early));
+      const checkpoint = next(cut);
+      const update = cut.prepare(entries.slice(early));
+      if (update !== undefined) cut.receive(update);
+      adoptCheckpoint(cut, checkpoint);
+      expect(cut.view.canonicalBytes()).toEqual(whole.view.canonicalBytes());
+      expect(cut.admissions.members()).toEqual(whole.admissions.members());
+      expect(cut.registers.isGone('silent')).toBe(whole.registers.isGone('silent'));
+    });
+    fc.assert(property, { numRuns: 25 });
+  });
+
+  it('keeps the entries after the cut at their positions, for peers of either generation', () => {
+    const [a, b] = [make('a'), make('b')];
+    publish(a, grant(1), grant(2));
+    pull(b, a);
+    const checkpoint = next(a);
+    publish(a, grant(3));
+    expect(adoptCheckpoint(a, checkpoint)).toEqual([]);
+    publish(a, grant(4));
+    expect(entriesAfterCut(a)).toBe(2);
+    expect(pull(b, a)?.added).toHaveLength(2);
+    expect(next(b, new Map(checkpoint.base.logs.map((log) => [log.client, log.next]))).id).toBe(
+      checkpoint.id,
+    );
+    adoptCheckpoint(b, checkpoint);
+    expect(b.mark()).toBe(a.mark());
+  });
+
+  it('lets no member grant again what it granted before the checkpoint', () => {
+    const a = make('a');
+    const first = grant(1, 'x');
+    publish(a, first, passOn(first, 'y', '10.0.1.0/25'));
+    adoptCheckpoint(a, next(a));
+    const view = a.view.canonicalBytes();
+    publish(a, grant(1, 'thief'), passOn(first, 'thief'), passOn(first, 'thief', '10.0.1.0/26'));
+    expect(a.view.canonicalBytes()).toEqual(view);
+    publish(a, passOn(first, 'z', '10.0.1.128/25'));
+    expect([ownerOf(a, '10.0.1.0/25'), ownerOf(a, '10.0.1.128/25')]).toEqual(['y', 'z']);
+  });
+
+  it('keeps a record that waits for its predecessor', () => {
+    const a = make('a');
+    const first = grant(1, 'x');
+    publish(a, passOn(first, 'y'));
+    adoptCheckpoint(a, next(a));
+    publish(a, first);
+    expect(ownerOf(a, '10.0.1.0/24')).toBe('y');
+  });
+
+  it('has no base while addresses are disputed, or entries before the cut are missing', () => {
+    const [a, b] = [make('a'), make('b')];
+    publish(a, grant(1, 'x'));
+    expect(baseAt(b, wholeCut(a))).toBeUndefined();
+    publish(a, grant(1, 'y'));
+    expect(baseAt(a, wholeCut(a))).toBeUndefined();
+  });
+
+  it('returns what a restored member published at a position that the checkpoint has', () => {
+    const [original, restored] = [make('a'), make('a')];
+    publish(original, grant(1), grant(2));
+    publish(restored, grant(3));
+    expect(adoptCheckpoint(restored, next(original))).toEqual([grant(3)]);
+    expect([restored.ownPlaces, restored.isFromPast]).toEqual([2, true]);
+  });
+
+  it('retires a member some generations after it ended, permanently', () => {
+    const a = make('a');
+    publish(a, admission('silent'), announcement('silent', 1), proof(0), proof(1), proof(3));
+    for (let count = 0; count < retentionGenerations; count += 1) adoptCheckpoint(a, next(a));
+    expect([isRetired(a, 'silent'), a.registers.latest('silent')?.epoch]).toEqual([false, 3]);
+    adoptCheckpoint(a, next(a));
+    expect([isRetired(a, 'silent'), a.size]).toEqual([true, 0]);
+    publish(a, admission('silent'), announcement('silent', 2));
+    adoptCheckpoint(a, next(a));
+    expect([a.admissions.isAdmitted('silent'), a.registers.isGone('silent'), a.size]).toEqual([
+      false,
+      true,
+      0,
+    ]);
+  });
+
+  it('does not retire a member that still owns addresses', () => {
+    const a = make('a');
+    publish(a, admission('silent'), grant(1, 'silent'), proof(0), proof(1), proof(3));
+    for (let count = 0; count < 2 * retentionGenerations; count += 1) adoptCheckpoint(a, next(a));
+    expect(isRetired(a, 'silent')).toBe(false);
+  });
+});
+
+describe('the id of a checkpoint', () => {
+  it('is the same for both kinds of replica, whoever published a proof first', () => {
+    const [plain, yjs] = [makePlain('a'), makeYjs('a')];
+    publish(plain, grant(1), proof(0, 'one'));
+    publish(yjs, grant(1), proof(0, 'other'));
+    expect(baseId(baseAt(plain, wholeCut(plain)))).toBe(next(yjs).id);
+  });
+
+  it('changes, or the checkpoint is refused, when a byte of its base changes', () => {
+    const a = makePlain('a');
+    publish(a, grant(1), grant(2));
+    const { bytes, id } = next(a);
+    // The last two bytes are the round and the empty list of votes.
+    for (let at = 0; at < bytes.length - 2; at += 1) {
+      const read = readCheckpoint(bytes.with(at, bytes[at] ^ 1));
+      expect(read.ok && read.value.id).not.toBe(id);
+    }
+  });
+});
+
+it('a Yjs replica frees the entries before the cut, and loads what it stored before it', () => {
+  const a = makeYjs('a');
+  const stored = [publish(a, grant(1)), publish(a, grant(2))];
+  const checkpoint = next(a);
+  stored.push(publish(a, grant(3)));
+  adoptCheckpoint(a, checkpoint);
+  expect(a.doc.getMap('entries').size).toBe(1);
+  for (const updates of [stored, [...a.snapshot()]]) {
+    const restarted = makeYjs('a');
+    adoptCheckpoint(restarted, checkpoint);
+    expect(restarted.load(updates)).toEqual({ places: 1, problems: [] });
+    expect(restarted.mark()).toBe(a.mark());
+  }
+});
