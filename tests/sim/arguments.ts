@@ -10,6 +10,7 @@ const options = {
   steps: { type: 'string' },
   faults: { type: 'string' },
   for: { type: 'string' },
+  checkpoints: { type: 'string' },
   replay: { type: 'string' },
   claims: { type: 'boolean', default: false },
   night: { type: 'boolean', default: false },
@@ -25,6 +26,8 @@ export interface Arguments {
   readonly steps: number | undefined;
   readonly faults: Faults | undefined;
   readonly forMs: number;
+  /** Entries between two checkpoints. */
+  readonly checkpoints: number | undefined;
   /** What `--replay` names. */
   readonly script: Script | undefined;
   readonly claims: boolean;
@@ -36,7 +39,7 @@ export interface Arguments {
 /** Reads them. */
 export function readArguments(args: readonly string[]): Arguments {
   const { values } = parseArgs({ args: [...args], options });
-  const { faults, for: lasts, hours, nodes, replay, seed, steps, ...flags } = values;
+  const { checkpoints, faults, for: lasts, hours, nodes, replay, seed, steps, ...flags } = values;
   return {
     ...flags,
     seed: numberOf('seed', seed, 0),
@@ -45,6 +48,7 @@ export function readArguments(args: readonly string[]): Arguments {
     steps: steps === undefined ? undefined : numberOf('steps', steps, 1),
     faults: faults === undefined ? undefined : faultsOf(faults),
     forMs: lasts === undefined ? 0 : durationOf(lasts),
+    checkpoints: checkpoints === undefined ? undefined : numberOf('checkpoints', checkpoints, 1),
     script: replay === undefined ? undefined : scriptIn(replay),
   };
 }

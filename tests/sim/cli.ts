@@ -12,21 +12,28 @@ import {
 } from '@hedgerow/core/testing';
 import { type Arguments, readArguments } from './arguments.ts';
 import { claimsRunDir } from './claimsRunDir.ts';
+import { checkpointCounts, countsText } from './report/checkpointMix.ts';
 import { nightlyRun } from './report/nightlyMix.ts';
 
-const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--claims] [--night] [--trace]
-npm run sim -- --replay FILE [--claims] [--night] [--trace]
+const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--claims] [--night] [--checkpoints N] [--trace]
+npm run sim -- --replay FILE [--claims] [--night] [--checkpoints N] [--trace]
 
 Runs one seed, or with --for as many as fit, from --seed on. --faults takes rates by name, {"lose":0.1}; without it
 each seed draws its own mix. --claims: the real run directory over files in memory, in place of a model. --night: the mix, nodes and
-hours of the nightly run's seed. A run that violates an invariant is shortened and written to a file for --replay.`;
+hours of the nightly run's seed. --checkpoints: the cluster makes a checkpoint every N entries.
+A run that violates an invariant is shortened and written to a file for --replay.`;
 
 const values = argumentsOrExit();
 
 /** What a run of this seed has besides its script. */
 function optionsOf(seed: number): ClusterOptions {
   const night = values.night ? nightlyRun(seed).options : {};
-  return values.claims ? { ...night, runDir: claimsRunDir } : night;
+  const { claims, checkpoints: entries } = values;
+  return {
+    ...night,
+    ...(claims && { runDir: claimsRunDir }),
+    ...(entries !== undefined && { checkpoints: { entries, everyMs: 10_000 } }),
+  };
 }
 
 process.exitCode = values.help ? say(usage, 0) : values.script ? replay(values.script) : runSeeds();
@@ -98,9 +105,11 @@ function progress(
   say(`seed ${seed}: ${rate} steps/s, ${hours} simulated hours, ${faults} faults, 0 violations`, 0);
 }
 
-function verdict({ violation, hash, steps, simulatedMs }: Outcome, command: string): number {
+function verdict(outcome: Outcome, command: string): number {
+  const { violation, hash, steps, simulatedMs, cluster } = outcome;
   const hours = (simulatedMs / 3_600_000).toFixed(2);
   say(`${steps} steps, ${hours} simulated hours, hash ${hash}`, 0);
+  if (cluster.checkpoints.generations.size > 0) say(countsText(checkpointCounts(cluster)), 0);
   if (command !== '') say(`again: ${command}`, 0);
   if (violation === undefined) return say('no invariant was violated', 0);
   return say(
@@ -130,5 +139,7 @@ function commandOf(seed: number): string {
 }
 
 function flags(): string {
-  return `${values.claims ? ' --claims' : ''}${values.night ? ' --night' : ''}`;
+  const checkpoints =
+    values.checkpoints === undefined ? '' : ` --checkpoints ${values.checkpoints}`;
+  return `${values.claims ? ' --claims' : ''}${values.night ? ' --night' : ''}${checkpoints}`;
 }

@@ -7,12 +7,13 @@ import {
   simulate,
   type Violation,
 } from '@hedgerow/core/testing';
+import { checkpointFrom } from './checkpointMix.ts';
 import { coalesceFrom } from './coalesceMix.ts';
 import { growthFrom } from './growthMix.ts';
 import { lanFrom } from './lanMix.ts';
 import { meshFrom } from './meshMix.ts';
 import { namesFrom } from './namesMix.ts';
-import { migrationFrom, nightlyRun } from './nightlyMix.ts';
+import { migrationFrom, nightlyRun, seedInTurn } from './nightlyMix.ts';
 import { offlineFrom } from './offlineMix.ts';
 import { outageFrom } from './outageMix.ts';
 import { scarceFrom } from './scarceMix.ts';
@@ -48,11 +49,13 @@ const turns = [
   migrationFrom,
   meshFrom,
   outageFrom,
+  checkpointFrom,
   coalesceFrom,
   offlineFrom,
   scarceFrom,
   lanFrom,
   namesFrom,
+  checkpointFrom,
 ];
 
 /** How many seeds are examined for missing faults before the search gives up. */
@@ -60,11 +63,7 @@ const mostSearched = 2_000;
 
 /** The seed at a position in the sequence that starts at offset `first` of every mix. */
 export function seedAt(first: number, position: number): number {
-  const from = turns[position % turns.length] as number;
-  // Consecutive seeds within a mix, because the mixes choose faults by remainders of the seed.
-  const share = (among: readonly number[]): number => among.filter((each) => each === from).length;
-  const rounds = Math.floor(position / turns.length);
-  return from + first + rounds * share(turns) + share(turns.slice(0, position % turns.length));
+  return seedInTurn(turns, first, position);
 }
 
 /** The kinds of faults that never occurred. */

@@ -5,6 +5,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { Coverage, type FaultName, type Script, simulate } from '@hedgerow/core/testing';
+import { checkpointCounts, countsText } from './checkpointMix.ts';
 import { addTo } from './measure.ts';
 import { nightlyRun } from './nightlyMix.ts';
 import type { Partial } from './partials.ts';
@@ -28,6 +29,7 @@ const first = Number(values.seed);
 const coverage = new Coverage();
 const violations: Partial['violations'][number][] = [];
 const excused = new Map<string, number>();
+const checkpoints = new Map<string, number>();
 const totals = { seeds: 0, steps: 0, simulatedMs: 0, processorMs: 0 };
 const start = process.cpuUsage();
 
@@ -41,6 +43,7 @@ function save(path: string): void {
     crashes: [...crashes],
     violations,
     excused: [...excused],
+    checkpoints: [...checkpoints],
   };
   writeFileSync(`${path}.new`, JSON.stringify(partial));
   renameSync(`${path}.new`, path);
@@ -62,12 +65,14 @@ for (let seed = first; !isOver(); seed += 1) {
   }
   coverage.merge(cluster.coverage);
   addTo(excused, cluster.excused);
+  if (options.checkpoints !== undefined) addTo(checkpoints, checkpointCounts(cluster));
   totals.seeds += 1;
   totals.steps += outcome.steps;
   totals.simulatedMs += outcome.simulatedMs;
   save(out);
 }
 save(out);
+if (checkpoints.size > 0) process.stdout.write(`${countsText(checkpoints)}\n`);
 
 /** True when the mix of this seed has much of that fault. */
 function isFrequent({ events }: Script, name: string | undefined): boolean {

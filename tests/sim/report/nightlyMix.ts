@@ -12,6 +12,7 @@ import {
 } from '@hedgerow/core/testing';
 
 import { migrationRun } from '../migrationMix.ts';
+import { checkpointFrom, withCheckpoints } from './checkpointMix.ts';
 import { coalesceFrom, withCoalescing } from './coalesceMix.ts';
 import { growthFrom, growthRun } from './growthMix.ts';
 import { lanFrom, lanRun } from './lanMix.ts';
@@ -104,6 +105,22 @@ const additions = {
   spare: { name: 'spare', prefix: '10.96.0.0/21', blockLength: 26, subnet: 'pool' },
 } as const;
 
+/** The mixes that run with checkpoints, in turn. Those with many departures and a low cost have more turns. */
+const underCheckpoints = [
+  ...[smallFrom, outageFrom, growthFrom, migrationFrom, lanFrom, smallFrom, scarceFrom, 0],
+  ...[outageFrom, namesFrom, smallFrom, offlineFrom, growthFrom, outageFrom, coalesceFrom],
+  ...[smallFrom, migrationFrom, lanFrom, outageFrom, meshFrom],
+];
+
+/** The seed at a position in the sequence that takes these mixes in turn, each from its offset `first`. */
+export function seedInTurn(turns: readonly number[], first: number, position: number): number {
+  const from = turns[position % turns.length] as number;
+  // Consecutive seeds within a mix, because the mixes choose faults by remainders of the seed.
+  const share = (among: readonly number[]): number => among.filter((each) => each === from).length;
+  const rounds = Math.floor(position / turns.length);
+  return from + first + rounds * share(turns) + share(turns.slice(0, position % turns.length));
+}
+
 /** The run of one seed. */
 export function nightlyRun(seed: number): {
   readonly script: Script;
@@ -123,6 +140,11 @@ export function nightlyRun(seed: number): {
     const from = [smallFrom, 0, outageFrom, growthFrom, 0, 0, scarceFrom][at % 7] as number;
     return withCoalescing(seed, nightlyRun(from + at));
   }
+  if (seed >= checkpointFrom && seed < checkpointFrom + 10_000_000)
+    return withCheckpoints(
+      seed,
+      nightlyRun(seedInTurn(underCheckpoints, 0, seed - checkpointFrom)),
+    );
   if (seed >= migrationFrom) {
     const [script, options] = migrationRun(testing, seed - migrationFrom);
     return { script: { ...script, seed }, options };

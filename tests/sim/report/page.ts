@@ -1,5 +1,6 @@
 // docs/reference/simulation.md out of what was measured. No number here is written by hand.
 import { faultNames, faultTable, isSpecial } from '@hedgerow/core/testing';
+import { checkpointFrom } from './checkpointMix.ts';
 import { coalesceFrom } from './coalesceMix.ts';
 import { type CodeScore, codeMutantsSection } from './codeMutants.ts';
 import type { Convergence } from './convergence.ts';
@@ -95,6 +96,11 @@ const mixes = [
   ],
   ['partial mesh', meshFrom, '14 nodes for 30 min, with refused dials and connection limits'],
   ['migration', migrationFrom, '2 to 6 nodes for 10 min, beside another allocator'],
+  [
+    'checkpoints',
+    checkpointFrom,
+    'a run of any other mix for at most 30 min, with a checkpoint every 20 entries',
+  ],
   [
     'coalescing',
     coalesceFrom,

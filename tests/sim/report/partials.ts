@@ -14,6 +14,8 @@ export interface Partial {
   readonly crashes: readonly (readonly [string, number])[];
   /** What documented limits broke, by invariant. */
   readonly excused: readonly (readonly [string, number])[];
+  /** See `checkpointCounts`. */
+  readonly checkpoints?: readonly (readonly [string, number])[];
   readonly violations: readonly {
     readonly seed: number;
     readonly violation: Pick<Violation, 'invariant' | 'message'>;

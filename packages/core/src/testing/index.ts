@@ -20,6 +20,8 @@ export type {
   BlockRange,
   Chance,
   Checker,
+  CheckpointLog,
+  CheckpointPace,
   ClusterOptions,
   Container,
   Containers,
@@ -48,6 +50,7 @@ export type {
   Snapshot,
   Space,
   StartWords,
+  TakenCheckpoint,
   Violation,
   World,
 } from './contract/index.ts';

@@ -1,6 +1,8 @@
 /** All checkers, fresh for one run. */
 import type { Checker } from '../contract/index.ts';
 import { afterTheEnd } from './afterTheEnd.ts';
+import { bounded } from './bounded.ts';
+import { checkpointKeeps, endedStayEnded, oneCheckpoint } from './checkpointsSafe.ts';
 import { coalesced } from './coalesced.ts';
 import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
@@ -40,6 +42,9 @@ export function allCheckers(): readonly Checker[] {
     keptAnswers(),
     unionLaws(),
     sameViews(),
+    checkpointKeeps(),
+    endedStayEnded(),
+    oneCheckpoint(),
     notExcluded(),
     withinRanges(),
     notFenced(),
@@ -52,6 +57,7 @@ export function allCheckers(): readonly Checker[] {
     namesKnown(),
     reclaimed(),
     coalesced(),
+    bounded(),
     quiet(),
     noStorm(),
     guarded(),

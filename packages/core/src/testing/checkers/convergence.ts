@@ -16,7 +16,9 @@ function differentSets(cluster: World): string | undefined {
   const sets = new Map<string, string[]>();
   for (const { replica, name } of cluster.nodes) {
     if (replica === undefined) continue;
-    const key = `${replica.hash().slice(0, 8)} (${replica.size} entries)`;
+    const { generation, id } = replica.checkpoint ?? {};
+    const upon = id === undefined ? '' : ` upon checkpoint ${generation}, ${id.slice(0, 8)}`;
+    const key = `${replica.hash().slice(0, 8)} (${replica.size} entries${upon})`;
     sets.set(key, [...(sets.get(key) ?? []), name]);
   }
   if (sets.size <= 1) return undefined;

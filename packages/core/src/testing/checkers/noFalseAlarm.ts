@@ -52,12 +52,19 @@ function concernsGivenUp({ cluster, member }: Machine, other: MemberId | undefin
   return wasGivenUp(cluster, member) || (other !== undefined && wasGivenUp(cluster, other));
 }
 
+/** An overdue or unconfirmed checkpoint accuses no member. One that contradicts what a node knows takes a lie. */
+function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boolean {
+  if (cause === 'overdue' || cause === 'unconfirmed') return true;
+  return node.cluster.liars.size > 0 || concernsGivenUp(node, undefined);
+}
+
 /** An alarm is right if one of the faults that can cause it struck before. */
 export function noFalseAlarm(): Checker {
   return {
     invariant: 'S2',
     says: 'no honest member is accused',
-    alarm(node, { code, member, message }) {
+    alarm(node, { code, cause, member, message }) {
+      if (code === 'checkpoint' && isCheckpointAlarmRight(node, cause)) return undefined;
       if (causes[code]?.some((fault) => node.cluster.tried.has(fault))) return undefined;
       if (trades.has(code) && concernsGivenUp(node, member)) return undefined;
       return `${node.name} raises a false alarm (${code}): ${message}`;

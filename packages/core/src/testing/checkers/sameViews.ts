@@ -10,6 +10,7 @@ export function sameViews(): Checker {
   const differs = (one: Replica, other: Replica): boolean =>
     // Replicas that are read together have one view: `unionLaws` compares that with a new one.
     one.view !== other.view &&
+    one.checkpoint?.id === other.checkpoint?.id &&
     one.hash() === other.hash() &&
     (membersOf(one) !== membersOf(other) ||
       poolsOf(one) !== poolsOf(other) ||

@@ -1,6 +1,6 @@
 /** S6: joining sets is a union: in any order, any number of times, nothing lost and nothing added. */
 import { equalBytes } from '../../crypto/index.ts';
-import type { Replica, Update } from '../../replica/types.ts';
+import type { Replica, Update, Vector } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 
 /** Steps between two samples, at least; and per entry, so that a sample costs the same share at any size. */
@@ -26,7 +26,7 @@ export function unionLaws(): Checker {
     settled({ nodes }) {
       // Replicas that are read together are looked at once.
       for (const node of new Map(nodes.map((each) => [each.replica?.view, each])).values()) {
-        const holes = node.replica && holesIn(updatesOf(node.cluster, node.replica).updates);
+        const holes = node.replica && holesIn(updatesOf(node.cluster, node.replica));
         if (holes !== undefined) return `${node.name} ${holes}`;
       }
       const [first, ...others] = nodes;
@@ -39,9 +39,11 @@ export function unionLaws(): Checker {
 function brokenLaw(node: Machine, other: Machine): string | undefined {
   const { cluster } = node;
   if (node.replica === undefined || other.replica === undefined) return undefined;
+  // Sets upon different checkpoints begin at different places, so their union is not defined.
+  if (node.replica.checkpoint?.id !== other.replica.checkpoint?.id) return undefined;
   const one = updatesOf(cluster, node.replica);
   const two = updatesOf(cluster, other.replica);
-  const holes = holesIn(one.updates);
+  const holes = holesIn(one);
   if (holes !== undefined) return `${node.name} ${holes}`;
   if (!one.isWhole || !two.isWhole) return undefined;
   if (differs(one.copy, node.replica)) {
@@ -73,20 +75,27 @@ interface Poured {
   /** A new replica with just these. */
   readonly copy: Replica;
   readonly isWhole: boolean;
+  /** Where the logs begin. */
+  readonly cut: Vector;
 }
 
 /** Everything that a replica has, as it would be sent to a newcomer. */
 function updatesOf(cluster: World, from: Replica): Poured {
   const [anybody] = cluster.nodes;
-  const copy = cluster.replicas.empty((anybody as Machine).signer, 'checker');
+  const copy = cluster.replicas.empty(
+    (anybody as Machine).signer,
+    'checker',
+    from.checkpoint?.bytes,
+  );
+  const cut = copy.vector();
   const updates: Update[] = [];
   while (updates.length < maxUpdates) {
     const update = from.diff(copy.vector());
-    if (update === undefined) return { updates, copy, isWhole: true };
+    if (update === undefined) return { updates, copy, cut, isWhole: true };
     updates.push(update);
     if (copy.receive(update).update === undefined) break;
   }
-  return { updates, copy, isWhole: false };
+  return { updates, copy, cut, isWhole: false };
 }
 
 /** True when some place was taken by another entry. */
@@ -106,8 +115,9 @@ function differs(one: Replica, other: Replica): boolean {
 }
 
 /** A publisher's entries stand one behind the other: who lacks one knows that it does. */
-function holesIn(updates: readonly Update[]): string | undefined {
-  const next = new Map<number, number>();
+function holesIn({ updates, cut }: Poured): string | undefined {
+  if (cut instanceof Uint8Array) return undefined;
+  const next = new Map(cut.next);
   for (const update of updates) {
     if (update instanceof Uint8Array) return undefined;
     for (const { client, clock } of update.places) {

@@ -1,6 +1,7 @@
 /** Who watches a run for broken promises. */
 import type { Alarm, Input } from '../../cluster/contract/index.ts';
 import type { Estate } from '../../estate/types.ts';
+import type { TakenCheckpoint } from './checkpoints.ts';
 import type { Machine, World } from './world.ts';
 
 /**
@@ -8,7 +9,7 @@ import type { Machine, World } from './world.ts';
  * undefined. Hooks must be fast and free of side effects.
  */
 export interface Checker {
-  /** `S1` to `S11`, `L1` to `L8`, or a name of your own. */
+  /** A number from the table of invariants, such as `S1`, or a name of your own. */
   readonly invariant: string;
   /** The invariant in one sentence. */
   readonly says: string;
@@ -26,6 +27,8 @@ export interface Checker {
   stepped?(node: Machine, input: Input): string | undefined;
   /** A node raised an alarm. */
   alarm?(node: Machine, alarm: Alarm): string | undefined;
+  /** A node switched to a checkpoint. `stepped` has been called for that step. */
+  checkpoint?(node: Machine, taken: TakenCheckpoint): string | undefined;
   /** Faults have stopped and the cluster had time to settle. */
   settled?(cluster: World): string | undefined;
 }

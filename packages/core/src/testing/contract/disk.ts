@@ -20,6 +20,8 @@ export interface Snapshot {
   readonly notes: ReadonlyMap<string, string>;
   /** The record of the offline blocks. */
   readonly offline?: OfflineMarks | undefined;
+  /** The stored checkpoint. */
+  readonly checkpoint?: Uint8Array | undefined;
 }
 
 /** A node's durable state: its register and the updates of the replicated set. */
@@ -40,6 +42,10 @@ export interface Disk {
   readonly notes: ReadonlyMap<string, string>;
   /** The record of the offline blocks, if there is one. */
   offline?: OfflineMarks | undefined;
+  /** The latest checkpoint, encoded, if there is one. */
+  readonly checkpoint?: Uint8Array | undefined;
+  /** @internal False while updates from before the checkpoint are still stored. */
+  readonly isCompacted: boolean;
   /** The table of sticky names. A rollback leaves it as it is. */
   names?: readonly NameBinding[];
   /** Every write fails while this is set. */
@@ -58,6 +64,10 @@ export interface Disk {
   setNotes(notes: ReadonlyMap<string, string>): boolean;
   /** One durable transaction. It also flushes all earlier writes. */
   commit(register: Versioned | undefined, update: Update | undefined): void;
+  /** @internal Durably replaces the checkpoint. It also flushes all earlier writes. */
+  commitCheckpoint(bytes: Uint8Array): void;
+  /** @internal Durably replaces all stored updates. Does nothing while the disk is full. */
+  compact(updates: readonly Update[]): void;
   /** Stores an update without waiting for the flush, which follows shortly. */
   storeLater(update: Update, nowMs: number): void;
   /** Simulates a power loss. Returns the updates from `storeLater` that were lost. */

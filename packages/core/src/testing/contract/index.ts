@@ -7,6 +7,7 @@
 export type { Armed, Container, Containers, Memory, Neglect, StartWords } from './agent.ts';
 export type { Chance } from './chance.ts';
 export type { Checker } from './checker.ts';
+export type { CheckpointLog, TakenCheckpoint } from './checkpoints.ts';
 export type { Disk, Snapshot } from './disk.ts';
 export type { Argument, FaultEvent } from './faultEvent.ts';
 export type {
@@ -21,7 +22,7 @@ export type {
 } from './faults.ts';
 export type { GivenUp, Incidents, Piece, WentBack } from './incidents.ts';
 export type { News } from './news.ts';
-export type { ClusterOptions, Parcel, Past, ReplicaParts } from './options.ts';
+export type { CheckpointPace, ClusterOptions, Parcel, Past, ReplicaParts } from './options.ts';
 export type { Registers } from './registers.ts';
 export type { Replicas } from './replicas.ts';
 export type { RunDir, RunDirParts, RunEvent } from './runDir.ts';

@@ -1,6 +1,7 @@
 /** What machines, registers and faults tell the world, which writes it down and asks the checkers about it. */
 import type { Alarm, Input } from '../../cluster/contract/index.ts';
 import type { Estate } from '../../estate/types.ts';
+import type { TakenCheckpoint } from './checkpoints.ts';
 
 /** What machines report to the simulation. `Node` is the type of its machines. */
 export interface News<Node> {
@@ -28,6 +29,8 @@ export interface News<Node> {
   registered(node: Node, before: Estate | undefined, after: Estate): void;
   /** @internal A write became durable. */
   stored(node: Node): void;
+  /** @internal A node switched to a checkpoint. */
+  tookCheckpoint(node: Node, taken: TakenCheckpoint): void;
   /** @internal A node raised an alarm. */
   alarmed(node: Node, alarm: Alarm): void;
 }

@@ -31,6 +31,8 @@ export interface ClusterOptions {
   readonly tuning?: Partial<Tuning>;
   /** How many offline blocks of each pool every node keeps at first. Default: none. */
   readonly offlineBlocks?: number;
+  /** Nodes make checkpoints, and announce this build's feature level unless `featureLevels` is given. Not with `areReplicasShared`. Default: they make none. */
+  readonly checkpoints?: CheckpointPace;
   /** The initial state of each member. Together, the estates must own every address exactly once. Default: a new cluster. */
   readonly past?: (member: MemberId, genesis: Genesis) => Past;
   /** Default: all of `allCheckers`. */
@@ -77,6 +79,14 @@ export interface ClusterOptions {
   readonly maxSteps?: number;
   /** Stops at this virtual time, if it is before the end of `lastsMs`. */
   readonly untilMs?: number;
+}
+
+/** How often a simulated cluster makes a checkpoint. */
+export interface CheckpointPace {
+  /** The tuning `checkpointEntries`: a checkpoint is due after this many entries, plus one for each member. */
+  readonly entries: number;
+  /** The tuning `checkpointMs`: the shortest time between two checkpoints, in milliseconds. */
+  readonly everyMs: number;
 }
 
 /** One transmission: a direct message, a gossiped update, or a number of advertised gossip ids. */

@@ -14,8 +14,8 @@ import type { Disk } from './disk.ts';
 
 /** Makes replicas. */
 export interface Replicas {
-  /** A replica without anything. */
-  empty(signer: Signer, storeId: string): Replica;
+  /** A replica without anything, or with only this encoded checkpoint. */
+  empty(signer: Signer, storeId: string, checkpoint?: Uint8Array): Replica;
   /** A replica with everything that a disk has. */
   load(signer: Signer, disk: Disk): Replica;
   /** What the store of a new member begins with. */

@@ -9,6 +9,7 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { Genesis } from '../../membership/types.ts';
 import type { Replica, Update } from '../../replica/types.ts';
 import type { Armed, Containers, Memory, Neglect, StartWords } from './agent.ts';
+import type { CheckpointLog } from './checkpoints.ts';
 import type { Disk } from './disk.ts';
 import type { Fates, NetFault } from './faults.ts';
 import type { Incidents } from './incidents.ts';
@@ -116,6 +117,8 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
   readonly registers: Registers<Machine>;
   /** @internal Makes replicas, and what liars send of them. */
   readonly replicas: Replicas;
+  /** The checkpoints that nodes have taken so far. */
+  readonly checkpoints: CheckpointLog;
   /** Virtual time, milliseconds since the start of the run. */
   readonly nowMs: number;
   /** The number of inputs that nodes have processed so far. */

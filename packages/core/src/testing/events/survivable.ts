@@ -33,7 +33,8 @@ const rollback: FaultEvent = {
 /** True when the disk, gone back by so many writes, still names other members: the node asks them before it acts. */
 function knewOthers({ cluster, disk, signer, member }: Machine, writes: number): boolean {
   if (writes <= disk.guardedWrites) return true;
-  const replica = cluster.replicas.empty(signer, disk.storeId);
+  const { checkpoint } = disk.history.at(-1 - writes) ?? {};
+  const replica = cluster.replicas.empty(signer, disk.storeId, checkpoint);
   for (const update of disk.updatesBefore(writes)) replica.receive(update);
   return [...replica.members.keys()].some((each) => each !== member);
 }

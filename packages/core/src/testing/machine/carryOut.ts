@@ -5,7 +5,7 @@ import type { Random } from '../chance/index.ts';
 import type { InnerMachine } from './inner.ts';
 import { publishPools } from './publishPools.ts';
 import { respond } from './response.ts';
-import { persist, persistAcceptor, persistOffline } from './writing.ts';
+import { persist, persistAcceptor, persistCheckpoint, persistOffline } from './writing.ts';
 
 const goals = {
   withdrawBlock: 'withdraw',
@@ -23,6 +23,8 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
       return persistAcceptor(node, effect, random);
     case 'persistOffline':
       return persistOffline(node, effect.marks, random);
+    case 'persistCheckpoint':
+      return persistCheckpoint(node, effect.bytes, random);
     case 'dropAcceptor':
       return node.disk.dropAcceptor(effect.owner, effect.epoch);
     case 'storeLater':

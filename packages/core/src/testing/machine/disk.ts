@@ -28,10 +28,14 @@ export class SimDisk implements Disk {
   attempted: readonly string[] = [];
   notes: ReadonlyMap<string, string> = new Map();
   offline: OfflineMarks | undefined;
+  checkpoint: Uint8Array | undefined;
+  isCompacted = true;
   isFull = false;
   readonly history: Snapshot[] = [];
   /** When the first of those came that wait for the platter. */
   private waitsSinceMs = 0;
+  /** For states from before a compaction: the list of updates that they count in. */
+  private readonly replaced = new WeakMap<Snapshot, readonly Update[]>();
 
   /** A new database with this register and these updates. */
   constructor(register: Versioned, storeId: string, updates: readonly Update[] = []) {
@@ -76,8 +80,26 @@ export class SimDisk implements Disk {
   }
 
   private remember(): void {
-    const { register, updates, acceptors, attempted, notes, offline } = this;
-    this.history.push({ register, updates: updates.length, acceptors, attempted, notes, offline });
+    const { register, updates, acceptors, attempted, notes, offline, checkpoint } = this;
+    const rest = { acceptors, attempted, notes, offline, checkpoint };
+    this.history.push({ register, updates: updates.length, ...rest });
+  }
+
+  commitCheckpoint(bytes: Uint8Array): void {
+    this.flushed = this.updates.length;
+    this.checkpoint = bytes;
+    this.isCompacted = false;
+    this.remember();
+  }
+
+  compact(updates: readonly Update[]): void {
+    if (this.isFull) return;
+    const first = this.history.findLastIndex((state) => this.replaced.has(state)) + 1;
+    for (const state of this.history.slice(first)) this.replaced.set(state, this.updates);
+    this.updates = [...updates];
+    this.flushed = updates.length;
+    this.isCompacted = true;
+    this.remember();
   }
 
   commit(register: Versioned | undefined, update: Update | undefined): void {
@@ -116,8 +138,8 @@ export class SimDisk implements Disk {
   }
 
   updatesBefore(writes: number): readonly Update[] {
-    const at = Math.max(0, this.history.length - 1 - writes);
-    return this.updates.slice(0, this.history[at]?.updates ?? 0);
+    const state = this.history[Math.max(0, this.history.length - 1 - writes)] as Snapshot;
+    return (this.replaced.get(state) ?? this.updates).slice(0, state.updates);
   }
 
   keepsNotes(writes: number): boolean {
@@ -135,14 +157,18 @@ export class SimDisk implements Disk {
 
   rollBack(writes: number): void {
     const at = Math.max(0, this.history.length - 1 - writes);
-    const { register, updates, acceptors, attempted, notes } = this.history[at] as Snapshot;
+    const state = this.history[at] as Snapshot;
+    const { register, acceptors, attempted, notes } = state;
+    this.updates = [...this.updatesBefore(writes)];
+    this.replaced.delete(state);
     this.acceptors = acceptors;
     this.attempted = attempted;
     this.notes = notes;
-    this.offline = this.history[at]?.offline;
+    this.offline = state.offline;
+    this.checkpoint = state.checkpoint;
+    this.isCompacted = state.checkpoint === undefined;
     this.history.length = at + 1;
     this.register = register;
-    this.updates.length = Math.min(updates, this.updates.length);
     this.flushed = this.updates.length;
   }
 
@@ -157,6 +183,8 @@ export class SimDisk implements Disk {
     this.attempted = [];
     this.notes = new Map();
     this.offline = undefined;
+    this.checkpoint = undefined;
+    this.isCompacted = true;
     this.remember();
   }
 
@@ -166,6 +194,10 @@ export class SimDisk implements Disk {
     copy.attempted = this.attempted;
     copy.notes = this.notes;
     copy.offline = this.offline;
+    copy.checkpoint = this.checkpoint;
+    copy.isCompacted = this.isCompacted;
+    // The copy's first state has the compacted updates, which make no sense without their checkpoint.
+    copy.history[0] = { ...(copy.history[0] as Snapshot), checkpoint: this.checkpoint };
     return copy;
   }
 }

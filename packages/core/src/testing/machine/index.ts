@@ -7,6 +7,7 @@
 export { firstWallMs, wallMsOf } from './confirmation.ts';
 export { equalNumbers } from './containers.ts';
 export { SimDisk } from './disk.ts';
+export { DiskMemory } from './diskMemory.ts';
 export type { Handover } from './inner.ts';
 export { ModelRunDir } from './modelRunDir.ts';
 export { SimNode } from './node.ts';

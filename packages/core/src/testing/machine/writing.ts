@@ -69,6 +69,27 @@ export function persistOffline(node: InnerMachine, marks: OfflineMarks, random: 
   });
 }
 
+/** Stores a checkpoint. An armed kill counts this write like any other, and may aim at the cause `checkpoint`. */
+export function persistCheckpoint(node: InnerMachine, bytes: Uint8Array, random: Random): void {
+  const { life, cluster, disk } = node;
+  cluster.after(0.1 + random.next() * 50, () => {
+    if (life !== node.life || !node.isUp) return;
+    if (disk.isFull || (node.writeErrors > 0 && random.chance(node.writeErrors))) {
+      if (!disk.isFull) cluster.injected('writeError');
+      return node.take({ type: 'checkpointStored', failure: 'simulated' });
+    }
+    const { armed } = node;
+    const isAimedHere = armed !== undefined && (armed.aim ?? 'checkpoint') === 'checkpoint';
+    const isLast = isAimedHere && armed.point !== 'afterSend' && armed.skip-- <= 0;
+    if (isLast && armed.point === 'beforePersist') return kill(node, armed);
+    if (isLast && armed.point === 'tornWrite') return torn(node, armed);
+    disk.commitCheckpoint(bytes);
+    cluster.stored(node);
+    if (isLast) return kill(node, armed);
+    node.take({ type: 'checkpointStored' });
+  });
+}
+
 /**
  * The machine lost power with part of a transaction in the file. The next start finds that its sums do not
  * match and drops it, or that the file is damaged: then the node refuses to start with its key for good.

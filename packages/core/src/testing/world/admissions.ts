@@ -30,12 +30,12 @@ export class SimAdmissions {
     return this.proofs.get(member) ?? [];
   }
 
-  /** The node of this number becomes a member, by this sponsor or as the pattern has it. */
-  admit(index: number, sponsor?: Machine): void {
+  /** The node of this number becomes a member, by this sponsor or as the pattern has it. The pattern skips sponsors that are `isOut`. */
+  admit(index: number, sponsor: Machine | undefined, isOut: (member: MemberId) => boolean): void {
     const member = memberName(index);
     if (this.all.isAdmitted(member)) return;
     if (index % 3 === 0 && sponsor === undefined) this.sign(authorityName, member, 'sponsor');
-    else this.sign(sponsor?.member ?? this.usualSponsor(index), member, 'member');
+    else this.sign(sponsor?.member ?? this.usualSponsor(index, isOut), member, 'member');
     const proof = sponsor?.replica?.admissions.proofOf(sponsor.member);
     const own = this.all.proofOf(member) ?? [];
     this.proofs.set(member, proof === undefined ? own : [...proof, ...own.slice(-1)]);
@@ -55,9 +55,9 @@ export class SimAdmissions {
     return entries;
   }
 
-  private usualSponsor(index: number): MemberId {
+  private usualSponsor(index: number, isOut: (member: MemberId) => boolean): MemberId {
     const sponsor = memberName(index - (index % 3));
-    return this.all.mayAdmit(sponsor) ? sponsor : memberName(0);
+    return this.all.mayAdmit(sponsor) && !isOut(sponsor) ? sponsor : memberName(0);
   }
 
   private sign(writer: MemberId, member: MemberId, role: Role): void {

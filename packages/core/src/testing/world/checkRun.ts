@@ -30,6 +30,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   counts: undefined,
   tuning: undefined,
   offlineBlocks: ['whole number', 0],
+  checkpoints: undefined,
   past: undefined,
   checkers: undefined,
   faultEvents: undefined,
@@ -84,9 +85,19 @@ export function checkClusterOptions(
   if (spare !== undefined) must(checkPools([...apart, spare]));
   mustKnow('tuning', Object.keys(tuning), [...Object.keys(defaultTuning), 'restMs']);
   for (const [name, value] of Object.entries(tuning)) mustBe('number', name, value);
+  checkCheckpoints(options);
   for (const checker of checkers) checkHooks(checker);
   const watched = new Set([...checkers.map(({ invariant }) => invariant), ...alwaysWatched]);
   mustKnow('invariant of this run', tolerated, [...watched]);
+}
+
+function checkCheckpoints({ checkpoints, areReplicasShared }: ClusterOptions): void {
+  if (checkpoints === undefined) return;
+  mustKnow('field of checkpoints', Object.keys(checkpoints), ['entries', 'everyMs']);
+  mustBe('whole number', 'checkpoints.entries', checkpoints.entries, 1);
+  mustBe('number of milliseconds', 'checkpoints.everyMs', checkpoints.everyMs);
+  if (areReplicasShared)
+    throw new Error('shared replicas make no checkpoints: omit checkpoints or areReplicasShared');
 }
 
 /** A checker may keep in itself what it has seen, but each function of it is there to be called. */

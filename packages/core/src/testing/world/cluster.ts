@@ -2,14 +2,16 @@
  * A cluster of simulated nodes in virtual time. Whatever happens is a function of the seed and of what is
  * done to the cluster: no clock, no chance and no I/O besides.
  */
-import type { Alarm, Input } from '../../cluster/contract/index.ts';
+import type { Alarm, Input, Tuning } from '../../cluster/contract/index.ts';
 import { fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import type { Signer, Verify } from '../../crypto/types.ts';
 import type { Estate } from '../../estate/types.ts';
+import { featureLevel } from '../../membership/levels.ts';
 import type { Genesis } from '../../membership/types.ts';
 import { listedFates, Random } from '../chance/index.ts';
 import {
   type Checker,
+  type CheckpointLog,
   type ClusterOptions,
   type Disk,
   type GivenUp,
@@ -18,6 +20,7 @@ import {
   type Quiet,
   type Registers,
   Space,
+  type TakenCheckpoint,
   type Violation,
   type WentBack,
   type World,
@@ -47,6 +50,12 @@ export class Cluster implements World<SimNode> {
   /** @internal */ readonly registers: Registers<Machine> = new SimRegisters(this);
   /** The faults and crash points that have occurred so far. */ readonly coverage: Coverage =
     new Coverage();
+  readonly checkpoints: CheckpointLog = {
+    generations: new Map(),
+    recomputed: 0,
+    downloaded: 0,
+    confirmed: 0,
+  };
   readonly tainted: Set<number> = new Set();
   readonly keptBack: Set<string> = new Set();
   readonly excused: Map<string, number> = new Map();
@@ -97,7 +106,7 @@ export class Cluster implements World<SimNode> {
     const { estate, updates } = pastOf(signer.member, this.genesis, this.options);
     const ballot = { counter: 0, proposer: signer.member, bootNonce: '' };
     const store = `store-${index}`;
-    this.replicas.admissions.admit(index, sponsor);
+    this.replicas.admissions.admit(index, sponsor, (member) => this.mayBeRetired(member));
     const born = this.replicas.birth(signer, store);
     const disk = new SimDisk({ ballot, estate }, store, [...updates, ...born]);
     return this.place(signer, disk);
@@ -112,7 +121,7 @@ export class Cluster implements World<SimNode> {
       signer,
       disk,
       run,
-      tuning: options.tuning ?? {},
+      tuning: tuningOf(options),
       memory: this.replicas.memory(signer),
       rules: this.replicas.rules(signer),
       zone: zoneOf(this.nodes.length, options),
@@ -120,13 +129,20 @@ export class Cluster implements World<SimNode> {
     });
     node.offlineBlocks = options.offlineBlocks ?? 0;
     // A copy of a machine runs the same version.
-    const { featureLevels = [] } = options;
+    const { featureLevels = options.checkpoints ? [featureLevel] : [] } = options;
     const original = this.nodesOf(signer.member)[0] ?? node;
     node.featureLevel = featureLevels[original.index % featureLevels.length] ?? 0;
     this.nodes.push(node);
     this.byMember.set(signer.member, [...this.nodesOf(signer.member), node]);
     this.registers.stored(node, disk.register, true);
     return node;
+  }
+
+  /** A checkpoint may retire a member that is gone, and what it signs afterwards admits no node. */
+  private mayBeRetired(member: string): boolean {
+    return (
+      this.options.checkpoints !== undefined && this.nodesOf(member).every(({ isGone }) => isGone)
+    );
   }
 
   nodesOf(member: string): readonly SimNode[] {
@@ -242,6 +258,15 @@ export class Cluster implements World<SimNode> {
     for (const each of this.asked.alarm) this.verdict(each, each.alarm?.(node, alarm));
   }
 
+  /** @internal */ tookCheckpoint(node: Machine, taken: TakenCheckpoint): void {
+    const { generation, id, isChecked } = taken;
+    const how = isChecked ? 'recomputed' : 'downloaded';
+    this.checkpoints[how] += 1;
+    if (!this.liars.has(node.member)) this.checkpoints.generations.set(id, generation);
+    this.say(() => `${node.name} takes checkpoint ${generation} (${id.slice(0, 8)}), ${how}`);
+    for (const each of this.asked.checkpoint) this.verdict(each, each.checkpoint?.(node, taken));
+  }
+
   /** @internal */ settled(): void {
     for (const each of this.asked.settled) this.verdict(each, each.settled?.(this));
   }
@@ -249,4 +274,9 @@ export class Cluster implements World<SimNode> {
   private verdict(checker: Checker, problem: string | undefined): void {
     if (problem !== undefined) this.violated(checker.invariant, problem);
   }
+}
+
+function tuningOf({ tuning = {}, checkpoints }: ClusterOptions): Partial<Tuning> {
+  if (checkpoints === undefined) return tuning;
+  return { ...tuning, checkpointEntries: checkpoints.entries, checkpointMs: checkpoints.everyMs };
 }

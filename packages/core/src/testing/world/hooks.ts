@@ -16,6 +16,7 @@ export function byHook(checkers: readonly Checker[]): Readonly<Record<Hook, read
     stored: wanting('stored'),
     stepped: wanting('stepped'),
     alarm: wanting('alarm'),
+    checkpoint: wanting('checkpoint'),
     settled: wanting('settled'),
   };
 }

@@ -1,4 +1,6 @@
 /** Makes the replicas of one cluster. All share one check, so that each entry is checked once. */
+
+import { readCheckpoint } from '../../checkpoint/index.ts';
 import { fakeDigest, fakeSigner, fakeVerify } from '../../crypto/index.ts';
 import type { MemberId, NetworkId, Signer } from '../../crypto/types.ts';
 import { signAddition, signProperties, signRuling } from '../../entries/index.ts';
@@ -14,6 +16,7 @@ import type {
 import { genesisRecords, networkIdOf } from '../../membership/genesis.ts';
 import type { Genesis } from '../../membership/types.ts';
 import type { Pool, Properties } from '../../pool/types.ts';
+import { adoptCheckpoint } from '../../replica/checkpoints.ts';
 import { OwnContent } from '../../replica/content.ts';
 import {
   createEntryCheck,
@@ -25,14 +28,18 @@ import {
   plainEncoding,
 } from '../../replica/index.ts';
 import type { Replica, Update, Vector } from '../../replica/types.ts';
+import { must } from '../../result.ts';
 import type { ClusterOptions, Disk, Replicas } from '../contract/index.ts';
-import { type Handover, ReplicaMemory, SharedMemory } from '../machine/index.ts';
+import { DiskMemory, type Handover, ReplicaMemory, SharedMemory } from '../machine/index.ts';
 import { SharedReplica, Shelf } from '../shelf/index.ts';
 import { SimAdmissions } from './admissions.ts';
 import { authorityName } from './genesis.ts';
 import { sharedRules } from './sharedRules.ts';
 
-type ReplicaOptions = Pick<ClusterOptions, 'replica' | 'encoding' | 'areReplicasShared'>;
+type ReplicaOptions = Pick<
+  ClusterOptions,
+  'replica' | 'encoding' | 'areReplicasShared' | 'checkpoints'
+>;
 
 /** See the module. */
 export class SimReplicas implements Replicas {
@@ -42,6 +49,7 @@ export class SimReplicas implements Replicas {
   private readonly check: EntryCheck;
   private readonly make: ClusterOptions['replica'];
   private readonly encoding: Encoding;
+  private readonly hasCheckpoints: boolean;
   /** What nodes read together, if they do. */
   readonly shelf: Shelf | undefined;
   /** Words of the authority on pools so far. */
@@ -52,7 +60,11 @@ export class SimReplicas implements Replicas {
   readonly rules: ReturnType<typeof sharedRules>;
 
   /** `replica`: another kind than the plain replica, with its `encoding`. */
-  constructor(genesis: Genesis, { replica, encoding, areReplicasShared }: ReplicaOptions) {
+  constructor(
+    genesis: Genesis,
+    { replica, encoding, areReplicasShared, checkpoints }: ReplicaOptions,
+  ) {
+    this.hasCheckpoints = checkpoints !== undefined;
     this.network = networkIdOf(genesis);
     this.roots = genesisRecords(genesis);
     this.trust = genesis;
@@ -66,7 +78,7 @@ export class SimReplicas implements Replicas {
   }
 
   load(signer: Signer, disk: Disk): Replica {
-    const replica = this.empty(signer, disk.storeId);
+    const replica = this.empty(signer, disk.storeId, disk.checkpoint);
     for (const update of disk.updates) replica.receive(update);
     return replica;
   }
@@ -109,6 +121,7 @@ export class SimReplicas implements Replicas {
     const { shelf, check } = this;
     if (shelf !== undefined)
       return new SharedMemory(({ storeId }) => new SharedReplica(shelf, signer, storeId, check));
+    if (this.hasCheckpoints) return new DiskMemory((disk) => this.load(signer, disk));
     return new ReplicaMemory({
       ledger: () => this.ledger(),
       load: (disk) => this.load(signer, disk),
@@ -129,7 +142,13 @@ export class SimReplicas implements Replicas {
     return createLedger({ network, roots, trust, verify: fakeVerify });
   }
 
-  empty(signer: Signer, storeId: string): Replica {
+  empty(signer: Signer, storeId: string, checkpoint?: Uint8Array): Replica {
+    const replica = this.create(signer, storeId);
+    if (checkpoint !== undefined) adoptCheckpoint(replica, must(readCheckpoint(checkpoint)));
+    return replica;
+  }
+
+  private create(signer: Signer, storeId: string): Replica {
     const { network, check } = this;
     const parts = { network, storeId, verify: fakeVerify, ledger: this.ledger() };
     if (this.make !== undefined) return this.make({ ...parts, signer });

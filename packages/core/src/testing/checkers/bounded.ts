@@ -1,0 +1,118 @@
+/** L11: what a node stores depends on the living members and on the pace of replacement, not on the cluster's age. */
+import { type Base, checkpointQuorum, leastVoters } from '../../checkpoint/index.ts';
+import type { SignedEntry } from '../../entries/types.ts';
+import { isStatement } from '../../fence/index.ts';
+import { checkpointLevel } from '../../membership/levels.ts';
+import { entriesAfterCut } from '../../replica/checkpoints.ts';
+import type { Replica } from '../../replica/types.ts';
+import type { Checker, Machine, World } from '../contract/index.ts';
+
+/** A member is listed in this many checkpoints after its end. */
+const listedGenerations = 4;
+
+/** Admissions, an announcement, a level, and proofs about its register. */
+const entriesPerMember = 12;
+
+/** Upper bounds of encoded sizes, in bytes. */
+const [entryBytes, pieceBytes, memberBytes, tombstoneBytes] = [2_048, 256, 512, 12];
+
+/** Checks each new checkpoint, and at the end what lies beyond the last one. */
+export function bounded(): Checker {
+  const endedIn = new Map<string, number>();
+  let latest = 0;
+  return {
+    invariant: 'L11',
+    says: 'entries, listed members and stored bytes do not grow with the age of a cluster',
+    checkpoint({ replica, cluster }, { generation }) {
+      if (generation <= latest || replica?.checkpoint === undefined) return undefined;
+      latest = generation;
+      const { base, bytes } = replica.checkpoint;
+      for (const member of base.ended.keys())
+        endedIn.set(member, endedIn.get(member) ?? generation);
+      const problem = keptTooLong(cluster, base, endedIn) ?? tooLarge(replica, base, bytes.length);
+      return problem && `checkpoint ${generation} ${problem}`;
+    },
+    settled(cluster) {
+      for (const node of cluster.nodes) {
+        const problem = uncut(node);
+        if (problem !== undefined) return `${node.name} ${problem}`;
+      }
+      return undefined;
+    },
+  };
+}
+
+/** A member that ended long ago is listed only while it is a founder, owns space, or other entries depend on its signature. */
+function keptTooLong(
+  { genesis }: World,
+  { generation, ended, records, entries }: Base,
+  endedIn: ReadonlyMap<string, number>,
+): string | undefined {
+  const needed = new Set([
+    ...genesis.founders.map(({ member }) => member),
+    ...records.map(({ owner }) => owner),
+    ...[...entries.values()].flatMap((entry) =>
+      entry.type === 'admission' || isFenceStatement(entry) ? [entry.writer] : [],
+    ),
+  ]);
+  const kept = [...ended.keys()].find(
+    (member) => generation - (endedIn.get(member) ?? 0) > listedGenerations && !needed.has(member),
+  );
+  return kept && `still lists ${kept}, which ended in generation ${endedIn.get(kept)}`;
+}
+
+function isFenceStatement(entry: SignedEntry): boolean {
+  return entry.type === 'register' && isStatement(entry);
+}
+
+/** What authorities decide, fence statements and pending records come on top of the bound: they do not grow with replacements. */
+function tooLarge({ admissions }: Replica, base: Base, bytes: number): string | undefined {
+  const all = [...base.entries.values()];
+  const named = all.flatMap((entry) => (entry.type === 'admission' ? [entry.body.member] : []));
+  const founders = admissions.roots.founders.map(({ member }) => member);
+  const listed = new Set([...founders, ...named]);
+  const retired = [...listed, ...base.guardians.keys()].find((each) => base.tombstones.has(each));
+  if (retired !== undefined) return `still lists ${retired}, which is retired`;
+  const { length } = all.filter(
+    (entry) => ['member', 'admission', 'register'].includes(entry.type) && !isFenceStatement(entry),
+  );
+  if (length > entriesPerMember * listed.size)
+    return `keeps ${length} entries about ${listed.size} members`;
+  const pieces = base.records.reduce((sum, { owns }) => sum + owns.length, base.fallen.length);
+  const most =
+    all.length * entryBytes +
+    pieces * pieceBytes +
+    listed.size * memberBytes +
+    base.tombstones.size * tombstoneBytes;
+  return bytes > most ? `has ${bytes} bytes; the limit is ${most}` : undefined;
+}
+
+/** An idle cluster that can make a checkpoint has made it, and its nodes store nothing from before the cut. */
+function uncut(node: Machine): string | undefined {
+  const { state, replica, disk, cluster } = node;
+  const entries = state?.tuning.checkpointEntries;
+  if (entries === undefined || replica === undefined || !canDecide(cluster, replica))
+    return undefined;
+  const members = replica.present.size;
+  const most = Math.max(entries + members, 4 * members);
+  const held = entriesAfterCut(replica);
+  if (held >= most) return `has ${held} entries after its checkpoint; the next was due at ${most}`;
+  // Each stored update has at least one entry.
+  const stored = disk.updates.length;
+  return stored > most ? `stores ${stored} updates for ${held} entries` : undefined;
+}
+
+/** True if a quorum of the living members is in service, all of them can take a checkpoint, and no dispute is open. */
+function canDecide(cluster: World, { present, admissions, view }: Replica): boolean {
+  const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
+  const machines = living.map((member) => cluster.nodesOf(member));
+  const voting = machines.filter((nodes) =>
+    nodes.some(({ state }) => state?.booted === true && !state.quarantined),
+  );
+  return (
+    living.length >= leastVoters &&
+    voting.length >= checkpointQuorum(living.length) &&
+    machines.flat().every(({ featureLevel = 0 }) => featureLevel >= checkpointLevel) &&
+    view.disputes().length === 0
+  );
+}

@@ -1,0 +1,114 @@
+/** S15 to S17: what a checkpoint may not change. */
+import { equalBytes } from '../../crypto/index.ts';
+import { setText } from '../../register/quorum.ts';
+import type { Replica } from '../../replica/types.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+
+/** A cut or a restart replaces these objects, so the old ones keep what the node knew just before. */
+type Knowledge = Pick<Replica, 'view' | 'registers' | 'admissions' | 'pools'>;
+
+/** What each node knows, and what it knew before its latest cut or restart. */
+class Knowledges {
+  readonly before = new Map<Machine, Knowledge>();
+  private readonly now = new Map<Machine, Knowledge>();
+
+  /** Call it after each step. True if that step replaced the node's knowledge. */
+  isReplaced(node: Machine): boolean {
+    const { replica } = node;
+    const last = this.now.get(node);
+    if (replica === undefined || last?.view === replica.view) return false;
+    const { view, registers, admissions, pools } = replica;
+    this.now.set(node, { view, registers, admissions, pools });
+    if (last !== undefined) this.before.set(node, last);
+    return last !== undefined;
+  }
+}
+
+/** S15. It compares the node's knowledge on both sides of the cut. */
+export function checkpointKeeps(): Checker {
+  const known = new Knowledges();
+  return {
+    invariant: 'S15',
+    says: 'a checkpoint that a node recomputed changes neither its view, its living members nor their guardians',
+    stepped: (node) => void known.isReplaced(node),
+    checkpoint(node, { generation, isChecked }) {
+      const { replica, cluster, name } = node;
+      const before = known.before.get(node);
+      if (!isChecked || cluster.liars.size > 0 || !before || !replica) return undefined;
+      const changed = differenceOf(before, replica);
+      return changed && `checkpoint ${generation} changes ${changed} on ${name}`;
+    },
+  };
+}
+
+function differenceOf(before: Knowledge, after: Knowledge): string | undefined {
+  if (!equalBytes(before.view.canonicalBytes(), after.view.canonicalBytes())) return 'the view';
+  const [was, is] = [livingOf(before), livingOf(after)];
+  if (was.join() !== is.join()) return `the living members from [${was}] to [${is}]`;
+  const moved = was.find((member) => guardiansOf(before, member) !== guardiansOf(after, member));
+  if (moved !== undefined) return `the guardians of ${moved}`;
+  return poolsOf(before) === poolsOf(after) ? undefined : 'the pools';
+}
+
+function livingOf({ admissions, registers }: Knowledge): readonly string[] {
+  return admissions.members().filter((member) => !registers.isGone(member));
+}
+
+function guardiansOf({ registers }: Knowledge, member: string): string | undefined {
+  const set = registers.latest(member);
+  return set && setText(set);
+}
+
+function poolsOf({ pools }: Knowledge): string {
+  return JSON.stringify([...pools.current.values()]);
+}
+
+/** S16. A node may forget an end only together with writes that its disk lost. */
+export function endedStayEnded(): Checker {
+  const known = new Knowledges();
+  const nodes = new Map<Machine, { readonly losses: number; readonly ended: Set<string> }>();
+  return {
+    invariant: 'S16',
+    says: 'no node counts a key as living that it once knew as ended or revoked',
+    stepped(node) {
+      const { replica, cluster, memory, name } = node;
+      if (replica === undefined) return undefined;
+      const isReplaced = known.isReplaced(node);
+      const seen = nodes.get(node);
+      if (seen?.losses !== memory.losses) {
+        nodes.set(node, { losses: memory.losses, ended: new Set() });
+        return undefined;
+      }
+      if (replica.checkpoint === undefined) return undefined;
+      const before = isReplaced ? known.before.get(node) : undefined;
+      if (before !== undefined) {
+        for (const { member } of cluster.nodes) if (isEnded(before, member)) seen.ended.add(member);
+      }
+      for (const member of seen.ended) {
+        if (replica.admissions.isAdmitted(member) && !replica.registers.isGone(member))
+          return `${name} counts ${member} as living, although it knew of its end`;
+      }
+      return undefined;
+    },
+  };
+}
+
+function isEnded({ admissions, registers }: Knowledge, member: string): boolean {
+  return registers.isGone(member) || admissions.isRevoked(member);
+}
+
+/** S17. Two quorums share two voters, so a fork needs two members that lie or forget their votes. */
+export function oneCheckpoint(): Checker {
+  const first = new Map<number, { readonly id: string; readonly name: string }>();
+  return {
+    invariant: 'S17',
+    says: 'honest nodes never take two checkpoints of one generation',
+    checkpoint({ cluster, member, name }, { generation, id }) {
+      if (cluster.liars.has(member)) return undefined;
+      const other = first.get(generation) ?? { id, name };
+      first.set(generation, other);
+      if (other.id === id) return undefined;
+      return `${name} takes checkpoint ${id.slice(0, 8)} of generation ${generation}, and ${other.name} took ${other.id.slice(0, 8)}`;
+    },
+  };
+}
