@@ -56,6 +56,13 @@ it('answers status and map in the shapes that programs rely on', async () => {
     waiting: [],
     alarms: [],
     hasOpenBlock: true,
+    checkpoint: {
+      generation: 0,
+      entries: count,
+      dueAt: count,
+      isOverdue: false,
+      waitsFor: expect.any(Array),
+    },
     // One operator, and one authority key.
     warnings: [text, text],
     membershipWarnings: [text, text],

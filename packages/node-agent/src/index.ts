@@ -34,6 +34,7 @@ export type {
   BlockAddress,
   BlockReport,
   BlockUse,
+  CheckpointReport,
   Counts,
   DisputeReport,
   DisputesReport,

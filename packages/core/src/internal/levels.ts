@@ -1,2 +1,8 @@
 /** Feature levels, for the agent: it announces its own, and refuses what other members could not read. */
-export { featureLevel, growthLevel, levelOfEntry, levelOfPool } from '../membership/levels.ts';
+export {
+  checkpointLevel,
+  featureLevel,
+  growthLevel,
+  levelOfEntry,
+  levelOfPool,
+} from '../membership/levels.ts';

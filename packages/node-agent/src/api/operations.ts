@@ -23,6 +23,7 @@ import {
   releaseSchema,
 } from './addressSchemas.ts';
 import { type AdmittingRoutes, admitting } from './admitting.ts';
+import { type CheckpointRoutes, checkpoints } from './checkpoints.ts';
 import { type DepartureRoutes, departures } from './departures.ts';
 import { type DisputeRoutes, disputes } from './disputes.ts';
 import { type JournalRoutes, journal } from './journal.ts';
@@ -178,6 +179,7 @@ export interface Routes
     PoolRoutes,
     MigrationRoutes,
     DisputeRoutes,
+    CheckpointRoutes,
     DepartureRoutes {}
 
 /** All operations. */
@@ -188,5 +190,6 @@ export const operations: readonly Operation[] = operationsOf({
   ...pools,
   ...migrations,
   ...disputes,
+  ...checkpoints,
   ...departures,
 });

@@ -4,6 +4,7 @@ import { alarms } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
 import type {
   AddressReport,
+  CheckpointReport,
   MapReport,
   MigrationReport,
   Status,
@@ -86,6 +87,19 @@ export const migrationSchema: z.ZodType<MigrationReport> = z.object({
   ),
 });
 
+const named = z.array(z.object({ member: z.string(), name: z.string() }));
+
+/** `POST /v1/checkpoint/take` */
+export const checkpointSchema: z.ZodType<CheckpointReport> = z.object({
+  generation: count,
+  id: z.string().exactOptional(),
+  entries: count,
+  dueAt: count,
+  isOverdue: z.boolean(),
+  waitsFor: named,
+  offered: z.object({ generation: count, id: z.string(), members: named }).exactOptional(),
+});
+
 /** `GET /v1/status` */
 export const statusSchema: z.ZodType<Status> = z.object({
   member: z.string(),
@@ -152,6 +166,7 @@ export const statusSchema: z.ZodType<Status> = z.object({
   warnings: z.array(z.string()).exactOptional(),
   membershipWarnings: z.array(z.string()).exactOptional(),
   migrations: z.array(migrationSchema).exactOptional(),
+  checkpoint: checkpointSchema.exactOptional(),
 });
 
 const poolMap = z.object({

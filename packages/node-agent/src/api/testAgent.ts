@@ -128,6 +128,8 @@ export const testAgent: AgentHandle = {
     address === '10.0.0.66' ? refuse('address', 'that is none') : ok({ address }),
   showBlock: (block) =>
     ok({ pool: 'default', block, addresses: [{ address: '10.0.0.9', state: 'resting' }] }),
+  takeCheckpoint: async (id) =>
+    ok({ generation: 3, id, entries: 0, dueAt: 1027, isOverdue: false, waitsFor: [] }),
   dropName: (address) => ok({ address, pool: 'default', wasInUse: false }),
   releaseAddress: (address, force = false) =>
     force || address !== '10.0.0.66'

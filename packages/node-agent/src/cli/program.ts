@@ -13,6 +13,7 @@ const groups: Readonly<Record<string, string>> = {
   authority: 'manage the keys that admit and revoke members',
   pool: 'list, add and change address pools',
   dispute: 'list and resolve disputes over addresses that were granted twice',
+  checkpoint: 'confirm a checkpoint on a node that was off for long',
   addr: 'inspect and release the addresses on this node',
   import: 'take over from another allocator; running containers keep their addresses',
   migration: 'fence the addresses of another allocator while a pool moves to Hedgerow',

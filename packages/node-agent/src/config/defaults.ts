@@ -1,5 +1,5 @@
 /** What an option is when nobody says it, as help texts and pages tell it. */
-import { defaultTuning } from '@hedgerow/core/internal/defaults';
+import { checkpointTuning, defaultTuning } from '@hedgerow/core/internal/defaults';
 import { durationText } from '@hedgerow/core/pool';
 import type { OptionSpec } from './options.ts';
 import { fileSchema } from './schema.ts';
@@ -13,6 +13,8 @@ const tuned: Readonly<Record<string, string>> = {
   'reclaim-delay': durationText(defaultTuning.reclaimMs),
   'hold-down': durationText(defaultTuning.forgetRestMs),
   rest: durationText(defaultTuning.forgetRestMs),
+  'checkpoint-entries': `${checkpointTuning({}).checkpointEntries}`,
+  'checkpoint-interval': durationText(checkpointTuning({}).checkpointMs),
 };
 
 let known: Readonly<Record<string, unknown>> | undefined;

@@ -208,6 +208,18 @@ export const daemonOptions: readonly OptionSpec[] = [
     value: 'time',
     help: 'another name for hold-down',
   },
+  {
+    key: 'checkpoint-entries',
+    kind: 'count',
+    value: 'n',
+    help: 'a checkpoint is due at this many log entries plus one per member, and at least four per member',
+  },
+  {
+    key: 'checkpoint-interval',
+    kind: 'text',
+    value: 'time',
+    help: 'the shortest time between two checkpoints',
+  },
 ];
 
 /** All of them: what a configuration file may say. */

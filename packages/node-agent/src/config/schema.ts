@@ -78,6 +78,8 @@ interface TuningConfig {
   readonly heartbeatMs?: number;
   readonly reclaimMs?: number;
   readonly forgetRestMs?: number;
+  readonly checkpointEntries?: number;
+  readonly checkpointMs?: number;
 }
 
 /** Agents look at their run directory once a second: a plugin must not take that for silence. */
@@ -176,6 +178,8 @@ const options = z.strictObject({
   heartbeat: duration.optional(),
   'reclaim-delay': duration.optional(),
   'forget-after': duration.optional(),
+  'checkpoint-entries': z.int().min(1).max(1_000_000).optional(),
+  'checkpoint-interval': duration.optional(),
   rest: duration
     .refine(
       (ms) => ms >= minRestMs,
@@ -219,6 +223,9 @@ interface FileConfig extends Related {
   readonly 'offline-blocks'?: number | undefined;
   /** Milliseconds. */
   readonly rest?: number | undefined;
+  readonly 'checkpoint-entries'?: number | undefined;
+  /** Milliseconds. */
+  readonly 'checkpoint-interval'?: number | undefined;
 }
 
 /** Renames the file's keys to the program's. */
@@ -250,13 +257,20 @@ export function toConfig(file: FileConfig): Config {
     rejoin: file.rejoin,
     ...(file['forget-after'] === undefined ? {} : { forgetAfterMs: file['forget-after'] }),
     ...(file['offline-blocks'] === undefined ? {} : { offlineBlocks: file['offline-blocks'] }),
-    tuning: {
-      ...(file['low-free'] === undefined ? {} : { lowFree: file['low-free'] }),
-      ...(file['high-free'] === undefined ? {} : { highFree: file['high-free'] }),
-      ...(file['reserve-blocks'] === undefined ? {} : { reserveBlocks: file['reserve-blocks'] }),
-      ...(file.heartbeat === undefined ? {} : { heartbeatMs: file.heartbeat }),
-      ...(file['reclaim-delay'] === undefined ? {} : { reclaimMs: file['reclaim-delay'] }),
-      ...(file.rest === undefined ? {} : { forgetRestMs: file.rest }),
-    },
+    tuning: tuningOf(file),
   };
+}
+
+function tuningOf(file: FileConfig): TuningConfig {
+  const all: Record<keyof TuningConfig, number | undefined> = {
+    lowFree: file['low-free'],
+    highFree: file['high-free'],
+    reserveBlocks: file['reserve-blocks'],
+    heartbeatMs: file.heartbeat,
+    reclaimMs: file['reclaim-delay'],
+    forgetRestMs: file.rest,
+    checkpointEntries: file['checkpoint-entries'],
+    checkpointMs: file['checkpoint-interval'],
+  };
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
 }

@@ -60,6 +60,19 @@ test('each look has the numbers of now', async () => {
   expect(events.listenerCount('ownership')).toBe(0);
 });
 
+test('the checkpoint has its generation, its entries and whether it is overdue', async () => {
+  const checkpoint = { generation: 7, entries: 5000, dueAt: 1027, isOverdue: true, waitsFor: [] };
+  const status = (): Status => ({ ...testAgent.status(), checkpoint });
+  const metrics = createMetrics({ ...agent, status }, '1.2.3');
+  const lines = (await metrics.text()).split('\n');
+  expect(lines.filter((line) => line.startsWith('hedgerow_checkpoint'))).toEqual([
+    'hedgerow_checkpoint_generation 7',
+    'hedgerow_checkpoint_entries 5000',
+    'hedgerow_checkpoint_overdue 1',
+  ]);
+  metrics.stop();
+});
+
 test('both outcomes of an ADD are 0 before the first one', async () => {
   const metrics = createMetrics(agent, '1.2.3');
   const lines = (await metrics.text()).split('\n');

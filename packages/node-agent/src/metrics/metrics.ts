@@ -30,6 +30,7 @@ export function createMetrics(agent: Measured, version: string): Metrics {
   const look = { status: agent.status(), counts: agent.counts() };
   ofStatus(registry, look, version);
   ofForeign(registry, look);
+  ofCheckpoint(registry, look);
   ofCounts(registry, look);
   ofProcess(registry);
   const { status } = look;
@@ -153,6 +154,15 @@ function ofForeign(registry: Registry, look: Look): void {
     for (const { pool, container } of foreign)
       it.inc({ pool, conflict: container === undefined ? 'no' : 'yes' });
   });
+}
+
+function ofCheckpoint(registry: Registry, look: Look): void {
+  const of = (name: string, help: string, field: 'generation' | 'entries' | 'isOverdue'): void => {
+    gauge(registry, name, help, [], (it) => it.set(Number(look.status.checkpoint?.[field] ?? 0)));
+  };
+  of('checkpoint_generation', 'Generation of the checkpoint; 0 before the first', 'generation');
+  of('checkpoint_entries', 'Log entries that the next checkpoint replaces', 'entries');
+  of('checkpoint_overdue', '1 while a checkpoint is overdue', 'isOverdue');
 }
 
 /** Counters that the agent keeps itself: here they are set to what it says. */

@@ -28,6 +28,7 @@ export type {
   TokenReport,
 } from './admittingTypes.ts';
 export type { BlockAddress, BlockReport } from './blockTypes.ts';
+export { type CheckpointReport, takenText } from './checkpoint.ts';
 export type { Counts } from './counts.ts';
 export { forgetPlanText, forgottenText, lateNowText, unsafePlanText } from './departureText.ts';
 export { disputesText, ruledText } from './disputeText.ts';

@@ -1,5 +1,6 @@
 /** The status of a node for people: what is wrong first, then what it has and whom it hears. */
 
+import { checkpointText } from './checkpoint.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import type { NodeReport } from './nodeTypes.ts';
@@ -46,6 +47,7 @@ export function statusText(
     ...status.pools.map((pool) => poolText(pool, status.nodes)),
     ...offlineText(status),
     ...(status.migrations ?? []).map(migrationText),
+    ...checkpointText(status.checkpoint),
     guardianText(status, colour),
     nodesText(status, status.nodes, screen),
   ].join('\n\n');

@@ -6,6 +6,7 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { Alarm, Phase, Waiting } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Use } from '@hedgerow/core/estate';
+import type { CheckpointReport } from './checkpoint.ts';
 import type { MigrationReport } from './migrationTypes.ts';
 
 /** `GET /v1/status`. `hedgerow status --json` adds `nodes`. */
@@ -51,6 +52,8 @@ export interface Status {
   readonly hasOpenBlock?: boolean;
   /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
   readonly recovery?: readonly RecoveryStatus[];
+  /** Absent in events, and from agents of earlier releases. */
+  readonly checkpoint?: CheckpointReport;
 }
 
 /** An address that this node owns and does not allocate, because another machine uses it. */

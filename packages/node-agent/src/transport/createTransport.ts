@@ -17,7 +17,7 @@ export async function createTransport(options: TransportOptions): Promise<Transp
   const log = sparingLog(options.log ?? (() => {}));
   const limits = { ...defaultLimits, ...options.limits };
   const strangers = new RateLimiter({ points: 1, duration: toldSeconds });
-  const gate = new Gate(options.admits ?? (() => true));
+  const gate = new Gate(options.admits ?? (() => true), options.isGuest);
   const doorkeeper = new Doorkeeper(limits, gate);
   const node = await createNode(
     {

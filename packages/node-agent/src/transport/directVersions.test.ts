@@ -80,3 +80,15 @@ it('moves to the new version when the peer comes back upgraded', async () => {
   await connect(a, after);
   expect(a.transport.versionOf(after.member)).toBe(1000);
 });
+
+it('version 9 gets nothing of checkpoints', () => {
+  const id = 'ab'.repeat(32);
+  const messages: readonly Message[] = [
+    { type: 'checkpoint', generation: 1, id, proof: [] },
+    { type: 'checkpointRequest', id, offset: 0 },
+    { type: 'checkpointPart', id, offset: 0, total: 1, bytes: Uint8Array.of(1) },
+    { type: 'syncHash', hash: id, checkpoint: id },
+  ];
+  for (const message of messages) expect(version9.encode(message)).toBeUndefined();
+  expect(version9.encode({ type: 'syncHash', hash: id })).toBeDefined();
+});

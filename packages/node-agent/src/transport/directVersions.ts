@@ -53,17 +53,22 @@ function coalesces(message: Message): boolean {
   );
 }
 
+/** Such a message is not sent without the field either: the peer would take it for one from a node with the same history. */
+function namesCheckpoint(message: Message): boolean {
+  return 'checkpoint' in message && message.checkpoint !== undefined;
+}
+
 /** Released with 45f18412. */
 export const version9: DirectVersion = {
   version: 9,
   encode: (message) =>
-    typesOfVersion9.has(message.type) && !coalesces(message)
+    typesOfVersion9.has(message.type) && !coalesces(message) && !namesCheckpoint(message)
       ? encodeMessage(inVersion9(message))
       : undefined,
   decode: decodeMessage,
 };
 
-/** Adds `survey`, `stock`, `names`, `request.isWaiting` and the change `coalesce`. */
+/** Adds `survey`, `stock`, `names`, `request.isWaiting`, the change `coalesce`, and the messages and fields of checkpoints. */
 const version10: DirectVersion = { version: 10, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */

@@ -22,9 +22,12 @@ export interface Components {
 /** See the head of this file. */
 export class Gate {
   readonly #admits: (peer: MemberId) => boolean;
+  /** See `TransportOptions.isGuest`. */
+  readonly isGuest: (peer: MemberId) => boolean;
 
-  constructor(admits: (peer: MemberId) => boolean) {
+  constructor(admits: Gate['admits'], isGuest: Gate['isGuest'] = () => false) {
     this.#admits = admits;
+    this.isGuest = isGuest;
   }
 
   /** True for a member. */

@@ -29,6 +29,14 @@ const lastWordsMs = 500;
 /** Streams a peer may have open each way: one, and one that replaces it. */
 const maxStreams = 2;
 
+/** All that is read from a guest. Its other messages are dropped, because it takes itself and this node for members. */
+const fromGuests: ReadonlySet<Message['type']> = new Set([
+  'hello',
+  'checkpoint',
+  'checkpointRequest',
+  'checkpointPart',
+]);
+
 /** What sessions tell. */
 interface SessionHandlers {
   readonly opened: (peer: MemberId) => void;
@@ -238,13 +246,14 @@ export class Sessions {
     const { established } = this.#open(connection.remotePeer, 0);
     const ready = established.then((opened) => opened.ok);
     const deliver: Parameters<typeof readMessages>[3] = (message, bytes) => {
-      if (message.type !== 'hello' && !this.#options.gate.admits(from))
+      const { gate } = this.#options;
+      const isGuest = gate.isGuest(from);
+      if (isGuest && !fromGuests.has(message.type)) return undefined;
+      if (!isGuest && message.type !== 'hello' && !gate.admits(from))
         return this.#turnAway(connection);
       if (this.isOpen(from)) this.#hear(from, message, bytes);
-      if (this.#options.gate.admits(from)) return undefined;
-      return this.#options.gate
-        .awaits(from)
-        .then((is) => (is ? undefined : this.#turnAway(connection)));
+      if (gate.admits(from) || gate.isGuest(from)) return undefined;
+      return gate.awaits(from).then((is) => (is ? undefined : this.#turnAway(connection)));
     };
     const spoken = this.#spokenOn(stream);
     void readMessages(stream, ready, this.#options.squeezer, deliver, spoken).then((fault) => {
@@ -264,7 +273,9 @@ export class Sessions {
   /** Closes a connection to somebody who is no member by then. It may have another one. */
   #part(connection: Connection, afterMs: number): void {
     setTimeout(() => {
-      if (this.#options.gate.admits(connection.remotePeer.toString())) return;
+      const [{ gate }, peer] = [this.#options, connection.remotePeer.toString()];
+      if (gate.admits(peer) || connection.status !== 'open') return;
+      if (gate.isGuest(peer)) return this.#part(connection, afterMs);
       connection.close().catch((error: Error) => connection.abort(error));
     }, afterMs).unref();
   }

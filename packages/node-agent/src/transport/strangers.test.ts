@@ -99,6 +99,18 @@ describe('somebody who is no member', () => {
     expect(stranger.messages).toEqual([]);
   });
 
+  it('that is a guest may greet and ask for the checkpoint, and is not turned away', async () => {
+    const a = await started(1, { admits: () => false, isGuest: () => true });
+    const b = await started(2);
+    await dial(b, a);
+    const request: Message = { type: 'checkpointRequest', id: '0'.repeat(64), offset: 0 };
+    for (const message of [hello, resend(1), request]) b.transport.send(a.member, message);
+    await until(() => a.messages.length === 2);
+    expect(a.messages.map(({ message }) => message)).toEqual([hello, request]);
+    expect(b.events).toEqual([`+${a.member}`]);
+    expect(a.transport.connected()).toEqual([]);
+  });
+
   it('that was one until now is turned away at its next word', async () => {
     const b = await started(2);
     const members = new Set([b.member]);

@@ -134,6 +134,8 @@ export interface TransportOptions {
   readonly handlers: TransportHandlers;
   /** True for a member; others may greet and ask to come in, and no more. Everybody by default. */
   readonly admits?: (peer: MemberId) => boolean;
+  /** True for a non-member that may stay connected, but only to exchange a checkpoint. Default: none. */
+  readonly isGuest?: (peer: MemberId) => boolean;
   /**
    * Where a member is that was not given to `setPeers`. A message to it connects the two; the connection ends when nothing was
    * said for a minute. Undefined where a message to somebody who is not connected is dropped, which is so by default.

@@ -11,5 +11,6 @@ export { planGrowth } from './growth.ts';
 export { changeKey } from './keyChange.ts';
 export { hearRevocation, listMembers, planRevocation, publishMembership } from './members.ts';
 export { listPools, planPool } from './pools.ts';
+export { pruneTokens } from './pruneTokens.ts';
 export { renewMember } from './renewMember.ts';
 export { createToken, invitation, listTokens, makeToken, revokeToken } from './tokens.ts';

@@ -2,6 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
+import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { createKey, seedOf, signerOf } from '../../keys/index.ts';
 import type { TokenReport } from '../../report/index.ts';
 import type { KnownToken, State } from '../../store/index.ts';
@@ -65,9 +66,11 @@ function sponsorsOf({ env }: Parts, role: Role = 'member'): readonly MemberId[] 
 
 /** Why nobody could join by a token for this member. */
 function takenOut({ env }: Parts, member: MemberId | undefined): string | undefined {
-  if (member === undefined || !env.replica.admissions.isRevoked(member)) return undefined;
+  if (member === undefined) return undefined;
+  const isRevoked = env.replica.admissions.isRevoked(member);
+  if (!isRevoked && !isRetired(env.replica, member)) return undefined;
   return (
-    `${member} was revoked, and its key can never join again. On that machine, move the state directory ` +
+    `${member} ${isRevoked ? 'was revoked' : 'left or was forgotten'}, and its key can never join again. On that machine, move the state directory ` +
     'away and use the new id that "hedgerow key" prints. Nothing was changed.'
   );
 }

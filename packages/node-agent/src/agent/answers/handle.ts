@@ -26,6 +26,7 @@ import { type Parts, placeOf } from '../parts/index.ts';
 import {
   askAlarms,
   askNode,
+  checkpointOf,
   countsOf,
   migrationsOf,
   nodesOf,
@@ -39,6 +40,7 @@ import { showBlock } from './blockDetail.ts';
 import { type CurrentCalls, withDeprecatedCalls } from './deprecated.ts';
 import { dropName } from './dropName.ts';
 import type { Outlet } from './outlet.ts';
+import { takeCheckpoint } from './takeCheckpoint.ts';
 import { stopped, untilReady } from './untilReady.ts';
 
 /** What `createAgent` returns. */
@@ -51,7 +53,7 @@ export function agentHandle(parts: Parts, outlet: Outlet, stop: () => Promise<vo
     if (ending.signal.aborted) return { ...now, state: 'stopped' };
     // Who reads here that this node is ready may start a container at once: plugins know it by then.
     runDirectory.setReadiness(readinessOf(parts, now));
-    return { ...now, ...recoveryOf(parts) };
+    return { ...now, ...recoveryOf(parts), checkpoint: checkpointOf(parts) };
   };
   const end = (): Promise<void> => {
     ending.abort();
@@ -73,6 +75,7 @@ export function agentHandle(parts: Parts, outlet: Outlet, stop: () => Promise<vo
       const taken = ending.signal.aborted ? stopped() : await migrate(parts, step, ending.signal);
       return ending.signal.aborted && !taken.ok ? stopped() : taken;
     },
+    takeCheckpoint: (id) => takeCheckpoint(parts, id, ending.signal),
     untilReady: async (options = {}) => {
       const given = checkOptions(options, { signal: 'an AbortSignal?' });
       return given.ok ? untilReady({ status, on, off }, ending.signal, given.value.signal) : given;

@@ -13,6 +13,7 @@ import type {
   AuthoritiesPlan,
   AuthoritiesReport,
   BlockReport,
+  CheckpointReport,
   Counts,
   DisputesReport,
   DroppedName,
@@ -250,6 +251,11 @@ export interface Agent {
    * `aboutForget`.
    */
   planRuling(against: readonly string[], writer: MemberId): Result<RulingPlan>;
+  /**
+   * Takes a checkpoint that other members offer and this node cannot confirm, within 5 s. Read the id on a member that you trust.
+   * Codes: `bad-option`, `not-offered`, `not-taken`.
+   */
+  takeCheckpoint(id: string): Promise<Result<CheckpointReport>>;
   /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`, `too-old`, `version-unknown`. */
   publishMembership(entries: readonly Uint8Array[]): Result<void>;
   /**

@@ -20,10 +20,13 @@ interface Known {
 
 /**
  * Ids that may be meant. Whoever was let in and never said a word of itself is a member all the same; once it was taken
- * out only its whole id finds it.
+ * out only its whole id finds it. The same holds for a retired member.
  */
-function idsOf({ members, admissions }: Known['env']['replica'], text: string): MemberId[] {
-  const silent = admissions.wasAdmitted(text) ? [text] : [];
+function idsOf(
+  { members, admissions, registers }: Known['env']['replica'],
+  text: string,
+): MemberId[] {
+  const silent = admissions.wasAdmitted(text) || registers.isGone(text) ? [text] : [];
   return [...new Set([...members.keys(), ...admissions.members(), ...silent])].sort();
 }
 

@@ -10,6 +10,7 @@ import { type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { Env } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/entries';
+import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { signerOf, verify } from '../../keys/index.ts';
 import type { State } from '../../store/index.ts';
 import { type Invitation, judgeInvitation, revoked } from '../../token/index.ts';
@@ -28,7 +29,7 @@ export interface Entrance {
 }
 
 /**
- * Members that come in by a token that says no number. A thief of one could let in so many otherwise that nobody listens to this
+ * Members, other than retired ones, that come in by a token that says no number. A thief of one could let in so many otherwise that nobody listens to this
  * sponsor any more: each is an entry that it publishes.
  */
 const mostByOne = 1024;
@@ -56,7 +57,7 @@ export function answerJoin(
   if (known !== undefined) {
     return able.ok || signed === undefined ? welcome(entrance, known) : refused(able.error);
   }
-  if (signed === undefined || admissions.isRevoked(peer)) {
+  if (signed === undefined || admissions.isRevoked(peer) || isRetired(entrance.env.replica, peer)) {
     return { kind: 'refused', code: 'not-admitted', message: whyNot(entrance, peer) };
   }
   const shown = { member: peer, signed, proof };
@@ -144,6 +145,12 @@ function refused({ code, message }: Refusal): JoinAnswer {
 /** Why somebody is no member, in words for it. */
 export function whyNot({ env }: Pick<Entrance, 'env'>, peer: MemberId): string {
   const isRevoked = env.replica.admissions.isRevoked(peer);
+  if (!isRevoked && isRetired(env.replica, peer)) {
+    return (
+      `${peer} left this cluster or was forgotten, and its key cannot be admitted again. To add this machine, stop its containers, ` +
+      'move its state directory away and join with a new token.'
+    );
+  }
   const why = isRevoked
     ? 'an authority revoked it'
     : 'it was never admitted, or its sponsor may no longer admit nodes';

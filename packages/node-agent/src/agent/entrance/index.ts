@@ -8,6 +8,7 @@
 
 export { createAllowance } from './allowance.ts';
 export { answerJoin, type Entrance, whyNot } from './answerJoin.ts';
+export { Guests } from './guests.ts';
 export { checkLevel, outdatedMembers } from './levels.ts';
 export { tellRevoked } from './parting.ts';
 export { PreSharedKeys, renewKey } from './preSharedKeys.ts';

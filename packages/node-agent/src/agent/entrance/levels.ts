@@ -2,6 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { checkpointLevel } from '@hedgerow/core/internal/levels';
 import { shortId } from '../../report/index.ts';
 
 /** What a running agent knows about the other members. */
@@ -64,10 +65,14 @@ export function checkLevel(known: Known, level: number, change: string): Result<
 
 /** Refuses a joining agent that could not read the genesis or the set. Code: `too-old`. */
 export function checkJoinerLevel({ replica }: Pick<Env, 'replica'>, level: number): Result<void> {
-  if (level >= (replica.levels?.needed ?? 0)) return ok(undefined);
+  const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
+  if (!lacksCheckpoints && level >= (replica.levels?.needed ?? 0)) return ok(undefined);
+  const why = lacksCheckpoints
+    ? 'whose history has been replaced by a checkpoint'
+    : 'whose pools have settings';
   return refuse(
     'too-old',
-    'This version of Hedgerow is too old for the cluster, whose pools have settings that it cannot read. Upgrade Hedgerow on ' +
+    `This version of Hedgerow is too old for the cluster, ${why} that it cannot read. Upgrade Hedgerow on ` +
       'this machine, then join again with the same token, which was not used.',
   );
 }

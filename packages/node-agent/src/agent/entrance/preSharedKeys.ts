@@ -113,6 +113,11 @@ export class PreSharedKeys {
     return this.#having.has(member);
   }
 
+  /** Drops what is noted about members that will not return. */
+  prune(isRetired: (member: MemberId) => boolean): void {
+    for (const member of this.#having) if (isRetired(member)) this.#having.delete(member);
+  }
+
   #whyNot(self: MemberId, isEnd: boolean, count: number): ReturnType<typeof refuse> | undefined {
     const { admissions, registers } = this.#parts.env.replica;
     if (!admissions.mayOrder(self)) {

@@ -18,7 +18,7 @@ import { importedNameNote, type State } from '../../store/index.ts';
 import { storedGenesis } from '../birth/index.ts';
 import type { AgentEvents, AgentOptions } from '../contract/index.ts';
 import { type Log, silent } from '../contract/index.ts';
-import { createRollCall, PreSharedKeys } from '../entrance/index.ts';
+import { createRollCall, Guests, PreSharedKeys } from '../entrance/index.ts';
 import { nodeName } from '../machine/index.ts';
 import { createLateStore, Shell } from '../shell/index.ts';
 import { CheckedVotes } from './checkedVotes.ts';
@@ -36,7 +36,7 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   const votes = new CheckedVotes(verify, store, log);
   const set = openSet(state, genesis, votes, log);
   if (!set.ok) return set;
-  const { replica, shelve } = set.value;
+  const { replica, ...stored } = set.value;
   const env = createEnv(state, replica);
   const register = store.loadRegister();
   if (!register.ok) return register;
@@ -48,7 +48,8 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   const pools = poolsHere(known, register.value.estate.holdings);
   const runDirectory = openRunDirectory({ options, log, name, pools, state, shell, bootId });
   if (!runDirectory.ok) return runDirectory;
-  const entrance = { state, env, shell, log, stock: runDirectory.value.stock };
+  const guests = new Guests(env, shell.state);
+  const entrance = { state, env, shell, log, guests, stock: runDirectory.value.stock };
   const preSharedKeys = PreSharedKeys.open(entrance);
   if (!preSharedKeys.ok) return preSharedKeys;
   const transport = await openTransport(options, entrance, preSharedKeys.value, {
@@ -59,10 +60,7 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   });
   const heard = eventsFor(() => parts);
   const parts: Parts = {
-    options,
-    log,
-    name,
-    genesis,
+    ...{ options, log, name, genesis },
     get pools() {
       return [...replica.pools.current.values()];
     },
@@ -72,11 +70,12 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
     shell,
     transport,
     preSharedKeys: preSharedKeys.value,
+    guests,
     rollCall: createRollCall(transport, replica),
     runDirectory: runDirectory.value,
     routes: openRoutes(options, state, env, transport, heard),
-    lateStore: createLateStore(store, log, shelve),
-    shelve,
+    lateStore: createLateStore(store, log, stored.shelve),
+    ...stored,
     votes,
     ...openJournal(log),
     bootId,

@@ -16,7 +16,10 @@ function createStore(): { readonly start: () => { votes: CheckedVotes; checked: 
   const store = {
     notes: () => ok(kept),
     putNotes: (notes) => {
-      for (const [name, text] of Object.entries(notes)) kept.set(name, text as string);
+      for (const [name, text] of Object.entries(notes)) {
+        if (text === undefined) kept.delete(name);
+        else kept.set(name, text);
+      }
       return ok(undefined);
     },
   } satisfies Pick<Store, 'notes' | 'putNotes'>;
@@ -31,8 +34,8 @@ function createStore(): { readonly start: () => { votes: CheckedVotes; checked: 
   return { start };
 }
 
-const areTrue = ({ verify }: CheckedVotes): boolean =>
-  votes.every(({ member, bytes, signature }) => verify(member, bytes, signature));
+const areTrue = ({ verify }: CheckedVotes, some = votes): boolean =>
+  some.every(({ member, bytes, signature }) => verify(member, bytes, signature));
 
 it('what one start checked the next one does not, nor does the one after a crash check all', () => {
   const { start } = createStore();
@@ -44,8 +47,22 @@ it('what one start checked the next one does not, nor does the one after a crash
   afterCrash.votes.save();
   const next = start();
   expect([areTrue(next.votes), next.checked()]).toEqual([true, 0]);
-  next.votes.loaded();
-  expect([areTrue(next.votes), next.checked()]).toEqual([true, votes.length]);
+});
+
+it('rebuilding the ledger checks nothing again, and a checkpoint drops the votes that it no longer has', () => {
+  const { start } = createStore();
+  const first = start();
+  const kept = votes.slice(0, 100);
+  for (const ledger of [votes, votes, votes]) areTrue(first.votes, ledger);
+  first.votes.prune();
+  for (const ledger of [kept, kept]) areTrue(first.votes, ledger);
+  expect(first.checked()).toBe(votes.length);
+  first.votes.prune();
+  const next = start();
+  expect([areTrue(next.votes, kept), next.checked()]).toEqual([true, 0]);
+  expect([areTrue(next.votes), next.checked()]).toEqual([true, votes.length - kept.length]);
+  areTrue(first.votes);
+  expect(first.checked()).toBe(2 * votes.length - kept.length);
 });
 
 it('another byte, another member and a vote that was false are checked, each time', () => {

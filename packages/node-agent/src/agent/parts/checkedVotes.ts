@@ -1,6 +1,6 @@
 /**
- * Votes under proofs of the set that this store found true before: a start does not check them again. In a cluster of a thousand that
- * would take seconds, and longer with each member that ever left.
+ * Votes under proofs of the set that this store found true before: neither a start nor a checkpoint, which both rebuild the
+ * ledger, checks them again. In a cluster of a thousand that would take seconds.
  *
  * Guarantee: only what was checked, every byte of it, is taken for checked. What a crash forgets is checked once more.
  */
@@ -21,8 +21,10 @@ export class CheckedVotes {
   readonly #verify: Verify;
   readonly #store: Pick<Store, 'notes' | 'putNotes'>;
   readonly #log: Log;
-  /** What earlier starts checked; empty once the set is loaded. */
-  readonly #before = new Set<string>();
+  /** Checked votes that were asked for since the start or the last checkpoint, and the others. */
+  #wanted = new Set<string>();
+  #before = new Set<string>();
+  /** Not stored yet. */
   #fresh: string[] = [];
   #notes = 0;
 
@@ -43,24 +45,33 @@ export class CheckedVotes {
   /** For who judges proofs. */
   readonly verify: Verify = (member, bytes, signature) => {
     const sum = sumOf(member, bytes, signature);
-    if (this.#before.has(sum)) return true;
-    if (!this.#verify(member, bytes, signature)) return false;
-    this.#fresh.push(sum);
+    if (this.#wanted.has(sum)) return true;
+    const isKnown = this.#before.delete(sum);
+    if (!isKnown && !this.#verify(member, bytes, signature)) return false;
+    this.#wanted.add(sum);
+    if (!isKnown) this.#fresh.push(sum);
     if (this.#fresh.length >= atOnce) this.save();
     return true;
   };
 
-  /** The set is loaded: what earlier starts checked is asked for no more. */
-  loaded(): void {
-    this.#before.clear();
+  /** After a checkpoint: drops the votes that were not asked for since the one before, in memory and in the store. */
+  prune(): void {
+    [this.#before, this.#wanted] = [this.#wanted, new Set()];
+    const stored = this.#store.notes(noteName);
+    if (!stored.ok) return;
+    this.#fresh = [...this.#before];
+    this.#write(Object.fromEntries([...stored.value.keys()].map((name) => [name, undefined])));
   }
 
   /** Notes what was checked since the last time. */
   save(): void {
-    if (this.#fresh.length === 0) return;
+    if (this.#fresh.length > 0) this.#write({});
+  }
+
+  #write(dropped: Readonly<Record<string, undefined>>): void {
     this.#notes += 1;
     const name = `${noteName}${String(this.#notes).padStart(8, '0')}`;
-    const noted = this.#store.putNotes({ [name]: this.#fresh.join('') });
+    const noted = this.#store.putNotes({ ...dropped, [name]: this.#fresh.join('') });
     this.#fresh = [];
     if (!noted.ok)
       this.#log.debug({ problem: noted.error.message }, 'cannot store the list of verified votes');

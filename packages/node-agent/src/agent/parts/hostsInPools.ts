@@ -9,10 +9,10 @@ type Hosts = readonly (readonly [MemberId, MemberBody])[];
 /** The last result for each replica, and what it was computed from. */
 const last = new WeakMap<object, { readonly from: string; readonly hosts: Hosts }>();
 
-/** Includes departed and revoked members. Walks all members only after an announcement or a pool's prefix has changed. */
+/** Includes departed and revoked members until they are retired. Walks all members only after an announcement, a pool's prefix or the checkpoint has changed. */
 export function hostsInPools({ pools, env: { replica } }: Pick<Parts, 'pools' | 'env'>): Hosts {
-  const { members, memberChanges } = replica;
-  const from = [memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
+  const { members, memberChanges, checkpoint } = replica;
+  const from = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
   const known = last.get(replica);
   if (memberChanges !== undefined && known?.from === from) return known.hosts;
   const hosts = [...members].filter(([, body]) =>

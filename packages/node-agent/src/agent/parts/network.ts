@@ -24,6 +24,7 @@ import {
   answerJoin,
   createAllowance,
   type Entrance,
+  type Guests,
   type PreSharedKeys,
   tellRevoked,
   whyNot,
@@ -46,11 +47,12 @@ interface Callers {
 /** The connections to other members: what comes in goes to the shell. */
 export async function openTransport(
   options: AgentOptions,
-  entrance: Entrance & Pick<RunDirectory, 'stock'> & { readonly shell: Shell },
+  entrance: Entrance &
+    Pick<RunDirectory, 'stock'> & { readonly shell: Shell; readonly guests: Guests },
   preSharedKeys: PreSharedKeys,
   { onConnected, onAsked, onAskedAlarms, onOrdered }: Callers,
 ): Promise<Transport> {
-  const { state, env, shell, log, stock } = entrance;
+  const { state, env, shell, log, stock, guests } = entrance;
   const { network, bootstrap } = state.store.identity;
   const advertise = options.advertise ?? [];
   const mayPublish = createAllowance(env, log);
@@ -63,6 +65,7 @@ export async function openTransport(
     bootstrap: options.peers ?? [],
     fallback: bootstrap,
     admits: (peer) => env.replica.admissions.isAdmitted(peer),
+    isGuest: (peer) => guests.has(peer),
     placesOf: (member) => {
       const { registers, admissions } = env.replica;
       if (!isLargeCluster(shell.state) || registers.isGone(member)) return undefined;
@@ -78,7 +81,10 @@ export async function openTransport(
         if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told, peer);
         onConnected();
       },
-      onDisconnected: (peer, isSilent) => shell.dispatch({ type: 'disconnected', peer, isSilent }),
+      onDisconnected: (peer, isSilent) => {
+        guests.disconnected(peer);
+        shell.dispatch({ type: 'disconnected', peer, isSilent });
+      },
       whyNot: (peer) => whyNot(entrance, peer),
       onKeys: (from, told) => {
         if (preSharedKeys.hear(from, told)) transport.tellKeys(told);
@@ -88,6 +94,7 @@ export async function openTransport(
       onOrdered,
       onJoin: (peer, question, seenAt) => answerJoin(entrance, peer, question, seenAt),
       onMessage: (from, message) => {
+        guests.hear(from, message);
         // Of a grant this node publishes the record.
         if (('update' in message || message.type === 'grant') && !mayPublish(from)) return;
         const input = { type: 'message', from, message } as const;

@@ -12,7 +12,7 @@ import type { RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { AgentEvents, AgentOptions, Log } from '../contract/index.ts';
-import type { PreSharedKeys, RollCall } from '../entrance/index.ts';
+import type { Guests, PreSharedKeys, RollCall } from '../entrance/index.ts';
 import type { LateStore, Shell } from '../shell/index.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
 import type { Foreign } from './foreign.ts';
@@ -35,11 +35,13 @@ export interface Parts {
   readonly transport: Transport;
   /** The pre-shared keys of now. */
   readonly preSharedKeys: PreSharedKeys;
+  readonly guests: Guests;
   readonly rollCall: RollCall;
   readonly runDirectory: RunDirectory;
   readonly routes: Routes | undefined;
   readonly lateStore: LateStore;
   readonly shelve: StoredSet['shelve'];
+  readonly compact: StoredSet['compact'];
   readonly votes: CheckedVotes;
   readonly events: EventEmitter<AgentEvents>;
   readonly journal: Journal;

@@ -2,6 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { must, refuse } from '@hedgerow/core';
 import { signMember } from '@hedgerow/core/entries';
+import {
+  adoptCheckpoint,
+  type Base,
+  baseAt,
+  checkpointOf,
+  wholeCut,
+} from '@hedgerow/core/internal/checkpoint';
 import { expect, it, onTestFinished } from 'vitest';
 import { signerOf, verify } from '../../keys/index.ts';
 import { openState, type Store } from '../../store/index.ts';
@@ -10,7 +17,7 @@ import { silent } from '../contract/index.ts';
 import { CheckedVotes } from './checkedVotes.ts';
 import { openSet } from './storedSet.ts';
 
-it('a set that is loaded in parts has every entry on disk alone, compacted or not', () => {
+it('a set is loaded from its checkpoint and the later entries, compacted or not', () => {
   const stateDir = mkdtempSync(`${tmpdir()}/hedgerow-set-`);
   must(initCluster({ stateDir, cluster: 'test', pools: ['pods=10.9.0.0/16'] }));
   const state = must(openState(stateDir));
@@ -34,18 +41,28 @@ it('a set that is loaded in parts has every entry on disk alone, compacted or no
     nodeAddresses: [],
     dial: [],
   };
-  const updates = Array.from({ length: 1100 }, (_, at) => {
-    const update = first.prepare([
-      signMember(signerOf(key), { ...said, sequence: at + 1 }),
-    ]) as Uint8Array;
-    first.receive(update);
-    return update;
-  });
-  must(store.appendUpdates(updates));
-  must(store.persistCheckpoint(Uint8Array.of(1)));
+  let sequence = 0;
+  const publish = (count: number): void => {
+    const updates = Array.from({ length: count }, () => {
+      sequence += 1;
+      const update = first.prepare([
+        signMember(signerOf(key), { ...said, sequence }),
+      ]) as Uint8Array;
+      first.receive(update);
+      return update;
+    });
+    must(store.appendUpdates(updates));
+  };
+  publish(200);
+  const checkpoint = checkpointOf(baseAt(first, wholeCut(first)) as Base, 1, new Map());
+  publish(200);
+  must(store.persistCheckpoint(checkpoint.bytes));
+  adoptCheckpoint(first, checkpoint);
+  expect(first.size).toBe(201);
   const full: Store = { ...store, compact: () => refuse('storage-full', 'no room') };
   const areCompacted = [full, store, store].map((on) => {
     const again = start(on);
+    expect([again.checkpoint?.id, again.mark()]).toEqual([checkpoint.id, first.mark()]);
     expect(again.doc.getMap('entries').size).toBe(0);
     expect(Buffer.concat([...again.snapshot()]).equals(Buffer.concat([...first.snapshot()]))).toBe(
       true,

@@ -1,6 +1,7 @@
 /** The replicated set of this node. Its store has all entries: their bytes are most of the set, and stay there. */
 /// <reference lib="es2024.arraybuffer" />
 import { must, ok, type Result } from '@hedgerow/core';
+import { adoptCheckpoint, readCheckpoint } from '@hedgerow/core/internal/checkpoint';
 import { type Genesis, genesisRecords } from '@hedgerow/core/membership';
 import { createLedger, createYjsReplica, type YjsReplica } from '@hedgerow/core/replica';
 import { signerOf, verify } from '../../keys/index.ts';
@@ -13,6 +14,8 @@ export interface StoredSet {
   readonly replica: YjsReplica;
   /** This update of the set was stored: its bytes leave memory. */
   readonly shelve: (update: Uint8Array) => void;
+  /** Replaces the stored updates with the entries above the checkpoint. No update may be stored and not yet in the set. */
+  readonly compact: () => void;
 }
 
 /** Who wants one entry reads the whole update that it is stored in. */
@@ -47,12 +50,25 @@ export function openSet(
     const number = store.numberOf(update);
     if (number !== undefined) replica.shelve(update, number);
   };
+  const checkpoint = loadCheckpoint(store, replica);
+  if (!checkpoint.ok) return checkpoint;
   const loaded = load(store, replica, log);
   if (!loaded.ok) return loaded;
-  votes.loaded();
-  const checkpoint = store.loadCheckpoint();
-  if (checkpoint.ok && checkpoint.value?.isCompacted === false) compact(store, replica, log);
-  return ok({ replica, shelve });
+  if (!checkpoint.value.isCompacted) compact(store, replica, log);
+  return ok({ replica, shelve, compact: () => compact(store, replica, log) });
+}
+
+/** Starts the empty set from the stored checkpoint, if there is one. */
+function loadCheckpoint(
+  store: Store,
+  replica: YjsReplica,
+): Result<{ readonly isCompacted: boolean }> {
+  const stored = store.loadCheckpoint();
+  if (!stored.ok) return stored;
+  if (stored.value === undefined) return ok({ isCompacted: true });
+  // Its checksum matched, so these are bytes that the reducer had read before it stored them.
+  adoptCheckpoint(replica, must(readCheckpoint(stored.value.bytes)));
+  return ok({ isCompacted: stored.value.isCompacted });
 }
 
 /** Reads some updates at a time, whose bytes leave memory before the next ones come. */
@@ -75,7 +91,7 @@ function load(store: Store, replica: YjsReplica, log: Log): Result<unknown> {
   return read;
 }
 
-/** Few large updates in place of many small ones. Where that fails they stay as they are. */
+/** If this fails, the updates stay as they are until the next start or checkpoint. */
 function compact(store: Store, replica: YjsReplica, log: Log): void {
   let whole: readonly Uint8Array[];
   try {

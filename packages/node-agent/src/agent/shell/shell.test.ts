@@ -33,6 +33,7 @@ function shellWith(
   shell.connect({
     persist: () => ok(undefined),
     persistOffline: () => ok(undefined),
+    persistCheckpoint: () => ok(undefined),
     persistAcceptor: ({ owner }) => {
       done.push(`acceptor ${owner}`);
       // What arrives while the disk is busy waits for its turn.

@@ -29,6 +29,8 @@ export interface ShellPorts {
   persistAcceptor(record: AcceptorRecord<Estate>): Result<void>;
   /** The record of the offline blocks, durable when this returns. A refusal changed nothing. */
   persistOffline(marks: OfflineMarks): Result<void>;
+  /** Replaces the stored checkpoint, durable when this returns. A refusal changed nothing. */
+  persistCheckpoint(bytes: Uint8Array): Result<void>;
   /** A register that is kept here no more, once all that was to be stored later is durable. */
   dropAcceptor(owner: MemberId, epoch: number): void;
   /** Store when convenient. */
@@ -126,10 +128,10 @@ export class Shell {
         this.#answers.push(persistAcceptor(effect.record, ports));
         return;
       case 'persistOffline':
-        this.#answers.push(persistOffline(effect.marks, ports));
+        this.#answers.push(answer('offlineStored', ports.persistOffline(effect.marks)));
         return;
       case 'persistCheckpoint':
-        this.#answers.push({ type: 'checkpointStored', failure: 'not stored by this shell' });
+        this.#answers.push(answer('checkpointStored', ports.persistCheckpoint(effect.bytes)));
         return;
       case 'dropAcceptor':
         return ports.dropAcceptor(effect.owner, effect.epoch);
@@ -176,7 +178,6 @@ function persistAcceptor(record: AcceptorRecord<Estate>, ports: ShellPorts): Inp
   return { type, owner, epoch: set.epoch };
 }
 
-function persistOffline(marks: OfflineMarks, ports: ShellPorts): Input {
-  const stored = ports.persistOffline(marks);
-  return { type: 'offlineStored', ...(stored.ok ? {} : { failure: stored.error.message }) };
+function answer(type: 'offlineStored' | 'checkpointStored', stored: Result<void>): Input {
+  return { type, ...(stored.ok ? {} : { failure: stored.error.message }) };
 }

@@ -31,6 +31,7 @@ import { greet, learnPeers, startOf } from './greet.ts';
 import { type NamesWatch, watchNames } from './names.ts';
 import { checkOfflineBlocks, storeOfflineMarks } from './offline.ts';
 import { createOwnerHints } from './ownerHints.ts';
+import { createPruning } from './pruning.ts';
 import { createTelling, type Telling } from './telling.ts';
 import { tellPools, watchHost } from './watchHost.ts';
 import { type LanWatch, watchLan } from './watchLan.ts';
@@ -149,6 +150,7 @@ function portsOf(
   onIdle: () => void,
 ): ShellPorts {
   const { state, lateStore, transport, runDirectory, log, events } = parts;
+  const pruning = createPruning(parts);
   return {
     persist: ({ register, update }) => {
       if (!publishFence(parts)) return refuse('run-directory', unpublishedFence);
@@ -169,6 +171,12 @@ function portsOf(
       return stored;
     },
     persistOffline: (marks) => storeOfflineMarks(state.store, marks),
+    persistCheckpoint: (bytes) => {
+      lateStore.flush();
+      const stored = state.store.persistCheckpoint(bytes);
+      if (!stored.ok) log.warn({ problem: stored.error.message }, 'cannot store a checkpoint');
+      return stored;
+    },
     dropAcceptor: (owner, epoch) => {
       // What says that the epoch is over may be among what waits. Where any of that was lost, the register stays until the next start.
       const dropped = lateStore.flush() && state.store.dropAcceptor(owner, epoch);
@@ -192,9 +200,11 @@ function portsOf(
       // Its blocks are closed by now: whoever finds nothing free is told why from the first moment on.
       if (event.type === 'alarm') telling.now();
       if (event.type === 'names') names.changed();
+      if (event.type === 'checkpoint') pruning.taken(event);
       onEvent(parts, event);
     },
     idle: () => {
+      pruning.idle();
       telling.soon();
       onIdle();
     },

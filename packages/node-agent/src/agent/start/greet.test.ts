@@ -39,7 +39,7 @@ function node(
     env: {
       replica: {
         members: new Map(members as []),
-        registers: { isGone: (id: string) => id === 'Kc' },
+        registers: { isGone: (id: string) => id === 'Kc' || id === 'Kretired' },
         admissions: {
           isAdmitted: (id: string) => id !== 'Kd',
           isRevoked: (id: string) => id === 'Kd',
@@ -51,6 +51,7 @@ function node(
       key: { member: 'Ka' },
       store: {
         storeId: 's1',
+        identity: { bootstrap: [] },
         note: (name: string) => ok(notes[name]),
         putNotes: (more: Record<string, string>) => ok(void Object.assign(notes, more)),
         loadAcceptors: () => ok([]),
@@ -83,6 +84,12 @@ it('stays connected with those alone whom a node of a large cluster needs', () =
   const { parts, peers } = node({}, {}, new Map([['Kc', 1]]));
   learnPeers(parts);
   expect(peers).toEqual([[[], new Set(['Kc'])]]);
+});
+
+it('does not dial a retired member that the configuration still names', () => {
+  const { parts, peers } = node({ peers: ['/at/x/p2p/Kretired', '/at/y/p2p/Kb'] }, {}, new Map());
+  learnPeers(parts);
+  expect(peers).toEqual([[[], new Set(['Kretired'])]]);
 });
 
 describe('a start', () => {

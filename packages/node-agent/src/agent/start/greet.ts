@@ -18,7 +18,7 @@ const partingMs = 1000;
  * The members as the set has them are those to stay connected with, in a large cluster only some; those who left, were forgotten
  * or taken out are not. The last are cut off soon.
  */
-export function learnPeers({ env, transport, state, shell }: Parts): void {
+export function learnPeers({ env, transport, state, shell, options }: Parts): void {
   const { members, registers, admissions } = env.replica;
   const known = shell.state.stayConnectedTo?.keys() ?? members.keys();
   const others = [...known].flatMap((member) => {
@@ -27,9 +27,14 @@ export function learnPeers({ env, transport, state, shell }: Parts): void {
   });
   const isGone = ({ member }: { readonly member: MemberId }): boolean =>
     registers.isGone(member) || !admissions.isAdmitted(member);
+  // A retired member is not listed, but a token or the configuration may still name it.
+  const named = [...state.store.identity.bootstrap, ...(options.peers ?? [])];
+  const retired = named
+    .flatMap((address) => /\/p2p\/(\w+)$/.exec(address)?.[1] ?? [])
+    .filter((member) => registers.isGone(member));
   transport.setPeers(
     others.filter((each) => !isGone(each)).map(({ member, dial }) => ({ member, dial })),
-    new Set(others.filter(isGone).map(({ member }) => member)),
+    new Set([...others.filter(isGone).map(({ member }) => member), ...retired]),
   );
   for (const member of transport.remoteAddresses().keys()) {
     if (!admissions.isRevoked(member)) continue;

@@ -243,7 +243,7 @@ function isLast({ env: { replica }, shell }: Parts): boolean {
   const self = shell.state.member;
   for (const member of present.keys())
     if (member !== self && admissions.isAdmitted(member)) return false;
-  return members.size > (members.has(self) ? 1 : 0);
+  return replica.checkpoint !== undefined || members.size > (members.has(self) ? 1 : 0);
 }
 
 /** What agent.json tells plugins. */

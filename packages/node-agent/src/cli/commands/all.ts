@@ -1,6 +1,7 @@
 import { addrCommands } from './addr.ts';
 import { agent } from './agent.ts';
 import { authorityCommands } from './authority.ts';
+import { checkpointTake } from './checkpoint.ts';
 import { controller } from './controller.ts';
 import { disputeCommands } from './dispute.ts';
 import { docker } from './docker.ts';
@@ -30,7 +31,15 @@ import type { CommandSpec } from './types.ts';
 /** The commands under each heading of `hedgerow --help`, in order. */
 export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
   'Set up and run a node': [init, join, agent, ...installCommands],
-  'Inspect and troubleshoot': [status, map, doctor, events, ...addrCommands, acceptLoss],
+  'Inspect and troubleshoot': [
+    status,
+    map,
+    doctor,
+    events,
+    ...addrCommands,
+    acceptLoss,
+    checkpointTake,
+  ],
   'Manage pools': [...poolCommands, poolAdd, poolGrow, ...disputeCommands],
   'Manage members and keys': [
     ...memberCommands,

@@ -1,0 +1,21 @@
+/** Operations on checkpoints. */
+import * as z from 'zod';
+import type { CheckpointReport } from '../report/index.ts';
+import type { Handlers, Route } from './operation.ts';
+import { checkpointSchema } from './schemas.ts';
+
+/** The routes for checkpoints. */
+export interface CheckpointRoutes {
+  'POST /v1/checkpoint/take': Route<{ readonly id: string }, CheckpointReport>;
+}
+
+/** Their handlers. */
+export const checkpoints: Handlers<CheckpointRoutes> = {
+  'POST /v1/checkpoint/take': {
+    id: 'takeCheckpoint',
+    summary: 'Take a checkpoint that other members offer and this node cannot confirm',
+    input: z.strictObject({ id: z.string().max(256) }),
+    output: checkpointSchema,
+    run: (agent, { id }) => agent.takeCheckpoint(id),
+  },
+};

@@ -1,0 +1,18 @@
+/** `hedgerow checkpoint`: the operator's part in checkpoints. */
+import { callAgent } from '../../api/index.ts';
+import { takenText } from '../../report/index.ts';
+import { show } from './ask.ts';
+import type { CommandSpec } from './types.ts';
+
+/** `hedgerow checkpoint take` */
+export const checkpointTake: CommandSpec = {
+  group: 'checkpoint',
+  usage: 'take <id>',
+  help: 'take a checkpoint that this node cannot confirm; read the id from "hedgerow status" on a member that you trust',
+  options: [],
+  run: (context) => {
+    const body = { id: context.command.args[0] ?? '' };
+    const call = callAgent(context.config.run, 'POST /v1/checkpoint/take', body);
+    return show(context, call, takenText);
+  },
+};

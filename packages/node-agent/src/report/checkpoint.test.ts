@@ -1,0 +1,24 @@
+import { expect, it } from 'vitest';
+import { checkpointText } from './checkpoint.ts';
+
+const waitsFor = [
+  { member: '12D3c', name: 'cedar' },
+  { member: '12D3b', name: 'birch' },
+];
+const first = { generation: 0, entries: 1026, dueAt: 1027, isOverdue: false, waitsFor };
+
+it('names the members that the first checkpoint waits for, only once it is due', () => {
+  const due = { ...first, entries: 1027 };
+  for (const silent of [undefined, first, { ...due, waitsFor: [] }])
+    expect(checkpointText(silent)).toEqual([]);
+  expect(checkpointText(due)).toEqual([
+    'checkpoint  the first one waits for 2 members to be upgraded: birch, cedar',
+  ]);
+});
+
+it('shows the whole id, which `checkpoint take` needs', () => {
+  const id = 'ab'.repeat(32);
+  expect(checkpointText({ ...first, generation: 4, id })).toEqual([
+    `checkpoint  generation 4, id ${id}`,
+  ]);
+});

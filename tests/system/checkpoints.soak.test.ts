@@ -1,0 +1,172 @@
+// Checkpoints among real agents: retired members, the operator's confirmation, crashes, and the release 45f18412.
+
+import { copyFileSync, cpSync, existsSync, mkdirSync, mkdtempSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { must } from '@hedgerow/core';
+import { joinCluster, type Status } from '@hedgerow/node-agent';
+import { afterEach, expect, it } from 'vitest';
+import { statusText } from '../../packages/node-agent/src/report/index.ts';
+import { CheckpointCluster, generationOf } from '../support/checkpointCluster.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { addressOf } from '../support/cni.ts';
+import { bundleDoomed, doom } from '../support/crash/doom.ts';
+import { releaseBuild } from '../support/releases.ts';
+import { requires } from '../support/requires.ts';
+import { createNode, thisBuild } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterEach(() => cleanup.run());
+
+const patience = { timeout: 900_000 };
+const flags = ['--heartbeat=1s', '--checkpoint-entries=1', '--checkpoint-interval=1s'];
+
+/** One value from a copy of a database, which leaves the log of a killed agent as it is. */
+function read(cluster: CheckpointCluster, stateDir: string, sql: string): unknown {
+  const copy = mkdtempSync(join(cluster.home, 'copy-'));
+  for (const name of ['hedgerow.db', 'hedgerow.db-wal'])
+    if (existsSync(join(stateDir, name))) copyFileSync(join(stateDir, name), join(copy, name));
+  const database = new DatabaseSync(join(copy, 'hedgerow.db'));
+  const [value] = Object.values(database.prepare(sql).get() ?? {});
+  database.close();
+  return value;
+}
+
+it('a retired node learns that it was forgotten, and joins with a new key', patience, async () => {
+  const cluster = await new CheckpointCluster(cleanup).form('birch', 'cedar', 'elm');
+  const alder = cluster.agent('alder');
+  const { member } = cluster.agent('elm');
+  await cluster.stop('elm');
+  await cluster.forget(member);
+  const joined = () => must(alder.tokens()).flatMap((token) => token.joined);
+  expect(joined()).toHaveLength(3);
+  await cluster.advance(6);
+  expect(alder.members().map(({ name }) => name)).not.toContain('elm');
+  expect(joined()).toHaveLength(2);
+  expect(must(alder.aboutForget(member))).toMatchObject({ isGone: true, owned: [] });
+
+  expect(alder.createToken({ member })).toMatchObject({
+    error: { message: expect.stringContaining('can never join again') },
+  });
+  const { stateDir } = await cluster.optionsOf('elm');
+  const sameKey = join(cluster.home, 'same-key');
+  mkdirSync(sameKey, { mode: 0o700 });
+  cpSync(join(stateDir, 'key'), join(sameKey, 'prepared-key'));
+  const token = must(alder.createToken());
+  expect(await joinCluster({ stateDir: sameKey, token })).toMatchObject({
+    error: { message: expect.stringMatching(/cannot be admitted again.*move its state/) },
+  });
+
+  const returned = await cluster.start('elm');
+  await until('it knows', () => returned.status().alarms.some(({ code }) => code === 'forgotten'));
+  const wish = { pool: 'default', attachment: 'late', waitMs: 0 };
+  expect((await returned.allocate(wish)).ok).toBe(false);
+  await cluster.stop('elm');
+  const elm = await createNode(cleanup, cluster.home, 'elm');
+  await elm.json('rejoin', token);
+  expect((await elm.start(...flags).untilReady()).member).not.toBe(member);
+});
+
+it('a node that knows too few of the members waits for its operator', patience, async () => {
+  const cluster = await new CheckpointCluster(cleanup).form('birch', 'cedar');
+  const birch = cluster.agent('birch');
+  await cluster.stop('cedar');
+  for (const name of ['elm', 'fir']) await cluster.join(name);
+  await cluster.untilGuarded();
+  await cluster.stop('birch');
+  await cluster.forget(birch.member);
+  await cluster.advance(2);
+
+  const cedar = await createNode(cleanup, cluster.home, 'cedar');
+  const agent = cedar.start(...flags);
+  await until('it asks', async () =>
+    (await agent.status()).alarms.some(({ cause }) => cause === 'unconfirmed'),
+  );
+  const wrong = await cedar.cli('checkpoint', 'take', '0'.repeat(64));
+  expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('Nothing was changed') });
+  // The step of docs/runbooks/checkpoint.md.
+  const { id = '', generation } = cluster.agent('alder').status().checkpoint ?? {};
+  for (const _time of ['first', 'again'])
+    expect(await cedar.json('checkpoint', 'take', id)).toMatchObject({ id, generation });
+  expect((await cedar.cli('status')).stdout).toMatch(/checkpoint {2}generation \d+, id \w{64}/);
+  expect((await agent.status()).alarms.filter(({ cause }) => cause !== 'overdue')).toEqual([]);
+});
+
+it('a node is killed after each write while it takes checkpoints', patience, async () => {
+  const cluster = await new CheckpointCluster(cleanup).form('birch', 'cedar', 'elm');
+  await bundleDoomed(cluster.home);
+  const options = await cluster.optionsOf('elm');
+  const wish = { pool: 'default', attachment: 'lasting', waitMs: 60_000 };
+  const { address } = must(await cluster.agent('elm').allocate(wish));
+  const isCompacted = () => read(cluster, options.stateDir, 'SELECT compacted FROM checkpoint');
+  let between = 0;
+  // The order of writes varies, so go on until a kill has also fallen between the checkpoint and the compaction.
+  for (let write = 0; write < 20 || between === 0; write++) {
+    await cluster.stop('elm');
+    await cluster.advance(1);
+    const killAt = `after ${1 + (write % 20)}`;
+    const life = doom(cluster.home, { role: 'donor', options, token: '' }, killAt, cleanup);
+    while (life.child.signalCode === null && life.child.exitCode === null) await cluster.advance(1);
+    await life.ended;
+    if (isCompacted() === 0) between += 1;
+    const elm = await cluster.start('elm');
+    expect(isCompacted(), killAt).not.toBe(0);
+    await cluster.untilAgreed();
+    must(await elm.untilReady());
+    expect(must(await elm.allocate(wish)).address, killAt).toBe(address);
+    const alarms = elm.status().alarms.filter(({ cause }) => cause !== 'overdue');
+    expect(alarms, killAt).toEqual([]);
+  }
+});
+
+it.skipIf(requires({ release: '45f18412' }))(
+  'the first checkpoint waits for a member of 45f18412, whose upgrade survives a kill at each write',
+  patience,
+  async () => {
+    const old = await releaseBuild('45f18412');
+    const cluster = await new CheckpointCluster(cleanup).form();
+    const alder = cluster.agent('alder');
+    const elm = await createNode(cleanup, cluster.home, 'elm');
+    elm.install(old);
+    await elm.join(must(alder.createToken()));
+    const agent = elm.start('--heartbeat=1s');
+    await agent.untilReady();
+    for (const name of ['birch', 'cedar']) await cluster.join(name);
+    await until('a checkpoint is overdue', async () => {
+      const { entries = 0, dueAt = 0, isOverdue } = alder.status().checkpoint ?? {};
+      if (entries < 4 * dueAt) await cluster.request();
+      return isOverdue;
+    });
+    expect([...cluster.agents.values()].map(generationOf)).toEqual([0, 0, 0]);
+    expect(alder.status().checkpoint?.waitsFor.map(({ name }) => name)).toEqual(['elm']);
+    const text = statusText(alder.status(), { colour: false });
+    expect(text).toContain('waits for 1 member to be upgraded: elm');
+    const address = addressOf(await elm.cni('ADD', 'lasting'));
+    await agent.kill();
+
+    await bundleDoomed(cluster.home);
+    const options = await cluster.optionsOf('elm');
+    const schemaAfter = async (killAt: string): Promise<unknown> => {
+      await doom(cluster.home, { role: 'donor', options, token: '' }, killAt, cleanup).ended;
+      return read(cluster, options.stateDir, 'PRAGMA user_version');
+    };
+    expect(await schemaAfter('before 1')).toBe(6);
+    for (const write of [1, 1, 2, 3])
+      expect(await schemaAfter(`after ${write}`)).toBeGreaterThan(6);
+    elm.install(thisBuild);
+    const upgraded = elm.start(...flags);
+    await until('it has a checkpoint', async () => {
+      const { checkpoint } = await upgraded.ask<Status>('/v1/status');
+      return checkpoint?.id !== undefined && checkpoint.id === alder.status().checkpoint?.id;
+    });
+    expect(await upgraded.ask('/v1/addresses')).toMatchObject([{ address }]);
+
+    const fir = await createNode(cleanup, cluster.home, 'fir');
+    fir.install(old);
+    const token = must(alder.createToken({ uses: 1 }));
+    await expect(fir.join(token)).rejects.toThrow(/too old.*checkpoint.*Upgrade/);
+    fir.install(thisBuild);
+    await fir.join(token);
+  },
+);

@@ -1,0 +1,45 @@
+// Checkpoints among real agents. checkpoints.soak.test.ts has the slow cases.
+
+import { must } from '@hedgerow/core';
+import { afterEach, expect, it } from 'vitest';
+import { CheckpointCluster, generationOf } from '../support/checkpointCluster.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { viewOf } from '../support/embedded.ts';
+
+const cleanup = createCleanup();
+afterEach(() => cleanup.run());
+
+it('checkpoints last over a restart, and reach a node that was off and one that joins', async () => {
+  const cluster = await new CheckpointCluster(cleanup).form('birch', 'cedar', 'elm');
+  const wish = { pool: 'default', attachment: 'lasting', waitMs: 60_000 };
+  const { address } = must(await cluster.agent('elm').allocate(wish));
+  await cluster.advance(1);
+
+  const elm = cluster.agent('elm');
+  const checkpoint = elm.status().checkpoint?.id;
+  await cluster.stop('elm');
+  const stopped = { checkpoint, view: viewOf(elm) };
+  await cluster.advance(2);
+  // Read before it can have heard from a member.
+  const returned = await cluster.start('elm');
+  expect({ checkpoint: returned.status().checkpoint?.id, view: viewOf(returned) }).toEqual(stopped);
+  await cluster.untilAgreed();
+
+  const fir = await cluster.join('fir');
+  await cluster.untilAgreed();
+  expect(generationOf(fir)).toBeGreaterThanOrEqual(3);
+  expect(must(fir.showAddress(address)).owner?.name).toBe('elm');
+
+  const agents = [...cluster.agents.values()];
+  for (const agent of agents) must(await agent.allocate(wish));
+  const live = agents.flatMap((agent) => agent.addresses().map((each) => each.address));
+  expect(live).toContain(address);
+  expect(new Set(live).size).toBe(live.length);
+  const alarms = agents.flatMap((agent) => agent.status().alarms);
+  // A busy machine can be late with a checkpoint that is due five times a second.
+  expect(alarms.filter(({ cause }) => cause !== 'overdue')).toEqual([]);
+
+  expect(await fir.takeCheckpoint('latest')).toMatchObject({ error: { code: 'bad-option' } });
+  const unknown = await fir.takeCheckpoint('0'.repeat(64));
+  expect(unknown).toMatchObject({ error: { code: 'not-offered' } });
+});
