@@ -38,6 +38,10 @@ const parts: Readonly<Record<string, Part>> = {
     what: 'a month in which half of the simulated nodes are replaced each day: a quarter of an hour',
     flags: ['--max-old-space-size=12000', '--max-semi-space-size=64'],
   },
+  replacements: {
+    file: 'replacements.ts',
+    what: "a joining node's database while 320 real agents are replaced: a quarter of an hour",
+  },
   names: {
     file: 'names.ts',
     what: 'a sticky name moves between three agents: a minute',
@@ -72,6 +76,7 @@ Options of members: --nodes 50,1000,5000, --idle 60
 Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
 Options of thousands: --nodes 1000
 Options of churn: --nodes 100, --days 30, --no-coalescing, --own-replicas (nodes share no replicas: slower)
+Options of replacements: --count 320, --entries 256
 Options of unattended: --days 7, --seed 1
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 15, --idle 120
