@@ -33,8 +33,9 @@ const both = (of: (node: SimNode) => number): string => {
   return `${median(all)} / ${Math.max(...all)}`;
 };
 const serving = (): number => {
-  const before = new Map(crowd.living.map((node) => [node, node.containers.running.length]));
-  for (const node of crowd.living) node.containers.add();
+  const staying = crowd.living.filter(({ isLeaving }) => !isLeaving);
+  const before = new Map(staying.map((node) => [node, node.containers.running.length]));
+  for (const node of staying) node.containers.add();
   crowd.pass(5_000);
   const served = [...before].filter(([node, had]) => node.containers.running.length > had);
   return served.length / before.size;
