@@ -56,6 +56,7 @@ export const alarmExamples: Examples<AlarmArguments> = {
     unconfirmed: [{ id: '5c1e', generation: 12 }],
     conflict: [{ id: '5c1e', generation: 12 }],
     'space-lost': [{ pool, prefix, blocks: 2 }],
+    'grant-too-old': [{ member, pool, prefix }],
   },
 };
 

@@ -111,7 +111,7 @@ export const accepting: readonly Mutant[] = [
     'inNotRaised',
     'the counter of accepted grants is not written',
     change,
-    'const next = { ...taken.value, in: { ...estate.in, [from]: counter } };',
-    'const next = { ...taken.value, in: { ...estate.in, [from]: last } };',
+    'const next = { ...taken.value, ...counted(estate, from, counter, change) };',
+    'const next = { ...taken.value, ...counted(estate, from, last, change) };',
   ),
 ];

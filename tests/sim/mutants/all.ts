@@ -6,6 +6,7 @@ import { bursts } from './bursts.ts';
 import { coalescing } from './coalescing.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
+import { floors } from './floors.ts';
 import { giving } from './giving.ts';
 import { growing } from './growing.ts';
 import { guardians } from './guardians.ts';
@@ -27,6 +28,7 @@ export const mutants: readonly Mutant[] = [
   ...accepting,
   ...giving,
   ...estates,
+  ...floors,
   ...views,
   ...registers,
   ...guardians,

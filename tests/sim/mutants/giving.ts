@@ -25,7 +25,7 @@ export const giving: readonly Mutant[] = [
     'forgetOutbox',
     'a grant is sent once and not kept until it is acknowledged',
     change,
-    '    outbox: [...estate.outbox, { to, counter, record }],',
+    '    outbox: [...estate.outbox, { to, counter, record, ...stamp(change.generation) }],',
     '    outbox: estate.outbox,',
   ),
   mutant(

@@ -11,6 +11,7 @@ import { fragments } from './fragments.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { gossipBurst } from './gossipBurst.ts';
 import { holdDowns } from './holdDowns.ts';
+import { lateGrants } from './lateGrants.ts';
 import { migrating } from './migrating.ts';
 import { outdated } from './outdated.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
@@ -186,6 +187,7 @@ export const situations = {
   ...holdDowns,
   ...following,
   ...replacing,
+  ...lateGrants,
   ...outdated,
   ...fragments,
 };

@@ -3,7 +3,14 @@
 import * as z from 'zod';
 import type { Order } from '../entries/order.ts';
 import type { Change, Numbered } from '../estate/changes.ts';
-import type { Estate, Guardian, GuardianSet, Holding, OutboxEntry } from '../estate/types.ts';
+import type {
+  Estate,
+  Guardian,
+  GuardianSet,
+  Holding,
+  OutboxEntry,
+  Stamped,
+} from '../estate/types.ts';
 import {
   counter,
   hash,
@@ -35,7 +42,9 @@ const holding: z.ZodType<Holding> = z.strictObject({
 
 const numbered = { to: member, counter, record };
 const rest = z.exactOptional(z.literal(true));
-const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({ ...numbered, rest });
+/** Of a grant or a floor. 0 is written by leaving it out. */
+export const generation: z.ZodExactOptional<z.ZodType<number>> = z.exactOptional(z.int().min(1));
+const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({ ...numbered, rest, generation });
 const counters = z.record(member, counter);
 
 /** All that one member owns. */
@@ -44,6 +53,8 @@ export const estate: z.ZodType<Estate> = z.strictObject({
   holdings: z.array(holding),
   out: counters,
   in: counters,
+  generations: z.exactOptional(z.record(member, z.strictObject({ floor: counter, last: counter }))),
+  floor: generation,
   outbox: z.array(outboxEntry),
   guardians: guardianSet,
   bootNonce: lastNonce,
@@ -55,8 +66,8 @@ export const estate: z.ZodType<Estate> = z.strictObject({
 /** An operator's word that a member is forgotten. */
 export const order: z.ZodType<Order> = z.strictObject({ by: member, signature });
 
-const onward: z.ZodType<Numbered> = z.strictObject(numbered);
-const heir = { to: member, counter, records: z.array(record) };
+const onward: z.ZodType<Numbered & Stamped> = z.strictObject({ ...numbered, generation });
+const heir = { to: member, counter, records: z.array(record), generation };
 const block = { pool, block: prefix };
 
 /** One change of an estate. Whether it applies is `applyChange`'s question. */
@@ -65,8 +76,8 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('commit'), ...block }),
   z.strictObject({ kind: z.literal('release'), ...block }),
   z.strictObject({ kind: z.literal('yield'), pool, prefix }),
-  z.strictObject({ kind: z.literal('grant'), ...numbered }),
-  z.strictObject({ kind: z.literal('accept'), from: member, counter, record, rest }),
+  z.strictObject({ kind: z.literal('grant'), ...numbered, generation }),
+  z.strictObject({ kind: z.literal('accept'), from: member, counter, record, rest, generation }),
   z.strictObject({ kind: z.literal('acknowledged'), to: member, counter }),
   z.strictObject({ kind: z.literal('addPool'), record }),
   z.strictObject({ kind: z.literal('coalesce'), record }),
@@ -80,6 +91,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('takeBack'), ...numbered, onward: z.exactOptional(onward) }),
   z.strictObject({ kind: z.literal('rested'), pool, prefix }),
   z.strictObject({ kind: z.literal('prune'), member }),
+  z.strictObject({ kind: z.literal('dropCounter'), member }),
   z.strictObject({ kind: z.literal('shut'), member }),
   z.strictObject({
     kind: z.literal('inherit'),

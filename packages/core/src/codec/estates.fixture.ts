@@ -17,6 +17,7 @@ export const counter = fc.maxSafeNat();
 const version = fc.integer({ min: 1, max: 2 ** 48 });
 const pool = fc.constantFrom('default', 'v6');
 const prefix = fc.constantFrom('10.0.0.0/16', '10.1.2.0/26', 'fd00::/64', 'fd00:1::40/122');
+export const generation = fc.integer({ min: 1, max: 2 ** 48 });
 const isTrue = fc.constant(true as const);
 export const guardian = fc.record({ member, store: hash.map((hex) => hex.slice(0, 32)) });
 export const guardianSet: fc.Arbitrary<GuardianSet> = fc.record({
@@ -62,7 +63,7 @@ const holding: fc.Arbitrary<Holding> = fc.record({
   use: fc.constantFrom('reserve', 'committed', 'resting'),
 });
 const outboxEntry: fc.Arbitrary<OutboxEntry> = fc.record(
-  { ...numbered, rest: isTrue },
+  { ...numbered, rest: isTrue, generation },
   { requiredKeys: ['to', 'counter', 'record'] },
 );
 const adding = fc
@@ -72,6 +73,11 @@ const adding = fc
 export const estate: fc.Arbitrary<Estate> = fc.record(
   {
     sealed: isTrue,
+    floor: generation,
+    generations: fc.dictionary(member, fc.record({ floor: counter, last: counter }), {
+      maxKeys: 2,
+      noNullPrototype: true,
+    }),
     shut: fc.array(member, { minLength: 1, maxLength: 2 }),
     unpublished: fc.array(fc.oneof(recordOf('reclaim'), adding), { minLength: 1, maxLength: 2 }),
     bootNonce: fc.oneof(hash, fc.constant('')),
@@ -98,9 +104,19 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
   commit: fc.record({ kind: fc.constant('commit'), pool, block: prefix }),
   release: fc.record({ kind: fc.constant('release'), pool, block: prefix }),
   yield: fc.record({ kind: fc.constant('yield'), pool, prefix }),
-  grant: fc.record({ kind: fc.constant('grant'), ...numbered }),
+  grant: fc.record(
+    { kind: fc.constant('grant'), ...numbered, generation },
+    { requiredKeys: ['kind', 'to', 'counter', 'record'] },
+  ),
   accept: fc.record(
-    { kind: fc.constant('accept'), from: member, counter, record: recordOf('grant'), rest: isTrue },
+    {
+      kind: fc.constant('accept'),
+      from: member,
+      counter,
+      record: recordOf('grant'),
+      rest: isTrue,
+      generation,
+    },
     { requiredKeys: ['kind', 'from', 'counter', 'record'] },
   ),
   acknowledged: fc.record({ kind: fc.constant('acknowledged'), to: member, counter }),
@@ -109,11 +125,12 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
   reclaim: heirOf('reclaim'),
   seal: heirOf('seal'),
   takeBack: fc.record(
-    { kind: fc.constant('takeBack'), ...numbered, onward: fc.record(numbered) },
+    { kind: fc.constant('takeBack'), ...numbered, onward: fc.record({ ...numbered, generation }) },
     { requiredKeys: ['kind', 'to', 'counter', 'record'] },
   ),
   rested: fc.record({ kind: fc.constant('rested'), pool, prefix }),
   prune: fc.record({ kind: fc.constant('prune'), member }),
+  dropCounter: fc.record({ kind: fc.constant('dropCounter'), member }),
   shut: fc.record({ kind: fc.constant('shut'), member }),
   inherit: fc.record(
     {
@@ -134,5 +151,8 @@ export const change = fc.oneof(...Object.values(changes));
 
 function heirOf(kind: 'reclaim' | 'seal'): fc.Arbitrary<Change> {
   const records = fc.array(recordOf('reclaim'), { maxLength: 2 });
-  return fc.record({ kind: fc.constant(kind), to: member, counter, records });
+  return fc.record(
+    { kind: fc.constant(kind), to: member, counter, records, generation },
+    { requiredKeys: ['kind', 'to', 'counter', 'records'] },
+  );
 }

@@ -20,7 +20,7 @@ import { digestLength, toHex } from '../crypto/index.ts';
 import type { MembershipEntry } from '../entries/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
-import { order } from './estateShapes.ts';
+import { generation, order } from './estateShapes.ts';
 import {
   counter,
   hash,
@@ -140,6 +140,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     denies: z.exactOptional(counter),
     block: z.exactOptional(prefix),
     isWaiting: z.exactOptional(z.literal(true)),
+    floor: generation,
   }),
   z.strictObject({
     type: z.literal('survey'),
@@ -164,6 +165,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('grant'),
     record,
     counter,
+    generation,
     isLeaving: z.literal(true).exactOptional(),
   }),
   z.strictObject({

@@ -40,6 +40,7 @@ export interface AlarmArguments {
     unconfirmed: Offer;
     conflict: Offer;
     'space-lost': Block & { readonly blocks: number };
+    'grant-too-old': Block & { readonly member: string };
   };
 }
 
@@ -252,6 +253,8 @@ export const alarms: Catalogue<AlarmArguments> = {
         `this node is behind the cluster, and too few members that it knows confirm checkpoint ${generation}. Check that \`hedgerow status\` shows this id on two other members, then run \`hedgerow checkpoint take ${id}\``,
       conflict: ({ id, generation }) =>
         `a peer has checkpoint ${generation}, which does not follow from this node's. Compare \`hedgerow status\` on all members. If most show this id, run \`hedgerow checkpoint take ${id}\``,
+      'grant-too-old': ({ member, pool, prefix }) =>
+        `${member} granted ${prefix} of pool ${pool} so many checkpoints ago that this node cannot tell whether it accepted the grant. It accepts no grants from ${member}, and these addresses are unusable. To recover them, stop ${member} and its containers, then run \`hedgerow forget ${member}\` and \`hedgerow forget --unsafe ${member}\``,
       'space-lost': ({ pool, prefix, blocks }) =>
         `the last checkpoint gives ${counted(blocks, 'open block')} of this node to another member (first: ${prefix} of pool ${pool}), so addresses may be duplicated. This node allocates no new addresses there. Stop its containers, forget it on another member, and run \`hedgerow rejoin TOKEN\``,
     },

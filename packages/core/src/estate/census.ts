@@ -13,6 +13,7 @@ import { recordId } from '../entries/names.ts';
 import type { SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import type { Census, Changed } from './changes.ts';
+import { counted } from './floor.ts';
 import { withRecord } from './taking.ts';
 import type { Estate } from './types.ts';
 
@@ -52,7 +53,7 @@ export function applyInherit(
   }
   return ok({
     ...toPublish(next, records),
-    in: { ...estate.in, [from]: last + records.length },
+    ...counted(estate, from, last + records.length, {}),
   });
 }
 

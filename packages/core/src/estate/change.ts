@@ -13,6 +13,7 @@ import { applyAddPool } from './addPool.ts';
 import { applyInherit, applyPublished, applyShut, isShut, toPublish } from './census.ts';
 import type { Change, Changed } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
+import { applyDropCounter, counted, isBelowFloor, stamp } from './floor.ts';
 import { containing, normalise, overlapping, without } from './holdings.ts';
 import { applyPrune, applyReclaim, applyTakeBack } from './recovery.ts';
 import { withRecord } from './taking.ts';
@@ -51,6 +52,8 @@ export function applyChange(estate: Estate, change: Change): Changed {
       return applyUse(estate, change.pool, change.prefix, 'resting', 'reserve');
     case 'prune':
       return applyPrune(estate, change);
+    case 'dropCounter':
+      return applyDropCounter(estate, change);
     case 'shut':
       return applyShut(estate, change);
     case 'inherit':
@@ -107,7 +110,7 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
     ...estate,
     holdings: left,
     out: { ...estate.out, [to]: counter },
-    outbox: [...estate.outbox, { to, counter, record }],
+    outbox: [...estate.outbox, { to, counter, record, ...stamp(change.generation) }],
   });
 }
 
@@ -127,13 +130,16 @@ function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Chang
   if (isShut(estate, from)) {
     return refuse('shut', `${from} was force-forgotten: its grants are not accepted`);
   }
+  if (isBelowFloor(estate, from, change)) {
+    return refuse('counter', `grant ${counter} from ${from} is older than the counters kept here`);
+  }
   const last = estate.in[from] ?? 0;
   if (counter !== last + 1) {
     return refuse('counter', `grant ${counter} from ${from} does not follow ${last}`);
   }
   const taken = withRecord(estate, record, change.rest);
   if (!taken.ok) return taken;
-  const next = { ...taken.value, in: { ...estate.in, [from]: counter } };
+  const next = { ...taken.value, ...counted(estate, from, counter, change) };
   // What guardians prove: they may be gone before this node, killed now, could ask them for their votes again.
   const isProven = record.body.kind === 'reclaim' && record.certificate !== undefined;
   return ok(isProven ? toPublish(next, [record]) : next);

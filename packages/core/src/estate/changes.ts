@@ -4,7 +4,7 @@ import type { MemberId } from '../crypto/types.ts';
 import type { Order } from '../entries/order.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
 import type { Refusal, Result } from '../result.ts';
-import type { Estate } from './types.ts';
+import type { Estate, Stamped } from './types.ts';
 
 /** One change of an estate. */
 export type Change =
@@ -20,6 +20,7 @@ export type Change =
       readonly to: MemberId;
       readonly counter: number;
       readonly record: SignedRecord;
+      readonly generation?: number;
     }
   /** Take what a grant gives; `counter` is `in[from] + 1`. */
   | {
@@ -28,6 +29,7 @@ export type Change =
       readonly counter: number;
       readonly record: SignedRecord;
       readonly rest?: true;
+      readonly generation?: number;
     }
   /** An authority ruled that these addresses are others': nothing of them is held here any more, whatever its use was. */
   | { readonly kind: 'yield'; readonly pool: string; readonly prefix: Cidr }
@@ -81,6 +83,7 @@ export type Recovery =
       readonly to: MemberId;
       readonly counter: number;
       readonly records: readonly SignedRecord[];
+      readonly generation?: number;
     }
   /**
    * All holdings go to an heir, and the estate ends. `counter` is that of the first record. `now`: an operator
@@ -94,15 +97,15 @@ export type Recovery =
       readonly now?: true;
       /** Of an operator, where others than the owner end it. */
       readonly order?: Order;
+      readonly generation?: number;
     }
   /** The grant was never accepted: its recipient is sealed. `onward`: a sealed estate keeps nothing. */
-  | ({ readonly kind: 'takeBack'; readonly onward?: Numbered } & Numbered)
+  | ({ readonly kind: 'takeBack'; readonly onward?: Numbered & Stamped } & Numbered)
   /** resting → reserve. */
   | { readonly kind: 'rested'; readonly pool: string; readonly prefix: Cidr }
-  /**
-   * A member that is gone for good, and to which nothing is on its way, needs no counter of grants to it.
-   * The counter of grants *from* it stays: without it an old grant would be accepted again.
-   */
+  /** Drops the counter of grants from a member. The floor keeps its old grants from being accepted again. */
+  | { readonly kind: 'dropCounter'; readonly member: MemberId }
+  /** A member that is gone for good, and to which nothing is on its way, needs no counter of grants to it. */
   | { readonly kind: 'prune'; readonly member: MemberId };
 
 /** One change of an estate because of a census. */

@@ -9,6 +9,7 @@ export { applyChange } from './change.ts';
 export type { Census, Change, ChangeRefusal, Recovery } from './changes.ts';
 export { coalesceBodies } from './coalesce.ts';
 export { acknowledgedCounter, firstEstate } from './estate.ts';
+export { floorFor, isBelowFloor, lastGeneration, stamp } from './floor.ts';
 export {
   containing,
   heldPrefixes,
@@ -28,4 +29,4 @@ export {
 } from './pick.ts';
 export { reclaimBodies } from './recovery.ts';
 export { isTradedOut, mayTrade, mostTraded } from './traded.ts';
-export type { Estate, Guardian, GuardianSet, Holding, OutboxEntry, Use } from './types.ts';
+export type { Estate, Guardian, GuardianSet, Holding, OutboxEntry, Stamped, Use } from './types.ts';

@@ -12,8 +12,9 @@ import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { isShut } from './census.ts';
 import type { Changed, Numbered, Recovery } from './changes.ts';
+import { stamp } from './floor.ts';
 import { normalise, overlapping } from './holdings.ts';
-import type { Estate, Holding, OutboxEntry } from './types.ts';
+import type { Estate, Holding, OutboxEntry, Stamped } from './types.ts';
 
 /** Bodies of the records that hand holdings to an heir: all of them for a seal, else the reserve. */
 export function reclaimBodies(
@@ -62,7 +63,8 @@ export function applyReclaim(
     return refuse('record', 'the records are not those of the holdings that are reclaimed');
   }
   const entries = given.map(({ use }, index): OutboxEntry => {
-    const entry = { to, counter: counter + index, record: records[index] as SignedRecord };
+    const record = records[index] as SignedRecord;
+    const entry = { to, counter: counter + index, record, ...stamp(change.generation) };
     return use === 'resting' || (use === 'committed' && rests) ? { ...entry, rest: true } : entry;
   });
   const after: Estate = {
@@ -130,7 +132,7 @@ function giveOn(
   estate: Estate,
   taken: OutboxEntry,
   takeBack: RecordBody,
-  onward: Numbered | undefined,
+  onward: (Numbered & Stamped) | undefined,
 ): Changed {
   if (onward === undefined) {
     return refuse('sealed', 'a sealed estate keeps nothing: name the heir of what comes back');
@@ -144,7 +146,7 @@ function giveOn(
   if (!isReclaim || !isSamePlace(record.body, takeBack, recordId(takeBack))) {
     return refuse('record', 'the record does not hand on what was taken back');
   }
-  const entry: OutboxEntry = { to, counter, record, ...(taken.rest ? { rest: true } : {}) };
+  const entry: OutboxEntry = { ...onward, ...(taken.rest ? { rest: true } : {}) };
   return ok({
     ...estate,
     out: { ...estate.out, [to]: counter },

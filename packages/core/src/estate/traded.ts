@@ -1,5 +1,5 @@
 /**
- * With how many members a register may trade. Each leaves its counters there for ever, some 110 bytes, and a whole
+ * With how many members a register may trade. Each takes up to 180 bytes until its counters are dropped, and a whole
  * value must fit into one message when guardians change: so there is a bound, well before that.
  *
  * What a dead member had on its way, and what one that leaves hands over, is taken all the same.
@@ -7,7 +7,7 @@
 import type { MemberId } from '../crypto/types.ts';
 import type { Estate } from './types.ts';
 
-/** Members that a node gives to or asks, all its life. With 1,000 open blocks that takes 0.6 of a message. */
+/** Members that a register has counters for. With 1,000 open blocks that takes 0.9 of a message. */
 export const mostTraded = 4096;
 
 /** True when nobody is asked, and given to, for the first time any more. */

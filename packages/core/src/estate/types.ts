@@ -19,8 +19,14 @@ export interface Holding {
   readonly use: Use;
 }
 
+/** A grant, or a change that makes or accepts some. */
+export interface Stamped {
+  /** The generation of the checkpoint that its writer had. Absent for 0, and so before the first checkpoint. */
+  readonly generation?: number;
+}
+
 /** A grant that left our holdings and is not acknowledged yet. Resent until it is. */
-export interface OutboxEntry {
+export interface OutboxEntry extends Stamped {
   readonly to: MemberId;
   /** Counter of grants from us to `to`, from 1 without gaps. */
   readonly counter: number;
@@ -55,6 +61,12 @@ export interface Estate {
   readonly out: Readonly<Record<MemberId, number>>;
   /** Last counter of a grant accepted from each member. */
   readonly in: Readonly<Record<MemberId, number>>;
+  /** Beside each counter of `in`: the floor when it began, and the highest generation that it covers. Absent where both are 0. */
+  readonly generations?: Readonly<
+    Record<MemberId, { readonly floor: number; readonly last: number }>
+  >;
+  /** Above the generation of every grant whose counter was dropped. Absent until the first is. */
+  readonly floor?: number;
   readonly outbox: readonly OutboxEntry[];
   readonly guardians: GuardianSet;
   /** Fresh at each start of the owner's agent; a foreign one here is a clone. */

@@ -12,7 +12,7 @@ import {
   reservedBlock,
 } from '../../estate/index.ts';
 import { grantable, withoutExcluded, withoutKept } from '../blocks/index.ts';
-import { mayCoalesce, refuseGrant } from '../exchange/index.ts';
+import { mayCoalesce, ownStamp, refuseGrant } from '../exchange/index.ts';
 import type { Applied, Intent, Turn } from '../state/index.ts';
 import { estateOf } from '../state/index.ts';
 
@@ -74,5 +74,6 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);
   const counter = (estate.out[intent.to] ?? 0) + 1;
-  return { kind: 'grant', to: intent.to, counter, record: signRecord(env.signer, body) };
+  const record = signRecord(env.signer, body);
+  return { kind: 'grant', to: intent.to, counter, record, ...ownStamp(turn) };
 }

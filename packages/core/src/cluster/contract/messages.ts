@@ -98,6 +98,8 @@ export type Message =
       readonly block?: Cidr;
       /** With `block`: a container waits for it. If it is open and unused, A closes it and grants it without another request. */
       readonly isWaiting?: true;
+      /** B can accept no grant of an earlier generation from A. */
+      readonly floor?: number;
     }
   /** A container waits on B for an address outside `excluded`: what could A spare? Changes nothing. */
   | {
@@ -110,6 +112,8 @@ export type Message =
   | ({ readonly type: 'stock'; readonly pool: string; readonly id: number } & Stock)
   | {
       readonly type: 'grant';
+      /** That of its outbox entry. */
+      readonly generation?: number;
       readonly record: SignedRecord;
       readonly counter: number;
       /** The giver leaves: do not give it back. */

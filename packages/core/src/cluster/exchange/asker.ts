@@ -17,6 +17,7 @@ import type { Demand, NodeState, Round, Turn } from '../state/index.ts';
 import { backlogOf, estateOf, isLargeCluster, newDemand, send } from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
 import { answerDoubt } from './doubt.ts';
+import { floorField } from './generations.ts';
 import { foundNothing, isLeftOut, noteScarce, oneAddress } from './scarce.ts';
 import { writable } from './writable.ts';
 
@@ -104,7 +105,8 @@ function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
   round.deadlineMs = env.nowMs + state.tuning.requestTimeoutMs;
   const inCounter = acceptedFrom(state, donor);
   const { length, needed } = round;
-  send(turn, donor, { type: 'request', pool: pool.name, length, needed, inCounter });
+  const floor = floorField(state, donor);
+  send(turn, donor, { type: 'request', pool: pool.name, length, needed, inCounter, ...floor });
 }
 
 /** Each pause after a round is twice as long as the one before. */

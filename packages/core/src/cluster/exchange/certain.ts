@@ -15,6 +15,7 @@ import { maxCounted } from '../contract/index.ts';
 import { isInReach } from '../members/index.ts';
 import { estateOf, send, type Turn } from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
+import { floorField } from './generations.ts';
 import { graceMs } from './scarce.ts';
 
 /** Asks the owner of this block for it. `isWaiting`: the owner offered it for a container that waits. */
@@ -25,7 +26,15 @@ export function askForThis(turn: Turn, pool: Pool, block: Cidr, isWaiting = fals
   if (!isInReach(turn, owned.owner)) return;
   const inCounter = acceptedFrom(state, owned.owner);
   const { name, blockLength: length } = pool;
-  const request = { type: 'request', pool: name, length, needed: true, inCounter, block } as const;
+  const counters = { inCounter, ...floorField(state, owned.owner) };
+  const request = {
+    type: 'request',
+    pool: name,
+    length,
+    needed: true,
+    block,
+    ...counters,
+  } as const;
   send(turn, owned.owner, isWaiting ? { ...request, isWaiting } : request);
 }
 

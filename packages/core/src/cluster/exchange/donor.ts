@@ -1,7 +1,8 @@
 /**
  * The giving side: a member asks for space. Numbered cases, in the order in which they are tried:
  *
- *  1. The pool is not known, this node cannot write now, or the asker is gone or has not confirmed a migration fence: refused.
+ *  1. The pool is not known, this node cannot write now or is behind the asker's floor, or the asker is gone or has not confirmed a
+ *     migration fence: refused.
  *  2. The asker says that it took more than this node knows of giving. It may be the heir of reserve that was taken
  *     over while this node was silent: the register is read again, and the asker asks again.
  *  3. The asker has forgotten grants, or claims too many: refused, since one of the two disks went back in time.
@@ -32,6 +33,7 @@ import type { Intent } from '../state/index.ts';
 import { blockKey, estateOf, raise, send, type Turn, watermarksOf } from '../state/index.ts';
 import { intend, isOutstanding } from '../writes/index.ts';
 import { whyNotThis } from './certain.ts';
+import { ownStamp } from './generations.ts';
 import { hintFor } from './hint.ts';
 import { onAck, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
@@ -76,6 +78,8 @@ export function onRequest(turn: Turn, from: MemberId, message: Request): void {
     return refuse(grantRefusal('unknown-pool', 'name', { pool: message.pool }));
   const unready = whyNotReady(turn, from, pool.name);
   if (unready !== undefined) return refuse(unready);
+  if ((ownStamp(turn).generation ?? 0) < (message.floor ?? 0))
+    return refuse(grantRefusal('not-ready', 'donor', {}));
   if (
     state.register.proposing !== undefined &&
     message.inCounter > (estateOf(state).out[from] ?? 0)
@@ -195,15 +199,22 @@ const mostAtFullPace = 1_000;
 /** What a block for a waiting container costs in tokens. With single-address blocks, each container may need a grant. */
 const waitingCost = 1 / 4;
 
+/** At least the number of grants to a member that count against the publishing limit. A checkpoint takes the earlier ones out. */
+function grantsInLog({ state, env }: Turn, to: MemberId): number {
+  const given = estateOf(state).out[to] ?? 0;
+  if (env.replica.checkpoint === undefined) return given;
+  return Math.min(given, env.replica.published(state.member).entries);
+}
+
 /**
- * Each grant is an entry that this node signs, and 262,144 are all that it may publish in its life: at 120 a minute one member
+ * Each grant is an entry that this node signs, and 262,144 are all that it may publish between checkpoints: at 120 a minute one member
  * would use them up in a day and a half. This way it gets some 8,000 in a day, and 57,000 in a year, or 1.6 times as many at `waitingCost`.
  */
 function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   const { env } = turn;
   const { grantBurst, grantsPerMinute } = turn.state.tuning;
   const partner = partnerOf(turn, from);
-  const given = estateOf(turn.state).out[from] ?? 0;
+  const given = grantsInLog(turn, from);
   const perMinute = grantsPerMinute / Math.max(1, given / mostAtFullPace) ** 2;
   const refill = ((env.nowMs - partner.tokensAtMs) / 60_000) * perMinute;
   partner.tokens = Math.min(grantBurst, partner.tokens + refill);

@@ -4,6 +4,7 @@ import { alarm } from '../../diagnostics/index.ts';
 import type { Message } from '../contract/index.ts';
 import { mayWriteOwn, readOwn } from '../register/index.ts';
 import { estateOf, raise, send, type Turn } from '../state/index.ts';
+import { floorField } from './generations.ts';
 import { partnerOf } from './partners.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
@@ -22,7 +23,7 @@ export function answerDoubt(turn: Turn, from: MemberId, message: Refusal): boole
   if (!readAgain(turn, from, isNoMore) || isNoMore) return false;
   if (acknowledged !== undefined) {
     const length = turn.state.pools.get(pool)?.blockLength ?? 0;
-    const denial = { inCounter, denies: acknowledged };
+    const denial = { inCounter, denies: acknowledged, ...floorField(turn.state, from) };
     send(turn, from, { type: 'request', pool, length, needed: false, ...denial });
   }
   const args = { member: from, detail: message.message };

@@ -18,6 +18,7 @@ export {
 export { askForThis } from './certain.ts';
 export { coalesceDue, mayCoalesce } from './coalesce.ts';
 export { keepPromise, onRequest, refuseGrant } from './donor.ts';
+export { isPremature, lowerTooOld, ownStamp, refuseTooOld } from './generations.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
 export { dropPastPartners } from './partners.ts';
 export { pruneDue } from './prune.ts';

@@ -1,8 +1,7 @@
 /** What this node gave and others have not acknowledged: sent once it is stored, and again until it is. */
 
 import type { MemberId } from '../../crypto/types.ts';
-import type { SignedRecord } from '../../entries/types.ts';
-import type { Change } from '../../estate/index.ts';
+import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
 import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
 import { isPublished, isSigned, isWhole, receiveUpdate } from '../replication/index.ts';
@@ -14,17 +13,13 @@ import { partnerOf } from './partners.ts';
 type Ack = Extract<Message, { type: 'ack' }>;
 
 /** A grant is stored in this node's register: only now the asker may learn of it. */
-export function sendGrant(
-  turn: Turn,
-  _: Durable,
-  { to, record, counter }: Extract<Change, { kind: 'grant' }>,
-): void {
-  beginPauses(turn, to);
-  send(turn, to, grantMessage(turn, record, counter));
+export function sendGrant(turn: Turn, _: Durable, grant: Extract<Change, { kind: 'grant' }>): void {
+  beginPauses(turn, grant.to);
+  send(turn, grant.to, grantMessage(turn, grant));
 }
 
-function grantMessage({ state }: Turn, record: SignedRecord, counter: number): Message {
-  const message = { type: 'grant' as const, record, counter };
+function grantMessage({ state }: Turn, { record, counter, generation }: OutboxEntry): Message {
+  const message = { type: 'grant' as const, record, counter, ...stamp(generation) };
   return state.isLeaving ? { ...message, isLeaving: true } : message;
 }
 
@@ -34,10 +29,11 @@ function grantMessage({ state }: Turn, record: SignedRecord, counter: number): M
  */
 export function resendTo(turn: Turn, to: MemberId, after: number): void {
   let isSent = false;
-  for (const { counter, record, to: whom } of estateOf(turn.state).outbox) {
+  for (const entry of estateOf(turn.state).outbox) {
+    const { counter, record, to: whom } = entry;
     if (whom !== to || counter <= after) continue;
     if (record.body.kind === 'grant') {
-      send(turn, to, grantMessage(turn, record, counter));
+      send(turn, to, grantMessage(turn, entry));
     } else if (!isSent) {
       send(turn, to, { type: 'collect', owner: turn.state.member });
       isSent = true;

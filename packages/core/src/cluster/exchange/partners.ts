@@ -1,5 +1,7 @@
 /** What this node remembers of members that it gives space to, or gets some from. */
+
 import type { MemberId } from '../../crypto/types.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import { meet } from '../members/index.ts';
 import { estateOf, type Partner, type Turn } from '../state/index.ts';
 import { writable } from './writable.ts';
@@ -24,9 +26,12 @@ export function partnerOf(turn: Turn, member: MemberId): Partner {
   return partner;
 }
 
-/** Drops partners that are gone for good, once nothing is on its way between the two. */
+/** Drops partners that are retired, or gone for good with nothing on its way between the two. */
 export function dropPastPartners({ state, env }: Turn): void {
+  for (const member of state.waitingFrom)
+    if (isRetired(env.replica, member)) writable(state).waitingFrom.delete(member);
   for (const [member, { waitingGrants }] of state.partners) {
+    if (isRetired(env.replica, member)) writable(state).partners.delete(member);
     if (state.peers.has(member) || !env.replica.registers.isGone(member)) continue;
     const isOwed = estateOf(state).outbox.some(({ to }) => to === member);
     if (!isOwed && waitingGrants.size === 0) writable(state).partners.delete(member);

@@ -9,13 +9,13 @@
  *  5. It is the next one, but what it follows from has not arrived, this node has no guardians yet, or holds too many pieces:
  *     it waits here.
  *  6. It is the next one, but the sender did not own the space, or this record was accepted before: refused for good,
- *     with an alarm.
+ *     with an alarm. So is one below the floor, which may have been accepted before.
  */
 import { covers, overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
-import { type Change, type Estate, heldPrefixes } from '../../estate/index.ts';
+import { type Change, type Estate, heldPrefixes, stamp } from '../../estate/index.ts';
 import type { Update } from '../../replica/types.ts';
 import { type Message, maxCounted, mostHoldings } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
@@ -24,6 +24,7 @@ import { askForDiff, isPublished, isSigned } from '../replication/index.ts';
 import type { Durable } from '../state/index.ts';
 import { estateOf, raise, send, type Turn } from '../state/index.ts';
 import { acceptedFrom, intend, isAcknowledging, lastAccepting } from '../writes/index.ts';
+import { isPremature, refuseTooOld } from './generations.ts';
 import { partnerOf } from './partners.ts';
 import { writable } from './writable.ts';
 
@@ -110,14 +111,22 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
   // A node that leaves accepts grants until its register is sealed, and hands them on. Later ones their givers take back.
   if (estateOf(state).sealed) return;
   if (isFull(estateOf(state)) || !mayAccept(turn)) return letWait(turn, from, message);
+  if (isPremature(turn, message)) return letWait(turn, from, message);
   const partner = partnerOf(turn, from);
+  if (refuseTooOld(turn, from, message)) {
+    partner.waitingGrants.delete(counter);
+    return;
+  }
   // A record that is in the set already was accepted here before, as nobody publishes a grant earlier. This is asked first, because
   // the register knows before the view does whether the space has gone on since.
   switch (isPublished(turn, record) ? 'void' : env.replica.view.assess(record)) {
     case 'active':
       partner.waitingGrants.delete(counter);
       dropPassedOn(turn, record);
-      intend(turn, { kind: 'change', change: { kind: 'accept', from, counter, record } });
+      intend(turn, {
+        kind: 'change',
+        change: { kind: 'accept', from, counter, record, ...stamp(message.generation) },
+      });
       return;
     case 'pending':
       askForDiff(turn, from, !partner.waitingGrants.has(counter));

@@ -22,6 +22,7 @@ import {
   sameSet,
   seedBallot,
 } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import { deliver, estateOf, type NodeState, type Turn } from '../state/index.ts';
 import { takeAllowance } from './allowance.ts';
 import { letWait, takeEarly } from './early.ts';
@@ -164,6 +165,7 @@ function enlist(turn: Turn, from: MemberId, ask: Ask<Estate, Change>): boolean {
 /** True for an epoch that this store may have kept and dropped, with all its votes there. */
 function mayBeDropped({ env }: Turn, owner: MemberId, epoch: number): boolean {
   const { registers } = env.replica;
+  if (isRetired(env.replica, owner)) return true;
   const proven = registers.latest(owner)?.epoch ?? 0;
   return registers.isGone(owner) ? proven >= epoch : proven > epoch;
 }

@@ -4,6 +4,7 @@ import type { GuardianSet } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { announced, givenBack, network } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
+import { atGeneration } from '../reducer/testSets.ts';
 import { endedDelays, mostEnded } from './over.ts';
 
 const [own, second, third, fourth] = [
@@ -69,6 +70,13 @@ describe('a register whose epoch is over', () => {
     expect(enlist(setOf(epoch + 2, 'g', 'h', 'x'), back)).toContain('x: ready');
     node.waits(60_000);
     expect(node.kept('x')).toBe(undefined);
+  });
+
+  it('goes when its owner is retired, and never begins again', () => {
+    atGeneration(node.replica, 5, ['x']);
+    expect(node.waits(60_000)).toContain('dropAcceptor');
+    expect(enlist(second, own)).toEqual([]);
+    expect(kept()).toEqual([]);
   });
 
   it('never begins again, whatever its owner says', () => {

@@ -5,8 +5,10 @@
  * Guarantee: it never begins one again. What a guardian voted for it must not forget, unless it votes there for nothing any more; so the
  * proof that an epoch is over, or its owner gone, is on disk before its register goes from there, and `enlist` refuses what is over.
  */
+
 import type { MemberId } from '../../crypto/types.ts';
 import type { RegisterBook } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { Turn } from '../state/index.ts';
 import { keptNow } from './acceptors.ts';
 import { dropRefilled, refundAllowance } from './allowance.ts';
@@ -51,7 +53,7 @@ function isOver(registers: RegisterBook, owner: MemberId, epoch: number): boolea
 }
 
 /**
- * Members that have been gone for long, with others after them. Such a register tells only how far its owner had accepted grants. A giver
+ * Members that are retired, or have been gone for long with others after them: a cluster may make no checkpoints. Such a register tells only how far its owner had accepted grants. A giver
  * asks that within a heartbeat, and the guardians of one that is silent within a reclaim delay.
  */
 function pastOwners(turn: Turn): ReadonlySet<MemberId> {
@@ -64,7 +66,8 @@ function pastOwners(turn: Turn): ReadonlySet<MemberId> {
   }
   const sinceMs = env.nowMs - endedDelays * state.tuning.reclaimMs;
   const old = [...endedAtMs].slice(0, -mostEnded).filter(([, atMs]) => atMs <= sinceMs);
-  return new Set(old.map(([owner]) => owner));
+  const retired = [...state.keptEpochs.keys()].filter((owner) => isRetired(env.replica, owner));
+  return new Set([...old.map(([owner]) => owner), ...retired]);
 }
 
 /** True for a member that is gone, and for whose register this store has nothing left to do. */

@@ -1,5 +1,7 @@
 /** Members that this node meets: who is connected, and who was heard when. */
+
 import type { MemberId } from '../../crypto/types.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import { endCall, longestPause, type NodeState, type Turn } from '../state/index.ts';
 import { type Moment, redialMs } from './heard.ts';
 import { writable } from './writable.ts';
@@ -18,7 +20,9 @@ export function heard(turn: Turn, member: MemberId): void {
 export function estranged({ state, env }: Turn, member: MemberId): void {
   const { strangers, knocks } = writable(state);
   strangers.add(member);
-  if (env.replica.admissions.isRevoked(member)) knocks.set(member, env.nowMs);
+  // A retired member that still runs may have containers in blocks that are in hold-down.
+  const isOut = env.replica.admissions.isRevoked(member) || isRetired(env.replica, member);
+  if (isOut) knocks.set(member, env.nowMs);
 }
 
 /** Members that are connected. */
@@ -96,6 +100,10 @@ export function dropPastPeers(turn: Turn): void {
   for (const [member, { lastMs }] of state.called) {
     if (lastMs < sinceMs) endCall(turn, member);
   }
+  const running = new Set(turnedAway(turn));
+  for (const member of state.knocks.keys())
+    if (isRetired(env.replica, member) && !running.has(member))
+      writable(state).knocks.delete(member);
   if (state.peers.size <= state.tuning.meshUpTo) return;
   for (const [member, { connected: isUp, lastHeardMs, lostAtMs }] of state.peers) {
     if (isUp || Math.max(lastHeardMs ?? 0, lostAtMs ?? 0) >= sinceMs) continue;

@@ -73,6 +73,27 @@ it('takes back what it had not accepted', () => {
   });
 });
 
+it("takes back nothing below the floor of the recipient's register", () => {
+  const below = (told: readonly OutboxEntry[]): Turn => {
+    const turn = turnWith(told, 0);
+    writable(turn.state).endedRegisters.set(gone, {
+      in: {},
+      floor: 1,
+      certificate: Uint8Array.of(1),
+    });
+    vi.spyOn(turn.env.replica.view, 'lookup').mockReturnValue(undefined);
+    return turn;
+  };
+  const turn = below([entries[1]]);
+  for (const each of entries) {
+    expect(canEndGrant(turn, estate, each)).toBe(false);
+    expect(endGrantToGone(turn, estate, each, as)).toBe(undefined);
+  }
+  expect(turn.state.queue).toEqual([]);
+  const change = endGrantToGone(below([entries[0]]), estate, entries[0], as);
+  expect(change).toEqual({ kind: 'acknowledged', to: gone, counter: 1 });
+});
+
 describe('a guardian that has left itself', () => {
   function left(): Turn {
     const turn = turnWith([...entries], 2);

@@ -5,6 +5,8 @@
  *  1. B had accepted X: the grant is dropped from the outbox of A.
  *  2. B's register ended without X: X is taken back. Did A's register end too, then X goes on to this node.
  *  3. Nobody knows yet how far B had accepted: a case is opened that looks it up.
+ *  4. The grant lies below the floor of B's register, or B is retired and its register is deleted: the grant is dropped if the set shows
+ *     it as accepted. Otherwise it stays, and is never taken back.
  *
  * Guarantee: nothing leaves an outbox before it is in the set.
  */
@@ -12,8 +14,11 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { recordId, signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
-import type { Change, Estate, OutboxEntry } from '../../estate/index.ts';
+import { type Change, type Estate, isBelowFloor, type OutboxEntry } from '../../estate/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
+import { ownStamp } from '../exchange/index.ts';
 import { isOwnSealed } from '../members/index.ts';
+import { isPublished } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
 import { type NextStep, startRecovery } from './cases.ts';
 import { ensureInSet } from './takeIn.ts';
@@ -35,11 +40,33 @@ export function endGrants(turn: Turn, estate: Estate, withVotes: WithVotes): Nex
  * True for a grant to a member that is gone, or that is known to have accepted it. What a sealed estate gets back goes
  * on to the node that ends the grant: a node that has left takes nothing any more, and leaves that to others.
  */
-export function canEndGrant(turn: Turn, { member, sealed }: Estate, entry: OutboxEntry): boolean {
+export function canEndGrant(turn: Turn, estate: Estate, entry: OutboxEntry): boolean {
+  const { member, sealed } = estate;
   const { to, counter } = entry;
+  if (isForgottenThere(turn, member, entry)) return isShownAccepted(turn, estate, entry);
   const accepted = turn.state.accepted.get(to)?.[member] ?? 0;
   if (counter <= accepted) return true;
   return turn.env.replica.registers.isGone(to) && !(sealed && isOwnSealed(turn));
+}
+
+/** Case 4: true if the recipient's register can no longer tell whether it accepted the grant. A census needs no such answer. */
+function isForgottenThere({ state, env }: Turn, donor: MemberId, entry: OutboxEntry): boolean {
+  if (isRetired(env.replica, entry.to)) return true;
+  const ended = state.endedRegisters.get(entry.to);
+  if (ended === undefined || env.replica.registers.isOverridden(entry.to)) return false;
+  return isBelowFloor(ended, donor, entry);
+}
+
+/** True if the view shows that this grant took effect, and so did all earlier ones to that member, which are dropped with it. */
+function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntry): boolean {
+  const { view } = turn.env.replica;
+  return estate.outbox
+    .filter((each) => each.to === to && each.counter <= counter)
+    .every(({ record }) => {
+      // A take-back is published before it is written, and publishes the grant too.
+      const isBack = view.lookup(record.body.pool, record.body.prefix)?.owner === estate.member;
+      return isPublished(turn, record) && !isBack;
+    });
 }
 
 /**
@@ -54,6 +81,8 @@ export function endGrantToGone(
 ): Change | undefined {
   const { state, env } = turn;
   const { to, counter } = entry;
+  if (isForgottenThere(turn, estate.member, entry))
+    return isShownAccepted(turn, estate, entry) ? { kind: 'acknowledged', to, counter } : undefined;
   if (env.replica.registers.isOverridden(to)) {
     // It was given up, and nobody knows how far it had accepted. Space that it did not have is found by the next census.
     const isInSet = ensureInSet(turn, withVotes(entry.record));
@@ -78,6 +107,7 @@ export function endGrantToGone(
     to: state.member,
     counter: (estate.out[state.member] ?? 0) + 1,
     record: signRecord(env.signer, successorOf(record.body, state.member, 'reclaim')),
+    ...ownStamp(turn),
   };
   return { kind: 'takeBack', to, counter, record, onward };
 }

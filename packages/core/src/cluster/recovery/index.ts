@@ -7,6 +7,7 @@
 export { dropRecovery, longestPauseMs } from './cases.ts';
 export { errandsDue, onErrandDone } from './errands.ts';
 export { hearers } from './forgetProblems.ts';
+export { dropRetired } from './retired.ts';
 export { forgetsMayWork, onErrand, reportEnd } from './serving.ts';
 export { unpublishedDue } from './unpublished.ts';
 export { onCollect, onForget, watchKept } from './watchKept.ts';

@@ -15,6 +15,7 @@ import { signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type Change, type Estate, reclaimBodies } from '../../estate/index.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
+import { ownStamp } from '../exchange/index.ts';
 import { inheritHoldDown } from '../guarding/index.ts';
 import { isOwnSealed, isSilent } from '../members/index.ts';
 import { canTake, replacement, substitution } from '../register/index.ts';
@@ -90,6 +91,7 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
     to: state.member,
     counter: (estate.out[state.member] ?? 0) + 1,
     records: bodies.map((body) => signRecord(env.signer, body)),
+    ...ownStamp(turn),
     ...(recovery.now ? { now: true } : {}),
     ...(recovery.order === undefined ? {} : { order: recovery.order }),
   };

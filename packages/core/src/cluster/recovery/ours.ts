@@ -100,7 +100,13 @@ export function noteEnd(turn: Turn, { owner, epoch, decided }: Read): void {
   if (certificate === undefined) return;
   const bytes = encodeCertificate(certificate);
   if (!state.endedRegisters.has(owner)) {
-    writable(state).endedRegisters.set(owner, { in: cell.value.in, certificate: bytes });
+    const { in: counters, generations = {}, floor = 0 } = cell.value;
+    writable(state).endedRegisters.set(owner, {
+      in: counters,
+      generations,
+      floor,
+      certificate: bytes,
+    });
   }
   if (env.replica.registers.isGone(owner) || isPublishing(state, owner)) return;
   publishProof(turn, owner, bytes);

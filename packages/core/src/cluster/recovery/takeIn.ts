@@ -6,8 +6,8 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
-import type { OutboxEntry } from '../../estate/index.ts';
-import { dropPassedOn, isTakeable } from '../exchange/index.ts';
+import { type OutboxEntry, stamp } from '../../estate/index.ts';
+import { dropPassedOn, isPremature, isTakeable, refuseTooOld } from '../exchange/index.ts';
 import { mayAccept } from '../register/index.ts';
 import { isInSet, isWhole } from '../replication/index.ts';
 import { estateOf, raise, type Turn } from '../state/index.ts';
@@ -29,6 +29,14 @@ function isRuledLater({ env }: Turn, owner: MemberId, { body }: SignedRecord): b
   return body.kind === 'reclaim' && env.replica.admissions.isRevoked(owner);
 }
 
+/** What keeps this node's register from accepting a grant, whatever the set says of its record. */
+function whyNotYet(turn: Turn, owner: MemberId, entry: OutboxEntry): string | undefined {
+  if (!mayAccept(turn)) return "this node's register needs guardians first";
+  if (isPremature(turn, entry)) return 'this node needs the first checkpoint';
+  if (!refuseTooOld(turn, owner, entry)) return undefined;
+  return `grant ${entry.counter} of ${owner} is older than the counters that this node keeps`;
+}
+
 /** Records with their votes that a register keeps until they are in the set, at most: it travels whole when guardians change. */
 const mostUnpublished = 64;
 
@@ -46,7 +54,8 @@ export function collect(
   let next = accepted + 1;
   let room = mostUnpublished - (estateOf(state).unpublished?.length ?? 0);
   let waiting: string | undefined;
-  for (const { counter, record: bare, rest } of entries) {
+  for (const entry of entries) {
+    const { counter, record: bare, rest, generation } = entry;
     const record = withVotes(bare);
     if (counter <= accepted) {
       // It may be dropped there only once it is in the set: until then it would be lost with this node's disk.
@@ -59,7 +68,8 @@ export function collect(
     if (record.certificate !== undefined) room -= 1;
     if (isAccepting(state, record, owner)) continue;
     if (room < 0) return 'earlier transfers must be published first';
-    if (!mayAccept(turn)) return "this node's register needs guardians first";
+    const obstacle = whyNotYet(turn, owner, entry);
+    if (obstacle !== undefined) return obstacle;
     const isPoolUnknown = !state.pools.has(record.body.pool);
     const status = isTakeable(turn, record) ? env.replica.view.assess(record) : 'void';
     if (isPoolUnknown || status === 'pending')
@@ -70,7 +80,7 @@ export function collect(
       return 'it is disputed';
     }
     dropPassedOn(turn, record);
-    const change = { kind: 'accept' as const, from: owner, counter, record };
+    const change = { kind: 'accept' as const, from: owner, counter, record, ...stamp(generation) };
     intend(turn, { kind: 'change', change: rest ? { ...change, rest } : change });
   }
   return waiting;

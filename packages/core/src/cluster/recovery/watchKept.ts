@@ -11,6 +11,7 @@ import { type Order, signOrder } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Estate, GuardianSet } from '../../estate/index.ts';
 import { certify, encodeCertificate, silentHeartbeats } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { Input } from '../contract/index.ts';
 import { isGivenUp, keptNow, passOnHoldDown } from '../guarding/index.ts';
 import {
@@ -51,7 +52,7 @@ export function watchKept(turn: Turn): void {
 function watch(turn: Turn, owner: MemberId, estate: Estate): void {
   const { state, env } = turn;
   const { registers } = env.replica;
-  if (registers.isOverridden(owner)) return;
+  if (registers.isOverridden(owner) || isRetired(env.replica, owner)) return;
   // Sealed, and the proof is not in the set yet: the heir may have died before it published that. The owner may run all the
   // same, in quarantine, and say something now and then.
   const isGone = registers.isGone(owner) || estate.sealed === true;

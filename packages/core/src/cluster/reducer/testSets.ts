@@ -1,7 +1,9 @@
 /** Sets of the small network of `testEntries`. */
+import { type Base, Tombstones } from '../../checkpoint/index.ts';
 import { fakeVerify } from '../../crypto/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { genesisRecords } from '../../membership/genesis.ts';
+import { adoptCheckpoint, baseAt, wholeCut } from '../../replica/checkpoints.ts';
 import { createLedger, createPlainReplica, type PlainReplica } from '../../replica/index.ts';
 import { genesis, network } from './testEntries.ts';
 
@@ -11,4 +13,17 @@ export function emptySet(member: MemberId): PlainReplica {
   const roots = genesisRecords(genesis);
   const ledger = createLedger({ network, roots, verify, trust: genesis });
   return createPlainReplica({ network, member, storeId: `s${member}`, verify, ledger });
+}
+
+/** Puts a set on a checkpoint of all that it has, without votes. The checkpoint claims this generation and these tombstones. */
+export function atGeneration(
+  replica: PlainReplica,
+  generation: number,
+  retired: readonly MemberId[] = [],
+): void {
+  const tombstones = new Tombstones().with(retired);
+  const base = { ...(baseAt(replica, wholeCut(replica)) as Base), generation, tombstones };
+  const id = generation.toString(16).padStart(64, '0');
+  const decision = { round: 1, votes: new Map(), bytes: new Uint8Array() };
+  adoptCheckpoint(replica, { id, generation, base, ...decision });
 }

@@ -3,7 +3,7 @@
 import { restsDue } from '../blocks/index.ts';
 import { censusWakeMs, takeLeftovers } from '../census/index.ts';
 import { checkpointsBeat, checkpointsWakeMs } from '../checkpoints/index.ts';
-import { coalesceDue, dropPastPartners, pruneDue } from '../exchange/index.ts';
+import { coalesceDue, dropPastPartners, lowerTooOld, pruneDue } from '../exchange/index.ts';
 import {
   dropHoldDowns,
   dropOver,
@@ -13,7 +13,7 @@ import {
 } from '../guarding/index.ts';
 import { dropPastPeers } from '../members/index.ts';
 import { peersChanged } from '../peering/index.ts';
-import { errandsDue, recoveriesDue, watchKept } from '../recovery/index.ts';
+import { dropRetired, errandsDue, recoveriesDue, watchKept } from '../recovery/index.ts';
 import {
   beatWhenDue,
   doubtDue,
@@ -41,9 +41,11 @@ export function registersDue(turn: Turn): void {
     seedAll(turn);
     dropOver(turn);
     dropHoldDowns(turn);
+    dropRetired(turn);
     watchKept(turn);
     takeLeftovers(turn);
     pruneDue(turn);
+    lowerTooOld(turn);
     coalesceDue(turn);
     checkpointsBeat(turn);
     dropPastPeers(turn);

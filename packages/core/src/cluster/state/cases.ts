@@ -75,8 +75,7 @@ export interface ErrandCase {
 }
 
 /** The last state of a register whose owner is gone: what it had accepted, and the proof that it ended. */
-export interface EndedRegister {
-  readonly in: Readonly<Record<MemberId, number>>;
+export interface EndedRegister extends Pick<Estate, 'in' | 'generations' | 'floor'> {
   readonly certificate: Uint8Array;
 }
 

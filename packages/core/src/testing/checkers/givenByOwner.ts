@@ -3,7 +3,7 @@ import { covers, prefixOf } from '../../address/index.ts';
 import { verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { changedHoldings, newEntries } from '../truth/index.ts';
+import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
 
 type Estate = Parameters<typeof changedHoldings>[1];
 
@@ -138,6 +138,7 @@ function inherit(known: Known, node: Machine, before: Estate, after: Estate): vo
 /** A register that a census gave back may have forgotten what it took: it waits at its giver, to be taken again. */
 function forget(known: Known, { cluster, member }: Machine, before: Estate, after: Estate): void {
   for (const [from, last] of Object.entries(before.in)) {
+    if (isCounterDropped(before, after, from)) continue;
     for (let counter = (after.in[from] ?? 0) + 1; counter <= last; counter += 1) {
       const record = known.given.get(`${from} ${member} ${counter}`);
       for (const block of cluster.givenUp.blocksOf(record === undefined ? [] : [record.body])) {

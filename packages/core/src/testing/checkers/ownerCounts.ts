@@ -3,7 +3,7 @@
 import type { RecordBody } from '../../entries/types.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { changedHoldings, newEntries } from '../truth/index.ts';
+import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
 
 /** Whose register says so. */
 type Owner = Pick<Machine, 'cluster' | 'member'>;
@@ -16,6 +16,8 @@ export class OwnerCounts {
   private readonly counts: number[] = [];
   private readonly touched = new Set<number>();
   private readonly inbox = new Map<string, Map<string, number>>();
+  /** Recipients and donors whose counters went behind the floor. What these covered stays accepted. */
+  private readonly behindFloor = new Set<string>();
   /** What liars struck from their outboxes in this write, though nobody had accepted it. */
   private readonly dropped: OutboxEntry['record'][] = [];
   /** What members let go of because the record by which they had it fell, with all that somebody had put into that one. */
@@ -68,6 +70,9 @@ export class OwnerCounts {
     const known = this.inbox.get(node.member) ?? new Map<string, number>();
     this.inbox.set(node.member, known);
     for (const from of new Set([...known.keys(), ...Object.keys(after.in)])) {
+      const pair = `${node.member} ${from}`;
+      if (isCounterDropped(before, after, from)) this.behindFloor.add(pair);
+      if (after.in[from] === undefined && this.behindFloor.has(pair)) continue;
       const counter = after.in[from] ?? 0;
       const last = known.get(from) ?? 0;
       if (counter === last) continue;

@@ -1,4 +1,5 @@
 /** Which blocks an estate covers, with what changed between two estates found without a full scan. */
+import { lastGeneration } from '../../estate/index.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 
 /** Holdings of `after` that `before` lacks, and the other way round. Both are sorted; most are shared. */
@@ -29,6 +30,16 @@ function isSame(one: Holding | undefined, other: Holding | undefined): boolean {
     one?.pool === other?.pool &&
     one?.record === other?.record
   );
+}
+
+/** True if the counter of a donor went behind the floor, and was not lost with a write. */
+export function isCounterDropped(
+  before: Estate | undefined,
+  after: Estate,
+  donor: string,
+): boolean {
+  if (before?.in[donor] === undefined || after.in[donor] !== undefined) return false;
+  return (after.floor ?? 0) > lastGeneration(before, donor);
 }
 
 /** Outbox entries of one estate that the other lacks. */

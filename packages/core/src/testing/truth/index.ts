@@ -4,7 +4,7 @@
  * Tells by: the world's `News`: a register changed, or is not one any more.
  * Never: take a node's word for what is owned: what is stored counts.
  */
-export { changedHoldings, newEntries } from './changes.ts';
+export { changedHoldings, isCounterDropped, newEntries } from './changes.ts';
 export { SimGivenUp } from './givenUp.ts';
 export {
   followsUntold,

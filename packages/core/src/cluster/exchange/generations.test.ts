@@ -1,0 +1,162 @@
+import { describe, expect, it, vi } from 'vitest';
+import type { Estate } from '../../estate/index.ts';
+import { stamp } from '../../estate/index.ts';
+import type { Message } from '../contract/index.ts';
+import { announced, givenUp, granted } from '../reducer/testEntries.ts';
+import { running, type TestNode } from '../reducer/testNode.ts';
+import { atGeneration } from '../reducer/testSets.ts';
+import { retiredKept } from './prune.ts';
+
+const request = {
+  type: 'request',
+  pool: 'default',
+  length: 26,
+  needed: true,
+  inCounter: 0,
+} as const;
+
+function grant(generation: number): Message {
+  return { type: 'grant', counter: 1, record: granted('10.0.0.0/26', 'b'), ...stamp(generation) };
+}
+
+function sent(effects: ReturnType<TestNode['take']>): readonly Message[] {
+  return effects.flatMap((effect) => (effect.type === 'send' ? [effect.message] : []));
+}
+
+function answers(node: TestNode, message: Message): readonly Message[] {
+  return sent(node.take({ type: 'message', from: 'b', message }));
+}
+
+describe('a donor', () => {
+  it('writes no generation before the first checkpoint', () => {
+    const node = running();
+    expect(answers(node, request).map(Object.keys)).toEqual([['type', 'record', 'counter']]);
+    expect(node.estate.outbox.map(Object.keys)).toEqual([['to', 'counter', 'record']]);
+  });
+
+  it('sends a grant again with the generation in which it wrote it', () => {
+    const node = running();
+    atGeneration(node.replica, 3);
+    expect(answers(node, request)).toMatchObject([{ type: 'grant', generation: 3 }]);
+    atGeneration(node.replica, 4);
+    const again = answers(node, { type: 'resend', after: 0 });
+    expect(again).toMatchObject([{ type: 'grant', generation: 3 }]);
+  });
+
+  it("grants nothing while it is behind the requester's floor", () => {
+    const node = running();
+    atGeneration(node.replica, 3);
+    expect(node.hears('b', { ...request, floor: 4 })).toEqual(['b: refusal not-ready']);
+    expect(answers(node, { ...request, floor: 3 })).toMatchObject([{ type: 'grant' }]);
+  });
+
+  it('is at full rate again after a checkpoint', () => {
+    const grantsIn = (generation: number): number => {
+      const node = running({ past: { out: { b: 100_000 } }, tuning: { grantBurst: 1 } });
+      if (generation > 0) atGeneration(node.replica, generation);
+      for (let count = 0; count < 3; count += 1) {
+        node.hears('b', { ...request, inCounter: node.estate.out.b ?? 0 });
+        node.hears('b', { type: 'ack', counter: node.estate.out.b ?? 0 });
+        node.clock.nowMs += 1_000;
+      }
+      return (node.estate.out.b ?? 0) - 100_000;
+    };
+    expect([grantsIn(0), grantsIn(1)]).toEqual([1, 3]);
+  });
+});
+
+it.each([
+  ['drops a grant that the view shows', true, 0],
+  ['keeps one that it does not show, and takes nothing back', false, 1],
+])('a donor whose recipient is retired %s', (_, isShown, left) => {
+  const node = running();
+  answers(node, request);
+  const { holdings, outbox } = node.estate;
+  if (isShown) node.learns(...outbox.map(({ record }) => record));
+  atGeneration(node.replica, 5, ['b']);
+  for (let beat = 0; beat < 3; beat += 1) node.waits(70_000);
+  expect(node.estate.outbox.length).toBe(left);
+  expect(node.estate.holdings).toEqual(holdings);
+  expect(node.turn().state.errands.size).toBe(0);
+});
+
+describe('a recipient', () => {
+  it('accepts a grant of a later generation than its own', () => {
+    const node = running({ member: 'b' });
+    atGeneration(node.replica, 1);
+    node.hears('a', grant(9));
+    expect(node.estate.generations).toEqual({ a: { floor: 0, last: 9 } });
+  });
+
+  it('stores no generation while a member may be unable to read it', () => {
+    const node = running({ member: 'b' });
+    node.learns(...announced('a'));
+    expect(node.hears('a', grant(1))).toEqual([]);
+    vi.spyOn(node.replica.levels as { of(member: string): number }, 'of').mockReturnValue(2);
+    node.hears('a', grant(1));
+    expect(node.estate.in).toEqual({ a: 1 });
+  });
+
+  it('neither accepts nor acknowledges a grant below its floor, and raises an alarm', () => {
+    const node = running({ member: 'b', past: { floor: 3 } });
+    atGeneration(node.replica, 8);
+    expect(sent(node.take({ type: 'message', from: 'a', message: grant(2) }))).toEqual([]);
+    expect(node.estate.in).toEqual({});
+    expect(node.alarms).toEqual(['checkpoint']);
+    node.learns(givenUp('a', 'c'));
+    node.waits(70_000);
+    expect(node.alarms).toEqual([]);
+  });
+
+  it('names its floor in a request', () => {
+    const node = running({ member: 'b', past: { floor: 3 } });
+    node.learns(...announced('a'));
+    const effects = [...node.take({ type: 'connected', peer: 'a' })];
+    effects.push(...node.take({ type: 'wanted', pool: 'default' }));
+    expect(sent(effects).find(({ type }) => type === 'request')).toMatchObject({ floor: 3 });
+  });
+});
+
+describe('counters of donors', () => {
+  /** The estate some heartbeats later. Donor `mN` gave last in `generations[N]`. */
+  function pruned(generations: readonly number[], retired: number, own = 100): Estate {
+    const members = generations.map((_, at) => `m${at}`);
+    const past = {
+      in: Object.fromEntries(members.map((each) => [each, 1])),
+      generations: Object.fromEntries(
+        generations.map((last, at) => [`m${at}`, { floor: 0, last }]),
+      ),
+    };
+    const node = running({ past });
+    atGeneration(node.replica, own, members.slice(0, retired));
+    for (let beat = 0; beat < 3; beat += 1) node.waits(70_000);
+    return node.estate;
+  }
+
+  const rising = Array.from({ length: 100 }, (_, at) => at + 1);
+  const count = (estate: Estate): number => Object.keys(estate.in).length;
+
+  it('are dropped once these are retired, except for the latest', () => {
+    const estate = pruned(rising, 90);
+    expect(count(estate)).toBe(10 + retiredKept);
+    expect(Object.keys(estate.generations ?? {})).toEqual(Object.keys(estate.in));
+    expect(estate.floor).toBe(91 - retiredKept);
+    expect(pruned(rising, retiredKept).floor).toBe(undefined);
+  });
+
+  it('stay if the floor would rise above the generation in which the node was last running', () => {
+    expect(
+      count(
+        pruned(
+          rising.map(() => 7),
+          100,
+        ),
+      ),
+    ).toBe(100);
+  });
+
+  it('stay if they claim a generation that has not come', () => {
+    const estate = pruned(rising, 100, 10);
+    expect([estate.floor, count(estate)]).toEqual([10, 91]);
+  });
+});

@@ -1,0 +1,57 @@
+/** The generations that this node writes into grants and accepts in them. Safety depends on none of this: see `estate/floor.ts`. */
+import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
+import {
+  floorFor,
+  isBelowFloor,
+  type OutboxEntry,
+  type Stamped,
+  stamp,
+} from '../../estate/index.ts';
+import { checkpointLevel } from '../../membership/levels.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
+import { livingMembers } from '../members/index.ts';
+import { estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+
+/**
+ * The generation of a grant or reclaim that this node writes now. It is that of its checkpoint, unless the disk was rolled back to
+ * below the register's floor: an heir must be able to accept what it reclaims.
+ */
+export function ownStamp({ state, env }: Turn): Stamped {
+  return stamp(Math.max(env.replica.checkpoint?.generation ?? 0, estateOf(state).floor ?? 0));
+}
+
+/** The field of a request that keeps a donor which is behind from writing a grant that this node could never accept. */
+export function floorField(state: NodeState, donor: MemberId): { readonly floor?: number } {
+  const floor = floorFor(estateOf(state), donor);
+  return floor === 0 ? {} : { floor };
+}
+
+/** Refuses a grant below the floor of this node's register, with an alarm. False for any other grant. */
+export function refuseTooOld(turn: Turn, donor: MemberId, grant: Omit<OutboxEntry, 'to'>): boolean {
+  if (!isBelowFloor(estateOf(turn.state), donor, grant)) return false;
+  const { pool, prefix } = grant.record.body;
+  raise(turn, donor, alarm('checkpoint', 'grant-too-old', { member: donor, pool, prefix }));
+  return true;
+}
+
+/** Ends those alarms once a census has taken the donor's space. */
+export function lowerTooOld(turn: Turn): void {
+  const { replica } = turn.env;
+  for (const { cause, args } of turn.state.alarms.values()) {
+    if (cause !== 'grant-too-old') continue;
+    const donor = String(args?.member);
+    if (replica.registers.isOverridden(donor) || isRetired(replica, donor))
+      lower(turn, 'checkpoint', donor);
+  }
+}
+
+/**
+ * True for a grant with a generation while agents of 45f18412 may still have to read this node's register. Otherwise a grant of any
+ * later generation is accepted, so a node that is behind still gets space.
+ */
+export function isPremature(turn: Turn, { generation }: Stamped): boolean {
+  const { checkpoint, levels } = turn.env.replica;
+  if (generation === undefined || checkpoint !== undefined) return false;
+  return livingMembers(turn).some((member) => (levels?.of(member) ?? 0) < checkpointLevel);
+}

@@ -1,0 +1,65 @@
+/**
+ * The floor: how a register drops the counter of a donor without ever accepting one of its grants again.
+ *
+ * Each grant carries a generation, and the register notes the highest that it accepted from each donor. Dropping a counter lifts
+ * the floor above that. A new counter starts with the floor of that moment and keeps it, so later drops do not affect its donor.
+ *
+ * Guarantee: every grant that this register ever accepted is covered by its donor's counter, or lies below that donor's floor. This
+ * holds for any generations and any choice of dropped counters, so it does not depend on a checkpoint being right.
+ */
+import type { MemberId } from '../crypto/types.ts';
+import { ok, refuse } from '../result.ts';
+import type { Changed, Recovery } from './changes.ts';
+import type { Estate, Stamped } from './types.ts';
+
+/** What a register knows of the grants that it accepted. */
+export type Accepted = Pick<Estate, 'in' | 'generations' | 'floor'>;
+
+/** A generation as grants carry it. 0 is left out, because release 45f18412 rejects the field. */
+export function stamp(generation: number | undefined): Stamped {
+  return generation === undefined || generation === 0 ? {} : { generation };
+}
+
+/** The lowest generation in which a register can accept a grant from this donor. */
+export function floorFor(accepted: Accepted, donor: MemberId): number {
+  if (accepted.in[donor] === undefined) return accepted.floor ?? 0;
+  return accepted.generations?.[donor]?.floor ?? 0;
+}
+
+/** True if the register cannot tell whether it accepted this grant. It is then neither accepted nor taken back. */
+export function isBelowFloor(accepted: Accepted, donor: MemberId, grant: Stamped): boolean {
+  return (grant.generation ?? 0) < floorFor(accepted, donor);
+}
+
+/** The highest generation among the grants that a donor's counter covers. */
+export function lastGeneration({ generations }: Accepted, donor: MemberId): number {
+  return generations?.[donor]?.last ?? 0;
+}
+
+/** The fields of an estate that change when a donor's counter rises. */
+export function counted(
+  estate: Estate,
+  donor: MemberId,
+  counter: number,
+  grant: Stamped,
+): Accepted {
+  const floor = floorFor(estate, donor);
+  const last = Math.max(lastGeneration(estate, donor), grant.generation ?? 0);
+  const counters = { in: { ...estate.in, [donor]: counter } };
+  if (floor === 0 && last === 0) return counters;
+  return { ...counters, generations: { ...estate.generations, [donor]: { floor, last } } };
+}
+
+/** Drops the counter of grants from a member, and lifts the floor above all of them. */
+export function applyDropCounter(
+  estate: Estate,
+  { member }: Recovery & { kind: 'dropCounter' },
+): Changed {
+  if (estate.in[member] === undefined) return refuse('nothing', `no counter for ${member}`);
+  const floor = Math.max(estate.floor ?? 0, lastGeneration(estate, member) + 1);
+  const { generations: before = {}, ...rest } = estate;
+  const { [member]: _counter, ...counters } = estate.in;
+  const { [member]: _generations, ...generations } = before;
+  const next = { ...rest, in: counters, floor };
+  return ok(Object.keys(generations).length === 0 ? next : { ...next, generations });
+}
