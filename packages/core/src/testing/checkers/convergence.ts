@@ -1,6 +1,7 @@
 /** L1: all views are identical within a bounded number of rounds, and right. */
 import { covers, prefixOf } from '../../address/index.ts';
-import type { Checker, World } from '../contract/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
+import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoGuardians, hasNoQuorum, hasShutOut } from '../truth/index.ts';
 
 /** Looks once, when the cluster had its time to settle. */
@@ -12,9 +13,16 @@ export function convergence(): Checker {
   };
 }
 
+/** The nodes that exchange entries. Members send a retired node only their checkpoint, from which it learns of its end. */
+function replicating({ nodes }: World): readonly Machine[] {
+  return nodes.filter(
+    ({ replica, member }) => replica !== undefined && !isRetired(replica, member),
+  );
+}
+
 function differentSets(cluster: World): string | undefined {
   const sets = new Map<string, string[]>();
-  for (const { replica, name } of cluster.nodes) {
+  for (const { replica, name } of replicating(cluster)) {
     if (replica === undefined) continue;
     const { generation, id } = replica.checkpoint ?? {};
     const upon = id === undefined ? '' : ` upon checkpoint ${generation}, ${id.slice(0, 8)}`;
@@ -55,7 +63,7 @@ function isLost(cluster: World, member: string): boolean {
 }
 
 function wrongView(cluster: World): string | undefined {
-  const view = cluster.nodes.find((node) => node.replica !== undefined)?.replica?.view;
+  const view = replicating(cluster)[0]?.replica?.view;
   for (const { member, holdings } of cluster.registers.all()) {
     for (const { pool, prefix } of holdings) {
       const piece = view?.lookup(pool, prefix);

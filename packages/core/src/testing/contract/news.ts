@@ -30,7 +30,7 @@ export interface News<Node> {
   /** @internal A write became durable. */
   stored(node: Node): void;
   /** @internal A node switched to a checkpoint. */
-  tookCheckpoint(node: Node, taken: TakenCheckpoint): void;
+  tookCheckpoint?(node: Node, taken: TakenCheckpoint): void;
   /** @internal A node raised an alarm. */
   alarmed(node: Node, alarm: Alarm): void;
 }

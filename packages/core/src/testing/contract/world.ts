@@ -118,7 +118,7 @@ export interface World<Node extends Machine = Machine> extends Incidents, News<M
   /** @internal Makes replicas, and what liars send of them. */
   readonly replicas: Replicas;
   /** The checkpoints that nodes have taken so far. */
-  readonly checkpoints: CheckpointLog;
+  readonly checkpoints?: CheckpointLog;
   /** Virtual time, milliseconds since the start of the run. */
   readonly nowMs: number;
   /** The number of inputs that nodes have processed so far. */

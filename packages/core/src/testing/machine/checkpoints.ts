@@ -14,7 +14,7 @@ const attended = new WeakMap<InnerMachine, number>();
 export function tookCheckpoint(node: InnerMachine, taken: TakenCheckpoint): void {
   const { replica, disk, cluster } = node;
   if (replica !== undefined) compact(disk, replica);
-  cluster.tookCheckpoint(node, taken);
+  cluster.tookCheckpoint?.(node, taken);
 }
 
 /** While the node offers a checkpoint for confirmation, the operator confirms it if honest nodes have taken it too. */
@@ -29,7 +29,7 @@ export function confirmLater(node: InnerMachine): void {
     const { offered } = checkpointStatus(state, { replica });
     if (offered === undefined) return;
     confirmLater(node);
-    if (!cluster.checkpoints.generations.has(offered.id)) return;
+    if (!cluster.checkpoints?.generations.has(offered.id)) return;
     cluster.checkpoints.confirmed += 1;
     cluster.say(() => `— the operator confirms checkpoint ${offered.generation} on ${node.name}`);
     node.take({ type: 'takeCheckpoint', id: offered.id });

@@ -20,7 +20,7 @@ export class DiskMemory implements Handover {
 
   open(disk: Disk): Replica {
     const replica = this.load(disk);
-    if (!disk.isCompacted) compact(disk, replica);
+    if (disk.isCompacted === false) compact(disk, replica);
     return replica;
   }
 
@@ -43,5 +43,5 @@ export function compact(disk: Disk, replica: Replica): void {
   const { log } = CoreReplica.coreOf(replica);
   if (replica instanceof YjsReplica) updates.push(...replica.snapshot());
   else if (log.size > 0) updates.push({ places: [...log.missing(new Map())] });
-  disk.compact(updates);
+  disk.compact?.(updates);
 }

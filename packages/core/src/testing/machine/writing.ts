@@ -83,7 +83,7 @@ export function persistCheckpoint(node: InnerMachine, bytes: Uint8Array, random:
     const isLast = isAimedHere && armed.point !== 'afterSend' && armed.skip-- <= 0;
     if (isLast && armed.point === 'beforePersist') return kill(node, armed);
     if (isLast && armed.point === 'tornWrite') return torn(node, armed);
-    disk.commitCheckpoint(bytes);
+    disk.commitCheckpoint?.(bytes);
     cluster.stored(node);
     if (isLast) return kill(node, armed);
     node.take({ type: 'checkpointStored' });

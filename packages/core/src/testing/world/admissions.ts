@@ -31,7 +31,11 @@ export class SimAdmissions {
   }
 
   /** The node of this number becomes a member, by this sponsor or as the pattern has it. The pattern skips sponsors that are `isOut`. */
-  admit(index: number, sponsor: Machine | undefined, isOut: (member: MemberId) => boolean): void {
+  admit(
+    index: number,
+    sponsor?: Machine,
+    isOut: (member: MemberId) => boolean = () => false,
+  ): void {
     const member = memberName(index);
     if (this.all.isAdmitted(member)) return;
     if (index % 3 === 0 && sponsor === undefined) this.sign(authorityName, member, 'sponsor');
