@@ -13,6 +13,7 @@ export {
   type Proposal,
   Proposals,
   signCut,
+  signSupport,
   signVote,
   voteCarrier,
 } from './votes.ts';

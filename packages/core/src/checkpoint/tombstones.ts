@@ -35,6 +35,15 @@ export class Tombstones {
     return isThere;
   }
 
+  /** True if it has every key of the other set. */
+  includes(other: Tombstones): boolean {
+    for (let index = 0; index < other.size; index += 1) {
+      const hash = other.#at(index);
+      if (compareBytes(this.#at(this.#firstFrom(hash)), hash) !== 0) return false;
+    }
+    return true;
+  }
+
   /** The set with these keys added. None of them may be in it. */
   with(members: Iterable<MemberId>): Tombstones {
     const parts: Uint8Array[] = [];

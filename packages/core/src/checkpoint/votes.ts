@@ -1,5 +1,5 @@
 /**
- * Proposals for the next checkpoint and the votes on them, as entries of the set.
+ * Proposals for the next checkpoint, and the support and votes for them, as entries of the set.
  *
  * Like feature levels, they travel as register proofs whose owner is no member. The id of a proof leaves out its writer, so each has a
  * second signature inside.
@@ -40,6 +40,7 @@ export interface Choice {
 
 /** What the set has of one choice. */
 export interface Proposal extends Choice {
+  readonly supporters: ReadonlySet<MemberId>;
   readonly votes: ReadonlyMap<MemberId, Uint8Array>;
   /** The encoded cut, by proposer. A faulty member can attach a wrong cut to any choice. */
   readonly cuts: ReadonlyMap<MemberId, Uint8Array>;
@@ -55,21 +56,24 @@ export function checkpointQuorum(voters: number): number {
 
 type Part = readonly [index: number, count: number, bytes: Uint8Array];
 
-function signingBytes(network: NetworkId, choice: Choice, part: Part | null): Uint8Array {
+/** What a member says of a choice: a part of its cut, that it supports it, or (null) that it votes for it. */
+type Said = Part | 'support' | null;
+
+function signingBytes(network: NetworkId, choice: Choice, said: Said): Uint8Array {
   const { generation, round, id } = choice;
-  return encode(['hedgerow/checkpoint-vote/1', network, generation, round, id, part]);
+  return encode(['hedgerow/checkpoint-vote/1', network, generation, round, id, said]);
 }
 
-function entryOf(
-  signer: Signer,
-  network: NetworkId,
-  choice: Choice,
-  part: Part | null,
-): SignedRegister {
+function entryOf(signer: Signer, network: NetworkId, choice: Choice, said: Said): SignedRegister {
   const { generation, round, id } = choice;
-  const signature = signer.sign(signingBytes(network, choice, part));
-  const certificate = encode([signer.member, generation, round, id, part, signature]);
+  const signature = signer.sign(signingBytes(network, choice, said));
+  const certificate = encode([signer.member, generation, round, id, said, signature]);
   return signRegister(signer, { network, owner: voteCarrier, certificate });
+}
+
+/** The signer's support, which comes before votes. */
+export function signSupport(signer: Signer, network: NetworkId, choice: Choice): SignedRegister {
+  return entryOf(signer, network, choice, 'support');
 }
 
 /** The signer's vote. */
@@ -106,12 +110,13 @@ export function decidedBy(checkpoint: Checkpoint, verify: Verify): readonly Memb
 
 function statementShape() {
   const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array);
+  const part = z.tuple([z.int().min(0), z.int().min(1).max(maxParts), bytes]);
   return z.tuple([
     z.string().regex(memberShape),
     z.int(),
     z.int().min(1),
     z.string().regex(idShape),
-    z.tuple([z.int().min(0), z.int().min(1).max(maxParts), bytes]).nullable(),
+    z.union([part, z.literal('support'), z.null()]),
     bytes.refine(({ length }) => length === signatureLength),
   ]);
 }
@@ -128,6 +133,7 @@ function readStatement(bytes: Uint8Array): z.infer<NonNullable<typeof shape>> | 
 }
 
 interface Collected extends Choice {
+  readonly supporters: Set<MemberId>;
   readonly votes: Map<MemberId, Uint8Array>;
   readonly cuts: Map<MemberId, Uint8Array>;
   readonly parts: Map<MemberId, Map<number, Uint8Array>>;
@@ -139,6 +145,7 @@ export class Proposals {
   readonly #verify: Verify;
   readonly #all = new Map<string, Collected>();
   readonly #latest = new Map<MemberId, Proposal>();
+  readonly #rounds = new Map<MemberId, number>();
 
   constructor(generation: number, verify: Verify) {
     this.#generation = generation;
@@ -159,15 +166,22 @@ export class Proposals {
     return this.#latest.get(member);
   }
 
+  /** The highest round in which a member has supported or voted; 0 if none. */
+  roundOf(member: MemberId): number {
+    return this.#rounds.get(member) ?? 0;
+  }
+
   /** Takes an entry whose owner is `voteCarrier`. One that is malformed, forged or of another generation changes nothing. */
   add({ body }: SignedRegister): void {
     const read = readStatement(body.certificate);
     if (read?.[1] !== this.#generation) return;
-    const [member, generation, round, id, part, signature] = read;
+    const [member, generation, round, id, said, signature] = read;
     const choice = { generation, round, id };
-    if (!this.#verify(member, signingBytes(body.network, choice, part), signature)) return;
+    if (!this.#verify(member, signingBytes(body.network, choice, said), signature)) return;
     const proposal = this.#proposalOf(choice);
-    if (part !== null) return addPart(proposal, member, part);
+    if (said !== null && said !== 'support') return addPart(proposal, member, said);
+    this.#rounds.set(member, Math.max(round, this.roundOf(member)));
+    if (said === 'support') return void proposal.supporters.add(member);
     proposal.votes.set(member, signature);
     if (round > (this.#latest.get(member)?.round ?? 0)) this.#latest.set(member, proposal);
   }
@@ -176,6 +190,7 @@ export class Proposals {
     const key = `${choice.round} ${choice.id}`;
     const proposal = this.#all.get(key) ?? {
       ...choice,
+      supporters: new Set(),
       votes: new Map(),
       cuts: new Map(),
       parts: new Map(),

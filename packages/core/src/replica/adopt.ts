@@ -38,14 +38,15 @@ export function cutAt(before: Held, checkpoint: Checkpoint): AfterCut {
 }
 
 /**
- * Dropped entries that the new set still needs, to be published again. There are such entries where a restored member has used one
- * position twice, or a retired member published after the cut.
+ * Entries that the new set lacks and still needs, to be published again. There are such entries where a restored member has used one
+ * position twice, a retired member published after the cut, or the new base does not follow from the old one.
  */
 export function lostEntries(before: Held, { content, dropped }: AfterCut): readonly SignedEntry[] {
-  const { view } = before.set.ledger;
-  return dropped.flatMap((place) => {
-    if (content.set.has(place.id)) return [];
-    const { entry } = place;
+  const { view, checkpoint } = before.set.ledger;
+  const had = new Map(checkpoint?.base.entries);
+  for (const place of dropped) if (!content.set.has(place.id)) had.set(place.id, place.entry);
+  return [...had].flatMap(([id, entry]) => {
+    if (content.set.has(id)) return [];
     const status = entry.type === 'ownership' ? view.status(recordId(entry.body)) : undefined;
     return status !== 'void' && status !== 'fallen' && matters(content.set, entry) ? [entry] : [];
   });

@@ -3,6 +3,7 @@
 import { type Base, type Checkpoint, decidedBy } from '../checkpoint/index.ts';
 import type { MemberId, Verify } from '../crypto/index.ts';
 import { type SignedEntry, verifyEntry } from '../entries/index.ts';
+import type { Admissions } from '../membership/admissions.ts';
 import { changesNothing, cutAt } from './adopt.ts';
 import { readOr } from './bodies.ts';
 import { CoreReplica } from './coreReplica.ts';
@@ -24,6 +25,16 @@ export function wholeCut(replica: Replica): Cut {
   return CoreReplica.coreOf(replica).log.vector();
 }
 
+/** The cut of a base. */
+export function cutOf({ logs }: Base): Cut {
+  return new Map(logs.map(({ client, next }) => [client, next]));
+}
+
+/** How many entries the logs would still hold after this base's cut. */
+export function entriesLeftBy(replica: Replica, base: Base): number {
+  return CoreReplica.coreOf(replica).log.countMissing(cutOf(base));
+}
+
 /** True if the replica has all entries before this cut. */
 export function hasCut(replica: Replica, cut: Cut): boolean {
   return canFold(CoreReplica.coreOf(replica), cut);
@@ -40,7 +51,7 @@ export function isHarmless(replica: Replica, base: Base): boolean {
   return readOr(() => changesNothing(CoreReplica.coreOf(replica), base), false);
 }
 
-/** True if a base cuts every log at or after the replica's own checkpoint, as each of its successors does. */
+/** True if a base cuts every log at or after the replica's own checkpoint and keeps its tombstones, as each of its successors does. */
 export function continues(
   { checkpoint }: Replica,
   { logs, tombstones, generation }: Base,
@@ -49,18 +60,32 @@ export function continues(
   const cut = new Map(logs.map(({ client, next }) => [client, next]));
   const isPassed = ({ client, publisher, next }: Base['logs'][number]): boolean =>
     tombstones.has(publisher) || (cut.get(client) ?? 0) >= next;
-  return generation > checkpoint.generation && checkpoint.base.logs.every(isPassed);
+  if (generation <= checkpoint.generation) return false;
+  return checkpoint.base.logs.every(isPassed) && tombstones.includes(checkpoint.base.tombstones);
+}
+
+/** Counts current members. A sponsor can admit keys of its own, so it and the members that it admitted count once. Founders are trusted to admit. */
+export function countIndependent(admissions: Admissions, members: Iterable<MemberId>): number {
+  const { authorities, roots } = admissions;
+  const trusted = new Set([...authorities.current, ...roots.founders.map(({ member }) => member)]);
+  const groups = new Set<MemberId>();
+  for (const member of members) {
+    if (!admissions.isAdmitted(member)) continue;
+    const sponsor = admissions.standing(member)?.by;
+    groups.add(sponsor === undefined || trusted.has(sponsor) ? member : sponsor);
+  }
+  return groups.size;
 }
 
 /**
  * Verifies what can be verified of a downloaded checkpoint without its history: the signatures of its entries, that a view can start
- * from it, and the votes of a quorum of admitted members. Returns those members.
+ * from it, and the votes of a quorum of admitted members. Returns those members, and how many of them are independent.
  */
 export function verifiedVoters(
   replica: Replica,
   checkpoint: Checkpoint,
   verify: Verify,
-): readonly MemberId[] | undefined {
+): { readonly voters: readonly MemberId[]; readonly independent: number } | undefined {
   const core = CoreReplica.coreOf(replica);
   const { network, entries } = checkpoint.base;
   const voters = network === core.set.ledger.network ? decidedBy(checkpoint, verify) : undefined;
@@ -69,7 +94,8 @@ export function verifiedVoters(
   if (voters === undefined || ![...entries.values()].every(isSigned)) return undefined;
   try {
     const { admissions } = cutAt(core, checkpoint).content.set.ledger;
-    return voters.every((member) => admissions.wasAdmitted(member)) ? voters : undefined;
+    if (!voters.every((member) => admissions.wasAdmitted(member))) return undefined;
+    return { voters, independent: countIndependent(admissions, voters) };
   } catch {
     return undefined;
   }

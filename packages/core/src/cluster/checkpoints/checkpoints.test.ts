@@ -47,7 +47,8 @@ describe('a checkpoint', () => {
     const view = replica.view.canonicalBytes();
     age(cluster);
     expect(generations(cluster, five)).toEqual([1, 1, 1, 1, 1]);
-    expect(entriesAfterCut(replica)).toBeLessThan(8);
+    // The cut itself, and the support and vote of each member.
+    expect(entriesAfterCut(replica)).toBeLessThanOrEqual(11);
     expect(replica.view.canonicalBytes()).toEqual(view);
     expect(new Set(five.map((member) => cluster.of(member).replica.mark())).size).toBe(1);
     expect(five.flatMap((member) => cluster.of(member).alarms)).toEqual([]);

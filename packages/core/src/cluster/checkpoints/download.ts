@@ -28,6 +28,7 @@ export function downloadDue(turn: Turn): number {
     endDownload(turn, slice.download);
   }
   const sources = [...slice.reports].filter(([peer, report]) => isSource(turn, peer, report));
+  // The peer that has waited longest comes first, so a faulty one cannot keep the turn.
   const [first] = sources.sort(([, a], [, b]) => a.askAtMs - b.askAtMs);
   if (first === undefined) return Number.POSITIVE_INFINITY;
   const [peer, { id, askAtMs }] = first;
@@ -50,10 +51,10 @@ function askForPart(turn: Turn, download: Download): number {
   return download.untilMs;
 }
 
-function endDownload(turn: Turn, { peer, id }: Download): void {
+function endDownload(turn: Turn, { peer }: Download): void {
   const slice = writable(turn);
   const report = slice.reports.get(peer);
-  if (report?.id === id) report.askAtMs = turn.env.nowMs + patienceOf(turn);
+  if (report !== undefined) report.askAtMs = turn.env.nowMs + patienceOf(turn);
   slice.download = undefined;
   slice.lookAtMs = 0;
 }

@@ -34,7 +34,7 @@ export function checkpointsDue(turn: Turn): void {
   const deadlines = [
     votingDue(turn, proposals),
     offeredDue(turn),
-    slice.computeAtMs,
+    ...slice.computeAtMs.values(),
     slice.retryAtMs,
   ];
   if (slice.taking === undefined) deadlines.push(downloadDue(turn));

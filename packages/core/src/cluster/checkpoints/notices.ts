@@ -37,7 +37,8 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
   if (id === '' && own === '') return false;
   if (!mayBeTold(turn, from)) return id !== own;
   const { reports } = writable(turn);
-  if (reports.get(from)?.id !== id) reports.set(from, { id, askAtMs: 0 });
+  const known = reports.get(from);
+  if (known?.id !== id) reports.set(from, { id, askAtMs: known?.askAtMs ?? 0 });
   if (id !== own) tell(turn, from);
   return id !== own;
 }
@@ -52,9 +53,9 @@ export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): 
   const slice = writable(turn);
   const known = slice.reports.get(from);
   const isProposed = replica.proposals?.all().some((each) => each.id === id) === true;
-  const firstMs = isProposed ? nowMs + Math.min(votesMs, turn.state.tuning.heartbeatMs) : 0;
-  const askAtMs =
-    known?.id === id ? Math.max(known.askAtMs, known.generation ? 0 : firstMs) : firstMs;
+  const firstMs = isProposed ? nowMs + Math.min(votesMs, turn.state.tuning.heartbeatMs) : nowMs;
+  const isRepeated = known?.id === id && known.generation !== undefined;
+  const askAtMs = isRepeated ? known.askAtMs : Math.max(known?.askAtMs ?? 0, firstMs);
   slice.reports.set(from, { id, generation, askAtMs });
   slice.lookAtMs = 0;
   if (generation > own) requireConfirmation(turn);

@@ -39,6 +39,8 @@ export function switchDue(turn: Turn): void {
   const lost = adoptCheckpoint(env.replica, checkpoint);
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });
   slice.taking = slice.offered = slice.download = slice.turn = slice.dueSinceMs = undefined;
+  slice.supported = undefined;
+  slice.computeAtMs.clear();
   slice.computed.clear();
   slice.wrongCuts.clear();
   slice.lookAtMs = 0;

@@ -1,15 +1,21 @@
 /**
  * When a node takes a downloaded checkpoint that it cannot compute, because it has just joined or was off, cut off or restored.
  *
- * The checkpoint must carry the votes of a quorum of admitted members. A sponsor could admit keys of its own to vote, so a node that has
- * guardians also needs two witnesses that it already knew, and does not move while its guardians stay on its own checkpoint. Otherwise it
- * waits for an operator.
+ * The checkpoint must carry the votes of a quorum of admitted members. That is not enough, because a sponsor can admit keys of its own,
+ * and the keys of former members still sign. A node with guardians therefore follows a quorum of them. If they do not answer, it needs two
+ * independent witnesses that it already knew. Otherwise it waits for an operator.
  */
 
 import { baseId, type Checkpoint } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
-import { baseAt, continues, verifiedVoters } from '../../replica/checkpoints.ts';
+import {
+  baseAt,
+  continues,
+  countIndependent,
+  cutOf,
+  verifiedVoters,
+} from '../../replica/checkpoints.ts';
 import type { Alarm, Input } from '../contract/index.ts';
 import { livingMembers } from '../members/index.ts';
 import { guardiansOf, isKeptAlone } from '../register/index.ts';
@@ -25,63 +31,117 @@ const guardiansMs = 30_000;
 /** An operator is asked after this many heartbeats. */
 const askAfterHeartbeats = 3;
 
+/** With one faulty member, one of so many independent members is honest. */
+const leastWitnesses = 2;
+
+/** `witnessed`: it may be taken once the guardians have had time to object. */
+type Verdict = 'confirmed' | 'witnessed' | 'unconfirmed';
+
 /** Verifies a downloaded checkpoint. Takes it if this node computes the same base, and otherwise keeps it until it has witnesses. */
 export function consider(turn: Turn, checkpoint: Checkpoint): void {
   const { replica, verify, nowMs } = turn.env;
   const slice = writable(turn);
   const { generation = 0, id = '' } = replica.checkpoint ?? {};
   if (checkpoint.generation < generation || checkpoint.id === id) return;
-  const voters = verifiedVoters(replica, checkpoint, verify);
-  if (voters === undefined) return;
+  const verified = verifiedVoters(replica, checkpoint, verify);
+  if (verified === undefined) return;
   if (checkpoint.base.parent === id && isComputable(turn, checkpoint))
     return take(turn, checkpoint, true);
-  const offered = { checkpoint, voters, sinceMs: slice.offered?.sinceMs ?? nowMs };
-  const isBetter = checkpoint.generation > (slice.offered?.checkpoint.generation ?? 0);
-  if (isBetter || confirmedAtMs(turn, offered) < Number.POSITIVE_INFINITY) slice.offered = offered;
+  const offered = { checkpoint, ...verified, sinceMs: slice.offered?.sinceMs ?? nowMs };
+  if (slice.offered === undefined || isBetter(turn, offered, slice.offered))
+    slice.offered = offered;
 }
 
 function isComputable(turn: Turn, { id, base }: Checkpoint): boolean {
   if (writable(turn).computed.has(id)) return true;
-  const cut = new Map(base.logs.map(({ client, next }) => [client, next]));
-  const own = baseAt(turn.env.replica, cut);
+  const own = baseAt(turn.env.replica, cutOf(base));
   return own !== undefined && baseId(own) === id;
 }
 
-/** From when an offered checkpoint may be taken, as things stand. */
-function confirmedAtMs(turn: Turn, offered: Offered): number {
+/** A false checkpoint can claim any generation, so that counts last. */
+function isBetter(turn: Turn, one: Offered, other: Offered): boolean {
+  const rank = (offered: Offered): number =>
+    ['unconfirmed', 'witnessed', 'confirmed'].indexOf(verdictOn(turn, offered));
+  const reports = [...writable(turn).reports.values()];
+  const peers = ({ checkpoint }: Offered): number =>
+    reports.filter(({ id }) => id === checkpoint.id).length;
+  const later = one.checkpoint.generation - other.checkpoint.generation;
+  if (rank(one) !== rank(other)) return rank(one) > rank(other);
+  // An offer that only waits for its time is not replaced, or frequent checkpoints would keep this node waiting.
+  return other.unopposedSinceMs === undefined && (peers(one) - peers(other) || later) > 0;
+}
+
+function verdictOn(turn: Turn, offered: Offered): Verdict {
   const { state, env } = turn;
-  const never = Number.POSITIVE_INFINITY;
-  if (!continues(env.replica, offered.checkpoint.base)) return never;
-  if (isKeptAlone(state)) return 0;
-  const witnesses = witnessesOf(state, offered);
-  if (livingMembers(turn).filter((member) => witnesses.has(member)).length < 2) return never;
+  if (!continues(env.replica, offered.checkpoint.base)) return 'unconfirmed';
+  if (isKeptAlone(state)) return suitsJoining(turn, offered) ? 'confirmed' : 'unconfirmed';
+  const witnesses = knownWitnesses(turn, offered);
   const { members, quorum } = guardiansOf(state);
   const guardians = members.filter((member) => member !== state.member);
-  const needed = Math.min(quorum, guardians.length);
-  if (guardians.filter((member) => witnesses.has(member)).length >= needed) return 0;
-  if (guardians.filter((member) => hasOwnCheckpoint(turn, member)).length >= needed) return never;
-  return offered.sinceMs + Math.min(guardiansMs, state.tuning.heartbeatMs);
+  const needed = Math.max(leastWitnesses, Math.min(quorum, guardians.length));
+  if (guardians.filter((member) => witnesses.includes(member)).length >= needed) return 'confirmed';
+  const opposed = guardians.filter((member) => hasAnother(turn, member, offered));
+  return opposed.length < needed && isWitnessed(turn, offered) ? 'witnessed' : 'unconfirmed';
+}
+
+/** A node without guardians may know no members. Only its own sponsor can vouch for a checkpoint alone. */
+function suitsJoining({ state, env }: Turn, offered: Offered): boolean {
+  if (offered.independent >= leastWitnesses) return true;
+  const sponsor = env.replica.admissions.standing(state.member)?.by;
+  return sponsor !== undefined && witnessesOf(state, offered).has(sponsor);
+}
+
+function knownWitnesses(turn: Turn, offered: Offered): readonly MemberId[] {
+  const witnesses = witnessesOf(turn.state, offered);
+  return livingMembers(turn).filter((member) => witnesses.has(member));
+}
+
+function isWitnessed(turn: Turn, offered: Offered): boolean {
+  const witnesses = knownWitnesses(turn, offered);
+  return countIndependent(turn.env.replica.admissions, witnesses) >= leastWitnesses;
+}
+
+/** True if an honest member has a checkpoint that this node has not taken yet. */
+export function isBehind(turn: Turn): boolean {
+  const { offered } = writable(turn);
+  return offered !== undefined && isWitnessed(turn, offered);
 }
 
 /** A connected peer that has reported no checkpoint has none. */
-function hasOwnCheckpoint(turn: Turn, peer: MemberId): boolean {
-  const id = writable(turn).reports.get(peer)?.id ?? '';
-  return isConnected(turn.state, peer) && id === (turn.env.replica.checkpoint?.id ?? '');
+function hasAnother(turn: Turn, peer: MemberId, { checkpoint }: Offered): boolean {
+  return isConnected(turn.state, peer) && writable(turn).reports.get(peer)?.id !== checkpoint.id;
 }
 
 /** Takes the offered checkpoint once it is confirmed, or asks an operator. Returns when to look again. */
 export function offeredDue(turn: Turn): number {
   const { state, env } = turn;
+  dropWithdrawn(turn);
   const { offered } = writable(turn);
   if (offered === undefined) return Number.POSITIVE_INFINITY;
-  const atMs = confirmedAtMs(turn, offered);
-  if (env.nowMs >= atMs) take(turn, offered.checkpoint, false);
+  const verdict = verdictOn(turn, offered);
+  offered.unopposedSinceMs =
+    verdict === 'witnessed' ? (offered.unopposedSinceMs ?? env.nowMs) : undefined;
+  const waitMs = Math.min(guardiansMs, state.tuning.heartbeatMs);
+  const atMs = (offered.unopposedSinceMs ?? Number.POSITIVE_INFINITY) + waitMs;
+  if (verdict === 'confirmed' || env.nowMs >= atMs) take(turn, offered.checkpoint, false);
   else if (env.nowMs - offered.sinceMs >= askAfterHeartbeats * state.tuning.heartbeatMs) {
     const { id, generation, base } = offered.checkpoint;
     const cause = continues(env.replica, base) ? 'unconfirmed' : 'conflict';
     raiseOnly(turn, id, alarm('checkpoint', cause, { id, generation }));
   }
   return atMs;
+}
+
+/** An offer ends when every peer has this node's checkpoint or an earlier one, as after the member that made it was revoked. */
+function dropWithdrawn(turn: Turn): void {
+  const slice = writable(turn);
+  if (slice.offered === undefined) return;
+  const own = turn.env.replica.checkpoint;
+  const least = own?.generation ?? 1;
+  for (const { id, generation = least } of slice.reports.values())
+    if (id !== (own?.id ?? '') && generation >= least) return;
+  slice.offered = undefined;
+  lower(turn, 'checkpoint', 'offered');
 }
 
 /** The alarm names the latest offer only. */

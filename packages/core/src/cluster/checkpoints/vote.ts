@@ -1,69 +1,101 @@
 /**
- * Deciding the next checkpoint. Members take turns to propose a cut. Each member computes the base from its own logs, and votes for it
- * if the id is the same and nothing that it knows would change.
+ * Deciding the next checkpoint, in rounds of two phases as in Tendermint (Buchman, Kwon and Milosevic, 2018).
  *
- * A member votes again only in a higher round, and only once its earlier choice can no longer reach a quorum. Two quorums intersect, so
- * one generation has one checkpoint.
+ *  1. Members take turns to propose a cut. A member supports one proposal per round, if it computes the same base from its own logs and
+ *     nothing that it knows would change.
+ *  2. A member votes for a proposal that a quorum supports, unless it has gone on to a later round. A quorum of votes decides.
+ *
+ * A member that has voted supports no other base until a quorum has supported one in a later round. Two quorums share an honest member,
+ * so one generation has one checkpoint. tests/model/checkpoint checks these rules.
  */
 
 import {
+  type Base,
   baseId,
+  type Choice,
   checkpointOf,
   checkpointQuorum,
   type Proposal,
   type Proposals,
   signCut,
+  signSupport,
   signVote,
   voteCarrier,
 } from '../../checkpoint/index.ts';
 import type { MemberId } from '../../crypto/index.ts';
-import { baseAt, hasCut, isHarmless, wholeCut } from '../../replica/checkpoints.ts';
-import { decodeVector, encodeVector } from '../../replica/wire.ts';
+import type { SignedEntry } from '../../entries/index.ts';
+import {
+  baseAt,
+  cutOf,
+  entriesAfterCut,
+  entriesLeftBy,
+  isHarmless,
+  wholeCut,
+} from '../../replica/checkpoints.ts';
+import { encodeVector } from '../../replica/wire.ts';
+import { checkpointTuning } from '../contract/index.ts';
 import { isPublishing } from '../guarding/index.ts';
 import { livingMembers, seemsAlive } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
 import type { Computed, Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
+import { computedFor, remember } from './compute.ts';
 import { isDue, lackingLevel } from './status.ts';
 import { take } from './take.ts';
+import { isBehind } from './trust.ts';
 import { writable } from './writable.ts';
 
 /** Each member's turn to propose comes this long after the previous member's. Milliseconds. */
 const turnMs = 5_000;
 
-/** Turns to wait while there is a proposal that this node cannot vote for yet. */
+/** Turns that a round is given to finish. */
 const patienceTurns = 6;
 
-/** Computed bases that are kept. */
-const maxComputed = 4;
+const never = Number.POSITIVE_INFINITY;
 
-/** Takes a decided checkpoint, votes or proposes. Returns when to look again. */
+/** Takes a decided checkpoint, votes, supports or proposes. Returns when to look again. */
 export function votingDue(turn: Turn, proposals: Proposals): number {
-  const never = Number.POSITIVE_INFINITY;
+  const { state, env } = turn;
   const all = proposals.all();
   if (all.some((proposal) => takeIfDecided(turn, proposal))) return never;
   const slice = writable(turn);
   if (all.length === 0 && !isDue(turn)) return never;
-  if (turn.env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
-  const last = proposals.latestOf(turn.state.member);
-  if (!mayVote(turn) || (last !== undefined && canStillWin(turn, proposals, last))) {
-    slice.turn = undefined;
-    return never;
-  }
+  if (env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
+  if (!mayVote(turn)) return giveUpTurn(turn);
+  const round = proposals.roundOf(state.member);
+  const voted = proposals.latestOf(state.member);
+  const supported = all.find((each) => isSupported(turn, each));
+  const leading = supported && supported.round > (voted?.round ?? 0) ? supported : undefined;
+  if (leading !== undefined && leading.round >= round && isVoter(turn, leading))
+    return publish(turn, [signVote(env.signer, state.network, leading)]);
+  const locked = leading ?? (voted && canStillWin(turn, voted) ? voted : undefined);
+  if (env.nowMs < (slice.supported?.nextAtMs ?? 0)) return slice.supported?.nextAtMs ?? never;
   // A faulty member could otherwise use up the rounds with one proposal.
-  const open = all.filter(({ round }) => round <= proposals.size);
-  const choice = open.find((each) => each.round > (last?.round ?? 0) && isAcceptable(turn, each));
-  if (choice === undefined)
-    return proposeDue(turn, Math.max(open[0]?.round ?? 0, last?.round ?? 0));
-  intend(turn, {
-    kind: 'publish',
-    entries: [signVote(turn.env.signer, turn.state.network, choice)],
-  });
+  const open = all.filter((each) => each.round <= proposals.size);
+  const choice = open.find((each) => each.round > round && isAcceptable(turn, each, locked));
+  if (choice !== undefined) return support(turn, choice, []);
+  return proposeDue(turn, proposals, Math.max(open[0]?.round ?? 0, round), locked);
+}
+
+function giveUpTurn(turn: Turn): number {
+  writable(turn).turn = undefined;
   return never;
 }
 
+function publish(turn: Turn, entries: readonly SignedEntry[]): number {
+  intend(turn, { kind: 'publish', entries });
+  return never;
+}
+
+/** The base of a proposal that these keys have signed for. Any key can sign, so it is computed only if two of them are members. */
+function baseSignedBy(turn: Turn, proposal: Proposal, keys: Iterable<MemberId>): Base | undefined {
+  const { admissions } = turn.env.replica;
+  const members = [...keys].filter((key) => admissions.wasAdmitted(key));
+  return members.length > 1 ? computedFor(turn, proposal)?.base : undefined;
+}
+
 function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
-  const { base } = (proposal.votes.size > 1 && computedFor(turn, proposal)) || {};
+  const base = baseSignedBy(turn, proposal, proposal.votes.keys());
   if (base === undefined) return false;
   const voters = new Set(base.voters);
   const votes = [...proposal.votes].filter(([member]) => voters.has(member));
@@ -76,98 +108,111 @@ function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
 function mayVote(turn: Turn): boolean {
   const { state, env } = turn;
   if (!state.booted || state.quarantined || isPublishing(state, voteCarrier)) return false;
-  if (writable(turn).offered !== undefined || env.replica.view.disputes().length > 0) return false;
+  if (isBehind(turn) || env.replica.view.disputes().length > 0) return false;
   return lackingLevel(turn).length === 0;
 }
 
-/** False once so many voters have ended, or voted otherwise in this round or a later one, that the others are no quorum. */
-function canStillWin(turn: Turn, proposals: Proposals, proposal: Proposal): boolean {
-  const voters = computedFor(turn, proposal)?.base.voters;
-  if (voters === undefined) return true;
-  const { registers, admissions } = turn.env.replica;
-  const mayVoteFor = (member: MemberId): boolean =>
-    !registers.isGone(member) &&
-    admissions.isAdmitted(member) &&
-    (proposals.latestOf(member)?.round ?? 0) < proposal.round;
-  const possible = voters.filter((member) => proposal.votes.has(member) || mayVoteFor(member));
-  return possible.length >= checkpointQuorum(voters.length);
+/**
+ * True if a quorum of these voters passes the test. Each side of a partition could admit members until it has a quorum, so it also
+ * fails while half of the previous checkpoint's voters live and do not pass.
+ */
+function isQuorum(
+  { env }: Turn,
+  voters: readonly MemberId[],
+  passes: (member: MemberId) => boolean,
+): boolean {
+  const others = new Set(voters.filter((member) => !passes(member)));
+  if (voters.length - others.size < checkpointQuorum(voters.length)) return false;
+  const previous = env.replica.checkpoint?.base.voters;
+  if (previous === undefined) return true;
+  return 2 * previous.filter((member) => others.has(member)).length < previous.length;
 }
 
-function isAcceptable(turn: Turn, proposal: Proposal): boolean {
-  const { state, env } = turn;
+function isSupported(turn: Turn, proposal: Proposal): boolean {
+  const { supporters } = proposal;
+  const base = baseSignedBy(turn, proposal, supporters);
+  if (base === undefined || !canStillWin(turn, proposal)) return false;
+  return isQuorum(turn, base.voters, (member) => supporters.has(member));
+}
+
+/** False once so many of its voters have ended that the others are no quorum. */
+function canStillWin(turn: Turn, proposal: Proposal): boolean {
+  const voters = computedFor(turn, proposal)?.base.voters;
+  const living = new Set(livingMembers(turn));
+  return voters === undefined || isQuorum(turn, voters, (member) => living.has(member));
+}
+
+function isVoter(turn: Turn, proposal: Proposal): boolean {
+  return computedFor(turn, proposal)?.base.voters.includes(turn.state.member) === true;
+}
+
+/** A base that a quorum has supported may be decided already, so it is not judged again. */
+function isAcceptable(turn: Turn, proposal: Proposal, locked: Proposal | undefined): boolean {
+  if (locked !== undefined) return proposal.id === locked.id && isVoter(turn, proposal);
   const computed = computedFor(turn, proposal);
-  if (!computed?.base.voters.includes(state.member)) return false;
+  return computed !== undefined && isSound(turn, computed);
+}
+
+function isSound(turn: Turn, computed: Computed): boolean {
+  const { replica } = turn.env;
   // An earlier cut could list fewer members, whose quorum need not meet that of another proposal.
   const voters = new Set(computed.base.voters);
-  const living = livingMembers(turn);
-  if (living.filter((member) => voters.has(member)).length < checkpointQuorum(living.length))
-    return false;
-  computed.isHarmless ??= isHarmless(env.replica, computed.base);
+  if (!livingMembers(turn).every((member) => voters.has(member))) return false;
+  // A faulty member could otherwise use up every generation with a cut that removes nothing.
+  if (2 * entriesLeftBy(replica, computed.base) > entriesAfterCut(replica)) return false;
+  computed.isHarmless ??= isHarmless(replica, computed.base);
   return computed.isHarmless;
 }
 
-/** The base of a proposal, if this node has the entries before its cut and computes the same id. */
-function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | undefined {
-  const { state, env } = turn;
-  const slice = writable(turn);
-  const known = slice.computed.get(id);
-  if (known !== undefined) return known;
-  for (const [proposer, bytes] of cuts) {
-    if (slice.wrongCuts.has(bytes) || !env.replica.admissions.wasAdmitted(proposer)) continue;
-    const cut = decodeVector(bytes);
-    if (!cut.ok || !hasCut(env.replica, cut.value) || env.nowMs < slice.computeAtMs) continue;
-    const base = baseAt(env.replica, cut.value);
-    if (base !== undefined && baseId(base) === id) return remember(turn, id, { base });
-    slice.wrongCuts.add(bytes);
-    slice.computeAtMs = env.nowMs + Math.min(turnMs, state.tuning.heartbeatMs);
-  }
-  return undefined;
+function stepMsOf({ state }: Turn): number {
+  return Math.min(turnMs, state.tuning.heartbeatMs);
 }
 
-/** Pauses after it drops a base, so that a faulty member's proposals cannot keep this node computing. */
-function remember(turn: Turn, id: string, computed: Computed): Computed {
+/** Each round is given twice the time of the one before, so a faulty member cannot make the others fill their logs. */
+function support(turn: Turn, choice: Choice, cut: readonly SignedEntry[]): number {
+  const { state, env } = turn;
   const slice = writable(turn);
-  const [oldest] = slice.computed.set(id, computed).keys();
-  if (slice.computed.size > maxComputed && oldest !== undefined) {
-    slice.computed.delete(oldest);
-    slice.computeAtMs = turn.env.nowMs + turn.state.tuning.heartbeatMs;
-  }
-  return computed;
+  const rounds = slice.supported?.rounds ?? 0;
+  const { checkpointMs } = checkpointTuning(state.tuning);
+  const waitMs = Math.min(patienceTurns * stepMsOf(turn) * 2 ** rounds, checkpointMs);
+  slice.supported = { rounds: rounds + 1, nextAtMs: env.nowMs + waitMs };
+  return publish(turn, [...cut, signSupport(env.signer, state.network, choice)]);
 }
 
 /** Proposes the round after `round` when this node's turn has come. Returns when that is. */
-function proposeDue(turn: Turn, round: number): number {
+function proposeDue(
+  turn: Turn,
+  proposals: Proposals,
+  round: number,
+  locked: Proposal | undefined,
+): number {
   const { state, env } = turn;
   const slice = writable(turn);
-  const living = livingMembers(turn).toSorted();
-  const inReach = living.filter((member) => seemsAlive(turn, member));
-  if (!isDue(turn) || !canTake(state) || inReach.length < checkpointQuorum(living.length)) {
-    slice.turn = undefined;
-    return Number.POSITIVE_INFINITY;
-  }
+  const base = locked && computedFor(turn, locked)?.base;
+  if (locked !== undefined && !base?.voters.includes(state.member)) return giveUpTurn(turn);
+  const voters = base?.voters ?? livingMembers(turn).toSorted();
+  const hasAnswered = (member: MemberId): boolean => proposals.roundOf(member) >= round;
+  // Members that have not answered this round would not answer another one.
+  if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered)) return giveUpTurn(turn);
+  if (!isDue(turn) || !canTake(state)) return giveUpTurn(turn);
+  if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member))) return giveUpTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;
-  const stepMs = Math.min(turnMs, state.tuning.heartbeatMs);
   if (slice.turn?.round !== round) {
-    const rank = (living.indexOf(state.member) + generation + round) % living.length;
+    const rank = (voters.indexOf(state.member) + generation + round) % voters.length;
     const turns = rank + (round > 0 ? patienceTurns : 0);
-    slice.turn = { round, atMs: env.nowMs + turns * stepMs };
+    slice.turn = { round, atMs: env.nowMs + turns * stepMsOf(turn) };
   }
   if (env.nowMs < slice.turn.atMs) return slice.turn.atMs;
-  slice.turn = { round, atMs: env.nowMs + (living.length + patienceTurns) * stepMs };
-  propose(turn, generation, round + 1);
-  return slice.turn.atMs;
+  slice.turn = { round, atMs: env.nowMs + (voters.length + patienceTurns) * stepMsOf(turn) };
+  const proposed = base ?? newBase(turn);
+  if (proposed === undefined) return slice.turn.atMs;
+  const choice = { generation, round: round + 1, id: baseId(proposed) };
+  const cut = signCut(env.signer, state.network, choice, encodeVector(cutOf(proposed)));
+  return support(turn, choice, cut);
 }
 
-function propose(turn: Turn, generation: number, round: number): void {
-  const { state, env } = turn;
-  const cut = wholeCut(env.replica);
-  const base = baseAt(env.replica, cut);
-  if (!base?.voters.includes(state.member) || !isHarmless(env.replica, base)) return;
-  const choice = { generation, round, id: baseId(base) };
-  remember(turn, choice.id, { base, isHarmless: true });
-  const parts = signCut(env.signer, state.network, choice, encodeVector(cut));
-  intend(turn, {
-    kind: 'publish',
-    entries: [...parts, signVote(env.signer, state.network, choice)],
-  });
+function newBase(turn: Turn): Base | undefined {
+  const { replica } = turn.env;
+  const base = baseAt(replica, wholeCut(replica));
+  return base && isSound(turn, remember(turn, baseId(base), base)) ? base : undefined;
 }

@@ -10,7 +10,7 @@ export function writable({ state, env }: Turn): Checkpoints {
     reports: new Map(),
     computed: new Map(),
     wrongCuts: new Set(),
-    computeAtMs: 0,
+    computeAtMs: new Map(),
     retryAtMs: 0,
     notBeforeMs:
       env.nowMs + Math.min(state.tuning.heartbeatMs, checkpointTuning(state.tuning).checkpointMs),

@@ -26,11 +26,15 @@ export interface Offered {
   readonly checkpoint: Checkpoint;
   /** The members whose votes it carries. */
   readonly voters: readonly MemberId[];
+  /** How many of them are independent, by the base's admissions: a sponsor and the members that it admitted count once. */
+  readonly independent: number;
+  /** Since when no quorum of this node's guardians has reported another checkpoint. */
+  unopposedSinceMs?: number | undefined;
   /** Since when this node has had such a checkpoint: this one, or earlier ones. */
   readonly sinceMs: number;
 }
 
-/** A proposal's base, as this node computed it. `isHarmless` is absent until it has been checked for a vote. */
+/** A proposal's base, as this node computed it. `isHarmless` is absent until this node has considered supporting it. */
 export interface Computed {
   readonly base: Base;
   isHarmless?: boolean;
@@ -50,8 +54,10 @@ export interface Checkpoints {
   readonly computed: Map<string, Computed>;
   /** Proposed cuts that did not give their id here. */
   readonly wrongCuts: Set<Uint8Array>;
-  /** After a wrong cut, no other is computed before this time. */
-  computeAtMs: number;
+  /** After a proposer has wasted a computation, none of its cuts is computed before this time. */
+  readonly computeAtMs: Map<MemberId, number>;
+  /** How many rounds of this generation this node has supported, and when it may support the next. */
+  supported?: { readonly rounds: number; readonly nextAtMs: number } | undefined;
   /** After a failed write, no checkpoint is stored before this time. */
   retryAtMs: number;
   /** This node neither proposes nor votes before this time. */
