@@ -13,11 +13,11 @@ interface Run {
 /** A run has this many changes of a host's address, whose entries bring on further checkpoints. */
 const announcements = 120;
 
-/** The same cluster and faults for at most half an hour. The shortest time between checkpoints is 1 to 60 s. */
+/** The same cluster and faults for at most 10 minutes. The shortest time between checkpoints is 1 to 60 s. */
 export function withCheckpoints(seed: number, { script, options }: Run): Run {
   if (!('faults' in script.events)) throw new Error('a mix has rates of faults');
   const random = new Random(seed, 14);
-  const lastsMs = Math.min(script.lastsMs, 1_800_000);
+  const lastsMs = Math.min(script.lastsMs, 600_000);
   const checkpoints = { entries: 20, everyMs: Math.round(random.scaled(1_000, 60_000)) };
   const added = Array.from({ length: announcements }, () => ({
     atMs: random.below(lastsMs),

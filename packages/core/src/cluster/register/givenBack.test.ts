@@ -1,8 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import { setOf } from '../../register/fixtures.ts';
+import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
 import { enlistedRecord, guardianKey } from '../../register/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { ended, founder, givenBack, granted, pieceOf, pool } from '../reducer/testEntries.ts';
+import {
+  ended,
+  founder,
+  givenBack,
+  granted,
+  guarded,
+  network,
+  pieceOf,
+  pool,
+} from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { isStuck, ownStuck } from './givenBack.ts';
 import { writable } from './writable.ts';
@@ -29,6 +38,16 @@ describe('a node is stuck', () => {
     expect([isStuck(turn, []), isStuck(turn, ['c'])]).toEqual([false, true]);
     writable(turn.state).register.abstaining.set(guardianKey({ member: 'c', store: 'sc' }), 0);
     expect(isStuck(turn, [])).toBe(true);
+  });
+
+  it('by the successors of its guardians, where those were replaced while it was suspended', () => {
+    const node = waiting();
+    const next = setOf(3, 'd', 'e', 'f', 'g');
+    const moved = certificateOf({ network, owner: founder, set: four, next });
+    node.knows(guarded(founder, four), proofOf(network, moved));
+    const turn = node.turn();
+    expect([isStuck(turn, ['b', 'c']), isStuck(turn, ['f', 'g'])]).toEqual([false, true]);
+    expect(ownStuck(turn).epoch).toBe(3);
   });
 
   it('never while its own store keeps its register', () => {

@@ -31,11 +31,17 @@ import { writable } from './writable.ts';
  */
 const versionsOfEpoch = 2 ** 32;
 
-/** True when too few guardians of this node are left to decide anything: the others are given up, gone, or abstain. */
+/**
+ * True when too few guardians of this node are left to decide anything: the others are given up, gone, or abstain. Guardians may have
+ * replaced themselves while this node was suspended; then their successors count, unless those were never seeded.
+ */
 export function isStuck({ state, env }: Turn, owners: readonly MemberId[]): boolean {
-  const set = state.register.proposing?.proposer.set;
-  if (set === undefined) return false;
+  const { proposing } = state.register;
+  if (proposing === undefined) return false;
   const { registers } = env.replica;
+  const asked = proposing.proposer.set;
+  const proven = registers.latest(state.member) ?? asked;
+  const set = proven.epoch > Math.max(asked.epoch, proposing.unseeded.epoch) ? proven : asked;
   const isLost = ({ member, store }: Guardian): boolean =>
     owners.includes(member) ||
     registers.isGone(member) ||
@@ -43,11 +49,12 @@ export function isStuck({ state, env }: Turn, owners: readonly MemberId[]): bool
   return set.members.filter((each) => !isLost(each)).length < quorumOf(set);
 }
 
-/** What this node says of itself when it is stuck: the last epoch of its register that its store has any trace of. */
+/** What this node says of itself when it is stuck: the last epoch of its register that its store or the set has any trace of. */
 export function ownStuck({ state, env }: Turn): Stuck {
   const { network, member, register, keptEpochs, store } = state;
   const known = register.proposing?.proposer.set.epoch ?? 1;
-  const epoch = Math.max(known, keptEpochs.get(member)?.[0] ?? 0);
+  const proven = env.replica.registers.latest(member)?.epoch ?? 1;
+  const epoch = Math.max(known, proven, keptEpochs.get(member)?.[0] ?? 0);
   return signStuck(network, env.signer, { epoch, store });
 }
 
