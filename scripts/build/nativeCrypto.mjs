@@ -10,9 +10,15 @@ const crypto = () => process.getBuiltinModule('node:crypto');
 /** All that multiformats uses of node:crypto. Every command loads it, to parse addresses. */
 export default { createHash: (name) => crypto().createHash(name) };
 
-/** A plain Uint8Array: `slice` of a Buffer does not copy. */
+/**
+ * A plain Uint8Array: `slice` of a Buffer does not copy. The digest comes as a string, because a Buffer from node:crypto lives outside
+ * the heap, and costs more to allocate and collect than the hash itself.
+ */
 export function sha256(bytes) {
-  return new Uint8Array(crypto().hash('sha256', bytes, 'buffer'));
+  const text = crypto().hash('sha256', bytes, 'latin1');
+  const digest = new Uint8Array(text.length);
+  for (let at = 0; at < text.length; at += 1) digest[at] = text.charCodeAt(at);
+  return digest;
 }
 
 export { sha256 as digest };

@@ -1,11 +1,12 @@
 import { encode } from 'cborg';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { fakeSigner, fakeVerify, type Signer } from '../crypto/index.ts';
 import { encodeEntry, entryId, type SignedEntry } from '../entries/index.ts';
+import { must } from '../result.ts';
 import { clientIdOf, decodeEnvelope, keyOf, sealEnvelope } from './envelope.ts';
 import { announcement, grant, network, proof } from './fixtures.ts';
 import { openTrusted, openUpdate } from './gate.ts';
-import { encodeUpdate, type Struct } from './wire.ts';
+import { decodeUpdate, encodeUpdate, type Struct } from './wire.ts';
 
 const rules = { network, verify: fakeVerify };
 const elsewhere = `sha256:${'11'.repeat(32)}`;
@@ -49,6 +50,21 @@ test('an honest update opens without its key, which follows from the rest', () =
 
 const proven = proof(0) as Extract<SignedEntry, { type: 'register' }>;
 const forged = { ...grant(1), signature: new Uint8Array(64) };
+
+test('an entry that an update repeats is verified once, but a copy with another signature is verified too', () => {
+  const both = (second: SignedEntry): Uint8Array =>
+    encodeUpdate(
+      [update(), update({ entry: second, clock: 1 })].flatMap((each) => must(decodeUpdate(each))),
+    );
+  const verify = vi.fn(fakeVerify);
+  expect(openUpdate(both(grant(1)), { network, verify }).ok).toBe(true);
+  // Two envelopes and one entry.
+  expect(verify).toHaveBeenCalledTimes(3);
+  expect(openUpdate(both(forged), rules)).toMatchObject({
+    error: { message: expect.stringContaining('not signed by its writer') },
+  });
+});
+
 const foreign = { ...announcement('a', 1) } as Extract<SignedEntry, { type: 'member' }>;
 const lies: Readonly<Record<string, readonly [says: string, update: Uint8Array]>> = {
   "somebody else's client id": [

@@ -1,7 +1,7 @@
 // The gate: what a stranger's bytes must be before any of it gets near Yjs, the set or the view.
 // It looks at bytes only. What a replica happens to know (members, lineage, revocations) decides nothing here:
 // else two replicas could refuse different things, and would differ for ever.
-import type { Verify } from '../crypto/index.ts';
+import { equalBytes, type Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import {
   decodeEntry,
@@ -24,6 +24,9 @@ export interface GateRules {
 
 type Refused = Refusal<'invalid'>;
 
+/** The bytes of the entries of one update whose signatures are valid, by id. Every log repeats the admission of its publisher's sponsor. */
+type Checked = Map<RecordId, Uint8Array>;
+
 /** All places of an update, in its order, when bounds, structure and every signature are right; else nothing. */
 export function openUpdate(
   update: Uint8Array,
@@ -39,8 +42,9 @@ export function openStructs(
   rules: GateRules,
 ): Result<readonly Place[], Refused> {
   const places: Place[] = [];
+  const checked: Checked = new Map();
   for (const struct of structs) {
-    const place = openStruct(struct, rules);
+    const place = openStruct(struct, rules, checked);
     if (!place.ok) return place;
     places.push(place.value);
   }
@@ -62,24 +66,31 @@ export function openTrusted({ client, clock, key, value }: Struct): Result<Place
 }
 
 /** The id of an entry that belongs to this network and that its writer signed. */
-export function checkSigned(entry: SignedEntry, rules: GateRules): Result<RecordId, Refused> {
-  const id = entryId(entry);
+export function checkSigned(
+  entry: SignedEntry,
+  rules: GateRules,
+  id: RecordId = entryId(entry),
+): Result<RecordId, Refused> {
   if (entry.body.network !== rules.network) return invalid(id, 'belongs to another cluster');
   if (!verifyEntry(entry, rules.verify)) return invalid(id, 'is not signed by its writer');
   return ok(id);
 }
 
 /** A struct of others need not have its key: it follows from the rest. */
-function openStruct(struct: Struct, rules: GateRules): Result<Place, Refused> {
+function openStruct(struct: Struct, rules: GateRules, checked: Checked): Result<Place, Refused> {
   const { client, clock, value } = struct;
   const name = struct.key === '' ? `at ${client}/${clock}` : idOfKey(struct.key);
   const envelope = decodeEnvelope(value);
   if (envelope === undefined) return invalid(name, 'has a malformed envelope');
   const entry = decodeEntry(envelope.payload);
   if (!entry.ok) return invalid(name, `cannot be read: ${entry.error.message}`);
-  const signed = checkSigned(entry.value, rules);
-  if (!signed.ok) return signed;
-  const id = signed.value;
+  const id = entryId(entry.value);
+  const before = checked.get(id);
+  if (before === undefined || !equalBytes(before, envelope.payload)) {
+    const signed = checkSigned(entry.value, rules, id);
+    if (!signed.ok) return signed;
+    checked.set(id, envelope.payload);
+  }
   const key = keyOf({ id, client, clock });
   if (struct.key !== '' && struct.key !== key)
     return invalid(name, 'has a key that is not its own');

@@ -1,5 +1,5 @@
 import { checkHeard, createMemoryFiles, readAgentFile } from '@hedgerow/core/claims';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createHeartbeat, type HeartbeatIdentity } from './heartbeat.ts';
 
 const identity: HeartbeatIdentity = {
@@ -26,6 +26,22 @@ test('a restart of the agent does not make a node unready that served on this bo
 test('another boot or another member starts anew', () => {
   expect(wasReady({ ...identity, bootId: 'b00701d1' })).toBe(false);
   expect(wasReady({ ...identity, member: '12D3b' })).toBe(false);
+});
+
+test('a status that changes often does not repeat a write trial that passed; one that failed is repeated', () => {
+  const files = { ...createMemoryFiles({ nowMs: () => 0 }) };
+  files.mkdir('/run');
+  let uptime = 100;
+  const heartbeat = createHeartbeat(files, '/run', identity, () => uptime);
+  const mkdir = vi.spyOn(files, 'mkdir').mockReturnValue('ENOSPC');
+  const failureAfter = (seconds: number) => {
+    uptime += seconds;
+    heartbeat.set({ ...ready, reasons: [`at ${uptime}`] });
+    return heartbeat.failure;
+  };
+  expect([failureAfter(1), failureAfter(4)]).toEqual([undefined, 'ENOSPC']);
+  mkdir.mockRestore();
+  expect(failureAfter(0.1)).toBeUndefined();
 });
 
 test.each([

@@ -81,6 +81,7 @@ export function createHeartbeat(
   const boundSeconds = forgetRestMs / 2000 / beatsInHalfRest;
   const everySeconds = forgetRestMs === 0 ? beatSeconds : Math.min(beatSeconds, boundSeconds);
   const place = runPlace(root, identity.bootId);
+  const trial = pacedTrial(() => place && tryWriting(files, place), everySeconds);
   let failure: FileError;
 
   function write(): void {
@@ -100,7 +101,7 @@ export function createHeartbeat(
     const seconds = { uptimeSeconds: now, ...limit };
     const written = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
     if (written === undefined) writtenAt = now;
-    failure = written ?? (place && tryWriting(files, place));
+    failure = written ?? trial(now);
   }
   write();
   return {
@@ -121,6 +122,20 @@ export function createHeartbeat(
     get failure() {
       return failure;
     },
+  };
+}
+
+/**
+ * A trial takes some twenty file operations, and the status of a joining node changes many times a second. So a trial that succeeded
+ * stands for half a beat. One that failed is repeated at each write.
+ */
+function pacedTrial(run: () => FileError, everySeconds: number): (now: number) => FileError {
+  let passedAt = Number.NEGATIVE_INFINITY;
+  return (now) => {
+    if (now - passedAt < everySeconds / 2) return undefined;
+    const error = run();
+    if (error === undefined) passedAt = now;
+    return error;
   };
 }
 

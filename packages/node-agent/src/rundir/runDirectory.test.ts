@@ -103,8 +103,14 @@ test('a directory that plugins cannot write to is told, by the status and once t
   let isReadOnly = false;
   const mkdir: typeof nodeFiles.mkdir = (path) => (isReadOnly ? 'EROFS' : nodeFiles.mkdir(path));
   const logged: string[] = [];
-  const run = start({ files: { ...nodeFiles, mkdir }, onTrouble: (text) => logged.push(text) });
+  let uptime = 100;
+  const run = start({
+    files: { ...nodeFiles, mkdir },
+    onTrouble: (text) => logged.push(text),
+    uptimeSeconds: () => uptime,
+  });
   const look = (reason: string) => {
+    uptime += 5;
     run.setReadiness({ ready: true, confirmed: true, reasons: [reason], pools: {} });
     run.poll();
     run.poll();
