@@ -24,7 +24,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   crowd: {
     file: 'crowd.ts',
-    what: 'hundreds of simulated nodes that join at once: four minutes',
+    what: 'hundreds of simulated nodes that join at once, beside 45f18412: ten minutes',
     // A thousand nodes have five million entries between them.
     flags: ['--max-old-space-size=12000', '--max-semi-space-size=256'],
   },
