@@ -59,6 +59,13 @@ export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_:-131072}"
 export NODE_HEDGEROW_CACHE="$cache"
 `;
 
+/**
+ * An agent makes few young objects that last, and a small semi-space makes it smaller by a tenth. Without V8's top compiler tier, about
+ * 7 MB never become resident; see docs/explanation/decisions/startUp.md.
+ */
+export const NODE_FLAGS =
+  '--max-semi-space-size=2 --no-turbofan --disable-warning=ExperimentalWarning';
+
 /** The text of the launcher. `node` is a word of sh, in which `$here` is the launcher's real directory. */
 export function launcherText(node) {
   return `${LAUNCHER_START}bundle=$here/../lib/$program.mjs
@@ -75,7 +82,6 @@ if [ ! -x "$node" ]; then
   }
 fi
 cache=$here/../lib/cache
-${LAUNCHER_ENVIRONMENT}# Young objects get little room: an agent makes few that last, and is smaller by a tenth.
-exec "$node" --max-semi-space-size=2 --disable-warning=ExperimentalWarning "$bundle" "$@"
+${LAUNCHER_ENVIRONMENT}exec "$node" ${NODE_FLAGS} "$bundle" "$@"
 `;
 }

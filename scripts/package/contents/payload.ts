@@ -4,7 +4,12 @@ import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { LAUNCHER_ENVIRONMENT, LAUNCHER_START, PROGRAM_FILES } from '../../build/launcher.mjs';
+import {
+  LAUNCHER_ENVIRONMENT,
+  LAUNCHER_START,
+  NODE_FLAGS,
+  PROGRAM_FILES,
+} from '../../build/launcher.mjs';
 import { dist, root } from '../../setup/paths.mjs';
 import { Failure } from '../../setup/progress.mjs';
 import { fetchNode } from '../../setup/tools.mjs';
@@ -106,7 +111,7 @@ for folder in /lib/${triplet} /usr/lib/${triplet} /lib64 /usr/lib64 /usr/lib; do
 done
 [ -z "$missing" ] || export LD_LIBRARY_PATH="$own/libraries\${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}"
 cache=/var/cache/hedgerow
-${LAUNCHER_ENVIRONMENT}exec "$own/node" --max-semi-space-size=2 --disable-warning=ExperimentalWarning "$own/$program.mjs" "$@"
+${LAUNCHER_ENVIRONMENT}exec "$own/node" ${NODE_FLAGS} "$own/$program.mjs" "$@"
 `;
 }
 
