@@ -115,6 +115,8 @@ spec:
             - { name: run, mountPath: /run/hedgerow }
             - { name: netns, mountPath: /run/netns, mountPropagation: HostToContainer }
             - { name: machine-id, mountPath: /etc/machine-id, readOnly: true }
+            # The code cache, for restarts. The agent creates its own directory there, because any user can write to an emptyDir.
+            - { name: cache, mountPath: /var/cache }
       volumes:
         - name: config
           configMap: { name: hedgerow-config }
@@ -130,6 +132,8 @@ spec:
           hostPath: { path: /run/netns, type: DirectoryOrCreate }
         - name: machine-id
           hostPath: { path: /etc/machine-id, type: File }
+        - name: cache
+          emptyDir: {}
         - name: cni-bin
           hostPath: { path: /opt/cni/bin, type: DirectoryOrCreate }
         - name: cni-conf

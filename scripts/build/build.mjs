@@ -1,7 +1,7 @@
 // Leaves dist/bin/hedgerow and dist/bin/hedgerow-ipam, and each package's dist/. Steps whose inputs did
 // not change are skipped.
 
-import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesBelow, fingerprint, whenChanged } from '../setup/fingerprint.mjs';
 import { dist, root } from '../setup/paths.mjs';
@@ -57,11 +57,9 @@ async function bundleAgent(node, env) {
   await whenChanged(inputs, () => step('bundling the agent', make));
 }
 
-/** Makes the cache directory, and the code cache from which each command's first run starts (see start.mjs). */
+/** Makes the code cache from which each command's first run starts (see start.mjs). */
 async function keepCompiled(launcher, env) {
-  const kept = join(dist, 'lib', 'cache');
-  rmSync(kept, { recursive: true, force: true });
-  mkdirSync(kept, { mode: 0o755 });
+  rmSync(join(dist, 'lib', 'cache'), { recursive: true, force: true });
   await quiet(launcher, ['--version'], { cwd: root, env });
 }
 

@@ -6,6 +6,7 @@
 
 const fs = process.getBuiltinModule('node:fs');
 const { createRequire } = process.getBuiltinModule('node:module');
+const { dirname } = process.getBuiltinModule('node:path');
 const { Script } = process.getBuiltinModule('node:vm');
 const { crc32 } = process.getBuiltinModule('node:zlib');
 
@@ -13,7 +14,9 @@ const { crc32 } = process.getBuiltinModule('node:zlib');
 const headerBytes = 8;
 const folder = process.env.NODE_HEDGEROW_CACHE;
 const [word = ''] = process.argv.slice(2);
-const command = /^[a-z][a-z-]*$/.test(word) ? word : 'other';
+// A file is written once. Help runs none of the command's code, so it must not write that command's file.
+const isHelp = process.argv.includes('--help') || process.argv.includes('-h');
+const command = /^[a-z][a-z-]*$/.test(word) && !isHelp ? word : 'other';
 
 const filename = `${import.meta.dirname}/hedgerow.bundle.js`;
 let origin;
@@ -60,12 +63,19 @@ function readCache(name) {
   }
 }
 
+/** Only in a directory of the same user: after a run under sudo, the owner of an npm install must still be able to remove it. */
+function makeFolder() {
+  if (fs.existsSync(folder) || fs.statSync(dirname(folder)).uid !== process.geteuid()) return;
+  fs.mkdirSync(folder, { mode: 0o755 });
+}
+
 function writeCache() {
   if (isCached) return;
   isCached = true;
   const path = `${folder}/${command}.v8`;
   const draft = `${path}.${process.pid}`;
   try {
+    makeFolder();
     if (!isPrivate(fs.statSync(folder))) return;
     // First, so that a read-only directory costs no serialization.
     fs.writeFileSync(draft, '', { mode: 0o600 });
@@ -79,6 +89,6 @@ function writeCache() {
       fs.rmSync(draft, { force: true });
     }
   } catch {
-    // No directory, a read-only one or a full disk: the next start is slower, and otherwise the same.
+    // A read-only file system or a full disk: the next start is slower, and otherwise the same.
   }
 }

@@ -2,7 +2,7 @@
 // programs are reproducible. npm.soak.test.ts has the other ways to install.
 
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { dist } from '../../scripts/setup/paths.mjs';
@@ -23,7 +23,11 @@ describe.skipIf(requires({ binaries: ['git', 'gcc'] }))('a global install from a
     await withCachedTools(home, (variables) => runAsUser(home, install, variables));
   }, patienceMs);
 
-  it('runs the main job', () => expectMainJob(home, join(prefix, 'bin')));
+  it('runs the main job, and keeps a code cache', async () => {
+    await expectMainJob(home, join(prefix, 'bin'));
+    const cache = join(prefix, 'lib/node_modules/hedgerow/dist/npm/lib/cache');
+    expect(readdirSync(cache)).toContain('agent.v8');
+  });
 
   it.each([
     'bin/hedgerow-ipam',

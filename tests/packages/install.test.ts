@@ -1,7 +1,7 @@
 // The packages on machines that have a C library, a shell, `rm` and nothing else: there the lines of docs/how-to/install.md and
 // docs/how-to/upgrade.md are typed. With WHOLE_DEBIAN=1 the first of them is a Debian 12 as debootstrap makes it, with its apt.
 
-import { mkdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -67,6 +67,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('packages', () 
     const root = await unpackImage(image, join(home, 'image'));
     const { stdout } = await mustRun('chroot', [root, '/usr/bin/hedgerow', '--version']);
     expect(stdout).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect(existsSync(join(root, 'var/cache/hedgerow/other.v8'))).toBe(true);
     // As deploy/kubernetes has them run.
     mkdirSync(join(root, 'host'));
     const install = ['install', '--standard', '--bin-dir', '/host'];

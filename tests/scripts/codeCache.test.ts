@@ -38,8 +38,8 @@ function install(code: string): void {
   writeFileSync(bundle(), `(async function () { ${code} })`);
 }
 
-function run(flags: readonly string[] = []): string {
-  const args = [...flags, join(lib, 'hedgerow.mjs'), 'status'];
+function run(flags: readonly string[] = [], words: readonly string[] = []): string {
+  const args = [...flags, join(lib, 'hedgerow.mjs'), 'status', ...words];
   const env = { NODE_HEDGEROW_CACHE: cache };
   const { stdout, stderr } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
   return `${stdout}${stderr}`.trim();
@@ -100,9 +100,27 @@ it('replaces a cache that V8 rejects', () => {
   expect(readFileSync(file).equals(before)).toBe(false);
 });
 
-it('runs without the directory', () => {
+it.each(['--help', '-h'])("does not take a run with %s for the command's code", (word) => {
+  run([], [word]);
+  expect(readdirSync(cache)).toEqual(['other.v8']);
+});
+
+it('creates the directory', () => {
   rmSync(cache, { recursive: true });
   expect(run()).toBe('one');
+  expect(readdirSync(cache)).toEqual(['status.v8']);
+});
+
+it('runs where it cannot create the directory', () => {
+  cache = join(lib, 'missing', 'cache');
+  expect(run()).toBe('one');
+});
+
+it.skipIf(requires({ root: true }))("creates nothing in another user's installation", () => {
+  rmSync(cache, { recursive: true });
+  chownSync(lib, 65_534, 65_534);
+  expect(run()).toBe('one');
+  expect(readdirSync(lib)).not.toContain('cache');
 });
 
 it('writes nothing after a failure, and writes before a daemon is killed', () => {

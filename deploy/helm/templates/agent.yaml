@@ -109,6 +109,8 @@ spec:
             - { name: run, mountPath: /run/hedgerow }
             - { name: netns, mountPath: /run/netns, mountPropagation: HostToContainer }
             - { name: machine-id, mountPath: /etc/machine-id, readOnly: true }
+            # The code cache, for restarts. The agent creates its own directory there, because any user can write to an emptyDir.
+            - { name: cache, mountPath: /var/cache }
       volumes:
         - name: config
           configMap: { name: hedgerow-config }
@@ -126,6 +128,8 @@ spec:
           hostPath: { path: {{ .Values.paths.netns }}, type: DirectoryOrCreate }
         - name: machine-id
           hostPath: { path: /etc/machine-id, type: File }
+        - name: cache
+          emptyDir: {}
         - name: cni-bin
           hostPath: { path: {{ .Values.paths.cniBin }}, type: DirectoryOrCreate }
         {{- if $primary }}

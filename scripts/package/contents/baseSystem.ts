@@ -38,7 +38,7 @@ export async function layBaseSystem(root: string, target: Target): Promise<reado
   for (const [name, path] of librariesOf([node, ...started], debian, target))
     put(path, `lib/${target.triplet}/${name}`, 0o755);
   put(join(debian.root, 'lib', target.triplet, loaderName(target)), target.loader.slice(1), 0o755);
-  for (const folder of ['dev', 'etc', 'proc', 'run', 'sys', 'tmp', 'var/lib'])
+  for (const folder of ['dev', 'etc', 'proc', 'run', 'sys', 'tmp', 'var/cache', 'var/lib'])
     mkdirSync(join(root, folder), { recursive: true });
   // Runtimes name network namespaces by the older path.
   symlinkSync('../run', join(root, 'var', 'run'));
