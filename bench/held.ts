@@ -100,8 +100,8 @@ try {
   section.print(`Each column is the agent of a one-node cluster, with /26 blocks and a pod name for each address. A cell gives the agent's CPU time, and in parentheses
 its longest turn of the event loop, both in ms. A turn is measured as CPU time of the main thread, including serialization and garbage collection. For the rows from
 \`status\` to the sweep, these are the median and the maximum of ${rounds} requests. The longest turn of a start includes loading the program. An idle minute includes one
-leak check, and a sweep [if one is due](run-directory.md#sweeps). Kernel time counts too: on a busy virtual machine, a single system call is occasionally
-charged tens of milliseconds, so repeat a run before you trust one long turn.
+leak check, and a sweep [if one is due](run-directory.md#sweeps). Kernel time counts too. On a busy virtual machine, some runs have one or two turns
+that take up to 100 ms longer, at varying places and often inside a single file operation, so repeat a run before you trust one long turn.
 
 Machine: ${conditions}.
 

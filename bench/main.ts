@@ -56,7 +56,7 @@ const parts: Readonly<Record<string, Part>> = {
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
   weight: {
     file: 'weight.ts',
-    what: 'start-up CPU and idle memory beside 45f18412: four minutes',
+    what: 'start-up CPU and idle memory beside 45f18412: three minutes',
   },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
 };
@@ -79,7 +79,7 @@ Options of churn: --nodes 100, --days 30, --no-coalescing, --own-replicas (nodes
 Options of replacements: --count 320, --entries 256
 Options of unattended: --days 7, --seed 1
 Options of docker: --runs 300
-Options of weight: --runs 21, --nodes 15, --idle 120
+Options of weight: --runs 9, --nodes 15, --idle 120
 Options of page: --nodes 5, --seconds 20`;
 
 const args = process.argv.slice(2);

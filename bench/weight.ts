@@ -1,5 +1,5 @@
 // What the agent and the command line cost beside release 45f18412. Both builds are measured in turns, so that load affects them alike.
-//   npm run bench -- --only weight [--runs 21] [--nodes 15] [--idle 120] [--write]
+//   npm run bench -- --only weight [--runs 9] [--nodes 15] [--idle 120] [--write]
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { circumstances, createSection, machine, median, progress } from './page.
 
 const { values } = parseArgs({
   options: {
-    runs: { type: 'string', default: '21' },
+    runs: { type: 'string', default: '9' },
     nodes: { type: 'string', default: '15' },
     idle: { type: 'string', default: '120' },
     write: { type: 'boolean', default: false },
