@@ -24,7 +24,12 @@ export function withCheckpoints(seed: number, { script, options }: Run): Run {
     name: 'announce',
     args: [random.below(1024), random.below(250)],
   }));
-  const events = { ...script.events, actions: [...(script.events.actions ?? []), ...added] };
+  const workload = { add: random.scaled(5, 100), del: random.scaled(5, 200), retry: 10 };
+  const events = {
+    workload,
+    ...script.events,
+    actions: [...(script.events.actions ?? []), ...added],
+  };
   const { featureLevels: _, ...others } = options;
   return { script: { ...script, seed, lastsMs, events }, options: { ...others, checkpoints } };
 }

@@ -107,10 +107,15 @@ const additions = {
 
 /** The mixes that run with checkpoints, in turn. Those with many departures and a low cost have more turns. */
 const underCheckpoints = [
-  ...[smallFrom, outageFrom, growthFrom, migrationFrom, lanFrom, smallFrom, scarceFrom, 0],
-  ...[outageFrom, namesFrom, smallFrom, offlineFrom, growthFrom, outageFrom, coalesceFrom],
-  ...[smallFrom, migrationFrom, lanFrom, outageFrom, meshFrom],
-];
+  [growthFrom, 0],
+  [migrationFrom, scarceFrom],
+  [namesFrom, offlineFrom],
+  [migrationFrom, lanFrom],
+  [growthFrom, coalesceFrom],
+  [migrationFrom, 0],
+  [namesFrom, offlineFrom],
+  [migrationFrom, meshFrom],
+].flatMap((others) => [smallFrom, outageFrom, smallFrom, ...others]);
 
 /** The seed at a position in the sequence that takes these mixes in turn, each from its offset `first`. */
 export function seedInTurn(turns: readonly number[], first: number, position: number): number {

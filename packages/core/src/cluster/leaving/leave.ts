@@ -8,6 +8,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { wholeReserve } from '../../estate/index.ts';
 import { mayReceive } from '../../fence/index.ts';
 import { certify, encodeCertificate } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import { grantable, hasBlocks, shutAll } from '../blocks/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { keptNow, publishProof } from '../guarding/index.ts';
@@ -36,6 +37,8 @@ export function beginLeaving({ state, env }: Turn): void {
 export function leaveDue(turn: Turn): void {
   const { state } = turn;
   if (!state.isLeaving || state.hasLeft || state.quarantined) return;
+  // The guardians of a retired member have deleted its register, and no member listens to it.
+  if (isRetired(turn.env.replica, state.member)) return endLeaving(turn);
   // A start that finds its register sealed by an earlier one never boots: the farewell is all that is left to do.
   if (!state.booted && !(state.register.isRead && estateOf(state).sealed)) return;
   shutAll(turn, 'leaving');

@@ -102,14 +102,21 @@ function uncut(node: Machine): string | undefined {
   return stored > most ? `stores ${stored} updates for ${held} entries` : undefined;
 }
 
-/** True if a quorum of the living members is in service, all of them can take a checkpoint, and no dispute is open. */
-function canDecide(cluster: World, { present, admissions, view }: Replica): boolean {
+/**
+ * True if a quorum of the living members is in service, all of them can take a checkpoint, and no dispute is open. Those out of service
+ * must also be fewer than half of the last checkpoint's voters.
+ */
+function canDecide(cluster: World, { present, admissions, view, checkpoint }: Replica): boolean {
   const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   const machines = living.map((member) => cluster.nodesOf(member));
   const voting = machines.filter((nodes) =>
     nodes.some(({ state }) => state?.booted === true && !state.quarantined),
   );
+  const previous = checkpoint?.base.voters ?? [];
+  const silent = machines.filter((nodes) => !voting.includes(nodes));
+  const missed = silent.filter(([node]) => previous.includes(node?.member ?? ''));
   return (
+    (missed.length === 0 || 2 * missed.length < previous.length) &&
     living.length >= leastVoters &&
     voting.length >= checkpointQuorum(living.length) &&
     machines.flat().every(({ featureLevel = 0 }) => featureLevel >= checkpointLevel) &&

@@ -1,5 +1,6 @@
 /** What the agent's shell and the operator do about checkpoints. */
 import { checkpointStatus } from '../../cluster/checkpoints/index.ts';
+import type { Alarm } from '../../cluster/contract/index.ts';
 import type { TakenCheckpoint } from '../contract/index.ts';
 import { compact } from './diskMemory.ts';
 import type { InnerMachine } from './inner.ts';
@@ -17,7 +18,12 @@ export function tookCheckpoint(node: InnerMachine, taken: TakenCheckpoint): void
   cluster.tookCheckpoint?.(node, taken);
 }
 
-/** While the node offers a checkpoint for confirmation, the operator confirms it if honest nodes have taken it too. */
+/** True for an alarm whose runbook leads to `checkpoint take`. */
+export function asksToConfirm({ code, cause }: Alarm): boolean {
+  return code === 'checkpoint' && (cause === 'unconfirmed' || cause === 'conflict');
+}
+
+/** While such an alarm stands, the operator confirms the offered checkpoint if honest nodes have taken it too. */
 export function confirmLater(node: InnerMachine): void {
   const { cluster, life } = node;
   if (attended.get(node) === life) return;
@@ -27,7 +33,7 @@ export function confirmLater(node: InnerMachine): void {
     if (life !== node.life || state === undefined || replica === undefined) return;
     attended.delete(node);
     const { offered } = checkpointStatus(state, { replica });
-    if (offered === undefined) return;
+    if (offered === undefined || ![...state.alarms.values()].some(asksToConfirm)) return;
     confirmLater(node);
     if (!cluster.checkpoints?.generations.has(offered.id)) return;
     cluster.checkpoints.confirmed += 1;

@@ -1,7 +1,7 @@
 /** The operators of a simulated cluster: what they do when a node raises an alarm, has left, or has forgotten somebody. */
 import type { ClusterEvent } from '../../cluster/contract/index.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { confirmLater, tookCheckpoint } from './checkpoints.ts';
+import { asksToConfirm, confirmLater, tookCheckpoint } from './checkpoints.ts';
 import type { InnerMachine } from './inner.ts';
 import { tellNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
@@ -19,7 +19,7 @@ export function respond(node: InnerMachine, event: ClusterEvent): void {
     cluster.alarmed(node, event.alarm);
     if (event.alarm.code === 'forgotten' && cluster.wronglyForgotten.has(node.member))
       switchOff(node, 'forgotten');
-    if (event.alarm.code === 'checkpoint') confirmLater(node);
+    if (asksToConfirm(event.alarm)) confirmLater(node);
   }
   if (event.type === 'checkpoint') tookCheckpoint(node, event);
   if (event.type === 'pools' || event.type === 'fences') publishPools(node);
