@@ -108,12 +108,12 @@ const additions = {
 /** The mixes that run with checkpoints, in turn. Those with many departures and a low cost have more turns. */
 const underCheckpoints = [
   [growthFrom, 0],
-  [migrationFrom, scarceFrom],
+  [outageFrom, scarceFrom],
   [namesFrom, offlineFrom],
   [migrationFrom, lanFrom],
   [growthFrom, coalesceFrom],
-  [migrationFrom, 0],
-  [namesFrom, offlineFrom],
+  [outageFrom, scarceFrom],
+  [namesFrom, outageFrom],
   [migrationFrom, meshFrom],
 ].flatMap((others) => [smallFrom, outageFrom, smallFrom, ...others]);
 

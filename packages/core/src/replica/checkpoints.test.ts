@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { baseId, checkpointOf, readCheckpoint } from '../checkpoint/index.ts';
 import { fakeSigner } from '../crypto/index.ts';
 import { recordId, signAdmission, signRecord } from '../entries/index.ts';
+import { certificateOf, proofOf, setOf } from '../register/fixtures.ts';
 import { must } from '../result.ts';
 import { adoptCheckpoint, baseAt, entriesAfterCut, isRetired, wholeCut } from './checkpoints.ts';
 import { announcement, authority, grant, network, proof, sample } from './fixtures.ts';
@@ -118,6 +119,15 @@ describe.each(kinds)('a %s replica', (_, make) => {
       true,
       0,
     ]);
+  });
+
+  it('does not retire a member that still guards a living member', () => {
+    const a = make('a');
+    const [set, guardians] = [setOf(1, 'x'), setOf(2, 'x', 'y', 'silent')];
+    const moved = proofOf(network, certificateOf({ network, owner: 'x', set, next: guardians }));
+    publish(a, admission('silent'), moved, proof(0), proof(1), proof(3));
+    for (let count = 0; count < 2 * retentionGenerations; count += 1) adoptCheckpoint(a, next(a));
+    expect([a.registers.isGone('silent'), isRetired(a, 'silent')]).toEqual([true, false]);
   });
 
   it('does not retire a member that still owns addresses', () => {

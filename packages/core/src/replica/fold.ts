@@ -59,7 +59,7 @@ export function fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Base | un
   const generation = (previous?.generation ?? 0) + 1;
   const owners = registerOwners(previous?.base, entries.values());
   const ended = endedIn(set.ledger, owners, generation);
-  const retired = toRetire(set.ledger, ended, entries.values(), generation);
+  const retired = toRetire(set.ledger, owners, ended, entries.values(), generation);
   for (const member of retired) ended.delete(member);
   const kept = new Map([...entries].filter(([, entry]) => matters(set, entry, retired)));
   for (const { addition } of view.added) kept.set(entryId(addition), addition);
@@ -104,9 +104,10 @@ function endedIn(
   return new Map(gone.map((owner) => [owner, checkpoint?.base.ended.get(owner) ?? generation]));
 }
 
-/** Members that ended long enough ago, and on which nothing depends: no address, no other member's admission and no migration fence. */
+/** Members that ended long enough ago, and on which nothing depends: no address, no register, no other member's admission and no migration fence. */
 function toRetire(
-  { view, admissions, fences }: Ledger,
+  { view, admissions, fences, registers }: Ledger,
+  owners: readonly MemberId[],
   ended: ReadonlyMap<MemberId, number>,
   entries: Iterable<SignedEntry>,
   generation: number,
@@ -114,7 +115,11 @@ function toRetire(
   const due = new Set<MemberId>();
   for (const [member, since] of ended)
     if (generation - since >= retentionGenerations) due.add(member);
-  for (const pool of view.pools) for (const owner of view.shares(pool).keys()) due.delete(owner);
+  const holders = new Set(view.pools.flatMap((pool) => [...view.shares(pool).keys()]));
+  for (const owner of holders) due.delete(owner);
+  // A member that has left goes on voting as a guardian until it is replaced, and no node listens to a retired one.
+  for (const owner of owners.filter((each) => !ended.has(each) || holders.has(each)))
+    for (const { member } of registers.latest(owner)?.members ?? []) due.delete(member);
   for (const { member } of admissions.roots.founders) due.delete(member);
   for (const member of fences === undefined ? [] : Fences.writersOf(fences)) due.delete(member);
   const sponsors = [...entries].filter(

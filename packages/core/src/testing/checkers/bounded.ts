@@ -42,13 +42,19 @@ export function bounded(): Checker {
   };
 }
 
-/** A member that ended long ago is listed only while it is a founder, owns space, or other entries depend on its signature. */
+/** A member that ended long ago is listed only while it is a founder, owns space, guards a register in use, or other entries depend on its signature. */
 function keptTooLong(
   { genesis }: World,
-  { generation, ended, records, entries }: Base,
+  { generation, ended, records, entries, guardians }: Base,
   endedIn: ReadonlyMap<string, number>,
 ): string | undefined {
+  const isInUse = (owner: string): boolean =>
+    !ended.has(owner) || records.some((record) => record.owner === owner);
+  const guarding = [...guardians].flatMap(
+    ([owner, sets]) => (isInUse(owner) && sets.at(-1)?.members) || [],
+  );
   const needed = new Set([
+    ...guarding.map(({ member }) => member),
     ...genesis.founders.map(({ member }) => member),
     ...records.map(({ owner }) => owner),
     ...[...entries.values()].flatMap((entry) =>
