@@ -13,7 +13,7 @@ import { until } from './until.ts';
 /** The checkpoint of an agent; 0 before the first. */
 export const generationOf = (agent: Agent): number => agent.status().checkpoint?.generation ?? 0;
 
-/** The founder is `alder`. It admits all others, and is never stopped by this class. */
+/** The founder is `alder`. It admits and forgets all others. */
 export class CheckpointCluster {
   readonly home: string;
   /** Those that run, by name. */

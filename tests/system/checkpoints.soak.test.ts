@@ -68,7 +68,7 @@ it('a retired node learns that it was forgotten, and joins with a new key', pati
   expect((await elm.start(...flags).untilReady()).member).not.toBe(member);
 });
 
-it('a node that knows too few of the members waits for its operator', patience, async () => {
+it('a node that knows none of the running members waits for its operator', patience, async () => {
   const cluster = await new CheckpointCluster(cleanup).form('birch', 'cedar');
   const birch = cluster.agent('birch');
   await cluster.stop('cedar');
@@ -77,19 +77,26 @@ it('a node that knows too few of the members waits for its operator', patience, 
   await cluster.stop('birch');
   await cluster.forget(birch.member);
   await cluster.advance(2);
+  await cluster.stop('alder');
+  await cluster.untilAgreed();
 
+  const elm = cluster.agent('elm');
   const cedar = await createNode(cleanup, cluster.home, 'cedar');
-  const agent = cedar.start(...flags);
+  const agent = cedar.start(...flags, `--peer=${elm.listening[0]}`);
   await until('it asks', async () =>
     (await agent.status()).alarms.some(({ cause }) => cause === 'unconfirmed'),
   );
   const wrong = await cedar.cli('checkpoint', 'take', '0'.repeat(64));
   expect(wrong).toMatchObject({ code: 1, stderr: expect.stringContaining('Nothing was changed') });
   // The step of docs/runbooks/checkpoint.md.
-  const { id = '', generation } = cluster.agent('alder').status().checkpoint ?? {};
+  const { id = '', generation } = elm.status().checkpoint ?? {};
   for (const _time of ['first', 'again'])
     expect(await cedar.json('checkpoint', 'take', id)).toMatchObject({ id, generation });
   expect((await cedar.cli('status')).stdout).toMatch(/checkpoint {2}generation \d+, id \w{64}/);
+  await until('it is connected to the members that are new to it', async () => {
+    const { peers } = await agent.status();
+    return peers.filter(({ connected }) => connected).length === 2;
+  });
   expect((await agent.status()).alarms.filter(({ cause }) => cause !== 'overdue')).toEqual([]);
 });
 
