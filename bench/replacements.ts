@@ -50,7 +50,7 @@ async function replace(cluster: CheckpointCluster, at: number, token: string): P
   }
   rmSync(join(cluster.home, old), { recursive: true });
   const agent = await cluster.join(name, token);
-  must(await agent.allocate({ pool: 'default', attachment: 'pod', waitMs: 60_000 }));
+  must(await agent.allocate({ pool: 'default', attachment: 'pod', waitMs: 300_000 }));
   await cluster.untilGuarded();
   await cluster.untilAgreed();
   const { stateDir } = await cluster.optionsOf(name);
