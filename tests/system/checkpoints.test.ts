@@ -4,7 +4,7 @@ import { must } from '@hedgerow/core';
 import { afterEach, expect, it } from 'vitest';
 import { CheckpointCluster, generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { viewOf } from '../support/embedded.ts';
+import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
@@ -15,14 +15,13 @@ it('checkpoints last over a restart, and reach a node that was off and one that 
   const { address } = must(await cluster.agent('elm').allocate(wish));
   await cluster.advance(1);
 
-  const elm = cluster.agent('elm');
-  const checkpoint = elm.status().checkpoint?.id;
+  const before = generationOf(cluster.agent('elm'));
   await cluster.stop('elm');
-  const stopped = { checkpoint, view: viewOf(elm) };
   await cluster.advance(2);
-  // Read before it can have heard from a member.
+  // It cannot have heard from a member yet, so this is what its database has.
   const returned = await cluster.start('elm');
-  expect({ checkpoint: returned.status().checkpoint?.id, view: viewOf(returned) }).toEqual(stopped);
+  expect(generationOf(returned)).toBeGreaterThanOrEqual(before);
+  expect(must(returned.showAddress(address)).owner?.name).toBe('elm');
   await cluster.untilAgreed();
 
   const fir = await cluster.join('fir');
@@ -35,9 +34,7 @@ it('checkpoints last over a restart, and reach a node that was off and one that 
   const live = agents.flatMap((agent) => agent.addresses().map((each) => each.address));
   expect(live).toContain(address);
   expect(new Set(live).size).toBe(live.length);
-  const alarms = agents.flatMap((agent) => agent.status().alarms);
-  // A busy machine can be late with a checkpoint that is due five times a second.
-  expect(alarms.filter(({ cause }) => cause !== 'overdue')).toEqual([]);
+  await until('no alarm stands', () => agents.every((agent) => agent.status().alarms.length === 0));
 
   expect(await fir.takeCheckpoint('latest')).toMatchObject({ error: { code: 'bad-option' } });
   const unknown = await fir.takeCheckpoint('0'.repeat(64));

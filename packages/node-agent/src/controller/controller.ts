@@ -178,6 +178,7 @@ async function forget(
   ordered: Map<MemberId, number>,
 ): Promise<void> {
   const nowMs = performance.now();
+  for (const [other, atMs] of ordered) if (nowMs - atMs >= againMs) ordered.delete(other);
   const lastMs = ordered.get(member) ?? Number.NEGATIVE_INFINITY;
   if (nowMs - lastMs < Math.min(againMs, afterMs)) return;
   const before = await callAgent(runDir, 'GET /v1/forget', { member });

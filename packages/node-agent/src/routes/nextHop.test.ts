@@ -20,6 +20,10 @@ test('the address by which a member is connected goes before others, and stays w
   expect(hops.choose('a', told, { own, networks, connected })).toBe('192.0.2.2');
   expect(hops.choose('a', told, { own, networks, connected: nobody })).toBe('192.0.2.2');
   expect(hops.choose('a', ['192.0.2.7'], { own, networks, connected: nobody })).toBe('192.0.2.7');
+  hops.keep(new Set(['a']));
+  expect(hops.choose('a', told, { own, networks, connected: nobody })).toBe('192.0.2.2');
+  hops.keep(new Set(['b']));
+  expect(hops.choose('a', told, { own, networks, connected: nobody })).toBe('192.0.2.1');
 });
 
 test('an address that this host has too is none, nor one that the member does not tell', () => {

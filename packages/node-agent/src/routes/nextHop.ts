@@ -21,6 +21,8 @@ interface Surroundings {
 export interface NextHops {
   /** One of the addresses that `member` tells, all of one family; undefined when none leads there. */
   choose(member: MemberId, told: readonly string[], surroundings: Surroundings): string | undefined;
+  /** Drops the choices for all other members. */
+  keep(members: { has(member: MemberId): boolean }): void;
 }
 
 /** Knows of no connection at first. */
@@ -44,6 +46,9 @@ export function createNextHops(): NextHops {
       const reached = able.find((address) => now.includes(address));
       if (reached !== undefined) worked.set(key, reached);
       return reached ?? able.find((address) => address === last) ?? able[0];
+    },
+    keep(members) {
+      for (const key of worked.keys()) if (!members.has(key.slice(0, -2))) worked.delete(key);
     },
   };
 }

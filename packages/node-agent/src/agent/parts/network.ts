@@ -134,6 +134,7 @@ export function openRoutes(
       onNetworks(networks);
       const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
       const { view, members, admissions } = replica;
+      hops.keep(members);
       const wanted = desiredRoutes(
         view,
         members,
