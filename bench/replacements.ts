@@ -62,7 +62,7 @@ const peakOf = (samples: readonly Sample[]): number =>
 
 const cleanup = createCleanup();
 try {
-  const tuning = { heartbeatMs: 300, checkpointEntries, checkpointMs: 1000 };
+  const tuning = { heartbeatMs: 300, reclaimMs: 30_000, checkpointEntries, checkpointMs: 1000 };
   const cluster = await new CheckpointCluster(cleanup, tuning).form('n0', 'n1', 'n2', 'n3');
   const token = must(cluster.agent('alder').createToken());
   const founder = (await cluster.optionsOf('alder')).stateDir;

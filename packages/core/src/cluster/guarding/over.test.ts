@@ -2,9 +2,11 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { SignedRegister } from '../../entries/index.ts';
 import type { GuardianSet } from '../../estate/index.ts';
 import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
-import { announced, givenBack, network } from '../reducer/testEntries.ts';
+import { TestCluster } from '../reducer/testCluster.ts';
+import { announced, founder, givenBack, network } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { atGeneration } from '../reducer/testSets.ts';
+import { mostBegun } from './allowance.ts';
 import { endedDelays, mostEnded } from './over.ts';
 
 const [own, second, third, fourth] = [
@@ -86,6 +88,26 @@ describe('a register whose epoch is over', () => {
     expect(enlist(third, second)).toEqual([]);
     expect(kept()).toEqual([]);
   });
+});
+
+it("a node drops its own register's past epochs, so it can change its guardians without end", () => {
+  const cluster = new TestCluster([founder, 'm0', 'm1']);
+  const epochs = (): readonly number[] =>
+    cluster.of(founder).turn().state.keptEpochs.get(founder) ?? [];
+  const rounds = mostBegun / 2 + 4;
+  for (let at = 0; at < rounds; at += 1) {
+    cluster.join(`m${at + 2}`);
+    cluster.pass(60_000);
+    const leaver = `m${at}`;
+    cluster.does(leaver, { type: 'leave' });
+    for (const { pool, prefix, use } of cluster.of(leaver).estate.holdings)
+      if (use === 'committed') cluster.does(leaver, { type: 'withdrawn', pool, prefix });
+    cluster.pass(60_000);
+    cluster.down(leaver);
+  }
+  expect(epochs()[0]).toBeGreaterThan(mostBegun);
+  expect(epochs().length).toBeLessThanOrEqual(4);
+  expect(epochs()).toContain(1);
 });
 
 describe('registers of members that are gone', () => {

@@ -30,9 +30,12 @@ export function dropOver(turn: Turn): void {
   let left = atOnce;
   for (const [key, { record, flight }] of acceptors) {
     const { owner, set } = record;
-    // The own first epoch stays: where guardians forgot who they are, it is the only one that tells.
-    if (owner === state.member || flight !== undefined) continue;
-    if (!past.has(owner) && !isOver(env.replica.registers, owner, set.epoch)) continue;
+    // An own epoch without other guardians stays. The first tells who the guardians are if they forgot; a later one, that a census's
+    // return of the register was taken.
+    const isOwn = owner === state.member;
+    if ((isOwn && set.members.length === 1) || flight !== undefined) continue;
+    const isPast = !isOwn && past.has(owner);
+    if (!isPast && !isOver(env.replica.registers, owner, set.epoch)) continue;
     acceptors.delete(key);
     refundAllowance(turn, owner);
     const epochs = (keptEpochs.get(owner) ?? []).filter((epoch) => epoch !== set.epoch);
