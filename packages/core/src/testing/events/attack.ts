@@ -1,4 +1,5 @@
 /** Sends something false to a node and checks S8: nothing from a stranger, and no lie of a member, changes any state. */
+import { voteCarrier } from '../../checkpoint/index.ts';
 import type { Input } from '../../cluster/contract/index.ts';
 import { estateOf, type Intent, type NodeState } from '../../cluster/state/index.ts';
 import { toHex } from '../../crypto/index.ts';
@@ -26,7 +27,8 @@ export function attack(target: Machine, input: Input, mayEnter: boolean = false)
   const { decided } = register;
   const waiting = new Set([...state.queue, ...decided.flatMap(intentsOf)]);
   const given = grantsIn(state);
-  const isOwn = (intent: Intent): boolean => waiting.has(intent) || isAccepted(intent, given);
+  const isOwn = (intent: Intent): boolean =>
+    waiting.has(intent) || isAccepted(intent, given) || isVoting(intent);
   const isWhole = replica.size <= smallView || cluster.steps % sampled === 0;
   const view = viewOf(target, isWhole);
   const votes = votesOf(state);
@@ -99,6 +101,14 @@ function grantsIn({ partners }: NodeState): ReadonlySet<SignedRecord> {
 function isAccepted(intent: Intent, given: ReadonlySet<SignedRecord>): boolean {
   return (
     intent.kind === 'change' && intent.change.kind === 'accept' && given.has(intent.change.record)
+  );
+}
+
+/** Any message shows that its sender is reachable, which may complete the quorum that a due checkpoint was waiting for. */
+function isVoting(intent: Intent): boolean {
+  return (
+    intent.kind === 'publish' &&
+    intent.entries.every(({ type, body }) => type === 'register' && body.owner === voteCarrier)
   );
 }
 

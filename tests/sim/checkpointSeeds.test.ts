@@ -1,0 +1,71 @@
+// Seeds of all mixes with a checkpoint every 20 entries, and runs that show what the simulated disk does with one.
+import { action, allCheckers, type Checker, type SimNode, simulate } from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { sample } from '../support/sample.ts';
+import { checkpointCounts, checkpointFrom } from './report/checkpointMix.ts';
+import { nightlyRun } from './report/nightlyMix.ts';
+
+/** One round of the mixes. */
+const seeds = Array.from({ length: 40 }, (_, at) => checkpointFrom + 200 + at);
+
+it.each(sample(seeds, 20))('seed %i breaks no invariant', (seed) => {
+  const { script, options } = nightlyRun(seed);
+  expect(simulate(script, options).violation).toBe(undefined);
+});
+
+/** Five nodes, of which the last leaves while addresses of hosts keep changing. */
+function aging(more: readonly Checker[] = []) {
+  const changes = Array.from({ length: 150 }, (_, at) =>
+    action(2_000 * (at + 1), 'announce', { node: at % 4, host: 10 + at }),
+  );
+  const actions = [action(5_000, 'leave', { node: 4 }), ...changes];
+  const script = {
+    seed: 1,
+    nodes: 5,
+    lastsMs: 320_000,
+    events: { faults: {}, workload: {}, actions },
+  };
+  const checkers = () => [...allCheckers(), ...more];
+  return simulate(script, { checkpoints: { entries: 20, everyMs: 5_000 }, checkers });
+}
+
+it('makes several checkpoints and retires a member without an operator', () => {
+  const { violation, cluster } = aging();
+  const counts = checkpointCounts(cluster);
+  expect(violation).toBe(undefined);
+  expect(counts.get('checkpoints')).toBeGreaterThan(5);
+  expect([counts.get('retired members'), counts.get('confirmed by the operator')]).toEqual([1, 0]);
+});
+
+it.each(['beforePersist', 'afterPersist'] as const)(
+  'survives a kill %s of each checkpoint',
+  (point) => {
+    const killer: Checker = {
+      invariant: 'kills',
+      says: 'n1 is killed at its next checkpoint',
+      checkpoint({ cluster: { nodes, healedAtMs }, index }) {
+        const [, victim] = nodes;
+        if (index !== 1 || victim === undefined || healedAtMs !== undefined) return undefined;
+        victim.armed = { point, aim: 'checkpoint', skip: 0, downMs: 500, losesUnflushed: true };
+        return undefined;
+      },
+    };
+    const { violation, cluster } = aging([killer]);
+    expect(violation).toBe(undefined);
+    expect(cluster.nodes[1]?.life).toBeGreaterThan(3);
+  },
+);
+
+it('gives a disk that is rolled back its earlier checkpoint and updates', () => {
+  const { cluster } = aging();
+  const node = cluster.nodes[0] as SimNode;
+  const { disk, replica } = node;
+  const latest = replica?.checkpoint?.generation as number;
+  const at = disk.history.findIndex(({ checkpoint }) => checkpoint !== undefined);
+  node.crash('test', false);
+  disk.rollBack(disk.history.length - at);
+  node.start();
+  expect([node.replica?.checkpoint, node.replica?.members.size]).toEqual([undefined, 5]);
+  cluster.runUntil(cluster.nowMs + 300_000);
+  expect(node.replica?.checkpoint?.generation).toBeGreaterThanOrEqual(latest);
+});
