@@ -197,13 +197,16 @@ function proposeDue(
   if (!isDue(turn) || !canTake(state)) return giveUpTurn(turn);
   if (!isQuorum(turn, voters, (member) => seemsAlive(turn, member))) return giveUpTurn(turn);
   const generation = (env.replica.checkpoint?.generation ?? 0) + 1;
-  if (slice.turn?.round !== round) {
-    const rank = (voters.indexOf(state.member) + generation + round) % voters.length;
-    const turns = rank + (round > 0 ? patienceTurns : 0);
-    slice.turn = { round, atMs: env.nowMs + turns * stepMsOf(turn) };
+  // Only the first round that this node cannot support postpones its turn, or a faulty member could postpone it forever.
+  const after = Math.min(round, proposals.roundOf(state.member) + 1);
+  if (slice.turn?.round !== after) {
+    const rank = (voters.indexOf(state.member) + generation + after) % voters.length;
+    const turns = rank + (after > 0 ? patienceTurns : 0);
+    slice.turn = { round: after, atMs: env.nowMs + turns * stepMsOf(turn) };
   }
   if (env.nowMs < slice.turn.atMs) return slice.turn.atMs;
-  slice.turn = { round, atMs: env.nowMs + (voters.length + patienceTurns) * stepMsOf(turn) };
+  const againMs = (voters.length + patienceTurns) * stepMsOf(turn);
+  slice.turn = { round: after, atMs: env.nowMs + againMs };
   const proposed = base ?? newBase(turn);
   if (proposed === undefined) return slice.turn.atMs;
   const choice = { generation, round: round + 1, id: baseId(proposed) };

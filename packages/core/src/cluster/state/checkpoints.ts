@@ -64,7 +64,7 @@ export interface Checkpoints {
   notBeforeMs: number;
   /** Since when a checkpoint has been due. */
   dueSinceMs?: number | undefined;
-  /** When this node proposes, unless a round after `round` begins first. */
+  /** When this node proposes, and the round that it waits on. */
   turn?: { readonly round: number; readonly atMs: number } | undefined;
   /** The size of the set at the last look, and the time of the next look if it stays the same. */
   lookedAtSize: number;
