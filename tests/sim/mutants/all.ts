@@ -3,6 +3,7 @@ import { advising } from './advising.ts';
 import { batching } from './batching.ts';
 import { believing } from './believing.ts';
 import { bursts } from './bursts.ts';
+import { checkpoints } from './checkpoints.ts';
 import { coalescing } from './coalescing.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
@@ -42,6 +43,7 @@ export const mutants: readonly Mutant[] = [
   ...starvation,
   ...growing,
   ...coalescing,
+  ...checkpoints,
   ...bursts,
   ...names,
 ];

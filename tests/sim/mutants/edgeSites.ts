@@ -237,6 +237,21 @@ function closedAndReopened(all: Testing, more?: More): string | undefined {
   return verdict(cluster, [!isOpen || !isSame, 'closed offline blocks do not open again']);
 }
 
+/** A container on another node requests an address in an empty offline block. */
+function keptThoughRequested(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  const [prefix] = marksOf(edge);
+  if (prefix === undefined) return 'the situation does not come about: there is no offline block';
+  const requested = prefix.replace(/(\d+)\/\d+$/, (_, last) => `${Number(last) + 5}/32`);
+  at(cluster, 1).take({ type: 'wanted', pool: 'default', requested });
+  for (let ms = 0; ms < 10_000; ms += 10) {
+    wait(cluster, 10);
+    const block = [...(edge.state?.blocks.values() ?? [])].find((each) => each.prefix === prefix);
+    if (block?.phase !== 'open') return 'an offline block closes for another node';
+  }
+  return verdict(cluster);
+}
+
 export const edgeSites = {
   rebootedAlone,
   rebootedOften,
@@ -244,6 +259,7 @@ export const edgeSites = {
   loweredUnstored,
   leftUnstored,
   keptThoughScarce,
+  keptThoughRequested,
   doubtedOnce,
   forgottenAndTold,
   copyWithMarks,

@@ -1,5 +1,5 @@
 // Breakages of arithmetic on holdings, of pacing, and of asking.
-import { type Mutant, mutant } from './types.ts';
+import { type Mutant, mutant, shownIn } from './types.ts';
 
 const holdings = 'estate/holdings.ts';
 const asker = 'cluster/exchange/asker.ts';
@@ -33,12 +33,15 @@ export const estates: readonly Mutant[] = [
     '  roundsDue(turn);',
     '',
   ),
-  mutant(
-    'waitForDraining',
-    'a block that an earlier start was draining stalls its pool',
-    'cluster/reducer/routes.ts',
-    '  openingDue(turn);',
-    '',
+  shownIn(
+    'neverOpens',
+    mutant(
+      'waitForDraining',
+      'a block that an earlier start was draining stalls its pool',
+      'cluster/reducer/routes.ts',
+      '  openingDue(turn);',
+      '',
+    ),
   ),
   mutant(
     'neverPause',

@@ -1,5 +1,5 @@
 // Breakages of the giving side: what leaves an estate, under which counter, and for how long it is kept.
-import { type Mutant, mutant } from './types.ts';
+import { type Mutant, mutant, shownIn } from './types.ts';
 
 const change = 'estate/change.ts';
 const donor = 'cluster/exchange/donor.ts';
@@ -49,19 +49,25 @@ export const giving: readonly Mutant[] = [
     '  if (message.counter > (estate.out[from] ?? 0)) return;',
     '',
   ),
-  mutant(
-    'believeCounters',
-    'a counter above the last sent grant counts as an acknowledgement',
-    donor,
-    '  if (inCounter > given) {',
-    '  if (inCounter > given + 1_000_000) {',
+  shownIn(
+    'counterAhead',
+    mutant(
+      'believeCounters',
+      'a counter above the last sent grant counts as an acknowledgement',
+      donor,
+      '  if (inCounter > given) {',
+      '  if (inCounter > given + 1_000_000) {',
+    ),
   ),
-  mutant(
-    'neverResend',
-    'an unacknowledged grant is not sent again',
-    outbox,
-    '    resendTo(turn, to, 0);\n    partner.resendAtMs',
-    '    partner.resendAtMs',
+  shownIn(
+    'grantLost',
+    mutant(
+      'neverResend',
+      'an unacknowledged grant is not sent again',
+      outbox,
+      '    resendTo(turn, to, 0);\n    partner.resendAtMs',
+      '    partner.resendAtMs',
+    ),
   ),
   {
     name: 'grantCommitted',
@@ -105,6 +111,7 @@ export const giving: readonly Mutant[] = [
   ),
   {
     name: 'noTrace',
+    situation: 'ackLost',
     says: 'the recipient of a grant does not publish it',
     patches: [
       {

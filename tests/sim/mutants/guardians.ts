@@ -52,6 +52,7 @@ export const guardians: readonly Mutant[] = [
   },
   {
     name: 'goOnAfterStop',
+    situation: 'movedMeanwhile',
     says: 'old guardians keep accepting after a reconfiguration',
     patches: [
       {

@@ -108,6 +108,14 @@ export const offline: readonly Mutant[] = [
     '',
   ),
   one(
+    'keptThoughRequested',
+    'offlineClosedOnRequest',
+    'an empty offline block is closed when another node requests an address in it',
+    'cluster/blocks/shut.ts',
+    'if (isOpen && isMarkedOffline(state, pool, prefix)) return [];',
+    '',
+  ),
+  one(
     'doubtedOnce',
     'offlineDoubtForgotten',
     'a quarantine leaves the confirmation on disk',

@@ -3,7 +3,7 @@ import type { Cluster, SimNode } from '@hedgerow/core/testing';
 import { at, minute, type Testing, tuning, wait } from './stage.ts';
 
 /** Plays an event by its name. */
-function play(
+export function play(
   { allFaultEvents }: Testing,
   cluster: Cluster,
   name: string,
@@ -14,7 +14,7 @@ function play(
 }
 
 /** The node hears nothing of what others publish until the function that this returns is called. */
-function deafen(node: SimNode): () => void {
+export function deafen(node: SimNode): () => void {
   const take = node.take.bind(node);
   node.take = (input) => {
     const isNews = input.type === 'gossip';

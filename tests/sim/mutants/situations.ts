@@ -2,7 +2,9 @@
 // same member, an operator who is wrong, two disks that went back. Each says what is wrong, or nothing.
 import type { SimNode } from '@hedgerow/core/testing';
 import { bursting } from './bursting.ts';
+import { catchingUp } from './catchingUp.ts';
 import { deadEnds } from './deadEnds.ts';
+import { deciding } from './deciding.ts';
 import { edgeSites } from './edgeSites.ts';
 import { following } from './following.ts';
 import { cutFromHeir, cutFromOperator, nowAtBoth } from './forgetting.ts';
@@ -11,7 +13,9 @@ import { fragments } from './fragments.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { gossipBurst } from './gossipBurst.ts';
 import { holdDowns } from './holdDowns.ts';
+import { keptByBase } from './keptByBase.ts';
 import { lateGrants } from './lateGrants.ts';
+import { lostMessages } from './lostMessages.ts';
 import { migrating } from './migrating.ts';
 import { outdated } from './outdated.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
@@ -190,6 +194,10 @@ export const situations = {
   ...lateGrants,
   ...outdated,
   ...fragments,
+  ...lostMessages,
+  ...deciding,
+  ...catchingUp,
+  ...keptByBase,
 };
 
 /** Name of a situation. */

@@ -13,6 +13,9 @@ interface Run {
 /** A run has this many changes of a host's address, whose entries bring on further checkpoints. */
 const announcements = 120;
 
+/** In one run of three, a member lies about checkpoints. */
+const lies = { falseProposal: 5, voteTwice: 5, falseCheckpoint: 10 };
+
 /** The same cluster and faults for at most 10 minutes. The shortest time between checkpoints is 1 to 60 s. */
 export function withCheckpoints(seed: number, { script, options }: Run): Run {
   if (!('faults' in script.events)) throw new Error('a mix has rates of faults');
@@ -25,9 +28,11 @@ export function withCheckpoints(seed: number, { script, options }: Run): Run {
     args: [random.below(1024), random.below(250)],
   }));
   const workload = { add: random.scaled(5, 100), del: random.scaled(5, 200), retry: 10 };
+  const faults = { ...script.events.faults, ...(random.chance(1 / 3) && lies) };
   const events = {
     workload,
     ...script.events,
+    faults,
     actions: [...(script.events.actions ?? []), ...added],
   };
   const { featureLevels: _, ...others } = options;

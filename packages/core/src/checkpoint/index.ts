@@ -15,5 +15,6 @@ export {
   signCut,
   signSupport,
   signVote,
+  voteBytes,
   voteCarrier,
 } from './votes.ts';

@@ -64,6 +64,11 @@ function signingBytes(network: NetworkId, choice: Choice, said: Said): Uint8Arra
   return encode(['hedgerow/checkpoint-vote/1', network, generation, round, id, said]);
 }
 
+/** What a voter signs. */
+export function voteBytes(network: NetworkId, choice: Choice): Uint8Array {
+  return signingBytes(network, choice, null);
+}
+
 function entryOf(signer: Signer, network: NetworkId, choice: Choice, said: Said): SignedRegister {
   const { generation, round, id } = choice;
   const signature = signer.sign(signingBytes(network, choice, said));
@@ -98,7 +103,7 @@ export function signCut(
 /** The voters of a checkpoint whose votes are valid, if they are a quorum. */
 export function decidedBy(checkpoint: Checkpoint, verify: Verify): readonly MemberId[] | undefined {
   const { network, voters } = checkpoint.base;
-  const bytes = signingBytes(network, checkpoint, null);
+  const bytes = voteBytes(network, checkpoint);
   const signers = [...new Set(voters)].filter((member) => {
     const signature = checkpoint.votes.get(member);
     return signature?.length === signatureLength && verify(member, bytes, signature);

@@ -150,6 +150,11 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
     ),
   ),
   moveName: special(hourly(120, 'a container with a sticky name starts on another node')),
+  falseProposal: special(hourly(10, 'a member proposes a checkpoint with one false row')),
+  voteTwice: special(hourly(10, 'a member proposes two checkpoints, and votes for both')),
+  falseCheckpoint: special(
+    hourly(20, 'a member offers a node a false checkpoint, signed with keys of its own'),
+  ),
   setOffline: special(hourly(10, 'an agent restarts with another number of offline blocks')),
   withhold: special(hourly(20, 'a node finds other machines on addresses that it owns')),
   growPool: special(

@@ -14,6 +14,7 @@ import { liveOnce } from './liveOnce.ts';
 import { namesKnown } from './namesKnown.ts';
 import { noFalseAlarm } from './noFalseAlarm.ts';
 import { noStorm } from './noStorm.ts';
+import { notDeceived } from './notDeceived.ts';
 import { notExcluded } from './notExcluded.ts';
 import { notFenced } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
@@ -45,6 +46,7 @@ export function allCheckers(): readonly Checker[] {
     checkpointKeeps(),
     endedStayEnded(),
     oneCheckpoint(),
+    notDeceived(),
     notExcluded(),
     withinRanges(),
     notFenced(),

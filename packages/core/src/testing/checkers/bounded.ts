@@ -116,7 +116,10 @@ function canDecide(cluster: World, { present, admissions, view, checkpoint }: Re
   const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   const machines = living.map((member) => cluster.nodesOf(member));
   const voting = machines.filter((nodes) =>
-    nodes.some(({ state }) => state?.booted === true && !state.quarantined),
+    nodes.some(
+      ({ state, member }) =>
+        state?.booted === true && !state.quarantined && !cluster.checkpoints?.liars.has(member),
+    ),
   );
   const previous = checkpoint?.base.voters ?? [];
   const silent = machines.filter((nodes) => !voting.includes(nodes));

@@ -55,6 +55,7 @@ function concernsGivenUp({ cluster, member }: Machine, other: MemberId | undefin
 /** An overdue or unconfirmed checkpoint accuses no member. One that contradicts what a node knows takes a lie. */
 function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boolean {
   if (cause === 'overdue' || cause === 'unconfirmed') return true;
+  if (cause === 'conflict' && node.cluster.checkpoints?.forged.size) return true;
   return node.cluster.liars.size > 0 || concernsGivenUp(node, undefined);
 }
 

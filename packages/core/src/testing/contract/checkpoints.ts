@@ -14,6 +14,10 @@ export interface TakenCheckpoint {
 export interface CheckpointLog {
   /** The generation of every checkpoint that an honest node has taken, by id. */
   readonly generations: Map<string, number>;
+  /** The ids of false bases that liars have made. */
+  readonly forged: Set<string>;
+  /** Members in whose name false proposals or votes were sent. */
+  readonly liars: Set<string>;
   /** How often a node took a checkpoint that it had recomputed. */
   recomputed: number;
   /** How often a node took a checkpoint that it had downloaded. */

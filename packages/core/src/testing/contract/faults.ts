@@ -72,7 +72,10 @@ export type FaultName =
   | 'withhold'
   | 'churn'
   | 'flap'
-  | 'moveName';
+  | 'moveName'
+  | 'falseProposal'
+  | 'voteTwice'
+  | 'falseCheckpoint';
 
 /** The events of the normal workload. */
 export type DailyEvent = 'add' | 'del' | 'addAgain' | 'delAgain' | 'retry' | 'announce';

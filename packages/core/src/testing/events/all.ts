@@ -15,6 +15,7 @@ import {
 } from './crashes.ts';
 import { clone, diskFull, lostTail, lostWrite, restore, rollback, wipe } from './disks.ts';
 import { die, dieBeyond, forget, forgetUnsafe, leave, leaveLive, wrongForget } from './ends.ts';
+import { falseCheckpoint, falseProposal, voteTwice } from './falseCheckpoints.ts';
 import { initTwice, lie } from './lies.ts';
 import { equivocate, forge, greedy, oversize, replayRecord } from './malice.ts';
 import { join, revoke } from './membership.ts';
@@ -104,4 +105,7 @@ export const allFaultEvents: readonly FaultEvent[] = [
   restrict,
   growPool,
   moveName,
+  falseProposal,
+  voteTwice,
+  falseCheckpoint,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

@@ -52,6 +52,8 @@ export class Cluster implements World<SimNode> {
     new Coverage();
   readonly checkpoints: CheckpointLog = {
     generations: new Map(),
+    forged: new Set(),
+    liars: new Set(),
     recomputed: 0,
     downloaded: 0,
     confirmed: 0,

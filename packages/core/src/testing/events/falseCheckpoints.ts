@@ -1,0 +1,213 @@
+/** One member lies about checkpoints. Its own agent goes on working honestly: the lies are sent in its name. */
+import {
+  type Base,
+  baseId,
+  checkpointOf,
+  leastVoters,
+  signCut,
+  signSupport,
+  signVote,
+  Tombstones,
+  voteBytes,
+} from '../../checkpoint/index.ts';
+import type { Message } from '../../cluster/contract/index.ts';
+import { isKeptAlone } from '../../cluster/register/index.ts';
+import { fakeSigner, type Signer } from '../../crypto/index.ts';
+import { entryId, type SignedEntry, signAdmission } from '../../entries/index.ts';
+import { baseAt, cutOf, wholeCut } from '../../replica/checkpoints.ts';
+import type { Update } from '../../replica/types.ts';
+import { encodeVector } from '../../replica/wire.ts';
+import type { Chance, FaultEvent, Machine, World } from '../contract/index.ts';
+import { nodeAt, rateOf } from './pick.ts';
+
+/** An update that publishes these entries in a new log of the liar. */
+export function inNewLog(liar: Machine, log: string, entries: readonly SignedEntry[]): Update {
+  const { replicas } = liar.cluster;
+  const replica = replicas.empty(liar.signer, log);
+  for (const update of replicas.birth(liar.signer, log)) replica.receive(update);
+  const update = replica.prepare(entries);
+  if (update !== undefined) replica.receive(update);
+  return replica.diff(replicas.vectorOf(new Map())) as Update;
+}
+
+/** The liar proposes a base to these nodes. By default it supports it; it can also vote without waiting for support, or do neither. */
+export function propose(
+  liar: Machine,
+  targets: readonly Machine[],
+  base: Base,
+  {
+    round,
+    signs = 'support',
+  }: { readonly round: number; readonly signs?: 'nothing' | 'support' | 'vote' },
+): void {
+  const { signer, cluster, member } = liar;
+  const { network, generation } = base;
+  const choice = { generation, round, id: baseId(base) };
+  const entries = [
+    ...signCut(signer, network, choice, encodeVector(cutOf(base))),
+    ...(signs === 'nothing' ? [] : [signSupport(signer, network, choice)]),
+    ...(signs === 'vote' ? [signVote(signer, network, choice)] : []),
+  ];
+  cluster.checkpoints?.liars.add(member);
+  const update = inNewLog(liar, `lies-${round}-${choice.id.slice(0, 8)}`, entries);
+  for (const target of targets) target.take({ type: 'gossip', from: member, update });
+}
+
+/** The base with one false row, by number: an owner, a voter, a tombstone, or a missing entry. It may equal the true one. */
+export function falsified(base: Base, liar: Machine, kind: number): Base {
+  const { records, voters, tombstones, entries } = base;
+  const other = voters.findLast((member) => member !== liar.member) ?? '';
+  const stolen = records.find(({ owner }) => owner !== liar.member);
+  const dropped = [...entries.keys()][(kind >> 2) % entries.size];
+  const rows: readonly Partial<Base>[] = [
+    { records: records.map((each) => (each === stolen ? { ...each, owner: liar.member } : each)) },
+    { voters: voters.filter((member) => member !== other) },
+    { tombstones: tombstones.size > 0 ? new Tombstones() : tombstones.with([other]) },
+    { entries: new Map([...entries].filter(([id]) => id !== dropped)) },
+  ];
+  const lie = { ...base, ...rows[kind % rows.length] };
+  if (baseId(lie) !== baseId(base)) liar.cluster.checkpoints?.forged.add(baseId(lie));
+  return lie;
+}
+
+/** The liar sends a checkpoint in which it owns everything. It votes with the keys of `helpers`, which it admits if the base lacks them. */
+export function offer(
+  liar: Machine,
+  target: Machine,
+  truth: Base,
+  helpers: readonly Signer[],
+): void {
+  const { cluster, signer, member } = liar;
+  const { network, generation } = truth;
+  const signers = [signer, ...helpers];
+  const admissions = helpers
+    .filter((each) => !truth.voters.includes(each.member))
+    .map((each) => {
+      const body = { network, member: each.member, sequence: 1, salt: cluster.genesis.nonce };
+      return signAdmission(signer, { ...body, role: 'member' });
+    });
+  const base = {
+    ...truth,
+    records: truth.records.map((each) => ({ ...each, owner: member })),
+    voters: signers.map((each) => each.member).sort(),
+    entries: new Map([
+      ...truth.entries,
+      ...admissions.map((each) => [entryId(each), each] as const),
+    ]),
+  };
+  const { id, bytes } = checkpointOf(base, 1, votesOn(base, signers));
+  cluster.checkpoints?.forged.add(id);
+  report(liar, target, generation, id);
+  say(liar, target, { type: 'checkpointPart', id, offset: 0, total: bytes.length, bytes });
+}
+
+function votesOn(base: Base, signers: readonly Signer[]): ReadonlyMap<string, Uint8Array> {
+  const choice = { generation: base.generation, round: 1, id: baseId(base) };
+  const bytes = voteBytes(base.network, choice);
+  return new Map(signers.map((signer) => [signer.member, signer.sign(bytes)]));
+}
+
+function report(liar: Machine, target: Machine, generation: number, id: string): void {
+  const proof = liar.replica?.admissions.proofOf(liar.member) ?? [];
+  say(liar, target, { type: 'checkpoint', generation, id, proof });
+}
+
+function say(liar: Machine, target: Machine, message: Message): void {
+  target.take({ type: 'message', from: liar.member, message });
+}
+
+/** The base of everything that a node has, in a cluster that makes checkpoints. */
+function nextBase({ state, replica }: Machine): Base | undefined {
+  if (replica === undefined || state?.tuning.checkpointEntries === undefined) return undefined;
+  return baseAt(replica, wholeCut(replica));
+}
+
+/** Checkpoints tolerate one faulty voter, so the first liar of a run tells all lies. */
+function liarOf(cluster: World, pick: number | undefined): Machine {
+  const [first] = cluster.checkpoints?.liars ?? [];
+  return cluster.nodesOf(first ?? '')[0] ?? nodeAt(cluster, pick);
+}
+
+const draw = (random: Chance): readonly number[] => [
+  random.below(1024),
+  random.below(1024),
+  random.below(1024),
+];
+
+function nextRound({ replica }: Machine): number {
+  return (replica?.proposals?.all()[0]?.round ?? 0) + 1;
+}
+
+/** A member proposes a base with one false row. */
+export const falseProposal: FaultEvent = {
+  name: 'falseProposal',
+  hourly: rateOf('falseProposal'),
+  draw,
+  play(cluster, [pick, , kind = 0]) {
+    const liar = liarOf(cluster, pick);
+    const base = nextBase(liar);
+    if (base === undefined || base.voters.length < leastVoters) return undefined;
+    const targets = cluster.links.peersOf(liar);
+    propose(liar, targets, falsified(base, liar, kind), { round: nextRound(liar) });
+    return `${liar.name} proposes a false base for checkpoint ${base.generation}`;
+  },
+};
+
+/** A member proposes two true bases in one round, each to some of the others, and votes for both. Three voters do not tolerate that. */
+export const voteTwice: FaultEvent = {
+  name: 'voteTwice',
+  hourly: rateOf('voteTwice'),
+  draw,
+  play(cluster, [pick, , sides = 0]) {
+    const liar = liarOf(cluster, pick);
+    const one = nextBase(liar);
+    if (one === undefined || one.voters.length <= leastVoters) return undefined;
+    const round = nextRound(liar);
+    const isFirst = ({ index }: Machine): boolean => ((sides >> (index % 10)) & 1) === 1;
+    const peers = cluster.links.peersOf(liar);
+    // One more entry makes another cut.
+    const { network } = one;
+    const filler = signSupport(liar.signer, network, { generation: 0, round, id: baseId(one) });
+    const update = inNewLog(liar, `filler-${round}-${baseId(one).slice(0, 8)}`, [filler]);
+    for (const node of [liar, ...peers]) node.take({ type: 'gossip', from: liar.member, update });
+    const other = nextBase(liar) ?? one;
+    const rest = peers.filter((node) => !isFirst(node));
+    propose(liar, peers.filter(isFirst), one, { round, signs: 'vote' });
+    propose(liar, rest, other, { round, signs: 'vote' });
+    return `${liar.name} votes for two bases of checkpoint ${one.generation}`;
+  },
+};
+
+/** How long a liar keeps to its offer. Milliseconds. */
+const offerMs = 60_000;
+
+/** A founder, and a node's own sponsor, can deceive it while it has no guardians: that is a known limit. */
+function couldDeceive({ member, cluster }: Machine, { state, replica }: Machine): boolean {
+  if (state === undefined || replica === undefined) return false;
+  const isFounder = cluster.genesis.founders.some((each) => each.member === member);
+  if (!isFounder && replica.admissions.standing(state.member)?.by !== member) return false;
+  return isKeptAlone(state) || replica.present.size <= leastVoters;
+}
+
+/** A member offers a false checkpoint that it has signed with two keys of its own. It prefers a node that is behind or joining. */
+export const falseCheckpoint: FaultEvent = {
+  name: 'falseCheckpoint',
+  hourly: rateOf('falseCheckpoint'),
+  draw,
+  play(cluster, [pick, which = 0, kind = 0]) {
+    const liar = nodeAt(cluster, pick);
+    const truth = nextBase(liar);
+    if (truth === undefined) return undefined;
+    const peers = cluster.links.peersOf(liar).filter((node) => !couldDeceive(liar, node));
+    const behind = peers.find(({ replica }) => (replica?.checkpoint?.id ?? '') !== truth.parent);
+    const target = behind ?? peers[which % peers.length];
+    if (target === undefined || target.member === liar.member) return undefined;
+    const keys = ['a', 'b'].map((name) => fakeSigner(`${liar.member}-key-${name}`));
+    offer(liar, target, { ...truth, generation: truth.generation + (kind % 2) * 1_000 }, keys);
+    cluster.after(offerMs, () => {
+      const { generation = 0, id = '' } = liar.replica?.checkpoint ?? {};
+      if (cluster.links.areLinked(liar, target)) report(liar, target, generation, id);
+    });
+    return `${liar.name} offers ${target.name} a false checkpoint`;
+  },
+};

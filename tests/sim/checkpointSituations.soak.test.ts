@@ -1,0 +1,10 @@
+// Checkpoints beside a member that lies, and for nodes that were away. The mutants of checkpoints die in the same situations.
+import * as testing from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { catchingUp } from './mutants/catchingUp.ts';
+import { deciding } from './mutants/deciding.ts';
+import { keptByBase } from './mutants/keptByBase.ts';
+
+it.each(Object.entries({ ...deciding, ...catchingUp, ...keptByBase }))('%s', (_, play) => {
+  expect(play(testing)).toBe(undefined);
+});

@@ -1,0 +1,181 @@
+// Situations in which members decide a checkpoint beside a liar or across a partition. Each returns what is wrong, or nothing.
+import { falsified, propose } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
+import {
+  absent,
+  age,
+  agreed,
+  baseOf,
+  checkpointing,
+  cutOff,
+  fillLogs,
+  generationOf,
+  onlyLiarsPropose,
+  supportersOf,
+} from './checkpointStage.ts';
+import { deafen, play } from './ruled.ts';
+import { at, minute, type Testing, wait } from './stage.ts';
+
+/** A member proposes bases with one false row of each kind, in ever higher rounds. The others make a true checkpoint. */
+function falseRows(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5);
+  const liar = at(cluster, 1);
+  const base = baseOf(liar);
+  for (let kind = 0; kind < 4; kind += 1)
+    propose(liar, cluster.nodes, falsified(base, liar, kind), { round: kind + 1 });
+  wait(cluster, minute);
+  if (cluster.violation !== undefined) return cluster.violation.message;
+  return age(at(cluster, 0), 1) ? agreed(cluster) : 'false proposals stop checkpoints';
+}
+
+/** Every 3 s, and after every other proposal, a member proposes a false base in a higher round. */
+function wrongCutsWithoutEnd(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5);
+  const liar = at(cluster, 1);
+  const base = baseOf(liar);
+  const before = generationOf(liar);
+  for (let step = 0, own = 0; step < 1_500; step += 1) {
+    const highest = liar.replica?.proposals?.all()[0]?.round ?? 0;
+    if (step % 30 === 0 || highest > own) {
+      own = highest + 1;
+      propose(liar, cluster.nodes, falsified(base, liar, 3 + 4 * own), {
+        round: own,
+        signs: 'nothing',
+      });
+    }
+    wait(cluster, 100);
+    if (generationOf(at(cluster, 0)) > before) return cluster.violation?.message;
+  }
+  return 'false proposals keep a true one from being decided';
+}
+
+/** One member proposes a false base, and a moment later another proposes a true one. */
+function wrongCutFirst(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5, onlyLiarsPropose);
+  const [liar, other] = [at(cluster, 1), at(cluster, 2)];
+  propose(liar, cluster.nodes, falsified(baseOf(liar), liar, 0), { round: 1, signs: 'nothing' });
+  wait(cluster, 1_000);
+  propose(other, cluster.nodes, baseOf(other), { round: 2, signs: 'nothing' });
+  wait(cluster, 3_000);
+  return generationOf(other) > 0 ? undefined : 'a wrong cut delays the proposal of another member';
+}
+
+/** Of five members, a liar votes with each half of the others for another base. */
+function votesWithBothSides(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5, onlyLiarsPropose);
+  const liar = at(cluster, 4);
+  const sides = [cluster.nodes.slice(0, 2), cluster.nodes.slice(2, 4)];
+  liar.crash('test', false);
+  cutOff(cluster, ...cluster.nodes.slice(0, 2));
+  fillLogs(at(cluster, 0));
+  for (const [index, side] of sides.entries())
+    propose(liar, side, baseOf(at(cluster, 2 * index)), { round: 1, signs: 'vote' });
+  wait(cluster, minute);
+  if (supportersOf(liar, 1).length !== 2) return cluster.violation?.message ?? absent;
+  return agreed(cluster);
+}
+
+/** A liar proposes a second base in the round of the first, which has too little support. */
+function twoInOneRound(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5, onlyLiarsPropose);
+  const [node, liar] = [at(cluster, 0), at(cluster, 4)];
+  cutOff(cluster, node);
+  for (let count = 0; count < 2; count += 1) {
+    propose(liar, [node], baseOf(node), { round: 1 });
+    wait(cluster, minute);
+  }
+  const { length } = supportersOf(liar, 1);
+  return [absent, undefined, 'a member supports two bases in one round'][length];
+}
+
+/** Two of four members have voted. The liar keeps its vote back, with which their base is decided, and proposes another. */
+function voteKeptBack(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 4, onlyLiarsPropose);
+  const [one, other, liar] = [at(cluster, 0), at(cluster, 1), at(cluster, 3)];
+  liar.crash('test', false);
+  cutOff(cluster, one, other);
+  propose(liar, [one, other], baseOf(one), { round: 1 });
+  wait(cluster, minute);
+  if (one.replica?.proposals?.all()[0]?.votes.size !== 2) return absent;
+  propose(liar, [one, other], baseOf(one), { round: 2 });
+  wait(cluster, minute);
+  return supportersOf(liar, 2).length > 0 ? 'members leave a base that may be decided' : undefined;
+}
+
+/** Three of five members support one base and the fourth another, while the fifth is dead. */
+function splitBesideDead(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5);
+  const [first, odd, dead] = [at(cluster, 0), at(cluster, 3), at(cluster, 4)];
+  const before = generationOf(first);
+  dead.crash('test', false);
+  cutOff(cluster, odd);
+  for (const side of [cluster.nodes.slice(0, 3), [odd]]) {
+    fillLogs(side[0] ?? first);
+    propose(dead, side, baseOf(side[0] ?? first), { round: 1, signs: 'nothing' });
+  }
+  wait(cluster, 1_000);
+  if (generationOf(first) > before) return absent;
+  return agreed(cluster) ?? (generationOf(first) > before ? undefined : 'no round follows a split');
+}
+
+/** A liar proposes the cut of a node that was off while a member joined, or while most entries were written. */
+function earlyCut(all: Testing, isJoin: boolean): string | undefined {
+  const cluster = checkpointing(all, 5, onlyLiarsPropose);
+  const liar = at(cluster, 4);
+  const base = baseOf(liar);
+  if (isJoin) cluster.addNode().start();
+  else for (let count = 0; count < 3; count += 1) fillLogs(at(cluster, 0));
+  wait(cluster, 30_000);
+  propose(liar, cluster.nodes, base, { round: 1 });
+  wait(cluster, minute);
+  const what = isJoin ? 'leaves out a voter' : 'removes few entries';
+  return generationOf(liar) > 0 ? `a checkpoint ${what}` : cluster.violation?.message;
+}
+
+/** A liar proposes a cut that has only the losing record of a dispute that an authority has resolved. */
+function cutBeforeRuling(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5, onlyLiarsPropose);
+  const [liar, one, other] = [at(cluster, 4), at(cluster, 1), at(cluster, 2)];
+  const hearAgain = [one, other].map(deafen);
+  play(all, cluster, 'equivocate', liar.index, one.index, other.index);
+  wait(cluster, 1_000);
+  const bases = [one, other].map(baseOf);
+  for (const hear of hearAgain) hear();
+  wait(cluster, minute);
+  play(all, cluster, 'rule', 0, 0);
+  wait(cluster, minute);
+  const view = at(cluster, 0).replica?.view;
+  const base = bases[cluster.equivocations.findIndex((id) => view?.status(id) === 'fallen')];
+  if (base === undefined || view?.disputes().length !== 0) return absent;
+  propose(liar, cluster.nodes, base, { round: 1 });
+  wait(cluster, minute);
+  return generationOf(one) > 0 ? 'a checkpoint undoes a dispute resolution' : undefined;
+}
+
+/** The smaller side of a partition admits members until it is a quorum of those that it knows. */
+function minorityGrows(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 3);
+  const [alone, other] = [at(cluster, 0), at(cluster, 1)];
+  if (!age(alone, 1)) return absent;
+  const side = new Set([alone]);
+  for (let count = 0; count < 3; count += 1) side.add(cluster.addNode(alone));
+  cutOff(cluster, ...side);
+  for (const node of side) node.start();
+  wait(cluster, minute);
+  if (!age(other, 1)) return cluster.violation?.message ?? absent;
+  return age(alone, 1) ? 'both sides make a checkpoint' : cluster.violation?.message;
+}
+
+/** By name. */
+export const deciding = {
+  falseRows,
+  wrongCutsWithoutEnd,
+  wrongCutFirst,
+  votesWithBothSides,
+  twoInOneRound,
+  voteKeptBack,
+  splitBesideDead,
+  cutWithoutVoter: (all: Testing): string | undefined => earlyCut(all, true),
+  cutOfNothing: (all: Testing): string | undefined => earlyCut(all, false),
+  cutBeforeRuling,
+  minorityGrows,
+} as const;

@@ -1,0 +1,200 @@
+// Situations in which something must survive a checkpoint, or must not. Each returns what is wrong, or nothing.
+import { formatPrefix, halves, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { entryId, type RecordBody, recordId, signRecord } from '@hedgerow/core/entries';
+import type { SimNode } from '@hedgerow/core/testing';
+import { inNewLog } from '../../../packages/core/src/testing/events/falseCheckpoints.ts';
+import {
+  absent,
+  age,
+  agreed,
+  checkpointing,
+  cutOff,
+  generationOf,
+  publish,
+} from './checkpointStage.ts';
+import { kill } from './replacing.ts';
+import { at, forget, minute, type Testing, wait } from './stage.ts';
+
+type Before = Pick<RecordBody, 'pool' | 'version'> & { readonly record: string };
+
+/** A record that the node signs beside its register, which does not know of it. */
+function signed(node: SimNode, before: readonly Before[], prefix: string, owner: SimNode) {
+  const body: RecordBody = {
+    network: node.state?.network ?? '',
+    pool: before[0]?.pool ?? '',
+    prefix,
+    version: Math.max(...before.map(({ version }) => version)) + 1,
+    owner: owner.member,
+    predecessors: before.map(({ record }) => record).sort(),
+    kind: before.length > 1 ? 'coalesce' : 'grant',
+  };
+  return { ...body, record: recordId(body), entry: signRecord(node.signer, body) };
+}
+
+function halvesOf(prefix: string): readonly [string, string] {
+  const [low, high] = halves(prefixOf(prefix)) as readonly [Prefix, Prefix];
+  return [formatPrefix(low), formatPrefix(high)];
+}
+
+/** The node's largest holding in reserve. Its node counts as a liar from now on. */
+function reserveOf({ disk, cluster, member }: SimNode) {
+  const holdings = disk.register.estate.holdings.filter(({ use }) => use === 'reserve');
+  const [holding] = holdings.toSorted(
+    (a, b) => prefixOf(a.prefix).length - prefixOf(b.prefix).length,
+  );
+  if (holding === undefined) throw new Error(`${absent}: there is no reserve`);
+  cluster.liars.add(member);
+  const { from, to } = cluster.space.range(holding.pool, holding.prefix);
+  for (let block = from; block < to; block += 1) cluster.tainted.add(block);
+  return holding;
+}
+
+function ownerAt({ replica }: SimNode, prefix: string): string | undefined {
+  return replica?.view.lookup('default', prefix)?.owner;
+}
+
+/** A record is published before a checkpoint, and its predecessor after it. */
+function pendingAcross(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 4);
+  const [first, donor, next] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  const holding = reserveOf(donor);
+  const late = signed(donor, [holding], holding.prefix, next);
+  const { entry } = signed(next, [late], holding.prefix, first);
+  publish(first, entry);
+  if (!age(first, 2)) return 'no checkpoint is made beside a pending record';
+  if (!first.replica?.checkpoint?.base.entries.has(entryId(entry)))
+    return 'a base drops a pending record';
+  publish(first, late.entry);
+  return ownerAt(next, holding.prefix) === first.member ? undefined : 'a pending record is lost';
+}
+
+/** A record whose addresses have passed on is published again after a checkpoint. */
+function replayedAcross(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 4);
+  const [first, donor, next] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  const holding = reserveOf(donor);
+  const one = signed(donor, [holding], holding.prefix, next);
+  const two = signed(next, [one], holding.prefix, first);
+  publish(first, one.entry, two.entry, signed(first, [two], holding.prefix, next).entry);
+  if (!age(first, 1)) return absent;
+  publish(first, two.entry);
+  if (!age(first, 1)) return absent;
+  return first.replica?.has(entryId(two.entry)) ? 'a base keeps an old record' : undefined;
+}
+
+/** A liar coalesces a quarter that it owns at a high version with one that it granted before the checkpoint. */
+function coalescedAcross(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 4);
+  const [first, liar, other] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  const holding = reserveOf(liar);
+  const [half] = halvesOf(holding.prefix);
+  const [low, high] = halvesOf(half);
+  const lent = signed(liar, [holding], high, other);
+  const back = signed(other, [lent], high, liar);
+  publish(first, signed(liar, [holding], low, other).entry, lent.entry, back.entry);
+  if (!age(first, 1) || ownerAt(first, low) !== other.member) return absent;
+  publish(first, signed(liar, [holding, back], half, liar).entry);
+  return ownerAt(first, low) === other.member ? undefined : 'a member takes back what it granted';
+}
+
+/** A liar grants a block to a node that hears and tells nothing, and to another. The others make a checkpoint of the second grant. */
+function grantedTwiceAcross(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5);
+  const [first, liar, loser] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  const holding = reserveOf(liar);
+  const prefix = holding.prefix.replace(/\d+$/, '26');
+  const mutes = cluster.nodes.map((node) => mute(node, loser));
+  const { entry: record } = signed(liar, [holding], prefix, loser);
+  const counter = (loser.disk.register.estate.in[liar.member] ?? 0) + 1;
+  loser.take({ type: 'message', from: liar.member, message: { type: 'grant', record, counter } });
+  wait(cluster, 1_000);
+  loser.take({ type: 'wanted', pool: 'default', requested: prefix.replace(/\d+$/, '32') });
+  wait(cluster, 5_000);
+  const isOpen = (): boolean =>
+    [...(loser.state?.blocks.values() ?? [])].some(
+      (block) => block.prefix === prefix && block.phase === 'open',
+    );
+  if (!isOpen()) return `${absent}: the block is not open`;
+  cutOff(cluster, loser);
+  for (const unmute of mutes) unmute();
+  publish(first, signed(liar, [holding], prefix, first).entry);
+  if (!age(first, 1) || !isOpen()) return absent;
+  cluster.links.mendAll();
+  wait(cluster, minute);
+  if (isOpen()) return 'a block stays open that the checkpoint gives to another member';
+  return loser.alarms.some(({ cause }) => cause === 'space-lost') ? undefined : 'there is no alarm';
+}
+
+/** The node gets no entries from the sender until the returned function is called. */
+function mute(node: SimNode, sender: SimNode): () => void {
+  const take = node.take.bind(node);
+  node.take = (input) => {
+    const isFromSender = 'from' in input && input.from === sender.member;
+    const type = input.type === 'message' ? input.message.type : input.type;
+    if (!isFromSender || !['gossip', 'ack', 'syncUpdate'].includes(type)) take(input);
+  };
+  return () => {
+    node.take = take;
+  };
+}
+
+/** One log position has an entry on a node that is cut off, and another one on the others, who make a checkpoint. */
+function positionUsedTwice(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5);
+  const [first, restored, apart] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  cutOff(cluster, apart);
+  const others = cluster.nodes.filter((node) => node !== apart);
+  const [, lost] = [others, [apart]].map((side) => {
+    const entry = cluster.replicas.change('default', { exclude: [] });
+    const update = inNewLog(restored, 'x', [entry]);
+    for (const node of side) node.take({ type: 'gossip', from: restored.member, update });
+    return entry;
+  });
+  if (lost === undefined || !age(first, 1)) return absent;
+  return agreed(cluster) ?? (first.replica?.has(entryId(lost)) ? undefined : 'an entry is lost');
+}
+
+/** A node that is cut off publishes an entry, which lies after the cut of the others' checkpoint. */
+function writtenAfterCut(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 5);
+  const [first, apart] = [at(cluster, 0), at(cluster, 2)];
+  cutOff(cluster, apart);
+  publish(apart, cluster.replicas.change('default', { exclude: [] }));
+  const places = apart.replica?.ownPlaces ?? 0;
+  if (!age(first, 1)) return 'no checkpoint is made';
+  cluster.links.mendAll();
+  const untilMs = cluster.nowMs + minute;
+  while (generationOf(apart) < generationOf(first) && cluster.nowMs < untilMs && !cluster.violation)
+    cluster.runUntil(untilMs, cluster.steps + 1);
+  return (apart.replica?.ownPlaces ?? 0) < places ? 'a checkpoint shortens a log' : agreed(cluster);
+}
+
+/** One member is revoked, and another forgotten. Many generations later their admissions are published again. */
+function admittedAgain(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 7);
+  const [first, revoked, forgotten] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  const ended = [revoked, forgotten];
+  const proofs = ended.flatMap(({ member }) => first.replica?.admissions.proofOf(member) ?? []);
+  kill(all, forgotten);
+  wait(cluster, minute);
+  forget(cluster, forgotten, true);
+  wait(cluster, minute);
+  kill(all, revoked);
+  publish(first, ...cluster.replicas.revoke(revoked.member));
+  if (!age(first, 7)) return cluster.violation?.message ?? 'checkpoints stop';
+  if (first.replica?.members.has(forgotten.member)) return 'an ended member stays listed';
+  publish(first, ...proofs);
+  const back = ended.find(({ member }) => first.replica?.admissions.isAdmitted(member));
+  return back ? `${back.name} is a member again` : cluster.violation?.message;
+}
+
+/** By name. */
+export const keptByBase = {
+  pendingAcross,
+  replayedAcross,
+  coalescedAcross,
+  grantedTwiceAcross,
+  positionUsedTwice,
+  writtenAfterCut,
+  admittedAgain,
+} as const;
