@@ -40,7 +40,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   replacements: {
     file: 'replacements.ts',
-    what: "a joining node's database while 320 real agents are replaced: a quarter of an hour",
+    what: "a joining node's database while 320 real agents are replaced: twenty minutes",
   },
   names: {
     file: 'names.ts',
