@@ -1,12 +1,19 @@
 // Both kinds of replica compute the same base from a cut, and continue from it.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { baseId, checkpointOf, readCheckpoint } from '../checkpoint/index.ts';
+import { baseId, checkpointOf, readCheckpoint, Tombstones } from '../checkpoint/index.ts';
 import { fakeSigner } from '../crypto/index.ts';
 import { recordId, signAdmission, signRecord } from '../entries/index.ts';
 import { certificateOf, proofOf, setOf } from '../register/fixtures.ts';
 import { must } from '../result.ts';
-import { adoptCheckpoint, baseAt, entriesAfterCut, isRetired, wholeCut } from './checkpoints.ts';
+import {
+  adoptCheckpoint,
+  baseAt,
+  continues,
+  entriesAfterCut,
+  isRetired,
+  wholeCut,
+} from './checkpoints.ts';
 import { announcement, authority, grant, network, proof, sample } from './fixtures.ts';
 import { retentionGenerations } from './fold.ts';
 import { kinds, makePlain, makeYjs, publish, pull } from './testReplicas.ts';
@@ -135,6 +142,33 @@ describe.each(kinds)('a %s replica', (_, make) => {
     publish(a, admission('silent'), grant(1, 'silent'), proof(0), proof(1), proof(3));
     for (let count = 0; count < 2 * retentionGenerations; count += 1) adoptCheckpoint(a, next(a));
     expect(isRetired(a, 'silent')).toBe(false);
+  });
+});
+
+describe('a base that does not follow from the previous one', () => {
+  it('is no successor if it lacks a tombstone', () => {
+    const a = makePlain('a');
+    publish(a, admission('silent'), proof(0), proof(1), proof(3));
+    for (let count = 0; count <= retentionGenerations; count += 1) adoptCheckpoint(a, next(a));
+    const { base } = next(a);
+    const variants = [
+      base.tombstones.with(['x', 'y']),
+      new Tombstones().with(['x']),
+      new Tombstones(),
+    ];
+    expect(variants.map((tombstones) => continues(a, { ...base, tombstones }))).toEqual([
+      true,
+      false,
+      false,
+    ]);
+  });
+
+  it('leaves the entries that it dropped to be published again', () => {
+    const a = makePlain('a');
+    publish(a, admission('x'));
+    adoptCheckpoint(a, next(a));
+    const base = { ...next(a).base, entries: new Map() };
+    expect(adoptCheckpoint(a, checkpointOf(base, 1, new Map()))).toEqual([admission('x')]);
   });
 });
 
