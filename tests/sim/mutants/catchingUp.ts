@@ -41,7 +41,7 @@ function away(all: Testing, how: 'off' | 'cut off' | 'restored'): string | undef
 /** The liar offers a checkpoint, and its own agent tells the target nothing else. */
 function keepsOffering(liar: SimNode, target: SimNode, helpers = ownKeys): void {
   liar.cluster.links.cut(liar, target);
-  wait(liar.cluster as Cluster, 1_000);
+  wait(liar.cluster, 1_000);
   offer(liar, target, baseOf(liar), helpers);
 }
 

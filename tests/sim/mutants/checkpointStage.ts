@@ -29,7 +29,7 @@ export function fillLogs(node: SimNode): void {
   for (let count = 0; count < 40; count += 1) {
     node.host = (node.host + 1) % 250;
     node.take({ type: 'announce', body: node.announcement() });
-    wait(node.cluster as Cluster, 100);
+    wait(node.cluster, 100);
   }
 }
 
@@ -38,7 +38,7 @@ export function age(node: SimNode, generations: number): boolean {
   const goal = generationOf(node) + generations;
   for (let tries = 0; tries < 2 * generations && generationOf(node) < goal; tries += 1) {
     fillLogs(node);
-    wait(node.cluster as Cluster, minute);
+    wait(node.cluster, minute);
   }
   return generationOf(node) >= goal;
 }
@@ -60,7 +60,7 @@ export function baseOf({ cluster, signer, disk }: SimNode): Base {
 /** The node publishes entries, whoever signed them. */
 export function publish(node: SimNode, ...entries: readonly SignedEntry[]): void {
   node.take({ type: 'membership', entries: entries as never });
-  wait(node.cluster as Cluster, 1_000);
+  wait(node.cluster, 1_000);
 }
 
 /** The members that support the proposal of this round, other than the liar, as far as node 0 knows. */

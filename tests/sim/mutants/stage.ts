@@ -1,6 +1,6 @@
 // What situations for mutants are made of.
 import type * as testing from '@hedgerow/core/testing';
-import type { Cluster, ClusterOptions, SimNode } from '@hedgerow/core/testing';
+import type { Cluster, ClusterOptions, SimNode, World } from '@hedgerow/core/testing';
 
 /** The simulator, as it is or with a mutant in it. */
 export type Testing = typeof testing;
@@ -34,12 +34,12 @@ export function at({ nodes }: Cluster, index: number): SimNode {
 }
 
 /** Lets time pass. */
-export function wait(cluster: Cluster, ms: number): void {
+export function wait(cluster: World, ms: number): void {
   cluster.runUntil(cluster.nowMs + ms);
 }
 
 /** Cuts the link between two nodes; both notice. */
-export function separate({ links }: Cluster, one: SimNode, other: SimNode): void {
+export function separate({ links }: World, one: SimNode, other: SimNode): void {
   links.cut(one, other);
   links.cut(other, one);
   links.disconnect(one, other);
