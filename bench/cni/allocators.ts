@@ -12,7 +12,7 @@ export interface Allocator {
 }
 
 /** A network of one allocator. */
-export interface Network extends Program {
+interface Network extends Program {
   /** How many addresses it holds beyond those that it began with. For a plugin whose DEL hides failures. */
   unreleased?(): Promise<number>;
 }

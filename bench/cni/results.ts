@@ -27,7 +27,7 @@ export interface Bursts {
 }
 
 /** ADDs that had to wait for a block. */
-export interface NewBlock {
+interface NewBlock {
   readonly allocator: string;
   readonly nodes: number;
   readonly ms: readonly number[];

@@ -106,7 +106,10 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'no-quorum': [{ pool, free: 0 }],
     storage: [{ pool, free: 0 }],
     migration: [{ pool, free: 0 }],
-    full: [false, true].map((is) => ({ pool, free: 0, isRestricted: is, hasRanges: is })),
+    full: [
+      { pool, free: 0, isRestricted: false, hasRanges: false },
+      { pool, free: 0, isRestricted: true, hasRanges: true },
+    ],
     stranded: [
       { ...surveyed, stranded: 14, held: 0 },
       { ...surveyed, stranded: 0, held: 1 },

@@ -19,7 +19,7 @@ describe.skipIf(requires({ release: '45f18412' }))('ranges and the release 45f18
   }, 900_000);
   afterEach(() => cleanup.run());
 
-  const add = (plugin: string, config: object): ReturnType<typeof callCni> =>
+  const add = (plugin: string, config: Record<string, unknown>): ReturnType<typeof callCni> =>
     callCni({ plugin, verb: 'ADD', containerId: `c${count++}`, config });
 
   it('its plugin allocates only what a new agent allows', async () => {

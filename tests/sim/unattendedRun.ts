@@ -73,7 +73,7 @@ export function runUnattended(seed: number, hours: number, report: (sample: Samp
     pass(cluster, untilMs - cluster.nowMs);
     // The victim never starts again and no disk is rolled back. A thousand disks with their pasts would fill the memory.
     victim.disk.updates.length = 0;
-    for (const { disk } of [victim, ...living()]) disk.history.length = 0;
+    for (const { disk } of [victim, ...living()]) (disk.history as unknown[]).length = 0;
     if (round % 6 === 0) report(sampleOf(cluster, round / 6));
   }
 }

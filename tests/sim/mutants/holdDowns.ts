@@ -25,7 +25,7 @@ function remove(all: Testing, node: SimNode): number {
   kill(all, node);
   wait(node.cluster, minute);
   const sinceMs = node.cluster.nowMs;
-  forget(node.cluster, node, false);
+  forget(node.cluster as Cluster, node, false);
   wait(node.cluster, minute);
   return sinceMs;
 }

@@ -33,7 +33,7 @@ export function kill({ bury }: Pick<Testing, 'bury'>, node: SimNode): void {
 }
 
 /** Cuts all links of a node for a while. */
-export function isolate(cluster: Cluster, node: SimNode, forMs: number): void {
+function isolate(cluster: Cluster, node: SimNode, forMs: number): void {
   cluster.tried.add('partition');
   for (const other of cluster.nodes) if (other !== node) separate(cluster, node, other);
   wait(cluster, forMs);

@@ -14,7 +14,7 @@ export const outageFrom = 3_500_000_000;
 const lastsMs = 600_000;
 
 /** Bit `i` of the first argument kills machine `i` permanently; of the second, reboots it. One machine always survives. */
-export const outage: FaultEvent = {
+const outage: FaultEvent = {
   name: 'outage',
   hourly: () => 1.5,
   draw: (random) => [

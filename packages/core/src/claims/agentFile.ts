@@ -60,7 +60,7 @@ interface PoolNote {
 }
 
 /** The result of asking the pool's owners. */
-export interface PoolShortage {
+interface PoolShortage {
   /** `full`, `stranded`, `cooldown` or `unreachable`. */
   readonly kind: string;
   /** When the agent began to ask, in wall-clock milliseconds. */

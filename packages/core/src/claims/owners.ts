@@ -17,7 +17,7 @@ export interface OwnerHint {
 }
 
 /** `idle`: the block is open on its owner, but no container uses it. */
-export type Obstacle = 'in-use' | 'idle' | 'hold-down' | 'unreachable';
+type Obstacle = 'in-use' | 'idle' | 'hold-down' | 'unreachable';
 
 /** At most so many bytes are written and read: some 2,000 prefixes. */
 export const maxOwnersBytes = 65_536;

@@ -17,7 +17,7 @@ export const counter = fc.maxSafeNat();
 const version = fc.integer({ min: 1, max: 2 ** 48 });
 const pool = fc.constantFrom('default', 'v6');
 const prefix = fc.constantFrom('10.0.0.0/16', '10.1.2.0/26', 'fd00::/64', 'fd00:1::40/122');
-export const generation = fc.integer({ min: 1, max: 2 ** 48 });
+const generation = fc.integer({ min: 1, max: 2 ** 48 });
 const isTrue = fc.constant(true as const);
 export const guardian = fc.record({ member, store: hash.map((hex) => hex.slice(0, 32)) });
 export const guardianSet: fc.Arbitrary<GuardianSet> = fc.record({

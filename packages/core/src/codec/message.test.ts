@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../cluster/contract/index.ts';
 import { fakeSigner, toHex } from '../crypto/index.ts';
+import type { MembershipEntry } from '../entries/index.ts';
 import { signRecord } from '../entries/index.ts';
 import { membership } from '../replica/fixtures.ts';
 import { must } from '../result.ts';
@@ -198,7 +199,7 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
     type: fc.constant('checkpoint'),
     generation: counter,
     id: hash,
-    proof: fc.constantFrom([], [membership(0)]),
+    proof: fc.constantFrom([], [membership(0) as MembershipEntry]),
   }),
   checkpointRequest: fc.record({
     type: fc.constant('checkpointRequest'),

@@ -1,9 +1,22 @@
 // Both kinds of replica compute the same base from a cut, and continue from it.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { baseId, checkpointOf, readCheckpoint, Tombstones } from '../checkpoint/index.ts';
+import {
+  type Base,
+  baseId,
+  checkpointOf,
+  readCheckpoint,
+  Tombstones,
+} from '../checkpoint/index.ts';
 import { fakeSigner } from '../crypto/index.ts';
-import { recordId, signAdmission, signRecord } from '../entries/index.ts';
+import {
+  recordId,
+  type SignedEntry,
+  type SignedRecord,
+  signAdmission,
+  signRecord,
+} from '../entries/index.ts';
 import { certificateOf, proofOf, setOf } from '../register/fixtures.ts';
 import { must } from '../result.ts';
 import {
@@ -17,21 +30,24 @@ import {
 import { announcement, authority, grant, network, proof, sample } from './fixtures.ts';
 import { retentionGenerations } from './fold.ts';
 import { kinds, makePlain, makeYjs, publish, pull } from './testReplicas.ts';
+import type { Replica } from './types.ts';
 
 /** The next checkpoint, as it comes back from a disk. */
-function next(replica, cut = wholeCut(replica)) {
-  return must(readCheckpoint(checkpointOf(baseAt(replica, cut), 1, new Map()).bytes));
+function next(replica: Replica, cut = wholeCut(replica)) {
+  return must(readCheckpoint(checkpointOf(baseAt(replica, cut) as Base, 1, new Map()).bytes));
 }
 
 /** The owner of `before` grants a prefix of it. */
-function passOn({ body }, owner, prefix = body.prefix) {
+function passOn(before: SignedEntry, owner: string, part?: string) {
+  const { body } = before as SignedRecord;
+  const prefix = part ?? body.prefix;
   const lineage = { version: body.version + 1, predecessors: [recordId(body)] };
   return signRecord(fakeSigner(body.owner), { ...body, ...lineage, owner, prefix });
 }
 
-const admission = (member) =>
+const admission = (member: string) =>
   signAdmission(authority, { network, member, sequence: 1, role: 'member', salt: '0'.repeat(32) });
-const ownerOf = (replica, prefix) => replica.view.lookup('default', prefix)?.owner;
+const ownerOf = (replica: Replica, prefix: string) => replica.view.lookup('default', prefix)?.owner;
 
 /** Samples of all sorts, without those that make a dispute or a second guardian set for one epoch. */
 const undisputed = Array.from({ length: 120 }, (_, n) => n).filter(
@@ -177,7 +193,7 @@ describe('the id of a checkpoint', () => {
     const [plain, yjs] = [makePlain('a'), makeYjs('a')];
     publish(plain, grant(1), proof(0, 'one'));
     publish(yjs, grant(1), proof(0, 'other'));
-    expect(baseId(baseAt(plain, wholeCut(plain)))).toBe(next(yjs).id);
+    expect(baseId(baseAt(plain, wholeCut(plain)) as Base)).toBe(next(yjs).id);
   });
 
   it('changes, or the checkpoint is refused, when a byte of its base changes', () => {
@@ -186,7 +202,7 @@ describe('the id of a checkpoint', () => {
     const { bytes, id } = next(a);
     // The last two bytes are the round and the empty list of votes.
     for (let at = 0; at < bytes.length - 2; at += 1) {
-      const read = readCheckpoint(bytes.with(at, bytes[at] ^ 1));
+      const read = readCheckpoint(bytes.with(at, (bytes[at] ?? 0) ^ 1));
       expect(read.ok && read.value.id).not.toBe(id);
     }
   });
@@ -202,7 +218,7 @@ it('a Yjs replica frees the entries before the cut, and loads what it stored bef
   for (const updates of [stored, [...a.snapshot()]]) {
     const restarted = makeYjs('a');
     adoptCheckpoint(restarted, checkpoint);
-    expect(restarted.load(updates)).toEqual({ places: 1, problems: [] });
+    expect(restarted.load(updates as Uint8Array[])).toEqual({ places: 1, problems: [] });
     expect(restarted.mark()).toBe(a.mark());
   }
 });

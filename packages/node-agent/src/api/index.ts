@@ -6,7 +6,6 @@ export {
   checkAgentVersion,
   followEvents,
   type OutputOf,
-  type RouteName,
 } from './client.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
 export { type Endpoint, endpointOf, listenOn } from './listen.ts';

@@ -4,4 +4,4 @@
  */
 export { runDriver } from './driver.ts';
 export { type DockerNetwork, readNetwork } from './engine.ts';
-export { defaultEngine, defaultLookMs, defaultSocket } from './places.ts';
+export { defaultEngine, defaultLookMs } from './places.ts';

@@ -23,7 +23,7 @@ export const confirmMs = 2_000;
 /** The same where the agent may not reconfirm entries: the kernel then takes up to 53 s to find a machine gone. */
 export const slowConfirmMs = 60_000;
 /** A confirmed machine is asked this often. */
-export const recheckMs = 3_600_000;
+const recheckMs = 3_600_000;
 /** A confirmed machine keeps its address this long after its last answer. */
 export const rememberMs: number = 24 * recheckMs;
 

@@ -51,7 +51,7 @@ const answerMs = 100;
 /** By default the kernel gives up after 3 s. Milliseconds. */
 const silentMs = 4_000;
 /** The IPv6 table can only be read by starting `ip`. Milliseconds. */
-export const fullLookMs = 10_000;
+const fullLookMs = 10_000;
 /** Probes create entries, and by default the table holds 1,024. */
 export const maxProbes = 256;
 

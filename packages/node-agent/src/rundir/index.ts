@@ -1,6 +1,6 @@
 export { endAddNotes, takeAddNotes } from './addNotes.ts';
 export { readBlockNotes } from './blockNotes.ts';
-export { ordinaryReasons, type Readiness } from './heartbeat.ts';
+export type { Readiness } from './heartbeat.ts';
 export type { AddressPlace } from './holder.ts';
 export { createLoss, type Loss } from './loss.ts';
 export { nodeFiles } from './nodeFiles.ts';

@@ -65,6 +65,7 @@ export interface Over {
   readonly notes?: NoteStore;
   readonly bootId?: string;
   readonly wallMs?: () => number;
+  readonly uptimeSeconds?: () => number;
   readonly pools?: readonly Pool[];
   readonly namespaces?: Namespaces;
   readonly inUse?: () => Promise<readonly AddressInUse[]>;

@@ -3,7 +3,6 @@ import { describe, expect, it } from 'vitest';
 import { checkpointQuorum } from '../../checkpoint/index.ts';
 import { entriesAfterCut } from '../../replica/checkpoints.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced } from '../reducer/testEntries.ts';
 import { checkpointStatus } from './status.ts';
 
 const tuning = { checkpointEntries: 8, checkpointMs: 60_000 };
@@ -12,7 +11,13 @@ let renames = 0;
 
 /** The member announces level 2, and a new name, which is one more entry. */
 function announce(cluster: TestCluster, member: string) {
-  const body = { ...announced(member)[0]?.body, name: `${member}${++renames}` };
+  const body = {
+    zone: '',
+    store: `s${member}`,
+    nodeAddresses: [],
+    dial: [],
+    name: `${member}${++renames}`,
+  };
   cluster.does(member, { type: 'announce', body, level: 2 });
 }
 
@@ -62,7 +67,7 @@ describe('a checkpoint', () => {
     cluster.pass(120_000);
     expect(statusOf(cluster, 'f').id).toBe(statusOf(cluster, 'a').id);
     const [held] = cluster.of('f').estate.holdings;
-    expect(cluster.of('b').replica.view.lookup('default', held.prefix)?.owner).toBe('f');
+    expect(cluster.of('b').replica.view.lookup('default', held?.prefix ?? '')?.owner).toBe('f');
   });
 
   it('waits for a member of an earlier release, and names it', () => {

@@ -25,7 +25,9 @@ describe('what a node knows', () => {
   });
 
   it('can be changed by the room whose slice it is', () => {
-    expectTypeOf<Assignable<Slices['blocks']>>().toEqualTypeOf<'quarantined' | 'isInDoubt'>();
+    expectTypeOf<Assignable<Slices['blocks']>>().toEqualTypeOf<
+      'quarantined' | 'isInDoubt' | 'withheld'
+    >();
     const genesis = {
       cluster: 't',
       nonce: '0'.repeat(32),
