@@ -53,8 +53,8 @@ export const alarmExamples: Examples<AlarmArguments> = {
   revoked: { revoked: [{}] },
   checkpoint: {
     overdue: [{ members: [member] }, { members: [] }],
-    unconfirmed: [{ id: '5c1e', generation: 12 }],
-    conflict: [{ id: '5c1e', generation: 12 }],
+    unconfirmed: [{ id: '5c1e'.repeat(16), generation: 12 }],
+    conflict: [{ id: '5c1e'.repeat(16), generation: 12 }],
     'space-lost': [{ pool, prefix, blocks: 2 }],
     'grant-too-old': [{ member, pool, prefix }],
   },
@@ -167,6 +167,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
     'never-started': [{ member }],
     'no-guardians': [{ member }],
     'not-signed': [{}],
+    behind: [{}],
     'census-running': [{}],
     'census-begun': [{ member }],
     'quorum-reachable': [{ member }],

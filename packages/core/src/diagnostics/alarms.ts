@@ -237,7 +237,7 @@ export const alarms: Catalogue<AlarmArguments> = {
     title: 'Checkpoints are overdue, or this node cannot follow them',
     severity: 'warning',
     impact:
-      'Without checkpoints, the replicated set keeps growing. A node that is behind allocates from its open blocks, but its routes and its list of members become stale.',
+      'Without checkpoints, the replicated set keeps growing. A node that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.',
     steps: [
       'Run `hedgerow status` on this node and on two others, and compare their checkpoints.',
       'If checkpoints are overdue, upgrade, start or forget the members that are missing.',

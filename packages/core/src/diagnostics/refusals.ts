@@ -32,6 +32,7 @@ export interface RefusalArguments {
     'never-started': Peer;
     'no-guardians': Peer;
     'not-signed': None;
+    behind: None;
     'census-running': None;
     'census-begun': Peer;
     'quorum-reachable': Peer;
@@ -87,6 +88,8 @@ export const refusals: Catalogue<RefusalArguments> = {
         `no guardians are known for ${member}, so only its own disk records what it owned: start it and run \`hedgerow leave\` on it, or, if that disk is lost, forget it with \`unsafe\``,
       'not-signed': () =>
         "no authority of this cluster signed the order for this node as the heir: pass an authority's key with `authorityKey`",
+      behind: () =>
+        'this node is behind the checkpoints of the cluster, so it does not know the current members: follow the alarm `checkpoint` in `hedgerow status` first',
       'census-running': () => 'another census is running on this node: wait until it ends',
       'census-begun': ({ member }) =>
         `a force-forget has already excluded ${member}, so only \`unsafe\` can reclaim its space: \`hedgerow doctor\` prints the command if any is left`,

@@ -212,13 +212,13 @@ export const daemonOptions: readonly OptionSpec[] = [
     key: 'checkpoint-entries',
     kind: 'count',
     value: 'n',
-    help: 'a checkpoint is due at this many log entries plus one per member, and at least four per member',
+    help: 'a checkpoint is due at this many log entries plus one per member, and at least four per member; at most 1000000',
   },
   {
     key: 'checkpoint-interval',
     kind: 'text',
     value: 'time',
-    help: 'the shortest time between two checkpoints',
+    help: 'the shortest time between two checkpoints; at least 1s',
   },
 ];
 

@@ -1,8 +1,13 @@
 // Small clusters of real reducers decide checkpoints, and nodes that missed them catch up.
+
 import { describe, expect, it } from 'vitest';
 import { checkpointQuorum } from '../../checkpoint/index.ts';
+import { fakeSigner } from '../../crypto/index.ts';
+import { signGiveUp } from '../../entries/index.ts';
 import { entriesAfterCut } from '../../replica/checkpoints.ts';
+import { alarmsOf, remediesOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
+import { network } from '../reducer/testEntries.ts';
 import { checkpointStatus } from './status.ts';
 
 const tuning = { checkpointEntries: 8, checkpointMs: 60_000 };
@@ -106,6 +111,34 @@ describe('a checkpoint', () => {
     cluster.pass(40_000);
     expect(cluster.of('a').replica.mark()).toBe(cluster.of('b').replica.mark());
     expect(statusOf(cluster, 'a').generation).toBe(generation);
+  });
+
+  it('keeps a node that is behind from force-forgetting the members that it knew', () => {
+    const cluster = upgraded([...'abcd']);
+    cluster.down('a');
+    for (const member of 'efghijkl') {
+      cluster.join(member);
+      announce(cluster, member);
+    }
+    cluster.down('b', 'c', 'd');
+    age(cluster, 'e');
+    cluster.up('a');
+    cluster.pass(700_000);
+    const node = cluster.of('a');
+    const { state, env } = node.turn();
+    expect(alarmsOf(state).map(({ cause }) => cause)).toEqual(['unconfirmed']);
+    expect(remediesOf(state, env)).toEqual([]);
+    const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'a' });
+    const orders = [order('b'), order('c'), order('d')] as const;
+    expect(node.take({ type: 'giveUp', now: true, orders })).toContainEqual({
+      type: 'event',
+      event: expect.objectContaining({
+        outcome: 'refused',
+        message: expect.stringContaining('behind'),
+      }),
+    });
+    cluster.does('a', { type: 'takeCheckpoint', id: statusOf(cluster, 'e').id });
+    expect(statusOf(cluster, 'a').id).toBe(statusOf(cluster, 'e').id);
   });
 
   it('is taken only after the disk has stored it', () => {

@@ -77,8 +77,9 @@ export function onCheckpointPart(
   from: MemberId,
   { id, offset, total, bytes }: Extract<Message, { type: 'checkpointPart' }>,
 ): void {
+  if (turn.state.checkpoints?.download?.peer !== from) return;
   const { download } = writable(turn);
-  if (download?.peer !== from || download.id !== id || download.offset !== offset) return;
+  if (download === undefined || download.id !== id || download.offset !== offset) return;
   if (total > maxCheckpointBytes || bytes.length !== Math.min(partBytes, total - offset))
     return endDownload(turn, download);
   download.parts.push(bytes);

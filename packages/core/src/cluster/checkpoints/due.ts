@@ -4,7 +4,7 @@ import { alarm } from '../../diagnostics/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
 import { closeContradicted } from '../blocks/index.ts';
 import { checkpointTuning } from '../contract/index.ts';
-import { alarmOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import { alarmOf, isSetOutdated, lower, type NodeState, raise, type Turn } from '../state/index.ts';
 import { downloadDue } from './download.ts';
 import { tellPeers } from './notices.ts';
 import { checkpointStatus, isDue } from './status.ts';
@@ -60,7 +60,8 @@ export function checkpointsBeat(turn: Turn): void {
 function watchOverdue(turn: Turn): void {
   const { state, env } = turn;
   const slice = writable(turn);
-  slice.dueSinceMs = isDue(turn) ? (slice.dueSinceMs ?? env.nowMs) : undefined;
+  const isWaiting = isDue(turn) && !isSetOutdated(state);
+  slice.dueSinceMs = isWaiting ? (slice.dueSinceMs ?? env.nowMs) : undefined;
   const limitMs = overdueIntervals * checkpointTuning(state.tuning).checkpointMs;
   const waitedMs = env.nowMs - (slice.dueSinceMs ?? env.nowMs);
   if (waitedMs < Math.max(limitMs, 10 * state.tuning.heartbeatMs))

@@ -6,6 +6,7 @@
  * plain `forget` cannot help. No node can tell a dead member from a partitioned one, so the operator must still confirm it:
  * a plan without a quorum, or with a force-forget of unreachable members, starts with that check.
  */
+
 import type { MemberId } from '../../crypto/types.ts';
 import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
@@ -13,7 +14,7 @@ import { canBeForgotten, isCensusRunning, isStranded } from '../census/index.ts'
 import type { Env } from '../contract/index.ts';
 import { isOwnSealed, knownMembers, missedMs, seemsAlive } from '../members/index.ts';
 import { abstainingOf, awaitsConfirmation, missingGuardians } from '../register/index.ts';
-import { estateOf, type NodeState } from '../state/index.ts';
+import { estateOf, isSetOutdated, type NodeState } from '../state/index.ts';
 
 /** A node between two steps. */
 interface Node {
@@ -26,6 +27,8 @@ export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[
   const node = { state, env };
   const own = quarantineRemedy(node);
   if (own !== undefined) return [{ action: own, members: [] }];
+  // The alarm `checkpoint` says what to do first.
+  if (isSetOutdated(state)) return [];
   // A node that has left owns nothing and can inherit nothing: the members that stay have the plan.
   return isOwnSealed(node) || isCensusRunning(node) ? [] : clusterRemedies(node);
 }

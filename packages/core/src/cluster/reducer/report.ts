@@ -1,4 +1,5 @@
 /** What a node tells about itself: its phase, what it waits for and why. Reads the state, changes nothing. */
+
 import { prefixOf } from '../../address/index.ts';
 import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
@@ -25,6 +26,7 @@ import type {
 import {
   estateOf,
   isMarkedOffline,
+  isSetOutdated,
   mayOpen,
   type NodeState,
   watermarksOf,
@@ -87,7 +89,7 @@ export function waitingOf(
   }
   if (state.register.doubt !== undefined) all.push(waiting('start', 'suspended', {}));
   all.push(...waitingForRegister(state));
-  if (env !== undefined)
+  if (env !== undefined && !isSetOutdated(state))
     all.push(...waitingForGuardians({ state, env }), ...waitingForWords(state, env));
   for (const { to: member, counter, record } of estateOf(state).outbox) {
     const { pool, prefix } = record.body;

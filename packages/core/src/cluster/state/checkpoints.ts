@@ -70,3 +70,13 @@ export interface Checkpoints {
   lookedAtSize: number;
   lookAtMs: number;
 }
+
+/**
+ * True while this node has not taken a checkpoint that independent members have voted for. Its members and its view are then out of date, so
+ * it must draw no conclusion from their silence.
+ */
+export function isSetOutdated(state: {
+  readonly checkpoints?: { readonly offered?: Pick<Offered, 'independent'> | undefined };
+}): boolean {
+  return (state.checkpoints?.offered?.independent ?? 0) > 1;
+}

@@ -1,4 +1,5 @@
 /** `hedgerow checkpoint`: the operator's part in checkpoints. */
+import { refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import { takenText } from '../../report/index.ts';
 import { show } from './ask.ts';
@@ -10,9 +11,13 @@ export const checkpointTake: CommandSpec = {
   usage: 'take <id>',
   help: 'take a checkpoint that this node cannot confirm; read the id from "hedgerow status" on a member that you trust',
   options: [],
-  run: (context) => {
+  run: async (context) => {
     const body = { id: context.command.args[0] ?? '' };
     const call = callAgent(context.config.run, 'POST /v1/checkpoint/take', body);
-    return show(context, call, takenText);
+    const shown = await show(context, call, takenText);
+    // A malformed id is a wrong command line, which has its own exit code.
+    return !shown.ok && shown.error.code === 'bad-option'
+      ? refuse('usage', shown.error.message)
+      : shown;
   },
 };
