@@ -141,7 +141,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: Checkpoints are overdue, or this node cannot follow them."
           description: |-
-            Without checkpoints, the replicated set keeps growing. A node that is behind allocates from its open blocks, but its routes and its list of members become stale.
+            Without checkpoints, the replicated set keeps growing. A node that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.
             1. Run `hedgerow status` on this node and on two others, and compare their checkpoints.
             2. If checkpoints are overdue, upgrade, start or forget the members that are missing.
             3. If the others have the checkpoint that the alarm names, run `hedgerow checkpoint take ID` on this node.
