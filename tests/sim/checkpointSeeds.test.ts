@@ -69,3 +69,12 @@ it('gives a disk that is rolled back its earlier checkpoint and updates', () => 
   cluster.runUntil(cluster.nowMs + 300_000);
   expect(node.replica?.checkpoint?.generation).toBeGreaterThanOrEqual(latest);
 });
+
+it('lets a member that left finish again when it restarts after its retirement', () => {
+  const { cluster } = aging();
+  const node = cluster.nodes[4] as SimNode;
+  Object.assign(node, { isGone: false, isDead: false, buriedBy: undefined });
+  node.start();
+  cluster.runUntil(cluster.nowMs + 300_000);
+  expect([node.buriedBy, node.alarms]).toEqual(['left', []]);
+});
