@@ -42,6 +42,11 @@ const parts: Readonly<Record<string, Part>> = {
     file: 'replacements.ts',
     what: "a joining node's database while 320 real agents are replaced: twenty minutes",
   },
+  checkpoints: {
+    file: 'checkpoints.ts',
+    what: 'four months of such replacements with checkpoints: an hour and a half',
+    flags: ['--expose-gc', '--max-old-space-size=12000', '--max-semi-space-size=64'],
+  },
   names: {
     file: 'names.ts',
     what: 'a sticky name moves between three agents: a minute',
@@ -77,6 +82,7 @@ Options of crowd: --nodes 10,50,100,300, --links 1,50, --troubles 300
 Options of thousands: --nodes 1000
 Options of churn: --nodes 100, --days 30, --no-coalescing, --own-replicas (nodes share no replicas: slower)
 Options of replacements: --count 320, --entries 256
+Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of unattended: --days 7, --seed 1
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 15, --idle 120

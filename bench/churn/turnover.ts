@@ -14,7 +14,7 @@ import {
 import { Crowd } from '../crowd/crowd.ts';
 
 /** Idle time would be most of the work, so a day is compressed into an hour of virtual time. */
-const dayMs = 3_600_000;
+export const dayMs = 3_600_000;
 
 /** The hold-down lasts one such day. Heartbeats keep their default of a minute. */
 const pace = { heartbeatMs: 60_000, syncMs: 300_000, reclaimMs: 600_000, forgetRestMs: dayMs };
@@ -93,12 +93,16 @@ export class Turnover {
 
   /** Each disk has the whole set, and thousands of them would not fit into memory. */
   private scrapDisks(): void {
+    // Earlier states of a disk serve only rollbacks.
+    for (const { disk } of [...this.crowd.living, ...this.departed.keys()]) (disk.history as unknown[]).splice(0, disk.history.length - 1);
     for (const [node, sinceMs] of this.departed) {
       if (node.isUp || !this.replica.registers.isGone(node.member)) {
         if (this.crowd.cluster.nowMs - sinceMs < 5 * dayMs) continue;
         throw new Error(`${node.name} has not gone five days after it was replaced`);
       }
       node.disk.updates.length = 0;
+      node.disk.checkpoint = undefined;
+      node.disk.acceptors = new Map();
       node.memory.forget();
       this.departed.delete(node);
     }
