@@ -78,7 +78,8 @@ function sample(): Omit<Sample, 'heap'> {
 
 function heapUsed(): number {
   if (gc === undefined) throw new Error('run Node with --expose-gc');
-  gc();
+  // Buffers and entries of weak maps are freed only by a later collection.
+  for (let times = 0; times < 3; times += 1) gc();
   const { heapUsed, arrayBuffers } = process.memoryUsage();
   return heapUsed + arrayBuffers;
 }
@@ -91,7 +92,9 @@ function heapOf(disk: Disk): number {
     copy.updates = disk.updates.map(unshared);
     return cluster.replicas.load(founder.signer, copy);
   });
-  return (heapUsed() - before) / replicas.length;
+  const size = (heapUsed() - before) / replicas.length;
+  if (size <= 0) throw new Error('the heap shrank while replicas were loaded');
+  return size;
 }
 
 const peakOf = (samples: readonly Partial<Sample>[]): Sample =>
