@@ -5,7 +5,12 @@ import { parseArgs } from 'node:util';
 import type { Input } from '../packages/core/src/cluster/index.ts';
 import { featureLevel } from '../packages/core/src/membership/levels.ts';
 import type { Update } from '../packages/core/src/replica/index.ts';
-import { allCheckers, type Checker, type Disk, type Machine } from '../packages/core/src/testing/index.ts';
+import {
+  allCheckers,
+  type Checker,
+  type Disk,
+  type Machine,
+} from '../packages/core/src/testing/index.ts';
 import { checkpointOnWire, stateSize, storedSize, unshared, updateOnWire } from './churn/sizes.ts';
 import { countPieces, dayMs, Turnover } from './churn/turnover.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
@@ -57,7 +62,10 @@ type Sample = Record<(typeof columns)[number], number>;
 function downloadSize(): number {
   const { checkpoint } = founder.disk;
   const scale = checkpoint ? checkpointOnWire(checkpoint) / checkpoint.length : 0;
-  return received.updates.reduce((sum, each) => sum + updateOnWire(each), received.checkpointBytes * scale);
+  return received.updates.reduce(
+    (sum, each) => sum + updateOnWire(each),
+    received.checkpointBytes * scale,
+  );
 }
 
 /** Replaces one node, and measures it and the founder. */
@@ -65,7 +73,8 @@ function sample(): Omit<Sample, 'heap'> {
   received = { updates: [], checkpointBytes: 0 };
   const joiner = turnover.replaceOne();
   const { replica, replaced } = turnover;
-  if (joiner.disk.register.estate.holdings.length === 0) throw new Error(`${joiner.name} has no space`);
+  if (joiner.disk.register.estate.holdings.length === 0)
+    throw new Error(`${joiner.name} has no space`);
   return {
     pieces: countPieces(replica).pieces,
     entries: replica.size,
@@ -98,7 +107,9 @@ function heapOf(disk: Disk): number {
 }
 
 const peakOf = (samples: readonly Partial<Sample>[]): Sample =>
-  Object.fromEntries(columns.map((name) => [name, Math.max(...samples.map((each) => each[name] ?? 0))])) as Sample;
+  Object.fromEntries(
+    columns.map((name) => [name, Math.max(...samples.map((each) => each[name] ?? 0))]),
+  ) as Sample;
 
 /** The peaks of some days. The heap is measured once, where the founder had the most entries. */
 function passPeriod(from: number, to: number): Sample {
@@ -111,7 +122,9 @@ function passPeriod(from: number, to: number): Sample {
       if (next.entries > fullest.entries) fullest = { ...next, disk: founder.disk.copy() };
     }
     const seconds = (process.cpuUsage().user / 1e6).toFixed(0);
-    progress(`day ${day}, ${seconds} CPU seconds: ${JSON.stringify(peakOf(samples.slice(-perDay)))}`);
+    progress(
+      `day ${day}, ${seconds} CPU seconds: ${JSON.stringify(peakOf(samples.slice(-perDay)))}`,
+    );
   }
   return peakOf([...samples, { heap: heapOf(fullest.disk) }]);
 }
@@ -142,7 +155,8 @@ for (let from = 1; from <= days; from += periodDays) {
   section.print(`| ${[`${from} to ${to}`, generation, ...cells].join(' | ')} |`);
 }
 const ratios = columns.slice(0, -1).map((name) => (last[name] / peakOf(early)[name]).toFixed(2));
-if (days > earlyDays) section.print(`| last row ÷ peak of the first ${earlyDays} days | | ${ratios.join(' | ')} | |`);
+if (days > earlyDays)
+  section.print(`| last row ÷ peak of the first ${earlyDays} days | | ${ratios.join(' | ')} | |`);
 section.print(`
 The run took ${(process.cpuUsage().user / 60e6).toFixed(1)} CPU minutes.`);
 if (values.write) section.write();

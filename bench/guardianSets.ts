@@ -51,7 +51,7 @@ function row(size: number): string {
 const section = createSection('Four or six guardians, simulated');
 section.print(`From nine members on, a register has six guardians (\`npm run bench -- --only sets\`). Bytes are encoded and compressed, before encryption and
 without the transport's keep-alives. Idle traffic is what one node sends per minute, over an hour. A write opens one block. The last column is the
-number of permanent entries for one member that dies, is forgotten and is replaced by a newcomer, averaged over ${replaced}.
+number of entries for one member that dies, is forgotten and is replaced by a newcomer, averaged over ${replaced}.
 `);
 section.print(
   '| members | guardians | idle messages | idle bytes | messages per write | bytes per write | entries per replaced member |',

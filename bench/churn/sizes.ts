@@ -2,13 +2,13 @@
 import { createHash } from 'node:crypto';
 import { serialize } from 'node:v8';
 import { signatureLength } from '../../packages/core/src/crypto/bytes.ts';
-import { must } from '../../packages/core/src/result.ts';
-import type { Disk } from '../../packages/core/src/testing/index.ts';
-import { Squeezer } from '../../packages/node-agent/src/transport/squeeze.ts';
 import { decodeEntry, encodeEntry } from '../../packages/core/src/entries/index.ts';
 import { sealEnvelope } from '../../packages/core/src/replica/envelope.ts';
 import type { Place, Update } from '../../packages/core/src/replica/index.ts';
 import { encodeUpdate } from '../../packages/core/src/replica/wire.ts';
+import { must } from '../../packages/core/src/result.ts';
+import type { Disk } from '../../packages/core/src/testing/index.ts';
+import { Squeezer } from '../../packages/node-agent/src/transport/squeeze.ts';
 
 /** The CBOR library is a dependency of core alone. */
 const cborg = new URL('../../packages/core/node_modules/cborg/cborg.js', import.meta.url);
@@ -40,7 +40,9 @@ function real(value: unknown): unknown {
   if (value instanceof Uint8Array) return realBytes(value);
   if (Array.isArray(value)) return value.map(real);
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, each]) => [realName(key), real(each)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([key, each]) => [realName(key), real(each)]),
+  );
 }
 
 function realBytes(bytes: Uint8Array): Uint8Array {
@@ -83,7 +85,10 @@ const recordSize = cached((record: object) => encode(real(record)).length);
 /** The checkpoint, the later entries and all registers on a disk, encoded. */
 export function storedSize({ checkpoint, updates, register, acceptors }: Disk): number {
   const parts = [...updates.map(updateSize), ...[register, ...acceptors.values()].map(recordSize)];
-  return parts.reduce((sum, size) => sum + size, checkpoint ? realCheckpoint(checkpoint).length : 0);
+  return parts.reduce(
+    (sum, size) => sum + size,
+    checkpoint ? realCheckpoint(checkpoint).length : 0,
+  );
 }
 
 /** An update on the wire, compressed as agents do it. */

@@ -94,7 +94,8 @@ export class Turnover {
   /** Each disk has the whole set, and thousands of them would not fit into memory. */
   private scrapDisks(): void {
     // Earlier states of a disk serve only rollbacks.
-    for (const { disk } of [...this.crowd.living, ...this.departed.keys()]) (disk.history as unknown[]).splice(0, disk.history.length - 1);
+    for (const { disk } of [...this.crowd.living, ...this.departed.keys()])
+      (disk.history as unknown[]).splice(0, disk.history.length - 1);
     for (const [node, sinceMs] of this.departed) {
       if (node.isUp || !this.replica.registers.isGone(node.member)) {
         if (this.crowd.cluster.nowMs - sinceMs < 5 * dayMs) continue;
