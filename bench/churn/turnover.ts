@@ -101,9 +101,7 @@ export class Turnover {
         if (this.crowd.cluster.nowMs - sinceMs < 5 * dayMs) continue;
         throw new Error(`${node.name} has not gone five days after it was replaced`);
       }
-      node.disk.updates.length = 0;
-      node.disk.checkpoint = undefined;
-      node.disk.acceptors = new Map();
+      Object.assign(node.disk, { updates: [], checkpoint: undefined, acceptors: new Map() });
       node.memory.forget();
       this.departed.delete(node);
     }
