@@ -108,7 +108,7 @@ const keeping: readonly Mutant[] = [
     'checkpointDropsTail',
     'entries after the cut are dropped',
     'replica/adopt.ts',
-    '!tombstones.has(place.publisher) && content.keep(place)',
+    '!tombstones.has(place.publisher) && OwnContent.keep(content, place)',
     'false',
   ),
   one(

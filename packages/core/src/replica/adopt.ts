@@ -31,7 +31,7 @@ export function cutAt(before: Held, checkpoint: Checkpoint): AfterCut {
   const content = new OwnContent({ set: EntrySet.startingFrom(before.set, checkpoint), log });
   const dropped: Place[] = [];
   for (const place of before.log.missing(new Map())) {
-    const isKept = !tombstones.has(place.publisher) && content.keep(place);
+    const isKept = !tombstones.has(place.publisher) && OwnContent.keep(content, place);
     if (!isKept) dropped.push(place);
   }
   return { content, dropped };

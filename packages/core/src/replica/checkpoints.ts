@@ -8,6 +8,7 @@ import { changesNothing, cutAt } from './adopt.ts';
 import { readOr } from './bodies.ts';
 import { CoreReplica } from './coreReplica.ts';
 import { type Cut, canFold, fold } from './fold.ts';
+import { Log } from './log.ts';
 import type { Replica } from './types.ts';
 
 /** True for a member that ended so long ago that only its tombstone is left. */
@@ -17,7 +18,9 @@ export function isRetired(replica: Pick<Replica, 'checkpoint'>, member: MemberId
 
 /** How many entries the logs hold after the cut. An entry at two positions counts twice. */
 export function entriesAfterCut(replica: Replica): number {
-  return replica instanceof CoreReplica ? CoreReplica.coreOf(replica).log.size : replica.size;
+  return replica instanceof CoreReplica
+    ? Log.sizeOf(CoreReplica.coreOf(replica).log)
+    : replica.size;
 }
 
 /** The cut after everything that a replica has. */

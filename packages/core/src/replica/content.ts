@@ -69,7 +69,7 @@ export class OwnContent implements Content {
         left.stranger += 1;
         continue;
       }
-      const kept = keep(place, log.at(place.client, log.floor(place.client)));
+      const kept = keep(place, log.at(place.client, Log.floorOf(log, place.client)));
       const offer = log.offer(kept);
       if (offer === 'gap' || offer === 'taken') left[offer] += 1;
       offered(place, offer);
@@ -86,13 +86,13 @@ export class OwnContent implements Content {
   }
 
   /** Takes over a position that another content has accepted. False if it does not follow in its log here. */
-  keep(place: Place): boolean {
-    if (this.log.offer(place) !== 'new') return false;
+  static keep(content: OwnContent, place: Place): boolean {
+    if (content.log.offer(place) !== 'new') return false;
     const { client, publisher, clock, id, entry } = place;
-    const isNew = this.set.add(place, entry) !== undefined;
-    this.log.count(
+    const isNew = content.set.add(place, entry) !== undefined;
+    content.log.count(
       place,
-      isNew ? this.#authorOf({ client, publisher, clock, id, entry }) : publisher,
+      isNew ? content.#authorOf({ client, publisher, clock, id, entry }) : publisher,
     );
     return true;
   }

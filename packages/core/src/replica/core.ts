@@ -73,17 +73,20 @@ export class ReplicaCore {
   }
 
   /** Continues from a checkpoint: see `adoptCheckpoint`. */
-  adopt(checkpoint: Checkpoint): { dropped: readonly Place[]; lost: readonly SignedEntry[] } {
-    const content = this.#content;
+  static adopt(
+    core: ReplicaCore,
+    checkpoint: Checkpoint,
+  ): { dropped: readonly Place[]; lost: readonly SignedEntry[] } {
+    const content = core.#content;
     if (!(content instanceof OwnContent)) throw new Error('shared replicas take no checkpoints');
     const after = cutAt(content, checkpoint);
     const lost = lostEntries(content, after);
-    const published = content.log.next(this.client);
-    this.#isFromPast ||= published > 0 && after.content.log.next(this.client) > published;
+    const published = content.log.next(core.client);
+    core.#isFromPast ||= published > 0 && after.content.log.next(core.client) > published;
     content.set = after.content.set;
     content.log = after.content.log;
-    this.#again.clear();
-    this.#doubted.clear();
+    core.#again.clear();
+    core.#doubted.clear();
     return { dropped: after.dropped, lost };
   }
 
@@ -132,7 +135,7 @@ export class ReplicaCore {
   proof(): readonly Place[] {
     const { client } = this.#packer;
     // After the cut, the checkpoint proves the membership.
-    return this.log.floor(client) > 0 ? [] : headOf(this.log.of(client), client);
+    return Log.floorOf(this.log, client) > 0 ? [] : headOf(this.log.of(client), client);
   }
 
   /** See `Content.take`. `own`: prepared here. `isTold`: by a peer, and not by our own disk. */

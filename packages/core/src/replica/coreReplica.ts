@@ -12,9 +12,9 @@ import type { Rulings } from '../membership/rulings.ts';
 import type { OwnershipView } from '../ownership/index.ts';
 import type { RegisterBook } from '../register/types.ts';
 import { type Refusal, refuse } from '../result.ts';
-import type { Accepted, ReplicaCore } from './core.ts';
+import { type Accepted, ReplicaCore } from './core.ts';
 import { defaultDiffBytes, maxLogs, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
-import { logMarkLength } from './log.ts';
+import { Log, logMarkLength } from './log.ts';
 import { withoutCutProof } from './logHead.ts';
 import { Roster } from './roster.ts';
 import { EntrySet } from './set.ts';
@@ -39,7 +39,7 @@ export abstract class CoreReplica implements Replica {
 
   /** @internal See `adoptCheckpoint`. */
   static adopt(replica: Replica, checkpoint: Checkpoint): readonly SignedEntry[] {
-    const { dropped, lost } = CoreReplica.coreOf(replica).adopt(checkpoint);
+    const { dropped, lost } = ReplicaCore.adopt(CoreReplica.coreOf(replica), checkpoint);
     (replica as CoreReplica).dropBodies?.(dropped);
     return lost;
   }
@@ -163,7 +163,7 @@ export abstract class CoreReplica implements Replica {
     const { client, log } = this.core;
     if (first?.client !== client || first.clock - since > mostBefore) return [];
     const places: Place[] = [];
-    for (let clock = Math.max(since, log.floor(client)); clock < first.clock; clock += 1)
+    for (let clock = Math.max(since, Log.floorOf(log, client)); clock < first.clock; clock += 1)
       places.push(log.at(client, clock) as Place);
     return places;
   }

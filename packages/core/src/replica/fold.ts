@@ -19,6 +19,7 @@ import { isLevel, memberOfLevel } from '../membership/levels.ts';
 import { decodeProof } from '../register/index.ts';
 import type { Content } from './content.ts';
 import { isRetiredIn, type Ledger } from './ledger.ts';
+import { Log } from './log.ts';
 import { EntrySet } from './set.ts';
 
 /** A member that has ended stays listed for this many generations, so that grants to it can still be settled against its register. */
@@ -37,7 +38,7 @@ export type Cut = ReadonlyMap<number, number>;
 export function canFold({ log }: Pick<Content, 'log'>, cut: Cut): boolean {
   for (const [client, next] of cut) if (next < 1 || next > log.next(client)) return false;
   for (const client of log.vector().keys())
-    if ((cut.get(client) ?? 0) < log.floor(client)) return false;
+    if ((cut.get(client) ?? 0) < Log.floorOf(log, client)) return false;
   return true;
 }
 
@@ -48,7 +49,7 @@ export function fold(content: Pick<Content, 'set' | 'log'>, cut: Cut): Base | un
   const entries = new Map(previous?.base.entries);
   const logs: LogCut[] = [];
   for (const [client, next] of [...cut].sort(([a], [b]) => a - b)) {
-    logs.push({ client, publisher: content.log.publisherOf(client) as MemberId, next });
+    logs.push({ client, publisher: Log.publisherOf(content.log, client) as MemberId, next });
     for (const { id, clock, publisher, entry } of content.log.of(client, next)) {
       set.add({ id, client, clock, publisher, entry }, entry);
       entries.set(id, entry);

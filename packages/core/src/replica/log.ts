@@ -53,18 +53,18 @@ export class Log {
     return log;
   }
 
-  /** How many positions it holds. */
-  get size(): number {
-    return this.#size;
+  /** How many positions it holds. Static like the next two, because the type of an instance is released and must not grow. */
+  static sizeOf(log: Log): number {
+    return log.#size;
   }
 
   /** The first clock that no checkpoint has replaced. */
-  floor(client: number): number {
-    return this.#runs.get(client)?.floor ?? 0;
+  static floorOf(log: Log, client: number): number {
+    return log.#runs.get(client)?.floor ?? 0;
   }
 
-  publisherOf(client: number): MemberId | undefined {
-    return this.#runs.get(client)?.publisher;
+  static publisherOf(log: Log, client: number): MemberId | undefined {
+    return log.#runs.get(client)?.publisher;
   }
 
   /** The first clock of this publisher that is missing: 0 for an unknown one. */

@@ -2,7 +2,9 @@
  * Restarts in a cluster that makes checkpoints. Each one reads the disk as a real agent does: that is cheap because the disk stays
  * small, and it shows what a cut left only in memory.
  */
+
 import { CoreReplica } from '../../replica/coreReplica.ts';
+import { Log } from '../../replica/log.ts';
 import type { Replica, Update } from '../../replica/types.ts';
 import { YjsReplica } from '../../replica/yjsReplica.ts';
 import type { Disk } from '../contract/index.ts';
@@ -42,6 +44,6 @@ export function compact(disk: Disk, replica: Replica): void {
   const updates: Update[] = [];
   const { log } = CoreReplica.coreOf(replica);
   if (replica instanceof YjsReplica) updates.push(...replica.snapshot());
-  else if (log.size > 0) updates.push({ places: [...log.missing(new Map())] });
+  else if (Log.sizeOf(log) > 0) updates.push({ places: [...log.missing(new Map())] });
   disk.compact?.(updates);
 }
