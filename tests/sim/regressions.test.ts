@@ -16,6 +16,11 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it("a Byzantine member's proposals displaced the base that a node had voted for, so no later round could decide", () => {
+    const { script, options } = nightlyRun(4_220_002_458);
+    expect(simulate(script, options).violation).toBe(undefined);
+  });
+
   it.each(foundAtNight)('nightly seed $seed: $what', ({ seed }) => {
     const faults = { ...mixFaults(new Random(seed, 9)), equivocate: 1 };
     const script = { seed, nodes: 3 + (seed % 6), lastsMs: 2 * hour, events: { faults } };

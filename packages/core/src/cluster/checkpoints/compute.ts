@@ -1,6 +1,7 @@
 /** Computes the bases that members propose. A faulty proposer can delay only its own proposals. */
 
 import { type Base, baseId, type Proposal } from '../../checkpoint/index.ts';
+import type { MemberId } from '../../crypto/index.ts';
 import { baseAt, hasCut } from '../../replica/checkpoints.ts';
 import { decodeVector } from '../../replica/wire.ts';
 import type { Computed, Turn } from '../state/index.ts';
@@ -30,9 +31,18 @@ export function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | unde
   return undefined;
 }
 
+/**
+ * The voters of a proposal that `computedFor` accepts. They are kept after the base is dropped: counting signatures would otherwise
+ * recompute a faulty member's proposals in turn, and displace the base that a quorum supports.
+ */
+export function votersOf(turn: Turn, proposal: Proposal): readonly MemberId[] | undefined {
+  return writable(turn).voters.get(proposal.id) ?? computedFor(turn, proposal)?.base.voters;
+}
+
 /** Keeps a base that this node has computed, and drops the oldest if there are too many. */
 export function remember(turn: Turn, id: string, base: Base): Computed {
-  const { computed } = writable(turn);
+  const { computed, voters } = writable(turn);
+  voters.set(id, base.voters);
   const entry = { base };
   const [oldest] = computed.set(id, entry).keys();
   if (computed.size > maxComputed && oldest !== undefined) computed.delete(oldest);

@@ -42,6 +42,7 @@ export function switchDue(turn: Turn): void {
   slice.supported = undefined;
   slice.computeAtMs.clear();
   slice.computed.clear();
+  slice.voters.clear();
   slice.wrongCuts.clear();
   slice.lookAtMs = 0;
   if (isChecked) slice.notBeforeMs = env.nowMs + checkpointTuning(state.tuning).checkpointMs;

@@ -39,7 +39,7 @@ import { livingMembers, seemsAlive } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
 import type { Computed, Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
-import { computedFor, remember } from './compute.ts';
+import { computedFor, remember, votersOf } from './compute.ts';
 import { isDue, lackingLevel } from './status.ts';
 import { take } from './take.ts';
 import { isBehind } from './trust.ts';
@@ -87,20 +87,23 @@ function publish(turn: Turn, entries: readonly SignedEntry[]): number {
   return never;
 }
 
-/** The base of a proposal that these keys have signed for. Any key can sign, so it is computed only if two of them are members. */
-function baseSignedBy(turn: Turn, proposal: Proposal, keys: Iterable<MemberId>): Base | undefined {
+/** The voters of a proposal that these keys have signed for. Any key can sign, so its base is computed only if two of them are members. */
+function votersIfSigned(
+  turn: Turn,
+  proposal: Proposal,
+  keys: Iterable<MemberId>,
+): readonly MemberId[] | undefined {
   const { admissions } = turn.env.replica;
   const members = [...keys].filter((key) => admissions.wasAdmitted(key));
-  return members.length > 1 ? computedFor(turn, proposal)?.base : undefined;
+  return members.length > 1 ? votersOf(turn, proposal) : undefined;
 }
 
 function takeIfDecided(turn: Turn, proposal: Proposal): boolean {
-  const base = baseSignedBy(turn, proposal, proposal.votes.keys());
-  if (base === undefined) return false;
-  const voters = new Set(base.voters);
+  const voters = new Set(votersIfSigned(turn, proposal, proposal.votes.keys()));
   const votes = [...proposal.votes].filter(([member]) => voters.has(member));
   if (votes.length < checkpointQuorum(voters.size)) return false;
-  take(turn, checkpointOf(base, proposal.round, new Map(votes)), true);
+  const base = computedFor(turn, proposal)?.base;
+  if (base !== undefined) take(turn, checkpointOf(base, proposal.round, new Map(votes)), true);
   return true;
 }
 
@@ -130,20 +133,20 @@ function isQuorum(
 
 function isSupported(turn: Turn, proposal: Proposal): boolean {
   const { supporters } = proposal;
-  const base = baseSignedBy(turn, proposal, supporters);
-  if (base === undefined || !canStillWin(turn, proposal)) return false;
-  return isQuorum(turn, base.voters, (member) => supporters.has(member));
+  const voters = votersIfSigned(turn, proposal, supporters);
+  if (voters === undefined || !canStillWin(turn, proposal)) return false;
+  return isQuorum(turn, voters, (member) => supporters.has(member));
 }
 
 /** False once so many of its voters have ended that the others are no quorum. */
 function canStillWin(turn: Turn, proposal: Proposal): boolean {
-  const voters = computedFor(turn, proposal)?.base.voters;
+  const voters = votersOf(turn, proposal);
   const living = new Set(livingMembers(turn));
   return voters === undefined || isQuorum(turn, voters, (member) => living.has(member));
 }
 
 function isVoter(turn: Turn, proposal: Proposal): boolean {
-  return computedFor(turn, proposal)?.base.voters.includes(turn.state.member) === true;
+  return votersOf(turn, proposal)?.includes(turn.state.member) === true;
 }
 
 /** A base that a quorum has supported may be decided already, so it is not judged again. */
@@ -188,9 +191,8 @@ function proposeDue(
 ): number {
   const { state, env } = turn;
   const slice = writable(turn);
-  const base = locked && computedFor(turn, locked)?.base;
-  if (locked !== undefined && !base?.voters.includes(state.member)) return giveUpTurn(turn);
-  const voters = base?.voters ?? livingMembers(turn).toSorted();
+  if (locked !== undefined && !isVoter(turn, locked)) return giveUpTurn(turn);
+  const voters = (locked && votersOf(turn, locked)) ?? livingMembers(turn).toSorted();
   const hasAnswered = (member: MemberId): boolean => proposals.roundOf(member) >= round;
   // Members that have not answered this round would not answer another one.
   if (hasAnswered(state.member) && !isQuorum(turn, voters, hasAnswered)) return giveUpTurn(turn);
@@ -207,7 +209,7 @@ function proposeDue(
   if (env.nowMs < slice.turn.atMs) return slice.turn.atMs;
   const againMs = (voters.length + patienceTurns) * stepMsOf(turn);
   slice.turn = { round: after, atMs: env.nowMs + againMs };
-  const proposed = base ?? newBase(turn);
+  const proposed = locked ? computedFor(turn, locked)?.base : newBase(turn);
   if (proposed === undefined) return slice.turn.atMs;
   const choice = { generation, round: round + 1, id: baseId(proposed) };
   const cut = signCut(env.signer, state.network, choice, encodeVector(cutOf(proposed)));

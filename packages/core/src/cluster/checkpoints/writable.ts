@@ -9,6 +9,7 @@ export function writable({ state, env }: Turn): Checkpoints {
   slice.checkpoints ??= {
     reports: new Map(),
     computed: new Map(),
+    voters: new Map(),
     wrongCuts: new Set(),
     computeAtMs: new Map(),
     retryAtMs: 0,

@@ -52,6 +52,8 @@ export interface Checkpoints {
     | undefined;
   /** By the id of the base. */
   readonly computed: Map<string, Computed>;
+  /** The voters of every base that was computed in this generation, by its id. */
+  readonly voters: Map<string, readonly MemberId[]>;
   /** Proposed cuts that did not give their id here. */
   readonly wrongCuts: Set<Uint8Array>;
   /** After a proposer has wasted a computation, none of its cuts is computed before this time. */
