@@ -16,6 +16,12 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it('a rolled-back owner abstained from each register that a census gave back, so the census never ended', () => {
+    const { script, options } = nightlyRun(4_220_003_026);
+    const { violation, steps } = simulate(script, options);
+    expect([violation, steps < 30_000]).toEqual([undefined, true]);
+  });
+
   it("a Byzantine member's proposals displaced the base that a node had voted for, so no later round could decide", () => {
     const { script, options } = nightlyRun(4_220_002_458);
     expect(simulate(script, options).violation).toBe(undefined);

@@ -61,6 +61,8 @@ function watchForClone(turn: Turn, { bootNonce }: Estate): void {
 function checkNonce(turn: Turn, { bootNonce }: Estate): void {
   const { nonces } = turn.state;
   if (bootNonce === '' || nonces.length === 0 || nonces.includes(bootNonce)) return;
+  // A register that a census gave back is read anew. To abstain again there would make it stuck again, without end.
+  if (bootNonce === turn.state.register.value.estate.bootNonce) return;
   const reason = `the register was written by an agent start (${bootNonce}) that this state directory has no record of`;
   feedAll(turn, { type: 'suspect', reason });
   raise(turn, '', alarm('abstains', 'unknown-start', { start: bootNonce }));
