@@ -35,12 +35,14 @@ export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
   const reclaimMs = Math.max(0, ...cluster.nodes.map(({ state }) => state?.tuning.reclaimMs ?? 0));
   let plans = cluster.nodes.length + sparePlans;
   let actedMs = cluster.nowMs;
+  let refusal = '';
   while (wait(lookMs)) {
     const advising = cluster.nodes.filter((node) => planOf(node).length > 0);
     const problem = outOfService(cluster);
     if (problem === undefined && advising.length === 0) return;
     const useful = advising.filter((node) => planOf(node).some((step) => canTake(node, step)));
-    const node = useful[random.below(Math.max(1, useful.length))];
+    const drawn = useful[random.below(Math.max(1, useful.length))];
+    const node = useful.find(({ member }) => isSilentIn(refusal, member)) ?? drawn;
     if (plans === 0 || cluster.nowMs - actedMs > idleDelays * reclaimMs + commandMs) {
       const advice = advising.map((each) => `${each.name}: ${planText(planOf(each))}`).join('; ');
       const what = problem ?? 'nodes keep advising recovery steps';
@@ -49,9 +51,17 @@ export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
     }
     if (node === undefined) continue;
     plans -= 1;
+    const before = node.forgotten.length;
     followPlan(node, wait);
+    refusal = node.forgotten.slice(before).at(-1)?.message ?? '';
     actedMs = cluster.nowMs;
   }
+}
+
+/** True if a census failed because this member did not answer. The operator then looks at that member next. */
+function isSilentIn(refusal: string, member: string): boolean {
+  const [, silent = ''] = /^no complete answer from ([^;]*)/.exec(refusal) ?? [];
+  return silent.split(', ').includes(member);
 }
 
 function planOf({ state, replica, clock, cluster }: SimNode): readonly Remedy[] {
