@@ -16,6 +16,11 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it('a take-back published its grant just as the recipient was retired, and the grant then counted as accepted', () => {
+    const { script, options } = nightlyRun(4_220_004_060);
+    expect(simulate(script, options).violation).toBe(undefined);
+  });
+
   it('a rolled-back owner abstained from each register that a census gave back, so the census never ended', () => {
     const { script, options } = nightlyRun(4_220_003_026);
     const { violation, steps } = simulate(script, options);

@@ -16,6 +16,7 @@ import {
   type Override,
   type Stuck,
 } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { CensusAnswer, CensusOf, Input } from '../contract/index.ts';
 import { isPublishing, publishProof } from '../guarding/index.ts';
 import { reportEnd } from '../recovery/index.ts';
@@ -214,9 +215,11 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
   writable(state).censuses.taken = undefined;
   for (const member of census.named) {
     const count = inherits.get(member);
+    // The set ignores proofs about a retired member. Its records carry the override themselves.
+    const isGivenUp = registers.isOverridden(member) || isRetired(env.replica, member);
     if (count === undefined) {
       reportEnd(turn, member, 'done', 'it was already forgotten; no register depends on it now');
-    } else if (registers.isOverridden(member) && (estate.in[member] ?? 0) >= count) {
+    } else if (isGivenUp && (estate.in[member] ?? 0) >= count) {
       reportEnd(turn, member, 'done', 'this node now owns its addresses', state.member);
     } else
       reportEnd(

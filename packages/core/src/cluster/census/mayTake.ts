@@ -4,6 +4,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten } from '../../diagnostics/index.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
 import { quorumOf } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import { isGivenUp, latestKept } from '../guarding/index.ts';
 import {
   isInReach,
@@ -41,7 +42,8 @@ export function unsafeProblem(
     return notForgotten('starting', {});
   }
   for (const owner of owners) {
-    if (!env.replica.admissions.wasAdmitted(owner))
+    const isOwed = isRetired(env.replica, owner) && hasLeftovers(turn, owner);
+    if (!isOwed && !env.replica.admissions.wasAdmitted(owner))
       return notForgotten('unknown', { member: owner });
     if (!env.replica.registers.isGone(owner) && isReachable(state, owner)) {
       return notForgotten('connected', { member: owner });

@@ -63,9 +63,10 @@ function isShownAccepted(turn: Turn, estate: Estate, { to, counter }: OutboxEntr
   return estate.outbox
     .filter((each) => each.to === to && each.counter <= counter)
     .every(({ record }) => {
-      // A take-back is published before it is written, and publishes the grant too.
-      const isBack = view.lookup(record.body.pool, record.body.prefix)?.owner === estate.member;
-      return isPublished(turn, record) && !isBack;
+      // A take-back first publishes the grant, then its own record. A recipient that had accepted has passed the space on by now.
+      const owner = view.lookup(record.body.pool, record.body.prefix)?.owner;
+      const isBack = owner === estate.member;
+      return isPublished(turn, record) && !isBack && owner !== to;
     });
 }
 

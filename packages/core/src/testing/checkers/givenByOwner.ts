@@ -3,7 +3,7 @@ import { covers, prefixOf } from '../../address/index.ts';
 import { verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
+import { changedHoldings, grantsToRetired, isCounterDropped, newEntries } from '../truth/index.ts';
 
 type Estate = Parameters<typeof changedHoldings>[1];
 
@@ -130,6 +130,12 @@ function inherit(known: Known, node: Machine, before: Estate, after: Estate): vo
     }
   }
   if (!givenUp.isCensus(before, after)) return;
+  for (const [donor, { to, record }] of [...givenUp.members].flatMap((each) =>
+    grantsToRetired(cluster, each),
+  )) {
+    for (const block of givenUp.blocksOf([record.body]))
+      if (owners.get(block) === donor) owners.set(block, to);
+  }
   for (const block of givenUp.blocksOf(changedHoldings(before, after).come)) {
     if (givenUp.members.has(owners.get(block) ?? '')) owners.set(block, member);
   }

@@ -3,7 +3,7 @@
 import type { RecordBody } from '../../entries/types.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
+import { changedHoldings, grantsToRetired, isCounterDropped, newEntries } from '../truth/index.ts';
 
 /** Whose register says so. */
 type Owner = Pick<Machine, 'cluster' | 'member'>;
@@ -106,7 +106,10 @@ export class OwnerCounts {
       for (const { holdings, outbox } of registers.of(member)) {
         const waiting = outbox.filter((entry) => this.isWaiting(member, entry));
         const theirs = this.shutOut.filter(({ to }) => to === member);
-        const pieces = [...holdings, ...[...waiting, ...theirs].map(bodyOf)];
+        const stranded = grantsToRetired(cluster, member).flatMap(([donor, entry]) =>
+          this.isWaiting(donor, entry) ? [entry] : [],
+        );
+        const pieces = [...holdings, ...[...waiting, ...theirs, ...stranded].map(bodyOf)];
         for (const block of givenUp.blocksOf(pieces)) {
           if (!taken.has(block) || givenUp.has(member, block)) continue;
           givenUp.take(member, block);

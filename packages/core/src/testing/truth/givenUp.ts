@@ -3,9 +3,11 @@
  * guardians with it. Each member that answers the census shuts n5 out: a grant that was on its way to n5 counts as received.
  * Then the heir takes everything that n5 had, and what n5's register says of these blocks does not count any more.
  */
+
 import { overlaps, prefixOf } from '../../address/index.ts';
 import { isShut } from '../../estate/index.ts';
 import type { Estate, OutboxEntry } from '../../estate/types.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { GivenUp, Piece, World } from '../contract/index.ts';
 import { newEntries } from './changes.ts';
 
@@ -52,7 +54,8 @@ export class SimGivenUp implements GivenUp {
   /** True when an authority gave this member's space to others, and at least one running node has heard of it. */
   private isOverridden(member: string): boolean {
     const { nodes } = this.cluster;
-    return nodes.some(({ replica }) => replica?.registers.isOverridden(member) === true);
+    if (nodes.some(({ replica }) => replica?.registers.isOverridden(member))) return true;
+    return this.taken.has(member) && isRetiredIn(this.cluster, member);
   }
 
   blocksOf(pieces: readonly Piece[]): readonly number[] {
@@ -68,4 +71,21 @@ function isBack({ holdings, outbox }: Estate, { record: { body } }: OutboxEntry)
   const given = prefixOf(body.prefix);
   const pieces = [...holdings, ...outbox.map(({ record }) => record.body)];
   return pieces.some(({ pool, prefix }) => pool === body.pool && overlaps(prefixOf(prefix), given));
+}
+
+function isRetiredIn({ nodes }: World, member: string): boolean {
+  return nodes.some(({ replica }) => replica !== undefined && isRetired(replica, member));
+}
+
+/** The outbox entries to a retired member, with their donors. They can be neither delivered nor taken back, so a census takes them as its. */
+export function grantsToRetired(
+  cluster: World,
+  member: string,
+): readonly (readonly [donor: string, entry: OutboxEntry])[] {
+  if (!isRetiredIn(cluster, member)) return [];
+  return cluster.registers
+    .all()
+    .flatMap(({ member: donor, outbox }) =>
+      outbox.filter(({ to }) => to === member).map((entry) => [donor, entry] as const),
+    );
 }

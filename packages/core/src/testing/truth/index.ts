@@ -5,7 +5,7 @@
  * Never: take a node's word for what is owned: what is stored counts.
  */
 export { changedHoldings, isCounterDropped, newEntries } from './changes.ts';
-export { SimGivenUp } from './givenUp.ts';
+export { grantsToRetired, SimGivenUp } from './givenUp.ts';
 export {
   followsUntold,
   givesWhatIsThere,
