@@ -102,6 +102,8 @@ function uncut(node: Machine): string | undefined {
   const members = replica.present.size;
   const most = Math.max(entries + members, 4 * members);
   const held = entriesAfterCut(replica);
+  if (held >= most && awaitsDeadVoters(node))
+    return void cluster.excuse('L11', 'a base with votes waits for dead voters');
   if (held >= most) return `has ${held} entries after its checkpoint; the next was due at ${most}`;
   // Each stored update has at least one entry.
   const stored = disk.updates.length;
@@ -131,4 +133,20 @@ function canDecide(cluster: World, { present, admissions, view, checkpoint }: Re
     machines.flat().every(({ featureLevel = 0 }) => featureLevel >= checkpointLevel) &&
     view.disputes().length === 0
   );
+}
+
+/**
+ * True if members have voted for a base of whose voters too many are dead and not forgotten. The dead may have completed its quorum, so
+ * no other base can replace it, however many members have joined since.
+ */
+function awaitsDeadVoters({ cluster, state, replica }: Machine): boolean {
+  const isUp = (member: string): boolean => cluster.nodesOf(member).some(({ isUp }) => isUp);
+  const isLiving = (member: string): boolean =>
+    replica?.present.has(member) === true && replica.admissions.isAdmitted(member);
+  return (replica?.proposals?.all() ?? []).some(({ id, votes }) => {
+    const voters = state?.checkpoints?.voters.get(id) ?? [];
+    const living = voters.filter(isLiving);
+    const quorum = checkpointQuorum(voters.length);
+    return votes.size > 0 && living.length >= quorum && living.filter(isUp).length < quorum;
+  });
 }
