@@ -66,13 +66,18 @@ describe('a donor', () => {
 });
 
 it.each([
-  ['drops a grant that the view shows', true, 0],
-  ['keeps one that it does not show, and takes nothing back', false, 1],
-])('a donor whose recipient is retired %s', (_, isShown, left) => {
+  ['drops a grant whose space has moved on', 2, 0],
+  ['keeps one that is only published, as an unfinished take-back leaves it', 1, 1],
+  ['keeps one that the view does not show, and takes nothing back', 0, 1],
+])('a donor whose recipient is retired %s', (_, shown, left) => {
   const node = running();
   answers(node, request);
   const { holdings, outbox } = node.estate;
-  if (isShown) node.learns(...outbox.map(({ record }) => record));
+  const lineage = outbox.flatMap(({ record }) => [
+    record,
+    granted(record.body.prefix, 'c', record.body),
+  ]);
+  if (shown > 0) node.learns(...lineage.slice(0, shown));
   atGeneration(node.replica, 5, ['b']);
   for (let beat = 0; beat < 3; beat += 1) node.waits(70_000);
   expect(node.estate.outbox.length).toBe(left);
