@@ -3,7 +3,7 @@ import { type Base, checkpointQuorum, leastVoters } from '../../checkpoint/index
 import type { SignedEntry } from '../../entries/types.ts';
 import { isStatement } from '../../fence/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
-import { entriesAfterCut } from '../../replica/checkpoints.ts';
+import { entriesAfterCut, isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 
@@ -99,6 +99,8 @@ function uncut(node: Machine): string | undefined {
   const entries = state?.tuning.checkpointEntries;
   if (entries === undefined || replica === undefined || !canDecide(cluster, replica))
     return undefined;
+  // Members send a retired node only their checkpoint, and take none of its entries.
+  if (isRetired(replica, node.member)) return undefined;
   const members = replica.present.size;
   const most = Math.max(entries + members, 4 * members);
   const held = entriesAfterCut(replica);

@@ -19,12 +19,14 @@ export function quiet(): Checker {
       if (cluster.quiet === undefined) return undefined;
       writes += 1;
       const mostWritten = mostQuietWrites * cluster.nodes.length;
-      if (writes <= mostWritten) return undefined;
+      if (writes <= mostWritten || isKeptVoting(cluster)) return undefined;
       return `${writes} writes in an idle cluster: a loop does not terminate`;
     },
     settled(cluster) {
       const { quiet: since, links, nodes, steps, nowMs } = cluster;
       if (since === undefined) return undefined;
+      if (writes > mostQuietWrites * nodes.length && isKeptVoting(cluster))
+        return void cluster.excuse('L4', 'a Byzantine member keeps opening rounds of a checkpoint');
       const lastedMs = nowMs - since.sinceMs;
       let most = 16 * nodes.length;
       for (const node of nodes) {
@@ -40,6 +42,15 @@ export function quiet(): Checker {
       return `${stepped} steps in ${lastedMs / 1000} idle seconds; the limit is ${Math.ceil(mostSteps)}`;
     },
   };
+}
+
+/** True while a member that lies insists on a base that only it has voted for. Each of its rounds makes the others try another. */
+function isKeptVoting({ checkpoints, nodes }: World): boolean {
+  return nodes.some(({ member, replica }) => {
+    if (checkpoints?.liars.has(member) !== true) return false;
+    const voted = replica?.proposals?.latestOf(member);
+    return voted?.votes.size === 1 && (replica?.proposals?.roundOf(member) ?? 0) > voted.round;
+  });
 }
 
 /** What one node sends while nothing happens. */
