@@ -105,7 +105,7 @@ export type Recovery =
   | { readonly kind: 'rested'; readonly pool: string; readonly prefix: Cidr }
   /** Drops the counter of grants from a member. The floor keeps its old grants from being accepted again. */
   | { readonly kind: 'dropCounter'; readonly member: MemberId }
-  /** A member that is gone for good, and to which nothing is on its way, needs no counter of grants to it. */
+  /** Drops the counter of grants to a departed member, once none of them is in flight. */
   | { readonly kind: 'prune'; readonly member: MemberId };
 
 /** One change of an estate because of a census. */

@@ -26,7 +26,7 @@ export function partnerOf(turn: Turn, member: MemberId): Partner {
   return partner;
 }
 
-/** Drops partners that are retired, or gone for good with nothing on its way between the two. */
+/** Drops partners that are retired, or have departed and have no grant in flight with this node. */
 export function dropPastPartners({ state, env }: Turn): void {
   for (const member of state.waitingFrom)
     if (isRetired(env.replica, member)) writable(state).waitingFrom.delete(member);

@@ -2,7 +2,7 @@
  * Gossip where not all are connected to all, as the agent's gossipsub carries it:
  *
  *  1. Who publishes an update sends it to its mesh: some three of those that it is connected to.
- *  2. Whoever takes it passes it on to its own mesh, also to those that have it from others. Under load it sends batches, and a
+ *  2. A node that accepts it forwards it to its own mesh, even to peers that already have it. Under load it sends batches, and a
  *     crash loses those that wait.
  *  3. Once a second a node tells some of the others by ids what it took last. They fetch what they lack.
  *
@@ -228,7 +228,7 @@ export class Relay {
     }
   }
 
-  /** What somebody lacks comes after two more travels: its question, and the answer, which is one message. */
+  /** A missing update arrives after one round trip: the node's request, and a reply in one message. */
   private fetch(from: Machine, to: Machine, updates: readonly Update[]): void {
     const { carrier } = this;
     carrier.cluster.after(2 * carrier.travelMs(from, to), () => {

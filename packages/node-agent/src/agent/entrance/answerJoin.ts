@@ -29,8 +29,8 @@ export interface Entrance {
 }
 
 /**
- * Members, other than retired ones, that come in by a token that says no number. A thief of one could let in so many otherwise that nobody listens to this
- * sponsor any more: each is an entry that it publishes.
+ * The most joins with a token that has no use limit, not counting retired members. Each admission is an entry that the sponsor publishes,
+ * so a stolen token could otherwise exhaust the sponsor's publishing limit.
  */
 const mostByOne = 1024;
 
