@@ -1,7 +1,31 @@
 // The same histories with the real Yjs replica and its gate in place of the plain set: both agree.
 import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
-import { type Faults, mixFaults, Random, simulate } from '@hedgerow/core/testing';
+import {
+  type ClusterOptions,
+  type Faults,
+  mixFaults,
+  Random,
+  type Script,
+  simulate,
+} from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
+import { checkpointFrom } from './report/checkpointMix.ts';
+import { nightlyRun } from './report/nightlyMix.ts';
+
+function expectSameRuns(script: Script, options: ClusterOptions) {
+  const plain = simulate(script, options);
+  const yjs = simulate(script, { ...options, replica: createYjsReplica, encoding: yjsEncoding });
+  expect(yjs.violation).toBe(undefined);
+  expect(plain.violation).toBe(undefined);
+  expect(yjs.hash).toBe(plain.hash);
+  for (const [at, node] of yjs.cluster.nodes.entries()) {
+    const other = plain.cluster.nodes[at];
+    expect(node.replica?.ids()).toEqual(other?.replica?.ids());
+    expect(node.replica?.view.canonicalBytes()).toEqual(other?.replica?.view.canonicalBytes());
+    expect(node.replica?.checkpoint?.id).toBe(other?.replica?.checkpoint?.id);
+    expect(node.disk.register).toEqual(other?.disk.register);
+  }
+}
 
 describe('the Yjs replica under the same histories', () => {
   it.each(Array.from({ length: 24 }, (_, seed) => seed))(
@@ -11,17 +35,15 @@ describe('the Yjs replica under the same histories', () => {
       const lies: Faults = seed % 3 === 0 ? { forge: 60, lie: 60, initTwice: 6 } : {};
       const faults = { ...mixFaults(new Random(seed, 9)), ...lies };
       const script = { seed, nodes: 4, lastsMs: 900_000, events: { faults } };
-      const plain = simulate(script);
-      const yjs = simulate(script, { replica: createYjsReplica, encoding: yjsEncoding });
-      expect(yjs.violation).toBe(undefined);
-      expect(plain.violation).toBe(undefined);
-      expect(yjs.hash).toBe(plain.hash);
-      for (const [at, node] of yjs.cluster.nodes.entries()) {
-        const other = plain.cluster.nodes[at];
-        expect(node.replica?.ids()).toEqual(other?.replica?.ids());
-        expect(node.replica?.view.canonicalBytes()).toEqual(other?.replica?.view.canonicalBytes());
-        expect(node.disk.register).toEqual(other?.disk.register);
-      }
+      expectSameRuns(script, {});
+    },
+  );
+
+  it.each(Array.from({ length: 24 }, (_, at) => checkpointFrom + 200 + at))(
+    'seed %i, with checkpoints, ends with the same sets, views and estates',
+    (seed) => {
+      const { script, options } = nightlyRun(seed);
+      expectSameRuns(script, options);
     },
   );
 });

@@ -165,7 +165,7 @@ export class YjsReplica extends CoreReplica {
     return readOr(() => super.portion(vector, maxBytes), undefined);
   }
 
-  /** It never changes, and every greeting has it. */
+  /** Every `hello` has it, and only a checkpoint changes it. */
   override proof(): Update | undefined {
     this.#proof ??= readOr(() => super.proof(), undefined);
     return this.#proof;
@@ -190,6 +190,7 @@ export class YjsReplica extends CoreReplica {
   }
 
   protected override dropBodies(places: readonly Place[]): void {
+    this.#proof = undefined;
     this.#bodies.drop(places as readonly DocPlace[]);
   }
 
