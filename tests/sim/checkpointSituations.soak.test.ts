@@ -4,7 +4,11 @@ import { expect, it } from 'vitest';
 import { catchingUp } from './mutants/catchingUp.ts';
 import { deciding } from './mutants/deciding.ts';
 import { keptByBase } from './mutants/keptByBase.ts';
+import { owedToRetired } from './mutants/owedToRetired.ts';
 
-it.each(Object.entries({ ...deciding, ...catchingUp, ...keptByBase }))('%s', (_, play) => {
-  expect(play(testing)).toBe(undefined);
-});
+it.each(Object.entries({ ...deciding, ...catchingUp, ...keptByBase, ...owedToRetired }))(
+  '%s',
+  (_, play) => {
+    expect(play(testing)).toBe(undefined);
+  },
+);

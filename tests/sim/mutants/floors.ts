@@ -34,4 +34,14 @@ export const floors: readonly Mutant[] = [
       '  return false;',
     ),
   ),
+  shownIn(
+    'owedAndUnaccepted',
+    mutant(
+      'noCensusOfRetired',
+      'a census cannot name a retired member to which a grant is owed',
+      'cluster/census/mayTake.ts',
+      'isRetired(env.replica, owner) && hasLeftovers(turn, owner)',
+      'false',
+    ),
+  ),
 ];

@@ -1,15 +1,10 @@
 // Situations for mutants of the floor. A recipient drops the counter of a donor that still runs, as a wrong checkpoint would have it
 // do, and one of that donor's grants turns up again.
-import type { Message } from '@hedgerow/core/cluster';
-import type { Change, Estate } from '@hedgerow/core/estate';
+import type { Change } from '@hedgerow/core/estate';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { cast, estateOf, type Grant, lose, move, notStaged, twoHolders } from './grantStage.ts';
 import { at, forget, minute, type Testing, tuning, wait } from './stage.ts';
-
-type Input = Parameters<SimNode['take']>[0];
-type Grant = Extract<Message, { type: 'grant' }>;
-
-const notStaged = 'the situation does not come about';
 
 /** A settled cluster with the checkers of these invariants. That of S2 would object to the alarm about the late grant. */
 function staged({ allCheckers, Cluster }: Testing, invariants: readonly string[]): Cluster {
@@ -19,55 +14,11 @@ function staged({ allCheckers, Cluster }: Testing, invariants: readonly string[]
   return cluster;
 }
 
-function estateOf({ cluster, member }: SimNode): Estate {
-  return cluster.registers.of(member)[0] as Estate;
-}
-
-/** From now on the node gets no input that `isLost` selects. */
-function lose(node: SimNode, isLost: (input: Input) => boolean): void {
-  const take = node.take.bind(node);
-  node.take = (input) => (isLost(input) ? undefined : take(input));
-}
-
 /** Has a node write a change that its reducer would not choose. */
 function write(cluster: Cluster, node: SimNode, change: Change): void {
   (node.state?.queue as unknown[] | undefined)?.push({ kind: 'change', change });
   node.take({ type: 'tick' });
   wait(cluster, 2_000);
-}
-
-/** The recipient requests one block, by default the first of the donor's reserve. Returns the grant as it arrived. */
-function move(cluster: Cluster, donor: SimNode, recipient: SimNode, wanted?: Grant): Grant {
-  const { name: pool, blockLength: length } = cluster.genesis.pools[0] ?? {
-    name: '',
-    blockLength: 0,
-  };
-  const reserve = estateOf(donor).holdings.find(({ use }) => use === 'reserve');
-  const block = wanted?.record.body.prefix ?? `${reserve?.prefix.split('/')[0]}/${length}`;
-  let grant: Grant | undefined;
-  lose(recipient, (input) => {
-    if (input.type === 'message' && input.message.type === 'grant') grant ??= input.message;
-    return false;
-  });
-  const inCounter = estateOf(recipient).in[donor.member] ?? 0;
-  const message = { type: 'request', pool, length, needed: true, inCounter, block } as const;
-  donor.take({ type: 'message', from: recipient.member, message });
-  wait(cluster, 2_000);
-  if (grant === undefined) throw new Error(`${notStaged}: ${donor.name} does not grant ${block}`);
-  return grant;
-}
-
-/** Three members with reserve, of which the first two have had no dealings. */
-function cast(cluster: Cluster): readonly [donor: SimNode, recipient: SimNode, third: SimNode] {
-  const nodes = cluster.nodes.slice(1);
-  for (const donor of nodes) {
-    const { in: accepted, out } = estateOf(donor);
-    const others = nodes.filter((each) => each !== donor);
-    const recipient = others.find(({ member }) => !(member in accepted || member in out));
-    const third = others.find((each) => each !== recipient);
-    if (recipient !== undefined && third !== undefined) return [donor, recipient, third];
-  }
-  throw new Error(`${notStaged}: all members have traded`);
 }
 
 /** The recipient restarts on an old disk and its set stays behind, so that only its register stands in the way of the old grant. */
@@ -97,18 +48,6 @@ function replay(
 interface Old {
   readonly grant: Grant;
   readonly writes: number;
-}
-
-function twoHolders(cluster: Cluster, { record: { body } }: Grant): string | undefined {
-  const { from: block } = cluster.space.range(body.pool, body.prefix);
-  const holders = cluster.registers.all().filter(({ holdings }) =>
-    holdings.some(({ pool, prefix }) => {
-      const { from, to } = cluster.space.range(pool, prefix);
-      return from <= block && block < to;
-    }),
-  );
-  if (holders.length === 1) return cluster.violation?.message;
-  return `${holders.length} registers hold ${body.prefix}`;
 }
 
 /** A grant arrives again after its recipient has passed the block on and dropped the counter. */

@@ -18,6 +18,7 @@ import { lateGrants } from './lateGrants.ts';
 import { lostMessages } from './lostMessages.ts';
 import { migrating } from './migrating.ts';
 import { outdated } from './outdated.ts';
+import { owedToRetired } from './owedToRetired.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
 import { replacing } from './replacing.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
@@ -192,6 +193,7 @@ export const situations = {
   ...following,
   ...replacing,
   ...lateGrants,
+  ...owedToRetired,
   ...outdated,
   ...fragments,
   ...lostMessages,

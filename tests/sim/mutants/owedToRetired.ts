@@ -1,0 +1,72 @@
+// Situations in which a running donor still has a grant in its outbox when the recipient is retired, and its register deleted.
+import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import { remediesOf } from '@hedgerow/core/internal/recovery';
+import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { age, checkpointing } from './checkpointStage.ts';
+import { cast, estateOf, type Grant, lose, move, notStaged, twoHolders } from './grantStage.ts';
+import { at, forget, minute, type Testing, wait } from './stage.ts';
+
+/** What became of the block before its recipient was retired. */
+type Fate = 'unaccepted' | 'inherited';
+
+function ownerOf(node: SimNode, { record: { body } }: Grant): string | undefined {
+  return node.replica?.view.lookup(body.pool, body.prefix)?.owner;
+}
+
+function adviceOf({ state, replica, clock, cluster }: SimNode): readonly string[] {
+  if (state === undefined || replica === undefined) return ['stopped'];
+  const plan = remediesOf(state, { replica, nowMs: clock.localMs(cluster.nowMs) });
+  return plan.map(({ action, members }) => `${action} ${members}`);
+}
+
+/** The donor gets no acknowledgement, and cannot read the recipient's register. */
+function grantUnanswered(cluster: Cluster, donor: SimNode, recipient: SimNode, fate: Fate): Grant {
+  lose(donor, (input) => {
+    if (input.type !== 'message') return false;
+    const { message, from } = input;
+    if (message.type === 'registerAnswer') return message.answer.owner === recipient.member;
+    return from === recipient.member && message.type === 'ack';
+  });
+  if (fate === 'unaccepted')
+    lose(recipient, (input) => input.type === 'message' && input.message.type === 'grant');
+  return move(cluster, donor, recipient);
+}
+
+/** An operator follows the donor's advice. The block must then be in one register, whose member owns it in the view. */
+function owed(all: Testing, fate: Fate): string | undefined {
+  const cluster = checkpointing(all, 7);
+  const [donor, recipient] = cast(cluster);
+  const heir = at(cluster, 0);
+  const grant = grantUnanswered(cluster, donor, recipient, fate);
+  all.bury(recipient, 'die');
+  wait(cluster, 5_000);
+  forget(cluster, recipient, true);
+  wait(cluster, minute);
+  if (estateOf(donor).outbox.length === 0) return `${notStaged}: the grant is not in flight`;
+  if (!age(heir, 6) || donor.replica === undefined || !isRetired(donor.replica, recipient.member))
+    return cluster.violation?.message ?? `${notStaged}: the recipient is not retired`;
+
+  const advice = adviceOf(donor);
+  const expected = fate === 'inherited' ? [] : [`force-forget ${recipient.member}`];
+  if (advice.join() !== expected.join()) return `the donor advises [${advice}]`;
+  if (advice.length > 0) {
+    const orders = [cluster.replicas.giveUp(recipient.member, donor.member)] as const;
+    cluster.tried.add('forgetUnsafe');
+    cluster.givenUp.members.add(recipient.member);
+    donor.take({ type: 'giveUp', orders, now: true });
+    wait(cluster, 3 * minute);
+    const outcome = donor.forgotten.at(-1);
+    if (outcome?.outcome !== 'done') return `the force-forget ends with: ${outcome?.message}`;
+  }
+  if (estateOf(donor).outbox.length > 0) return 'the grant stays in the outbox';
+  if (ownerOf(heir, grant) === recipient.member) return 'the retired member owns the block';
+  if (cluster.nodes.flatMap((node) => (node.isUp ? adviceOf(node) : [])).length > 0)
+    return 'a node still has advice';
+  return twoHolders(cluster, grant);
+}
+
+/** By name. */
+export const owedToRetired = {
+  owedAndUnaccepted: (all: Testing): string | undefined => owed(all, 'unaccepted'),
+  owedAndInherited: (all: Testing): string | undefined => owed(all, 'inherited'),
+};
