@@ -7,7 +7,7 @@
 
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
-import { type MemberId, sha256Hex } from '../crypto/index.ts';
+import { concat, type MemberId, sha256Hex } from '../crypto/index.ts';
 import {
   decodeEntry,
   encodeEntry,
@@ -28,16 +28,33 @@ const tag = 'hedgerow/checkpoint/1';
 /** No member votes for a larger checkpoint, or downloads one. */
 export const maxCheckpointBytes: number = 128 * 1024 * 1024;
 
+/** A node needs the id and the bytes of one base several times, and a base never changes. */
+const ids = new WeakMap<Base, string>();
+const heads = new WeakMap<Base, Uint8Array>();
+
+/** The CBOR header of an array of five. */
+const fiveItems = Uint8Array.of(0x85);
+
 /** The hash that names a base. */
 export function baseId(base: Base): string {
-  return sha256Hex(encode([tag, fieldsOf(base), [...base.entries.keys()].sort()]));
+  const id =
+    ids.get(base) ?? sha256Hex(encode([tag, fieldsOf(base), [...base.entries.keys()].sort()]));
+  ids.set(base, id);
+  return id;
 }
 
 /** A base with the votes that decided it. */
 export function checkpointOf(base: Base, round: number, votes: Checkpoint['votes']): Checkpoint {
-  const entries = Array.from(base.entries.values(), encodeEntry);
-  const bytes = encode([tag, fieldsOf(base), entries, round, [...votes]]);
+  const head = heads.get(base) ?? headOf(base);
+  const bytes = concat(head, encode(round), encode([...votes]));
+  heads.set(base, bytes.subarray(0, head.length));
   return { id: baseId(base), generation: base.generation, base, round, votes, bytes };
+}
+
+/** What precedes the round and the votes. */
+function headOf(base: Base): Uint8Array {
+  const entries = Array.from(base.entries.values(), encodeEntry);
+  return concat(fiveItems, encode(tag), encode(fieldsOf(base)), encode(entries));
 }
 
 /** Decodes a checkpoint, and checks its form but no signature. */

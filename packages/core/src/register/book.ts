@@ -166,8 +166,8 @@ class Book implements RegisterBook {
         continue;
       }
       const { owner, epoch, head } = certificate;
-      // Known, but for the first one. That is proven by nothing but itself: kept to be told, not to prove.
-      this.sets.add(owner, set);
+      // Sets of later epochs are known already. The first one is proven only by itself, and is kept to answer questions.
+      if (epoch === 1) this.sets.add(owner, set);
       if (head.sealed && !this.gone.has(owner)) {
         this.end(owner);
         isNew = true;

@@ -30,6 +30,8 @@ interface Chain {
 export class KnownSets {
   private readonly chains = new Map<MemberId, Chain>();
   private readonly guardians: Guardian[] = [];
+  /** The `guardianKey` of each, by its number. */
+  private readonly keys: string[] = [];
   /** By `guardianKey`. */
   private readonly numbers = new Map<string, number>();
   /** How many registers each guardian keeps, by its number. */
@@ -124,8 +126,9 @@ export class KnownSets {
 
   /** Equal sets have equal texts here. */
   private textOf({ members }: GuardianSet): string {
-    const inOrder = members.toSorted((a, b) => compareTexts(guardianKey(a), guardianKey(b)));
-    return inOrder.map((each) => this.numberOf(each)).join(' ');
+    const numbers = members.map((each) => this.numberOf(each));
+    const keyOf = (number: number): string => this.keys[number] as string;
+    return numbers.sort((a, b) => compareTexts(keyOf(a), keyOf(b))).join(' ');
   }
 
   private numberOf(guardian: Guardian): number {
@@ -133,6 +136,7 @@ export class KnownSets {
     const known = this.numbers.get(key);
     if (known !== undefined) return known;
     this.numbers.set(key, this.guardians.length);
+    this.keys.push(key);
     const [member, store] = [sharedText(guardian.member), sharedText(guardian.store)];
     return this.guardians.push({ member, store }) - 1;
   }
