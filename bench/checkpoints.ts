@@ -11,6 +11,7 @@ import {
   type Disk,
   type Machine,
 } from '../packages/core/src/testing/index.ts';
+import { sharingBases } from './churn/sharedBases.ts';
 import { checkpointOnWire, stateSize, storedSize, unshared, updateOnWire } from './churn/sizes.ts';
 import { countPieces, dayMs, Turnover } from './churn/turnover.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
@@ -50,7 +51,11 @@ const turnover = new Turnover({
     isGossipPaced: false,
     featureLevels: [featureLevel],
     checkpoints: { entries, everyMs: dayMs / 4 },
-    checkers: () => [...allCheckers().filter(({ invariant }) => watched.has(invariant)), downloads],
+    checkers: () => [
+      ...allCheckers().filter(({ invariant }) => watched.has(invariant)),
+      downloads,
+      sharingBases(),
+    ],
   },
 });
 const { cluster } = turnover.crowd;
@@ -132,7 +137,7 @@ function passPeriod(from: number, to: number): Sample {
 const section = createSection(`Checkpoints in a cluster of ${nodes}, simulated`);
 section.print(`Each day, ${perDay} of ${nodes} nodes are replaced, alternately by \`leave\` and by death and \`forget\`. A day is compressed into an hour of virtual time, and so are
 the hold-down and the 6 h between checkpoints. Heartbeats run every minute, and a checkpoint is due at ${entries} entries (default: 1024). The checkers of
-${[...watched].join(', ')} are on.
+${[...watched].join(', ')} are on. The proposer and the founder compute each base; to save time, the other nodes get the proposer's result.
 
 The founder, which is never replaced, is measured after each replacement, and a row shows the peaks of its days. Sizes are in kB. Encoded sizes use member ids of
 their real length. "Replica" is the heap of the simulator's replica when loaded from the founder's disk. "State" is the rest of the reducer's state, serialized.

@@ -102,6 +102,7 @@ export class Turnover {
         throw new Error(`${node.name} has not gone five days after it was replaced`);
       }
       Object.assign(node.disk, { updates: [], checkpoint: undefined, acceptors: new Map() });
+      (node.disk.history as unknown[]).length = 0;
       node.memory.forget();
       this.departed.delete(node);
     }

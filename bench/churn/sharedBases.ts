@@ -1,0 +1,22 @@
+// A hundred simulated nodes would each compute the same base, in one process. Here the proposer hands its result to the others.
+import type { Computed } from '../../packages/core/src/cluster/state/index.ts';
+import type { Checker, Machine } from '../../packages/core/src/testing/index.ts';
+
+/** The first node is left out: it is the one that is measured, and it still computes and checks every base. */
+export function sharingBases(): Checker {
+  const shared = new WeakSet<Computed>();
+  const stepped = ({ state, cluster }: Machine): undefined => {
+    for (const [id, computed] of state?.checkpoints?.computed ?? []) {
+      if (shared.has(computed)) continue;
+      shared.add(computed);
+      for (const other of cluster.nodes.slice(1)) {
+        if ((other.replica?.checkpoint?.id ?? '') !== computed.base.parent) continue;
+        (other.state?.checkpoints?.computed as Map<string, Computed> | undefined)?.set(
+          id,
+          computed,
+        );
+      }
+    }
+  };
+  return { invariant: 'none', says: 'shares computed bases', stepped };
+}
