@@ -16,6 +16,16 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it('retired nodes that kept running sent a hello and their checkpoint to each peer at every heartbeat', () => {
+    const { script, options } = nightlyRun(4_220_006_261);
+    expect(simulate(script, options).violation).toBe(undefined);
+  });
+
+  it('the checker of L3 took an accepted grant of a retired donor for pending', () => {
+    const { script, options } = nightlyRun(4_220_006_205);
+    expect(simulate(script, options).violation).toBe(undefined);
+  });
+
   it('a take-back published its grant just as the recipient was retired, and the grant then counted as accepted', () => {
     const { script, options } = nightlyRun(4_220_004_060);
     expect(simulate(script, options).violation).toBe(undefined);

@@ -48,7 +48,11 @@ export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): 
   const { replica, nowMs } = turn.env;
   const { generation, id } = notice;
   const own = replica.checkpoint?.generation ?? 0;
-  if (generation < own && mayBeTold(turn, from)) tell(turn, from);
+  const isSame = id === replica.checkpoint?.id;
+  // A retired node does not tell by itself, so it confirms that it has the checkpoint. Otherwise it would be told at every heartbeat.
+  const isConfirming = isSame && isRetired(replica, turn.state.member) && !isRetired(replica, from);
+  if (isConfirming || (generation < own && mayBeTold(turn, from))) tell(turn, from);
+  if (isSame && isRetired(replica, from)) writable(turn).reports.set(from, { id, askAtMs: 0 });
   if (!replica.admissions.isAdmitted(from) && !provesMembership(turn, from, notice)) return;
   const slice = writable(turn);
   const known = slice.reports.get(from);
@@ -83,7 +87,7 @@ export function tellPeers(turn: Turn): void {
   const { reports } = writable(turn);
   for (const peer of reports.keys()) if (!isConnected(state, peer)) reports.delete(peer);
   const id = env.replica.checkpoint?.id;
-  if (id === undefined) return;
+  if (id === undefined || isRetired(env.replica, state.member)) return;
   for (const peer of [...state.peers.keys(), ...state.strangers]) {
     const isUninformed = isConnected(state, peer) && reports.get(peer)?.id !== id;
     if (isUninformed && mayBeTold(turn, peer)) tell(turn, peer);

@@ -2,6 +2,7 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { acknowledgedCounter } from '../../estate/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { Message } from '../contract/index.ts';
 import { donorGone, endPause, resendNow } from '../exchange/index.ts';
 import { latestKept, onOwnerLost } from '../guarding/index.ts';
@@ -33,7 +34,8 @@ export function askForGreetings(turn: Turn): void {
   const { booted, isInDoubt, needsConfirmation, register } = turn.state;
   const isStarting = !booted && !isInDoubt && needsConfirmation;
   const isDoubtful = register.doubt !== undefined && isKeptAlone(turn.state);
-  if (isStarting || isDoubtful) greetAll(turn);
+  // No member answers a retired node.
+  if ((isStarting || isDoubtful) && !isRetired(turn.env.replica, turn.state.member)) greetAll(turn);
 }
 
 /** Exchanges `hello` with all connected members again. */

@@ -1,5 +1,6 @@
 /** L3: a dead member's reserve comes back; after `forget`, all of it. */
 import type { OutboxEntry } from '../../estate/types.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { Checker, Machine, World } from '../contract/index.ts';
 import {
   followsUntold,
@@ -52,7 +53,9 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
     if (left !== undefined && (isEnded || !hearsTooFew(cluster))) {
       return `${name} is gone${isEnded ? ' and forgotten' : ''} and still owns ${left.prefix} (${left.use})`;
     }
-    const onItsWay = outbox.filter((each) => !isStuck(cluster, outbox, each));
+    const onItsWay = outbox.filter(
+      (each) => !isStuck(cluster, outbox, each) && !isLeftBehind(cluster, member, each),
+    );
     const entry = onItsWay.find(({ to }) => living.some((node) => node.member === to));
     if (entry !== undefined && isDue && !takesNothing(cluster, entry.to)) {
       return `${name} is gone, and its grant of ${entry.record.body.prefix} to ${entry.to} is still pending`;
@@ -65,6 +68,12 @@ function leftWith(cluster: World, { member, name }: Machine): string | undefined
     }
   }
   return undefined;
+}
+
+/** True for an accepted grant of a retired donor. Its register is deleted, so nothing removes the entry. */
+function isLeftBehind(cluster: World, donor: string, { to, counter }: OutboxEntry): boolean {
+  const isAccepted = cluster.registers.of(to).some((each) => (each.in[donor] ?? 0) >= counter);
+  return isAccepted && cluster.nodes.some(({ replica }) => replica && isRetired(replica, donor));
 }
 
 /** True for a member that cannot take anything until an operator gives somebody up. */
