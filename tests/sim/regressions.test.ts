@@ -16,6 +16,13 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it('a base with votes waits for a quarantined voter and a Byzantine one, which is a known limit', () => {
+    const { script, options } = nightlyRun(4_220_006_585);
+    const { violation, cluster } = simulate(script, options);
+    expect(violation).toBe(undefined);
+    expect([...cluster.excused.keys()]).toContain('L11');
+  });
+
   it('retired nodes that kept running sent a hello and their checkpoint to each peer at every heartbeat', () => {
     const { script, options } = nightlyRun(4_220_006_261);
     expect(simulate(script, options).violation).toBe(undefined);

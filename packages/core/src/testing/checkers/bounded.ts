@@ -119,12 +119,7 @@ function uncut(node: Machine): string | undefined {
 function canDecide(cluster: World, { present, admissions, view, checkpoint }: Replica): boolean {
   const living = [...present.keys()].filter((member) => admissions.isAdmitted(member));
   const machines = living.map((member) => cluster.nodesOf(member));
-  const voting = machines.filter((nodes) =>
-    nodes.some(
-      ({ state, member }) =>
-        state?.booted === true && !state.quarantined && !cluster.checkpoints?.liars.has(member),
-    ),
-  );
+  const voting = machines.filter((nodes) => nodes.some(isVoting));
   const previous = checkpoint?.base.voters ?? [];
   const silent = machines.filter((nodes) => !voting.includes(nodes));
   const missed = silent.filter(([node]) => previous.includes(node?.member ?? ''));
@@ -137,18 +132,22 @@ function canDecide(cluster: World, { present, admissions, view, checkpoint }: Re
   );
 }
 
+function isVoting({ state, member, cluster }: Machine): boolean {
+  return state?.booted === true && !state.quarantined && !cluster.checkpoints?.liars.has(member);
+}
+
 /**
- * True if members have voted for a base of whose voters too many are dead and not forgotten. The dead may have completed its quorum, so
- * no other base can replace it, however many members have joined since.
+ * True if members have voted for a base of whose voters too many are dead, quarantined or Byzantine, and not forgotten. Those may have
+ * completed its quorum, so no other base can replace it, however many members have joined since.
  */
 function awaitsDeadVoters({ cluster, state, replica }: Machine): boolean {
-  const isUp = (member: string): boolean => cluster.nodesOf(member).some(({ isUp }) => isUp);
+  const mayVote = (member: string): boolean => cluster.nodesOf(member).some(isVoting);
   const isLiving = (member: string): boolean =>
     replica?.present.has(member) === true && replica.admissions.isAdmitted(member);
   return (replica?.proposals?.all() ?? []).some(({ id, votes }) => {
     const voters = state?.checkpoints?.voters.get(id) ?? [];
     const living = voters.filter(isLiving);
     const quorum = checkpointQuorum(voters.length);
-    return votes.size > 0 && living.length >= quorum && living.filter(isUp).length < quorum;
+    return votes.size > 0 && living.length >= quorum && living.filter(mayVote).length < quorum;
   });
 }
