@@ -1,8 +1,10 @@
 // Entries whose bytes are on a disk, and not in the doc.
 import { describe, expect, test } from 'vitest';
 import { encodeStateVector } from 'yjs';
+import { type Base, checkpointOf } from '../checkpoint/index.ts';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import { bytesOf } from './bytesOf.ts';
+import { adoptCheckpoint, baseAt, wholeCut } from './checkpoints.ts';
 import { freshLedger, network } from './fixtures.ts';
 import { makeYjs as make, publishSamples as publish } from './testReplicas.ts';
 import { createYjsReplica, type YjsReplica } from './yjsReplica.ts';
@@ -84,6 +86,25 @@ describe('an update that was stored', () => {
     alone.receive(update);
     alone.shelve(update, 0);
     expect(inMemory(alone)).toBe(before);
+  });
+
+  test('is read anew when a compaction that left nothing has freed its number', () => {
+    const replica = shelving();
+    const source = make('a');
+    const store = (from: number, to: number) => {
+      for (const update of publish(source, from, to)) {
+        replica.receive(update);
+        replica.shelve(update, stored.push(update) - 1);
+      }
+    };
+    stored.length = 0;
+    store(0, 3);
+    const checkpoint = checkpointOf(baseAt(replica, wholeCut(replica)) as Base, 1, new Map());
+    for (const each of [source, replica]) adoptCheckpoint(each, checkpoint);
+    expect([...replica.snapshot()]).toEqual([]);
+    stored.length = 0;
+    store(3, 6);
+    expect([...replica.snapshot()]).toEqual([...source.snapshot()]);
   });
 
   test('that cannot be read is told to nobody, and stops nothing', () => {

@@ -71,8 +71,8 @@ export class Bodies implements Shelf {
   ): void {
     const structs = this.#readAgain === undefined ? undefined : decodeUpdate(update);
     if (!structs?.ok) return;
-    // Numbers are given anew.
-    if (isMoved) this.#recent.clear();
+    // After a compaction, the store uses numbers again.
+    this.#recent.delete(stored);
     /** Structs of one log, one after the other, that are in the map no more. */
     let run = { client: 0, clock: 0, length: 0 };
     for (const { client, clock, key, value } of structs.value) {
