@@ -52,7 +52,11 @@ export const alarmExamples: Examples<AlarmArguments> = {
   strays: { 'blocks-not-owned': [{}] },
   revoked: { revoked: [{}] },
   checkpoint: {
-    overdue: [{ members: [member] }, { members: [] }],
+    overdue: [
+      { members: [member], voters: 5, quorum: 4, unreachable: [] },
+      { members: [], voters: 4, quorum: 3, unreachable: [member] },
+      { members: [], voters: 5, quorum: 4, unreachable: [] },
+    ],
     unconfirmed: [{ id: '5c1e'.repeat(16), generation: 12 }],
     conflict: [{ id: '5c1e'.repeat(16), generation: 12 }],
     'space-lost': [{ pool, prefix, blocks: 2 }],
@@ -73,6 +77,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     doubted: [{ members: [member] }],
     confirmation: [{ members: [member] }],
     'no-hello': [{}],
+    behind: [{}],
     suspended: [{}],
     'offline-expired': [{ time: '2026-03-02T21:15:07Z' }],
     'offline-clock': [{ time: '2026-03-02T09:15:07Z' }],

@@ -16,6 +16,11 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it('a node whose register a census had just given back took a false checkpoint from its sponsor, as a joining node would', () => {
+    const { script, options } = nightlyRun(4_220_006_737);
+    expect(simulate(script, options).violation).toBe(undefined);
+  });
+
   it('a base with votes waits for a quarantined voter and a Byzantine one, which is a known limit', () => {
     const { script, options } = nightlyRun(4_220_006_585);
     const { violation, cluster } = simulate(script, options);

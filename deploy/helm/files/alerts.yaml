@@ -144,7 +144,7 @@ groups:
             Without checkpoints, the replicated set keeps growing. A node that is behind has stale routes and may not reach its guardians. It then allocates only from its open blocks, for half of the hold-down.
             1. Run `hedgerow status` on this node and on two others, and compare their checkpoints.
             2. If checkpoints are overdue, upgrade, start or forget the members that are missing.
-            3. If the others have the checkpoint that the alarm names, run `hedgerow checkpoint take ID` on this node.
+            3. If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this node.
           runbook: docs/runbooks/checkpoint.md
       - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="revoked"}) > 0

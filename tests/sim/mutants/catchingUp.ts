@@ -83,6 +83,19 @@ function founderAgainstWorking(all: Testing): string | undefined {
   return refused(target);
 }
 
+/** The cluster has shrunk to two members, so the target has no guardians any more. The founder is also its sponsor. */
+function founderAgainstLastOther(all: Testing): string | undefined {
+  const cluster = checkpointing(all, 3);
+  const [founder, target, leaving] = [at(cluster, 0), at(cluster, 1), at(cluster, 2)];
+  cluster.tried.add('leave');
+  leaving.isLeaving = true;
+  leaving.take({ type: 'leave' });
+  wait(cluster, 2 * minute);
+  if (guardiansOf(target).some((each) => each !== target)) return `${absent}: it has guardians`;
+  keepsOffering(founder, target);
+  return refused(target);
+}
+
 /** A joining node first meets a sponsor that is not its own. It takes the true checkpoint once it meets others. */
 function sponsorAgainstJoining(all: Testing): string | undefined {
   const cluster = checkpointing(all, 5);
@@ -169,6 +182,7 @@ export const catchingUp = {
   sponsorWithNewKeys: (all: Testing): string | undefined => sponsorAlone(all, false),
   sponsorWithKnownKeys: (all: Testing): string | undefined => sponsorAlone(all, true),
   founderAgainstWorking,
+  founderAgainstLastOther,
   sponsorAgainstJoining,
   offeredToAll,
   reportsWithoutEnd,

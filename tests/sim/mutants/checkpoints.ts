@@ -203,6 +203,14 @@ const trusting: readonly Mutant[] = [
     '',
   ),
   one(
+    'founderAgainstLastOther',
+    'checkpointAsIfJoining',
+    'a node that no longer has guardians trusts its sponsor, as a joining node does',
+    trust,
+    'if (epoch === 1)',
+    'if (members.every((member) => member === state.member))',
+  ),
+  one(
     'sponsorAgainstJoining',
     'checkpointFromAnySponsor',
     'a joining node takes any signed checkpoint',

@@ -96,6 +96,7 @@ export async function kill(mutant: Mutant, options: KillOptions): Promise<Kill> 
   const { situation } = mutant;
   if (situation !== undefined) {
     const message = situations[situation](testing);
+    if (message?.includes('does not come about')) throw new Error(`${mutant.name}: ${message}`);
     return { mutant, seeds: 0, situation, ...nothing, message };
   }
   const run = runnerOf(options);

@@ -36,7 +36,13 @@ export interface AlarmArguments {
   strays: { 'blocks-not-owned': None };
   revoked: { revoked: None };
   checkpoint: {
-    overdue: { readonly members: readonly string[] };
+    /** `members`: those that must be upgraded first. */
+    overdue: {
+      readonly members: readonly string[];
+      readonly voters: number;
+      readonly quorum: number;
+      readonly unreachable: readonly string[];
+    };
     unconfirmed: Offer;
     conflict: Offer;
     'space-lost': Block & { readonly blocks: number };
@@ -241,14 +247,14 @@ export const alarms: Catalogue<AlarmArguments> = {
     steps: [
       'Run `hedgerow status` on this node and on two others, and compare their checkpoints.',
       'If checkpoints are overdue, upgrade, start or forget the members that are missing.',
-      'If the others have the checkpoint that the alarm names, run `hedgerow checkpoint take ID` on this node.',
+      'If the alarm names a checkpoint and the others have it, run `hedgerow checkpoint take ID` on this node.',
     ],
     runbook: 'docs/runbooks/checkpoint.md',
     messages: {
-      overdue: ({ members }) =>
+      overdue: ({ members, voters, quorum, unreachable }) =>
         members.length > 0
           ? `the first checkpoint is overdue, so the replicated set keeps growing. It waits for ${names(members)}: upgrade the agent there, or forget a member that is permanently off`
-          : 'a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of more than half of the members and no open dispute: start or forget unreachable members, and run `hedgerow dispute ls`',
+          : `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} members, and no open dispute. ${unreachable.length > 0 ? `Start or forget ${names(unreachable)}, which this node does not reach, and run` : 'Run'} \`hedgerow dispute ls\``,
       unconfirmed: ({ id, generation }) =>
         `this node is behind the cluster, and too few members that it knows confirm checkpoint ${generation}. Check that \`hedgerow status\` shows this id on two other members, then run \`hedgerow checkpoint take ${id}\``,
       conflict: ({ id, generation }) =>

@@ -53,7 +53,7 @@ const holdDown =
 /** The wording of each action. */
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
   'check-others': (members) => ({
-    summary: `Check from another machine whether these members still run: ${names(members)}. This node cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this node as gone, stop the containers here, and rejoin once the network is repaired.`,
+    summary: `Check from another machine whether these members still run: ${names(members)}. This node cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this node as gone, stop the containers here, and rejoin once the network is repaired. If this node was off for long, the cluster may have replaced them all: restart its agent with \`--peer\` and the address of a current member.`,
     commands: [],
     risk: 'If they run, they may have forgotten this node. They then allocate the addresses of its containers again after the hold-down.',
   }),

@@ -48,6 +48,7 @@ export interface WaitingArguments {
     doubted: Members;
     confirmation: Members;
     'no-hello': None;
+    behind: None;
     suspended: None;
     'offline-expired': { readonly time: string };
     'offline-clock': { readonly time: string };
@@ -223,6 +224,8 @@ export const waits: Catalogue<WaitingArguments> = {
         `the agent cannot finish starting: more grants are known to ${names(members)} than to this node, so its disk may have been rolled back. Only if you are sure that it was not, start the agent once with \`alone\`; otherwise that can duplicate addresses`,
       confirmation: ({ members }) =>
         `the agent cannot finish starting until another member confirms that its state is current. Start ${members.length > 1 ? 'one of ' : ''}${names(members) || 'another member'} or repair the network. ${aloneIfLast}`,
+      behind: () =>
+        "the agent cannot finish starting until it has the cluster's latest checkpoint. It takes that once members that it knows confirm it; otherwise the alarm `checkpoint` follows within three heartbeats",
       'no-hello': () =>
         "the agent cannot finish starting: a connected member does not confirm its state, probably because another agent uses this node's key. Stop the copy. Do not start this agent with `alone`: that would duplicate addresses",
       'offline-expired': ({ time }) =>

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkpointText } from './checkpoint.ts';
+import { checkpointText, takenText } from './checkpoint.ts';
 
 const waitsFor = [
   { member: '12D3c', name: 'cedar' },
@@ -14,6 +14,15 @@ it('names the members that the first checkpoint waits for, only once it is due',
   expect(checkpointText(due)).toEqual([
     'checkpoint  the first one waits for 2 members to be upgraded: birch, cedar',
   ]);
+});
+
+it('says that a node is behind, and does not wait for upgrades of members that it remembers', () => {
+  const offered = { generation: 27, id: 'cd'.repeat(32), members: [] };
+  const [text] = checkpointText({ ...first, entries: 2000, offered });
+  expect(text).toMatch(/^checkpoint {2}none\n {2}Other members offer generation 27.*out of date/);
+  expect(takenText({ ...first, generation: 14, id: 'ab'.repeat(32), offered })).toContain(
+    'still offer generation 27',
+  );
 });
 
 it('shows the whole id, which `checkpoint take` needs', () => {

@@ -26,11 +26,16 @@ export interface CheckpointReport {
 
 const maxNamed = 20;
 
-/** The paragraph of `status`. There is none before the first checkpoint, unless that is due and waits for members. */
+/** The paragraph of `status`. There is none before the first checkpoint, unless that is offered, or is due and waits for members. */
 export function checkpointText(report: CheckpointReport | undefined): readonly string[] {
   if (report === undefined) return [];
-  const { generation, id, entries, dueAt, waitsFor } = report;
-  if (id !== undefined) return [`checkpoint  generation ${generation}, id ${id}`];
+  const { generation, id, entries, dueAt, waitsFor, offered } = report;
+  const own = id === undefined ? 'none' : `generation ${generation}, id ${id}`;
+  if (offered !== undefined)
+    return [
+      `checkpoint  ${own}\n  Other members offer generation ${offered.generation}. Until this node takes it, its members, guardians and address counts may be out of date.`,
+    ];
+  if (id !== undefined) return [`checkpoint  ${own}`];
   if (entries < dueAt || waitsFor.length === 0) return [];
   const names = waitsFor.map(({ member, name }) => name || shortId(member)).sort();
   const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
@@ -40,6 +45,8 @@ export function checkpointText(report: CheckpointReport | undefined): readonly s
 }
 
 /** Text of `checkpoint take`. */
-export function takenText({ generation, id }: CheckpointReport): string {
-  return `This node has the checkpoint ${id} (generation ${generation}).`;
+export function takenText({ generation, id, offered }: CheckpointReport): string {
+  const own = `This node has the checkpoint ${id} (generation ${generation}).`;
+  if (offered === undefined) return own;
+  return `${own} Other members still offer generation ${offered.generation}. To take that, read its id from "hedgerow status" on a member that you trust.`;
 }

@@ -5,7 +5,7 @@ import { checkpointQuorum } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
 import { entriesAfterCut } from '../../replica/checkpoints.ts';
-import { alarmsOf, remediesOf } from '../reducer/index.ts';
+import { alarmsOf, remediesOf, waitingOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { network } from '../reducer/testEntries.ts';
 import { checkpointStatus } from './status.ts';
@@ -128,6 +128,8 @@ describe('a checkpoint', () => {
     const { state, env } = node.turn();
     expect(alarmsOf(state).map(({ cause }) => cause)).toEqual(['unconfirmed']);
     expect(remediesOf(state, env)).toEqual([]);
+    const starting = waitingOf({ ...state, booted: false }, env);
+    expect(starting.filter(({ code }) => code !== 'space')).toMatchObject([{ cause: 'behind' }]);
     const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'a' });
     const orders = [order('b'), order('c'), order('d')] as const;
     expect(node.take({ type: 'giveUp', now: true, orders })).toContainEqual({

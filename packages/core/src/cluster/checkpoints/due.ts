@@ -1,9 +1,11 @@
 /** When a node looks at checkpoints: after its set or a peer's report has changed, at a deadline, and once per heartbeat. */
 
+import { checkpointQuorum } from '../../checkpoint/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { checkpointLevel } from '../../membership/levels.ts';
 import { closeContradicted } from '../blocks/index.ts';
 import { checkpointTuning } from '../contract/index.ts';
+import { livingMembers, seemsAlive } from '../members/index.ts';
 import { alarmOf, isSetOutdated, lower, type NodeState, raise, type Turn } from '../state/index.ts';
 import { downloadDue } from './download.ts';
 import { tellPeers } from './notices.ts';
@@ -67,7 +69,10 @@ function watchOverdue(turn: Turn): void {
   if (waitedMs < Math.max(limitMs, 10 * state.tuning.heartbeatMs))
     return lower(turn, 'checkpoint', 'overdue');
   const { waitsFor: members } = checkpointStatus(state, env);
-  const raised = alarm('checkpoint', 'overdue', { members });
+  const living = livingMembers(turn);
+  const unreachable = living.filter((member) => !seemsAlive(turn, member)).sort();
+  const counts = { voters: living.length, quorum: checkpointQuorum(living.length) };
+  const raised = alarm('checkpoint', 'overdue', { members, ...counts, unreachable });
   if (alarmOf(turn, 'checkpoint', 'overdue')?.message !== raised.message)
     lower(turn, 'checkpoint', 'overdue');
   raise(turn, 'overdue', raised);

@@ -18,7 +18,7 @@ import {
 } from '../../replica/checkpoints.ts';
 import type { Alarm, Input } from '../contract/index.ts';
 import { livingMembers } from '../members/index.ts';
-import { guardiansOf, isKeptAlone } from '../register/index.ts';
+import { guardiansOf } from '../register/index.ts';
 import { alarmOf, lower, type Offered, raise, type Turn } from '../state/index.ts';
 import { isConnected } from './notices.ts';
 import { witnessesOf } from './status.ts';
@@ -74,9 +74,10 @@ function isBetter(turn: Turn, one: Offered, other: Offered): boolean {
 function verdictOn(turn: Turn, offered: Offered): Verdict {
   const { state, env } = turn;
   if (!continues(env.replica, offered.checkpoint.base)) return 'unconfirmed';
-  if (isKeptAlone(state)) return suitsJoining(turn, offered) ? 'confirmed' : 'unconfirmed';
+  const { epoch, members, quorum } = guardiansOf(state);
+  // A node whose register a census gave back has no guardians either, but it knows members.
+  if (epoch === 1) return suitsJoining(turn, offered) ? 'confirmed' : 'unconfirmed';
   const witnesses = knownWitnesses(turn, offered);
-  const { members, quorum } = guardiansOf(state);
   const guardians = members.filter((member) => member !== state.member);
   const needed = Math.max(leastWitnesses, Math.min(quorum, guardians.length));
   if (guardians.filter((member) => witnesses.includes(member)).length >= needed) return 'confirmed';
@@ -84,7 +85,7 @@ function verdictOn(turn: Turn, offered: Offered): Verdict {
   return opposed.length < needed && isWitnessed(turn, offered) ? 'witnessed' : 'unconfirmed';
 }
 
-/** A node without guardians may know no members. Only its own sponsor can vouch for a checkpoint alone. */
+/** A node that never had guardians may know no members. Only its own sponsor can vouch for a checkpoint alone. */
 function suitsJoining({ state, env }: Turn, offered: Offered): boolean {
   if (offered.independent >= leastWitnesses) return true;
   const sponsor = env.replica.admissions.standing(state.member)?.by;

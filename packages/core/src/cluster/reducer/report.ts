@@ -8,6 +8,7 @@ import { type Allocation, alarm, waiting } from '../../diagnostics/index.ts';
 import { type Holding, isTradedOut, mostTraded, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import { capacityOf, freeCommitted, holdDownLeftMs, isServing } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
@@ -88,7 +89,7 @@ export function waitingOf(
     all.push(waitingForStart(state, env && livingMembers({ state, env })));
   }
   if (state.register.doubt !== undefined) all.push(waiting('start', 'suspended', {}));
-  all.push(...waitingForRegister(state));
+  all.push(...waitingForRegister(state, env));
   if (env !== undefined && !isSetOutdated(state))
     all.push(...waitingForGuardians({ state, env }), ...waitingForWords(state, env));
   for (const { to: member, counter, record } of estateOf(state).outbox) {
@@ -114,10 +115,13 @@ function allocationOf(state: NodeState): Allocation {
 }
 
 /** What a missing quorum prevents right now, and what leaving waits for. */
-function waitingForRegister(state: NodeState): readonly Waiting[] {
+function waitingForRegister(state: NodeState, env?: Pick<Env, 'replica'>): readonly Waiting[] {
   const all: Waiting[] = [];
   const { members, quorum, reachable } = guardiansOf(state);
-  if (reachable < quorum) {
+  // The guardians of a node that is behind may have left long ago, and a retired node has none.
+  const isMoot =
+    isSetOutdated(state) || (env !== undefined && isRetired(env.replica, state.member));
+  if (reachable < quorum && !isMoot) {
     const counts = { quorum, guardians: members.length, reachable };
     const allocation = { allocation: allocationOf(state), limitMs: state.tuning.forgetRestMs / 2 };
     all.push(waiting('quorum', 'unreachable', { ...counts, ...allocation }));

@@ -5,10 +5,11 @@ import { silentHeartbeats } from '../../register/index.ts';
 import type { Waiting } from '../contract/index.ts';
 import { isReachable } from '../members/index.ts';
 import { abstainingOf, awaitsConfirmation, guardiansOf } from '../register/index.ts';
-import type { NodeState } from '../state/index.ts';
+import { isSetOutdated, type NodeState } from '../state/index.ts';
 
 /** Why a start has not booted yet. `others`: the other members, if the caller knows them. */
 export function waitingForStart(state: NodeState, others: readonly MemberId[] = []): Waiting {
+  if (isSetOutdated(state)) return waiting('start', 'behind', {});
   if (state.register.proposing !== undefined) {
     const lost = lostGuardians(state);
     const { members, quorum } = guardiansOf(state);

@@ -11,7 +11,7 @@ import {
   voteBytes,
 } from '../../checkpoint/index.ts';
 import type { Message } from '../../cluster/contract/index.ts';
-import { isKeptAlone } from '../../cluster/register/index.ts';
+import { guardiansOf } from '../../cluster/register/index.ts';
 import { fakeSigner, type Signer } from '../../crypto/index.ts';
 import { entryId, type SignedEntry, signAdmission } from '../../entries/index.ts';
 import { baseAt, cutOf, wholeCut } from '../../replica/checkpoints.ts';
@@ -181,12 +181,12 @@ export const voteTwice: FaultEvent = {
 /** How long a liar keeps to its offer. Milliseconds. */
 const offerMs = 60_000;
 
-/** A founder, and a node's own sponsor, can deceive it while it has no guardians: that is a known limit. */
+/** A founder, and a node's own sponsor, can deceive it until it gets guardians: that is a known limit. */
 function couldDeceive({ member, cluster }: Machine, { state, replica }: Machine): boolean {
   if (state === undefined || replica === undefined) return false;
   const isFounder = cluster.genesis.founders.some((each) => each.member === member);
   if (!isFounder && replica.admissions.standing(state.member)?.by !== member) return false;
-  return isKeptAlone(state) || replica.present.size <= leastVoters;
+  return guardiansOf(state).epoch === 1 || replica.present.size <= leastVoters;
 }
 
 /** A member offers a false checkpoint that it has signed with two keys of its own. It prefers a node that is behind or joining. */

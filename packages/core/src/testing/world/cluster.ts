@@ -142,9 +142,9 @@ export class Cluster implements World<SimNode> {
 
   /** A checkpoint may retire a member that is gone, and what it signs afterwards admits no node. */
   private mayBeRetired(member: string): boolean {
-    return (
-      this.options.checkpoints !== undefined && this.nodesOf(member).every(({ isGone }) => isGone)
-    );
+    if (this.options.checkpoints === undefined) return false;
+    const isEnded = this.registers.of(member).some(({ sealed }) => sealed === true);
+    return isEnded || this.nodesOf(member).every(({ isGone }) => isGone);
   }
 
   nodesOf(member: string): readonly SimNode[] {

@@ -41,7 +41,7 @@ function checkId(id: string): Result<unknown> {
   if (!given.ok || /^[0-9a-f]{64}$/.test(id)) return given;
   return refuse(
     'bad-option',
-    'A checkpoint id has 64 hexadecimal digits. Copy it from "hedgerow status" on a member that you trust. Nothing was changed.',
+    'A checkpoint id has 64 lower-case hexadecimal digits, and cannot be shortened. Copy it from "hedgerow status" on a member that you trust. Nothing was changed.',
   );
 }
 
