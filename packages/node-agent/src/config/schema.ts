@@ -152,7 +152,7 @@ const options = z.strictObject({
   pool: z.array(z.string()).default([]),
   cluster: z.string().default('hedgerow'),
   founders: z.string().optional(),
-  members: z.int('must be a whole number from 1 to 1000000').min(1).max(1_000_000).optional(),
+  members: z.int().min(1).max(1_000_000).optional(),
   authority: z.array(z.string()).default([]),
   listen: z
     .array(multiaddr, 'must be a list, such as [0.0.0.0:4710]')
