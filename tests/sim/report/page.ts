@@ -99,7 +99,7 @@ const mixes = [
   [
     'checkpoints',
     checkpointFrom,
-    'a run of any other mix for at most 10 min, with a checkpoint every 20 entries',
+    'a run of any other mix for at most 10 min, with a checkpoint every 20 entries; in a third of the runs a member lies about them',
   ],
   [
     'coalescing',
