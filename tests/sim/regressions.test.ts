@@ -16,6 +16,15 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it('an owner died before it had seeded one of its guardians, which is a known limit', () => {
+    const { script, options } = nightlyRun(4_220_007_014);
+    const { violation, cluster } = simulate(script, options);
+    expect(violation).toBe(undefined);
+    expect([...cluster.excused.keys()]).toContain(
+      'a register without a quorum of voting guardians',
+    );
+  });
+
   it('a node whose register a census had just given back took a false checkpoint from its sponsor, as a joining node would', () => {
     const { script, options } = nightlyRun(4_220_006_737);
     expect(simulate(script, options).violation).toBe(undefined);

@@ -23,8 +23,11 @@ export function hasNoQuorum(cluster: World, member: string): boolean {
       if (node === undefined || node.isGone) return false;
       const kept = node.disk.acceptors.get(`${member} ${set.epoch}`);
       if (kept === undefined) return !struck.has(key);
-      if (kept.accepted === undefined && struck.has(key) && !isStopKept(cluster, member, set.epoch))
-        return false;
+      const isOrphaned = kept.previous?.members.every(
+        (each) => byStore.get(guardianKey(each))?.isGone,
+      );
+      const missedSeed = kept.accepted === undefined && (struck.has(key) || isOrphaned === true);
+      if (missedSeed && !isStopKept(cluster, member, set.epoch)) return false;
       return kept.abstains === undefined;
     });
     return answering.length < quorumOf(set);
