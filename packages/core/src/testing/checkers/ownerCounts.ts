@@ -40,7 +40,7 @@ export class OwnerCounts {
       if (!left.includes(entry)) this.changeGrant(node, entry, -1);
     }
     for (const entry of newEntries(before, after)) this.changeGrant(node, entry, 1);
-    if (isCensus) this.census(node, come);
+    if (isCensus || isRevived(before, after)) this.census(node, come);
     return this.verdict(node.cluster);
   }
 
@@ -135,6 +135,11 @@ export class OwnerCounts {
     this.touched.clear();
     return undefined;
   }
+}
+
+/** True if a census gives a sealed register back to its owner, because every member that knew of the seal is force-forgotten. */
+function isRevived(before: Estate | undefined, after: Estate): boolean {
+  return before?.sealed === true && after.sealed !== true;
 }
 
 function fellAt({ replica }: Machine): (holding: Holding) => boolean {

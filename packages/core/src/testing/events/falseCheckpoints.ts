@@ -1,4 +1,5 @@
 /** One member lies about checkpoints. Its own agent goes on working honestly: the lies are sent in its name. */
+
 import {
   type Base,
   baseId,
@@ -15,6 +16,7 @@ import { guardiansOf } from '../../cluster/register/index.ts';
 import { fakeSigner, type Signer } from '../../crypto/index.ts';
 import { entryId, type SignedEntry, signAdmission } from '../../entries/index.ts';
 import { baseAt, cutOf, wholeCut } from '../../replica/checkpoints.ts';
+import { maxLogs } from '../../replica/limits.ts';
 import type { Update } from '../../replica/types.ts';
 import { encodeVector } from '../../replica/wire.ts';
 import type { Chance, FaultEvent, Machine, World } from '../contract/index.ts';
@@ -162,6 +164,9 @@ export const voteTwice: FaultEvent = {
     const liar = liarOf(cluster, pick);
     const one = nextBase(liar);
     if (one === undefined || one.voters.length <= leastVoters) return undefined;
+    // Others would refuse the next log, and only the liar's own set would have its entry.
+    if (one.logs.filter(({ publisher }) => publisher === liar.member).length >= maxLogs)
+      return undefined;
     const round = nextRound(liar);
     const isFirst = ({ index }: Machine): boolean => ((sides >> (index % 10)) & 1) === 1;
     const peers = cluster.links.peersOf(liar);
