@@ -164,8 +164,8 @@ export const voteTwice: FaultEvent = {
     const liar = liarOf(cluster, pick);
     const one = nextBase(liar);
     if (one === undefined || one.voters.length <= leastVoters) return undefined;
-    // Others would refuse the next log, and only the liar's own set would have its entry.
-    if (one.logs.filter(({ publisher }) => publisher === liar.member).length >= maxLogs)
+    // Beyond the limit, only the liar's own set would have the filler. The margin is for logs that it has not received itself.
+    if (one.logs.filter(({ publisher }) => publisher === liar.member).length >= maxLogs - 8)
       return undefined;
     const round = nextRound(liar);
     const isFirst = ({ index }: Machine): boolean => ((sides >> (index % 10)) & 1) === 1;
