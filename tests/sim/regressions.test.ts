@@ -16,6 +16,11 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it('the checker of S8 knew no owner of a pool whose addition only a census completed', () => {
+    const { script, options } = nightlyRun(4_220_007_546);
+    expect(simulate(script, options).violation).toBe(undefined);
+  });
+
   it('the checker of S3 counted a force-forgotten heir beside a forgotten member whose register the census gave back', () => {
     const { script, options } = nightlyRun(4_220_007_256);
     expect(simulate(script, options).violation).toBe(undefined);

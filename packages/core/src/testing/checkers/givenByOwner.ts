@@ -137,7 +137,9 @@ function inherit(known: Known, node: Machine, before: Estate, after: Estate): vo
       if (owners.get(block) === donor) owners.set(block, to);
   }
   for (const block of givenUp.blocksOf(changedHoldings(before, after).come)) {
-    if (givenUp.members.has(owners.get(block) ?? '')) owners.set(block, member);
+    // A block without an owner is of a new pool: the census completes a write that only some guardians had accepted.
+    const owner = owners.get(block);
+    if (owner === undefined || givenUp.members.has(owner)) owners.set(block, member);
   }
 }
 
