@@ -1,5 +1,11 @@
 // Seeds that once found a bug in core, with the faults that follow from them. Each stays, with what it found.
-import { mixFaults, Random, simulate, survivableFaultEvents } from '@hedgerow/core/testing';
+import {
+  allCheckers,
+  mixFaults,
+  Random,
+  simulate,
+  survivableFaultEvents,
+} from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
 import { nightlyRun } from './report/nightlyMix.ts';
 
@@ -16,6 +22,24 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 ];
 
 describe('bugs that the simulator found', () => {
+  it('a pool was enabled through a member just before its retirement, and the others publish that again', () => {
+    const { script, options } = nightlyRun(4_220_007_821);
+    const isEnabled = (node) => !node.replica?.pools.current.get('default')?.disabled;
+    const afterwards = [];
+    const watch = {
+      invariant: 'none',
+      says: 'notes the pool a second after checkpoint 8',
+      checkpoint(node, { generation }) {
+        if (generation === 8) node.cluster.after(1_000, () => afterwards.push(isEnabled(node)));
+      },
+    };
+    const checkers = () => [...allCheckers(), watch];
+    const { violation, cluster } = simulate(script, { ...options, checkers });
+    expect(violation).toBe(undefined);
+    expect([...cluster.excused.keys()]).toContain('S15');
+    expect(new Set(afterwards)).toEqual(new Set([true]));
+  });
+
   it('the checker of S8 knew no owner of a pool whose addition only a census completed', () => {
     const { script, options } = nightlyRun(4_220_007_546);
     expect(simulate(script, options).violation).toBe(undefined);
