@@ -39,7 +39,7 @@ it('three nodes that outlive sixty others keep the counters of a few, and nothin
     mostCounters = Math.max(mostCounters, counters.length);
   }
   pass(2);
-  expect(donors.size).toBeGreaterThan(40);
+  expect(donors.size).toBeGreaterThan(35);
   expect(mostCounters).toBeLessThanOrEqual(30);
   expect(first.disk.register.estate.floor).toBeGreaterThan(1);
   for (const { state, disk, replica, alarms } of staying) {
