@@ -176,8 +176,11 @@ it('fences a pool from its creation', async () => {
   const pools = [`${pool}=10.176.0.0/16`];
   must(initCluster({ stateDir, cluster: 'test', pools, isMigrating: true }));
   const alder = await start(cleanup, optionsOf('alder'));
-  expect((await refusalOn('alder')).message).toMatch(/fenced/);
+  expect((await refusalOn('alder')).message).toMatch(/fenced|the agent is starting/);
   must(await alder.untilReady());
+  await until('the refusal says why', async () =>
+    /fenced/.test((await refusalOn('alder')).message),
+  );
   await joined(alder, 'birch');
   expect((await refusalOn('birch')).message).toMatch(/fenced/);
   await alder.stop();
