@@ -44,7 +44,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   checkpoints: {
     file: 'checkpoints.ts',
-    what: 'four months of such replacements with checkpoints: over two hours',
+    what: 'four months of such replacements with checkpoints: about two hours',
     flags: ['--expose-gc', '--max-old-space-size=12000', '--max-semi-space-size=64'],
   },
   names: {
