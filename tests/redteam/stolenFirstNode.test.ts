@@ -44,6 +44,12 @@ beforeAll(async () => {
     agents.push(node.start());
   }
   await Promise.all(agents.map((agent) => agent.untilReady()));
+  // A plain `forget` needs the guardians of the first node.
+  for (const agent of agents)
+    await until(
+      'it has guardians',
+      async () => (await agent.status()).guardians.members.length >= 3,
+    );
   await until('somebody else is let in', async () => {
     const identity = await comeIn(token);
     if (identity.ok) thief = await createThief({ token, identity: identity.value });
@@ -123,7 +129,7 @@ it('a stolen first node stops everybody until the operator types the commands, a
   const accomplice = ['member', 'revoke', thief.signer.member, '--yes', ...authority];
   expect(await b.cli(...accomplice)).toMatchObject({ code: 0 });
   const forgotten = await b.cli('forget', 'a', '--now', '--yes', '--timeout', '40s', ...authority);
-  expect(forgotten).toMatchObject({ code: 0 });
+  expect(forgotten.code, forgotten.stderr).toBe(0);
   await until('nothing is disputed any more', async () => {
     if ((await disputes()).total > 0) await b.cli('dispute', 'end', ...authority);
     return (await disputes()).total === 0;
