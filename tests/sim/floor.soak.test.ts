@@ -10,7 +10,7 @@ const pools = [
 const tuning = { heartbeatMs: 20_000, reclaimMs: 5 * minute };
 const checkpoints = { entries: 20, everyMs: 30_000 };
 
-it('three nodes that outlive sixty others keep the counters of a few, and nothing else of the retired', () => {
+it('three nodes that outlive 72 others keep the counters of a few, and nothing else of the retired', () => {
   const cluster = new Cluster(1, 3, { checkers: allCheckers, pools, tuning, checkpoints });
   const staying = [...cluster.nodes];
   const [first] = staying as [SimNode];
@@ -20,7 +20,7 @@ it('three nodes that outlive sixty others keep the counters of a few, and nothin
   };
   const donors = new Set<string>();
   let mostCounters = 0;
-  for (let count = 0; count < 60; count += 1) {
+  for (let count = 0; count < 72; count += 1) {
     const guest = cluster.addNode(first);
     guest.start();
     pass(1);
@@ -39,7 +39,7 @@ it('three nodes that outlive sixty others keep the counters of a few, and nothin
     mostCounters = Math.max(mostCounters, counters.length);
   }
   pass(2);
-  expect(donors.size).toBeGreaterThan(35);
+  expect(donors.size).toBeGreaterThan(40);
   expect(mostCounters).toBeLessThanOrEqual(30);
   expect(first.disk.register.estate.floor).toBeGreaterThan(1);
   for (const { state, disk, replica, alarms } of staying) {

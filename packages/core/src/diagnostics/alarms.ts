@@ -254,7 +254,7 @@ export const alarms: Catalogue<AlarmArguments> = {
       overdue: ({ members, voters, quorum, unreachable }) =>
         members.length > 0
           ? `the first checkpoint is overdue, so the replicated set keeps growing. It waits for ${names(members)}: upgrade the agent there, or forget a member that is permanently off`
-          : `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} members, and no open dispute. ${unreachable.length > 0 ? `Start or forget ${names(unreachable)}, which this node does not reach, and run` : 'Run'} \`hedgerow dispute ls\``,
+          : `a checkpoint is overdue, so the replicated set keeps growing. It needs the votes of ${quorum} of the ${voters} members, and no open dispute. ${unreachable.length > 0 ? `This node does not reach ${names(unreachable)}: start or reconnect each, or forget it if it is permanently off. Also run` : 'Run'} \`hedgerow dispute ls\``,
       unconfirmed: ({ id, generation }) =>
         `this node is behind the cluster, and too few members that it knows confirm checkpoint ${generation}. Check that \`hedgerow status\` shows this id on two other members, then run \`hedgerow checkpoint take ${id}\``,
       conflict: ({ id, generation }) =>

@@ -166,7 +166,7 @@ class Book implements RegisterBook {
         continue;
       }
       const { owner, epoch, head } = certificate;
-      // Sets of later epochs are known already. The first one is proven only by itself, and is kept to answer questions.
+      // Sets of later epochs are known already. The first one is only stored for `setOf`: no other proof rests on it.
       if (epoch === 1) this.sets.add(owner, set);
       if (head.sealed && !this.gone.has(owner)) {
         this.end(owner);

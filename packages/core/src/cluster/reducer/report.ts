@@ -119,9 +119,9 @@ function waitingForRegister(state: NodeState, env?: Pick<Env, 'replica'>): reado
   const all: Waiting[] = [];
   const { members, quorum, reachable } = guardiansOf(state);
   // The guardians of a node that is behind may have left long ago, and a retired node has none.
-  const isMoot =
+  const areGuardiansOutdated =
     isSetOutdated(state) || (env !== undefined && isRetired(env.replica, state.member));
-  if (reachable < quorum && !isMoot) {
+  if (reachable < quorum && !areGuardiansOutdated) {
     const counts = { quorum, guardians: members.length, reachable };
     const allocation = { allocation: allocationOf(state), limitMs: state.tuning.forgetRestMs / 2 };
     all.push(waiting('quorum', 'unreachable', { ...counts, ...allocation }));
