@@ -3,8 +3,9 @@ import { fakeSigner, fakeVerify } from '../crypto/fakeSigner.ts';
 import { signAddition, signProperties } from '../entries/clusterEntry.ts';
 import { checkEntry } from '../entries/entryShape.ts';
 import { signRegister } from '../entries/names.ts';
+import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties } from '../pool/types.ts';
-import { Levels, levelOfEntry, signLevel } from './levels.ts';
+import { featureLevel, Levels, levelOfEntry, levelOfPool, signLevel } from './levels.ts';
 
 const network = `sha256:${'0'.repeat(64)}` as const;
 const [alder, birch] = [fakeSigner('alder'), fakeSigner('birch')];
@@ -30,15 +31,31 @@ describe('feature levels', () => {
     expect([levels.of(alder.member), levels.of(birch.member), levels.needed]).toEqual([2, 0, 0]);
   });
 
-  it('needs level 1 for any pool field that 45f18412 lacks, even when it is unset', () => {
-    const later = { ...pool, later: true };
+  it('needs level 1 for a pool field that 45f18412 lacks, even when it is unset', () => {
+    const later = { ...pool, disabled: true } as const;
     expect(levelOfEntry(set({ quota: 50, gateway: null }))).toBe(0);
-    expect(levelOfEntry(set({ later: null }))).toBe(1);
+    expect(levelOfEntry(set({ disabled: null }))).toBe(1);
     expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool }))).toBe(0);
     expect(levelOfEntry(signAddition(alder, { network, sequence: 1, pool: later }))).toBe(1);
     expect(new Levels([pool, later], fakeVerify).needed).toBe(1);
     const levels = new Levels([pool], fakeVerify);
-    for (const entry of [set({ later: true }), set({ quota: 50 })]) levels.add(entry);
+    for (const entry of [set({ disabled: true }), set({ quota: 50 })]) levels.add(entry);
     expect(levels.needed).toBe(1);
+  });
+
+  it.each([
+    ['45f18412', 0, ''],
+    ['43d9bbca', 2, 'range static disabled'],
+  ])('lets an agent of %s receive only the properties that it knows', (_, level, added) => {
+    const first = 'gateway exclude routes restMs stickyMs quota lowFree highFree reserveBlocks';
+    const readable = poolProperties
+      .map(({ field }) => field)
+      .filter((field) => levelOfPool({ [field]: null }) <= level);
+    expect(new Set(readable)).toEqual(new Set(`${first} ${added}`.trim().split(' ')));
+  });
+
+  it('has no property above its own level, and does not take an unknown field for an old one', () => {
+    expect(poolProperties.filter(({ level }) => level > featureLevel)).toEqual([]);
+    expect(levelOfEntry(set({ quota: 50, later: null }))).toBeGreaterThan(featureLevel);
   });
 });

@@ -14,7 +14,8 @@ import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
 import { signRegister } from '../entries/names.ts';
 import { memberShape } from '../entries/shapeFields.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
-import type { Pool, Properties } from '../pool/types.ts';
+import { poolProperties } from '../pool/table.ts';
+import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 
 /** The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing pools; 2 adds checkpoints. */
 export const featureLevel = 2;
@@ -28,33 +29,32 @@ export const growthLevel = 1;
 /** The level at which a guardian can read the change `coalesce`. The record itself is readable at level 0. */
 export const coalesceLevel = 1;
 
-/** Fixed by the release 45f18412. Any other field of a pool needs level 1. */
-const fieldsOfLevel0: ReadonlySet<string> = new Set([
-  'name',
-  'prefix',
-  'blockLength',
-  'subnet',
-  'gateway',
-  'exclude',
-  'routes',
-  'restMs',
-  'stickyMs',
-  'quota',
-  'lowFree',
-  'highFree',
-  'reserveBlocks',
+/** The levels of the fields that are fixed when a pool is added. Each property has its level in its row of the table. */
+const fixedFields: Readonly<Record<Exclude<keyof Pool, PropertyName>, number>> = {
+  name: 0,
+  prefix: 0,
+  blockLength: 0,
+  subnet: 0,
+  ownsExcluded: 1,
+  grownFrom: growthLevel,
+};
+
+const fieldLevels: ReadonlyMap<string, number> = new Map([
+  ...Object.entries(fixedFields),
+  ...poolProperties.map(({ field, level }) => [field, level] as const),
 ]);
 
-/** The lowest level that can read a pool, or a change of its properties. */
+/** The lowest level that can read a pool, or a change of its properties. An unknown field needs a level above this build's. */
 export function levelOfPool(pool: Pool | Properties): number {
-  return Object.keys(pool).every((field) => fieldsOfLevel0.has(field)) ? 0 : 1;
+  const levels = Object.keys(pool).map((field) => fieldLevels.get(field) ?? featureLevel + 1);
+  return Math.max(0, ...levels);
 }
 
 /** The lowest level that can read an entry. */
 export function levelOfEntry(entry: SignedEntry): number {
   if (entry.type === 'properties') return levelOfPool(entry.body.properties);
   if (entry.type !== 'addition') return 0;
-  return entry.body.grows === undefined ? levelOfPool(entry.body.pool) : growthLevel;
+  return Math.max(levelOfPool(entry.body.pool), entry.body.grows === undefined ? 0 : growthLevel);
 }
 
 const carrier = 'feature-level';

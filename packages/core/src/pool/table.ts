@@ -3,7 +3,8 @@
  * help texts, `pool ls` and the event log all derive from it.
  *
  * To add a property, add its field to `Pool` and its row here. A pool that does not set a property has no such field,
- * so its signed bytes do not change. Agents of an earlier release reject a genesis or an entry that has the new field.
+ * so its signed bytes do not change. Agents of an earlier release reject a genesis or an entry that has the new field, so its row
+ * needs a feature level that no release has.
  */
 import * as z from 'zod';
 import { formatAddress, type Prefix, parseAddress, parseCidr, quote } from '../address/index.ts';
@@ -32,6 +33,8 @@ export interface Syntax<Value> {
 
 /** One property that an authority can change while the pool is in use. */
 interface Property<Value> extends Syntax<Value> {
+  /** The lowest feature level whose agents can read the field. It never changes after a release. */
+  readonly level: number;
   /** The type of the field in the genesis and in JSON. */
   readonly schema: z.ZodType<Value>;
   /** What reports show when neither the pool nor the node sets it. Without it, they omit the field. */
@@ -51,6 +54,7 @@ type Table = { readonly [Name in PropertyName]: Property<NonNullable<Pool[Name]>
 /** Rows by field of `Pool`, in the order in which they are shown. */
 const table: Table = {
   gateway: {
+    level: 0,
     key: 'gateway',
     form: 'ADDRESS|none',
     help: 'the router of containers',
@@ -66,6 +70,7 @@ const table: Table = {
     problem: gatewayProblem,
   },
   range: {
+    level: 1,
     ...ranges('range'),
     help: 'the only addresses that are allocated automatically, repeatable',
     edit(current, sign, operand) {
@@ -78,10 +83,12 @@ const table: Table = {
     },
   },
   static: {
+    level: 1,
     ...ranges('static'),
     help: 'addresses that are allocated only on request, repeatable',
   },
   exclude: {
+    level: 0,
     key: 'exclude',
     form: 'CIDR|FIRST-LAST',
     help: 'addresses that are never allocated, repeatable',
@@ -96,6 +103,7 @@ const table: Table = {
     problem: exclusionsProblem,
   },
   disabled: {
+    level: 1,
     key: 'disabled',
     form: 'true|false',
     help: 'no new addresses are allocated, and running containers keep theirs',
@@ -110,6 +118,7 @@ const table: Table = {
     problem: (value) => (value === true ? undefined : 'disabled must be true or absent'),
   },
   routes: {
+    level: 0,
     key: 'routes',
     form: 'none',
     help: 'agents install no routes for this pool',
@@ -122,18 +131,21 @@ const table: Table = {
     problem: (value) => (value === 'none' ? undefined : 'routes must be "none" or absent'),
   },
   restMs: {
+    level: 0,
     ...duration('rest', 'the address cooldown', maxRestMs),
     alias: 'cooldown',
     help: 'how long a released address is not allocated again',
     listed: 'column',
   },
   stickyMs: {
+    level: 0,
     ...duration('sticky', 'the time for which a name keeps its address', maxStickyMs),
     help: 'how long a released address is kept for the same container name',
     unset: 0,
     listed: { group: 'sticky' },
   },
   quota: {
+    level: 0,
     ...whole('quota', 'the share of one node', [1, 100], (percent) => `${percent}%`),
     form: 'PERCENT',
     help: 'the largest share of the pool that one node may own',
@@ -142,18 +154,21 @@ const table: Table = {
       /^\d{1,9}\s*%?$/.test(text) ? ok(Number.parseInt(text, 10)) : invalid(text, 'quota=50%'),
   },
   lowFree: {
+    level: 0,
     ...whole('low-free', 'the low watermark', [1, highestWatermarks.lowFree]),
     help: 'a node opens another block below this many free addresses',
     unset: defaultWatermarks.lowFree,
     listed: { group: 'watermarks' },
   },
   highFree: {
+    level: 0,
     ...whole('high-free', 'the high watermark', [0, highestWatermarks.highFree]),
     help: 'a node closes empty blocks above this many free addresses',
     unset: defaultWatermarks.highFree,
     listed: { group: 'watermarks' },
   },
   reserveBlocks: {
+    level: 0,
     ...also(
       whole('reserve-blocks', 'the number of spare blocks', [0, highestWatermarks.reserveBlocks]),
       reserveProblem,
@@ -208,7 +223,7 @@ function isOff(text: string): boolean {
 }
 
 /** A list of address ranges. */
-function ranges(key: string): Omit<Property<readonly string[]>, 'help'> {
+function ranges(key: string): Omit<Property<readonly string[]>, 'help' | 'level'> {
   return {
     key,
     form: 'FIRST-LAST|CIDR',
@@ -223,7 +238,7 @@ function ranges(key: string): Omit<Property<readonly string[]>, 'help'> {
   };
 }
 
-type Numeric = Omit<Property<number>, 'help' | 'listed'>;
+type Numeric = Omit<Property<number>, 'help' | 'level' | 'listed'>;
 
 /** An integer between two inclusive bounds. `noun` names it in messages. */
 function whole(
