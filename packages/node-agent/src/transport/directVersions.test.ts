@@ -1,7 +1,7 @@
 import type { Message } from '@hedgerow/core/cluster';
 import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
 import { afterEach, expect, it } from 'vitest';
-import { type DirectVersion, directVersions, version9 } from './directVersions.ts';
+import { type DirectVersion, directVersions, version9, version10 } from './directVersions.ts';
 import { closeAll, connect, type Peer, resend, started, until } from './testPeers.ts';
 
 afterEach(closeAll);
@@ -22,8 +22,13 @@ const upgraded = (n: number) => started(n, { versions: [next, version9] });
 const released = (n: number) => started(n, { versions: [version9] });
 const receivedBy = ({ messages }: Peer) => messages.map(({ message }) => message);
 
-it('speaks the version of the last release', () => {
-  expect(directVersions.map(({ version }) => version)).toContain(9);
+it('speaks the versions of the releases', () => {
+  expect(directVersions.map(({ version }) => version)).toEqual([11, 10, 9]);
+});
+
+it('sends an agent of 43d9bbca no message of a later version', () => {
+  expect(version10.encode(novelty)).toBeUndefined();
+  expect(version10.encode(resend(1))).toEqual(encodeMessage(resend(1)));
 });
 
 it('sends a released agent no survey, and a request without the field that it would refuse', () => {

@@ -68,11 +68,29 @@ export const version9: DirectVersion = {
   decode: decodeMessage,
 };
 
-/** Adds `survey`, `stock`, `names`, `request.isWaiting`, the change `coalesce`, and the messages and fields of checkpoints. */
-const version10: DirectVersion = { version: 10, encode: encodeMessage, decode: decodeMessage };
+/** Fixed by the release 43d9bbca. */
+const typesOfVersion10: ReadonlySet<string> = new Set([
+  ...typesOfVersion9,
+  'survey',
+  'stock',
+  'names',
+  'checkpoint',
+  'checkpointRequest',
+  'checkpointPart',
+]);
+
+/** Released with 43d9bbca. It also adds `request.isWaiting`, the change `coalesce`, and the fields of checkpoints. */
+export const version10: DirectVersion = {
+  version: 10,
+  encode: (message) => (typesOfVersion10.has(message.type) ? encodeMessage(message) : undefined),
+  decode: decodeMessage,
+};
+
+/** Has every message. The encoders above must remove a field that this version adds to an older message. */
+const version11: DirectVersion = { version: 11, encode: encodeMessage, decode: decodeMessage };
 
 /** At least one version, the newest first. */
 export type DirectVersions = readonly [DirectVersion, ...DirectVersion[]];
 
 /** The versions that this program speaks. */
-export const directVersions: DirectVersions = [version10, version9];
+export const directVersions: DirectVersions = [version11, version10, version9];
