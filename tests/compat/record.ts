@@ -29,6 +29,8 @@ const isFirst = release === '623671a';
 const pools = ['default=10.45.0.0/24,block=29', 'six=fd00:45::/116,block=124,subnet=block'];
 const paths = ['status', 'map', 'addresses', 'members', 'pools', 'tokens', 'authorities'];
 const agentFlags = ['--leak-collection', 'off', '--low-free', '2', '--high-free', '16'];
+/** So that the databases hold a checkpoint and offline blocks. */
+const laterFlags = ['--checkpoint-entries=20', '--checkpoint-interval=1s', '--offline-blocks=1'];
 
 /** A value that is not the default for each key of the configuration file. */
 const settings: Readonly<Record<string, unknown>> = {
@@ -48,16 +50,23 @@ const settings: Readonly<Record<string, unknown>> = {
   'node-address': ['192.0.2.7'],
   peer: ['/ip4/192.0.2.8/tcp/4800'],
   routes: 'host-gw',
+  'preserve-source': 'on',
   'leak-collection': 'off',
+  'probe-addresses': 'on',
   http: '127.0.0.1:4801',
   ui: '127.0.0.1:4802',
   'low-free': 5,
   'high-free': 50,
   'reserve-blocks': 3,
+  'offline-blocks': 2,
   rejoin: '/etc/hedgerow/token',
   heartbeat: '7s',
   'reclaim-delay': '20m',
+  'forget-after': '3h',
+  'hold-down': '36h',
   rest: '36h',
+  'checkpoint-entries': 500,
+  'checkpoint-interval': '2h',
 };
 
 async function recordConfig({ tree }: ReleaseBuild, home: string): Promise<Recording['config']> {
@@ -97,7 +106,10 @@ async function recordMessages({ tree }: ReleaseBuild): Promise<NonNullable<Recor
   return { version: Number(protocols.directProtocol('').split('/').at(-1)), messages: encoded };
 }
 
-/** Two pools at once, a pod's name, and an address in cooldown. */
+/** The pools that an operator added, by the number of the container that uses one. */
+const laterPools: Readonly<Record<number, string>> = { 2: 'added', 3: 'lan' };
+
+/** Two pools at once, a pod's name, a sticky name, and an address in cooldown. */
 async function startContainers(
   build: ReleaseBuild,
   { place }: TestNode,
@@ -105,7 +117,8 @@ async function startContainers(
   const containers: RecordedContainer[] = [];
   for (let count = 0; count < 11; count++) {
     const id = `${place.name}-${count}`;
-    const wanted = count < 2 ? ['default', 'six'] : [count === 2 && !isFirst ? 'added' : 'default'];
+    const single = (isFirst ? undefined : laterPools[count]) ?? 'default';
+    const wanted = count < 2 ? ['default', 'six'] : [single];
     const ipam = { type: 'hedgerow-ipam', pools: wanted, runDir: place.runDir, waitMs: 30_000 };
     const config = { cniVersion: '1.0.0', name: 'pods', ipam };
     const args = `IgnoreUnknown=1;K8S_POD_NAMESPACE=shop;K8S_POD_NAME=${id}`;
@@ -122,6 +135,9 @@ async function startContainers(
 async function operate(first: TestNode, home: string, { hedgerow }: ReleaseBuild) {
   await first.json('pool', 'add', 'added=10.46.0.0/24,block=28,sticky=1h', '--yes');
   await first.json('pool', 'set', 'default', 'exclude=10.45.0.240/29');
+  const lan = 'lan=10.47.0.0/25,range=10.47.0.16-10.47.0.47,static=10.47.0.8/30,sticky=1d';
+  await first.json('pool', 'add', lan, '--yes');
+  await first.json('pool', 'grow', 'lan', '10.47.0.0/24', '--yes');
   await first.json('token', 'create', '--uses', '1');
   const unused = (await first.json<{ id: string; used: number }[]>('token', 'ls')).at(-1);
   const folder = join(home, 'sealed');
@@ -149,7 +165,7 @@ async function startCluster(build: ReleaseBuild, home: string) {
     node.install(build);
     if (index === 0) token = await node.init(...pools, '--cluster=recorded');
     else await until(`${name} has joined`, () => node.json('join', token));
-    const agent = node.start(...agentFlags);
+    const agent = node.start(...agentFlags, ...(isFirst ? [] : laterFlags));
     await agent.untilReady();
     nodes.push({ node, agent });
   }
@@ -168,6 +184,8 @@ async function record(): Promise<object> {
     ? {}
     : { sealedAuthority: await operate(first, home, build), direct: await recordMessages(build) };
   const containers = await Promise.all(cluster.map(({ node }) => startContainers(build, node)));
+  for (const { agent } of isFirst ? [] : cluster)
+    await until('there is a checkpoint', async () => !!(await agent.status()).checkpoint?.id);
   const { token } = await first.json<{ token: string }>('token', 'create');
   const answers = await until('all have the same map', async () => {
     const all = await Promise.all(cluster.map(({ agent }) => answersOf(agent)));

@@ -5,11 +5,13 @@ import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';
+import { sample } from '../support/sample.ts';
 import { createHome, createNode, type TestNode, thisBuild } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { Workload } from './workload.ts';
 
-const release = '45f18412';
+/** The last release first. The soak tier also skips releases. */
+const releases = sample(['43d9bbca', '45f18412'], Number.MAX_SAFE_INTEGER);
 /** Small, so that a node must ask the others for space. Four of the 128 addresses are reserved. */
 const pool = 'default=10.87.0.0/25,block=29,rest=0s';
 const usable = 124;
@@ -18,70 +20,75 @@ const flags = ['--heartbeat=1s', '--leak-collection=off', '--low-free=2', '--hig
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-describe.skipIf(requires({ release }))(`a cluster of ${release}`, () => {
-  it('is upgraded node by node while it allocates', { timeout: 1_200_000 }, async () => {
-    const old = await releaseBuild(release);
-    const home = createHome(cleanup);
-    const create = (name: string) => createNode(cleanup, home, name);
-    const nodes = [await create('a'), await create('b'), await create('c')] as const;
-    const [a, b, c] = nodes;
-    for (const node of nodes) node.install(old);
-    const agents = new Map<TestNode, AgentProcess>();
-    const start = async (node: TestNode) => {
-      await agents.get(node)?.stop();
-      const agent = node.start(...flags);
-      agents.set(node, agent);
-      await agent.untilReady(200_000);
-    };
-    const statuses = () => Promise.all([...agents.values()].map((agent) => agent.status()));
-    const untilGuarded = () =>
-      until('every node reaches three guardians', async () =>
-        (await statuses()).every(({ guardians }) => guardians.reachable === 3),
-      );
-    const token = await a.init(pool);
-    await start(a);
-    await Promise.all([b, c].map((node) => node.join(token).then(() => start(node))));
-    await untilGuarded();
+describe.each(releases)('a cluster of %s', (release) => {
+  it.skipIf(requires({ release }))(
+    'is upgraded node by node while it allocates',
+    { timeout: 1_200_000 },
+    async () => {
+      const old = await releaseBuild(release);
+      const home = createHome(cleanup);
+      const create = (name: string) => createNode(cleanup, home, name);
+      const nodes = [await create('a'), await create('b'), await create('c')] as const;
+      const [a, b, c] = nodes;
+      for (const node of nodes) node.install(old);
+      const agents = new Map<TestNode, AgentProcess>();
+      const start = async (node: TestNode) => {
+        await agents.get(node)?.stop();
+        const agent = node.start(...flags);
+        agents.set(node, agent);
+        await agent.untilReady(200_000);
+      };
+      const statuses = () => Promise.all([...agents.values()].map((agent) => agent.status()));
+      const untilGuarded = () =>
+        until('every node reaches three guardians', async () =>
+          (await statuses()).every(({ guardians }) => guardians.reachable === 3),
+        );
+      const token = await a.init(pool);
+      await start(a);
+      await Promise.all([b, c].map((node) => node.join(token).then(() => start(node))));
+      await untilGuarded();
 
-    const workload = new Workload();
-    const oldest = await Promise.all(nodes.map((node) => workload.start(node, 4)));
+      const workload = new Workload();
+      const oldest = await Promise.all(nodes.map((node) => workload.start(node, 4)));
 
-    /** Plugin and agent may be replaced in either order, and each works with the other's old version. */
-    async function upgrade(node: TestNode, first: 'hedgerow' | 'hedgerowIpam') {
-      await workload.during(nodes, async () => {
-        node.install({ [first]: thisBuild[first] });
-        if (first === 'hedgerow') {
-          expect(await node.cli('status'), 'the new command on the old agent').toMatchObject({
-            code: 0,
-          });
-          await start(node);
-        }
-        await workload.end(await workload.start(node, 1));
-        node.install(thisBuild);
-        if (first !== 'hedgerow') await start(node);
-        await untilGuarded();
-      });
-    }
+      /** Plugin and agent may be replaced in either order, and each works with the other's old version. */
+      async function upgrade(node: TestNode, first: 'hedgerow' | 'hedgerowIpam') {
+        await workload.during(nodes, async () => {
+          node.install({ [first]: thisBuild[first] });
+          if (first === 'hedgerow') {
+            expect(await node.cli('status'), 'the new command on the old agent').toMatchObject({
+              code: 0,
+            });
+            await start(node);
+          }
+          await workload.end(await workload.start(node, 1));
+          node.install(thisBuild);
+          if (first !== 'hedgerow') await start(node);
+          await untilGuarded();
+        });
+      }
 
-    /** A node that holds over half of the pool has space that the last such node had. */
-    async function stretch(node: TestNode) {
-      await workload.end(await workload.start(node, 68));
-    }
+      /** A node that holds over half of the pool has space that the last such node had. */
+      async function stretch(node: TestNode) {
+        await workload.end(await workload.start(node, 68));
+      }
 
-    await stretch(c);
-    await upgrade(a, 'hedgerowIpam');
-    await stretch(a);
-    await upgrade(b, 'hedgerow');
-    await stretch(c);
-    await upgrade(c, 'hedgerow');
+      await stretch(c);
+      await upgrade(a, 'hedgerowIpam');
+      await stretch(a);
+      await upgrade(b, 'hedgerow');
+      await stretch(c);
+      await upgrade(c, 'hedgerow');
 
-    for (const node of nodes) expect(await workload.listedOn(node)).toEqual(workload.liveOn(node));
-    await workload.end(oldest.flatMap((containers) => containers.slice(0, 2)));
-    await workload.fill(nodes, usable);
-    expect(workload.faults).toEqual([]);
-    expect((await statuses()).flatMap(({ alarms }) => alarms)).toEqual([]);
-    const late = await create('d');
-    await late.join(token);
-    expect(await a.json('member', 'ls')).toHaveLength(4);
-  });
+      for (const node of nodes)
+        expect(await workload.listedOn(node)).toEqual(workload.liveOn(node));
+      await workload.end(oldest.flatMap((containers) => containers.slice(0, 2)));
+      await workload.fill(nodes, usable);
+      expect(workload.faults).toEqual([]);
+      expect((await statuses()).flatMap(({ alarms }) => alarms)).toEqual([]);
+      const late = await create('d');
+      await late.join(token);
+      expect(await a.json('member', 'ls')).toHaveLength(4);
+    },
+  );
 });
