@@ -207,7 +207,7 @@ groups:
             The node allocates from its open blocks, but cannot open blocks, transfer space or leave.
             1. Run `hedgerow status` to see which guardians are not connected.
             2. Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.
-            3. A force-forget of a member that still runs duplicates addresses. Only if all of them are permanently off, run `hedgerow forget NAME --unsafe --authority-key FILE`, naming all of them.
+            3. If they are permanently off, follow the recovery steps of `hedgerow status`. Removing a member that still runs duplicates addresses.
           runbook: docs/runbooks/lost-quorum.md
       - alert: HedgerowRoutesFail
         expr: hedgerow_waiting{code="route"} > 0

@@ -92,7 +92,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
       { ...counts, allocation: 'no-block', limitMs: 43_200_000 },
     ],
   },
-  guardians: { unreachable: [{ members: [member] }] },
+  guardians: { unreachable: [{ members: [member] }], connecting: [{ members: [member] }] },
   connection: { failed: [{ target: member, fault: 'refused', detail }], 'all-moved': [{}] },
   words: { 'no-announcement': [{ members: [member] }] },
   space: {

@@ -100,7 +100,11 @@ unreachable machine is off. A member is proposed for removal after the reclaim d
 
 function recoveryTable(): string {
   const rows = Object.entries(recoveryActions).map(([action, word]) => {
-    const { summary, commands, risk = 'None.' } = word(['birch', 'cedar'], true);
+    const {
+      summary,
+      commands,
+      risk = 'None.',
+    } = word(['birch', 'cedar'], { isOperator: true, holdDownMs: 86_400_000 });
     const quoted = commands.map((command) => `\`${command}\``).join(', ');
     return `| \`${action}\` | ${summary} | ${quoted} | ${risk} |`;
   });

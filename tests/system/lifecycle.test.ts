@@ -209,6 +209,6 @@ it('is not forgotten while its agent hangs, or its cable is pulled, for a moment
   await untilConnected(first, 'c', false);
   expect(await a.cli('forget', 'c', '--yes', '--now', '--timeout', '20s')).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/c is still running: .* Nothing was changed/s),
+    stderr: expect.stringMatching(/c is still running, .* Nothing was changed/s),
   });
 });

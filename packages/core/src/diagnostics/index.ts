@@ -5,6 +5,7 @@
  */
 export { type AlarmArguments, alarms } from './alarms.ts';
 export { type GrantRefusalArguments, grantRefusals } from './grantRefusals.ts';
+export { memberWord } from './phrases.ts';
 export {
   type RecoveryAction,
   type RecoveryContext,

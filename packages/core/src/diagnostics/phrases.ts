@@ -28,5 +28,13 @@ export function stillRunning(
   waitMs?: number,
 ): string {
   const wait = waitMs === undefined ? '3 minutes by default' : durationText(waitMs);
-  return `${member} is still running: it is in contact with ${names(guardians)}, and may be partitioned from this node only. Run \`hedgerow leave\` on it, or power it off, wait three heartbeats (${wait}) and run \`hedgerow forget ${member}\` again`;
+  return `${member} is still running, or has only just stopped: it was in contact with ${names(guardians)} within the last three heartbeats (${wait}). If it is off, wait that long and run \`hedgerow forget ${member}\` again. If it runs, it may be partitioned from this node only: run \`hedgerow leave\` on it`;
+}
+
+/**
+ * The word for a member in a message or a command: its name, or its id if the name could mean something to a shell, look like a
+ * flag, or end a quotation. Members choose their own names.
+ */
+export function memberWord(name: string | undefined, id: string): string {
+  return name !== undefined && /^\w[\w.-]*$/.test(name) ? name : id;
 }

@@ -1,4 +1,5 @@
 /** The steps of a recovery plan: what an operator does, the exact commands, and what can go wrong. */
+import { durationText } from '../pool/index.ts';
 import { names } from './phrases.ts';
 
 /** One action of an operator. Programs read this; `recoveryStep` words it for people. */
@@ -10,6 +11,7 @@ export interface Remedy {
 
 /** Later releases may add actions. */
 export type RecoveryAction =
+  | 'repair-connection'
   | 'check-others'
   | 'reconnect'
   | 'power-off'
@@ -39,19 +41,31 @@ export interface RecoveryContext {
   readonly isOperator: boolean;
   /** Set while the plan cannot propose to remove unreachable members yet: milliseconds until it can. */
   readonly removalInMs?: number;
+  /** The hold-down of this node, in milliseconds. */
+  readonly holdDownMs: number;
+  /** Why the members of `repair-connection` are not connected, as sentences with their remedies. */
+  readonly reasons?: readonly string[];
 }
 
 type Wording = (
   members: readonly string[],
-  isOperator: boolean,
+  context: Omit<RecoveryContext, 'nameOf'>,
 ) => Omit<RecoveryStep, keyof Remedy>;
 
 const withKey = '--authority-key FILE';
-const holdDown =
-  'Addresses that may have been in use stay in hold-down (24 h by default). If the pool cannot spare them and none of those containers still runs, add `--now`; it has no effect afterwards.';
+const holdDown = (ms: number): string =>
+  `Addresses that may have been in use stay in hold-down for ${durationText(ms)}. If the pool cannot spare them and none of those containers still runs, add \`--now\`; it has no effect afterwards.`;
 
 /** The wording of each action. */
 export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
+  'repair-connection': (members, { reasons = [] }) => ({
+    summary: [
+      `These members answer, so do not forget them while they run: ${names(members)}.`,
+      ...reasons.map((reason) => `Cause: ${reason.replace(/\.?$/, '.')}`),
+      'If another agent has taken over the address of a member that is gone, stop that agent until the member is forgotten.',
+    ].join(' '),
+    commands: [],
+  }),
   'check-others': (members) => ({
     summary: `Check from another machine whether these members still run: ${names(members)}. This node cannot tell, because it may be the one that is cut off. Run \`hedgerow member ls\` on them. If one of them runs, do not force-forget it. If it lists this node as gone, stop the containers here, and rejoin once the network is repaired. If this node was off for long, the cluster may have replaced them all: restart its agent with \`--peer\` and the address of a current member.`,
     commands: [],
@@ -66,13 +80,13 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
     commands: [],
     risk: 'Their containers stop. The machines can return only as new members.',
   }),
-  forget: (members, isOperator) => ({
-    summary: `Forget each of these members that is permanently off, to reclaim its address space: ${names(members)}. ${holdDown}`,
+  forget: (members, { isOperator, holdDownMs }) => ({
+    summary: `Forget each of these members that is permanently off, to reclaim its address space: ${names(members)}. ${holdDown(holdDownMs)}`,
     commands: members.map((each) => `hedgerow forget ${each}${isOperator ? '' : ` ${withKey}`}`),
     risk: 'If the member still runs containers, their addresses are allocated again after the hold-down. Power it off first.',
   }),
-  'force-forget': (members) => ({
-    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it. ${holdDown}`,
+  'force-forget': (members, { holdDownMs }) => ({
+    summary: `Too few guardians are left for a plain \`forget\`. Only if you have checked that all of these members are permanently off, force-forget them together: ${names(members)}. Run this on one node only. If it fails, wait a minute before you repeat it. ${holdDown(holdDownMs)}`,
     commands: [`hedgerow forget ${members.join(' ')} --unsafe ${withKey}`],
     risk: 'This cannot be undone. If one of them still runs beyond a network partition, or a member that joined them since, the cluster splits in two and both parts allocate the same addresses.',
   }),
@@ -110,7 +124,7 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
 /** Words a remedy. `members` keeps the ids; the texts and commands have names. */
 export function recoveryStep(remedy: Remedy, context: RecoveryContext): RecoveryStep {
   const named = remedy.members.map(context.nameOf);
-  const step = { ...remedy, ...recoveryActions[remedy.action](named, context.isOperator) };
+  const step = { ...remedy, ...recoveryActions[remedy.action](named, context) };
   const { removalInMs } = context;
   if (remedy.action !== 'reconnect' || removalInMs === undefined) return step;
   const later = `A step for members that are permanently off appears after three heartbeats without contact, in about ${Math.ceil(removalInMs / 1000)} s.`;

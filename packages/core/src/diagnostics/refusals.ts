@@ -74,7 +74,7 @@ export const refusals: Catalogue<RefusalArguments> = {
         'this node has not read its own register yet: try again later. If it waits for members that are permanently off, name all of them in one command with `unsafe`; `hedgerow doctor` prints it',
       quarantined: () => 'this node is in quarantine: run the command on another member',
       connected: ({ member }) =>
-        `${member} is connected right now: run \`hedgerow leave\` on it, or power it off first`,
+        `${member} is connected right now: if it runs, run \`hedgerow leave\` on it; if it has just lost power, try again in a minute`,
       'still-running': ({ member, seenBy }) => stillRunning(member, seenBy),
       'no-heir': ({ member, heir, quorum, guardians, reachable }) =>
         `${heir} cannot take over the space of ${member}: it reaches ${reachable} of its own ${guardians} guardians and needs ${quorum}. Forget the other permanently stopped members first, or all of them at once with \`unsafe\``,
@@ -104,12 +104,12 @@ export const refusals: Catalogue<RefusalArguments> = {
     severity: 'info',
     impact: 'Nothing was changed. Forgetting a running node would duplicate its addresses.',
     steps: [
-      'Run `hedgerow leave` on the member, or power it off and run `hedgerow forget NAME` again.',
+      'Run `hedgerow leave` on the member, or power it off, wait a minute and run `hedgerow forget NAME` again.',
     ],
     runbook: 'docs/runbooks/dead-node.md#if-forget-does-not-finish',
     messages: {
       forget: ({ member }) =>
-        `${member} is running and connected to this node; nothing was changed. To remove it, run \`hedgerow leave\` on it. If it cannot leave, power it off, then forget it.`,
+        `${member} is still connected to this node; nothing was changed. If it runs, run \`hedgerow leave\` on it. If it has just lost power, try again in a minute, when its connection has timed out.`,
     },
   },
   timeout: {

@@ -66,7 +66,7 @@ export function notForgotten<Cause extends keyof RefusalArguments['refused']>(
 
 /**
  * True if a `forget` was refused because the member runs, or because of who asked or was asked. A force-forget is no remedy for
- * that. Guardians forward a refusal as text, so this compares the words before its first colon.
+ * that. Guardians forward a refusal as text, so this compares the words before its first colon or comma.
  */
 export function isObjection(message: string, member: string): boolean {
   return [
@@ -75,7 +75,7 @@ export function isObjection(message: string, member: string): boolean {
     notForgotten('not-operator', { operators: [] }),
     notForgotten('starting', {}),
     notForgotten('quarantined', {}),
-  ].some((text) => message.startsWith(text.slice(0, text.indexOf(':'))));
+  ].some((text) => message.startsWith(text.slice(0, text.search(/[:,]/))));
 }
 
 /** The advice for an alarm or a waiting code; undefined for a code that this version does not know. */

@@ -56,7 +56,7 @@ export interface WaitingArguments {
   storage: { retrying: None };
   /** `limitMs`: how long a node allocates after it last confirmed its blocks. */
   quorum: { unreachable: Quorum & { readonly allocation: Allocation; readonly limitMs: number } };
-  guardians: { unreachable: Members };
+  guardians: { unreachable: Members; connecting: Members };
   connection: {
     failed: Detail & { readonly target: string; readonly fault: string };
     'all-moved': None;
@@ -255,7 +255,7 @@ export const waits: Catalogue<WaitingArguments> = {
     steps: [
       'Run `hedgerow status` to see which guardians are not connected.',
       'Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.',
-      `A force-forget of a member that still runs duplicates addresses. Only if all of them are permanently off, run ${forceForget}, naming all of them.`,
+      'If they are permanently off, follow the recovery steps of `hedgerow status`. Removing a member that still runs duplicates addresses.',
     ],
     runbook: 'docs/runbooks/lost-quorum.md',
     messages: {
@@ -276,6 +276,8 @@ export const waits: Catalogue<WaitingArguments> = {
     messages: {
       unreachable: ({ members }) =>
         `this node needs at least two other members as guardians and has no connection to ${names(members)}, so it accepts no more space. Open the agent port between all nodes. Run \`hedgerow forget NAME\` for a member that is permanently off or was reinstalled`,
+      connecting: ({ members }) =>
+        `this node is connecting to ${names(members)}, and accepts more space once two other members are its guardians. This normally takes seconds`,
     },
   },
   connection: {

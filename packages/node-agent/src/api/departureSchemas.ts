@@ -11,6 +11,7 @@ export const forgetSchema: z.ZodType<ForgetReport> = z.object({
   isConnected: z.boolean(),
   lastHeardMs: z.number().nullable(),
   triedMs: z.exactOptional(z.number()),
+  answers: z.string().exactOptional(),
   isRevoked: z.exactOptional(z.boolean()),
   owned: z.array(z.object({ pool: z.string(), prefix: z.string(), size: count })),
   restMs: count,

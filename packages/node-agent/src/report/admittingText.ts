@@ -1,4 +1,5 @@
 /** Tokens and members, for people. */
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import type {
   AuthoritiesPlan,
   AuthoritiesReport,
@@ -55,7 +56,7 @@ export function revocationPlanText({ member, name, admitted }: RevocationPlan): 
 /** What `member revoke` says in the end. */
 export function revokedText({ member, name }: RevocationPlan): string {
   if (name === '') return `${shortId(member)} is revoked. It never started, so it owned nothing.`;
-  return `${name} is revoked. Power it off, then reclaim its address space with: hedgerow forget ${name}`;
+  return `${name} is revoked. Power it off, then reclaim its address space with: hedgerow forget ${memberWord(name, member)}`;
 }
 
 /** Text of `authority ls`. */

@@ -29,9 +29,10 @@ export function forgetPlanText(report: ForgetReport, now: boolean): string {
 }
 
 /** How sure it is that it is off. */
-function heardText({ lastHeardMs, triedMs, isRevoked }: ForgetReport): string {
+function heardText({ lastHeardMs, triedMs, isRevoked, answers }: ForgetReport): string {
   if (triedMs !== undefined)
     return `IT IS STILL RUNNING: it tried to connect ${timeText(triedMs)} ago, and was rejected because it is revoked.`;
+  if (answers !== undefined) return `IT SEEMS TO BE RUNNING: ${answers}`;
   if (isRevoked === true)
     return 'It is revoked, so members ignore it: the lack of contact does not prove that it is off.';
   if (lastHeardMs === null) return 'This node has no record of contact with it.';
@@ -48,6 +49,9 @@ export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): 
   });
   return [
     `Force-forget ${who} without a quorum of guardians: you confirm that each is permanently off.`,
+    ...reports.flatMap((each) =>
+      each.answers === undefined ? [] : `${whoText(each)} SEEMS TO BE RUNNING: ${each.answers}`,
+    ),
     'According to this node, they own:',
     ...rows,
     'This node polls every remaining member, and takes over the part of that space that no other member owns.',

@@ -223,6 +223,8 @@ export interface ForgetReport {
   readonly lastHeardMs: number | null;
   /** The time since this revoked member last tried to connect to this node, which shows that it is running. */
   readonly triedMs?: number;
+  /** Why it is not connected, if an agent answers at its address. */
+  readonly answers?: string;
   /** It was revoked. Members no longer accept its messages, so they cannot tell whether it is running. */
   readonly isRevoked?: boolean;
   /** What it owns according to this node. `size` is the number of addresses, capped at 2^53 - 1. */

@@ -62,7 +62,8 @@ export function checkpointsBeat(turn: Turn): void {
 function watchOverdue(turn: Turn): void {
   const { state, env } = turn;
   const slice = writable(turn);
-  const isWaiting = isDue(turn) && !isSetOutdated(state);
+  // A node that was removed, or may have been, has an alarm that says what to do.
+  const isWaiting = isDue(turn) && !isSetOutdated(state) && !state.isInDoubt;
   slice.dueSinceMs = isWaiting ? (slice.dueSinceMs ?? env.nowMs) : undefined;
   const limitMs = overdueIntervals * checkpointTuning(state.tuning).checkpointMs;
   const waitedMs = env.nowMs - (slice.dueSinceMs ?? env.nowMs);

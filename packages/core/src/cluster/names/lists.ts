@@ -2,6 +2,7 @@
 import { prefixOf } from '../../address/index.ts';
 import type { NameLine, NameList } from '../../claims/namesFile.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import { memberWord } from '../../diagnostics/index.ts';
 import type { Env, NameBinding } from '../contract/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
 import type { NodeState } from '../state/index.ts';
@@ -46,7 +47,7 @@ function lineOf(moment: Moment, binding: NameBinding): NameLine {
     key: binding.key,
     untilMs: isUsed ? 0 : untilOf(moment.state, binding),
     state: isHeldDown ? 'hold-down' : silent,
-    node: members.get(owner)?.name || owner,
+    node: memberWord(members.get(owner)?.name, owner),
   };
 }
 

@@ -96,6 +96,7 @@ function isOff(cluster: World, member: string): boolean {
 type Action = (node: SimNode, members: readonly string[], wait: Wait) => void;
 
 const actions: Readonly<Record<RecoveryAction, Action>> = {
+  'repair-connection': () => undefined,
   'check-others': () => undefined,
   reconnect: () => undefined,
   'power-off': ({ cluster }, members, wait) => {

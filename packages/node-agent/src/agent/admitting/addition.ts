@@ -2,10 +2,11 @@
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { type Cidr, covers, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import { largeBlockLength, namesBlock, withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { keystoneOf } from '@hedgerow/core/membership';
 import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
-import { type AdditionPlan, shortId } from '../../report/index.ts';
+import type { AdditionPlan } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { checkAuthority } from './authorities.ts';
 import { checkSettings } from './pools.ts';
@@ -72,7 +73,7 @@ export function waitsFor({ genesis, env, shell, state }: Parts): string {
   if (disputed) {
     return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see "hedgerow status"`;
   }
-  const name = members.get(owner)?.name || shortId(owner);
+  const name = memberWord(members.get(owner)?.name, owner);
   if (owner === state.key.member) return 'for this node: see "hedgerow status"';
   const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
   if (shell.state.peers.get(owner)?.connected === true) return whose;

@@ -32,6 +32,7 @@ function node(gone: readonly string[] = []) {
   ]);
   const parts = {
     options: {},
+    transport: { dials: () => [] },
     env: {
       nowMs: 100,
       replica: {

@@ -8,7 +8,7 @@ import { type ForgetReport, type LeaveReport, reportedSize } from '../../report/
 import type { State } from '../../store/index.ts';
 import type { Unsafe } from '../contract/index.ts';
 import type { Forgotten, Parts } from '../parts/index.ts';
-import { silentFor, statusOf, withNames } from '../status/index.ts';
+import { answeringMembers, silentFor, statusOf, withNames } from '../status/index.ts';
 import { findMember } from './findMember.ts';
 import { giveUp, notOrdered } from './giveUp.ts';
 
@@ -126,6 +126,7 @@ function forgetReport(parts: Parts, member: MemberId): ForgetReport {
   const nameOf = (each: MemberId): string => env.replica.members.get(each)?.name ?? '';
   const end = departures.forgets.get(member);
   const isAsked = departures.forgets.has(member);
+  const answers = answeringMembers(parts).get(member);
   return {
     member,
     name: nameOf(member),
@@ -133,6 +134,7 @@ function forgetReport(parts: Parts, member: MemberId): ForgetReport {
     isConnected: shell.state.peers.get(member)?.connected === true,
     lastHeardMs: silentFor(parts, member),
     ...triedOf(parts, member),
+    ...(answers === undefined ? {} : { answers }),
     owned: [...view.ownedBy(member)].map(({ pool, prefix }) => ({
       pool,
       prefix,

@@ -5,6 +5,7 @@
 import { type Cidr, covers, prefixOf } from '@hedgerow/core/address';
 import type { OwnerHint } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import type { NodeTold } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { askNode, isApart } from '../status/index.ts';
@@ -54,7 +55,7 @@ export function watchObstacles(parts: Parts, changed: (isNew: boolean) => void):
     const obstacle = await obstacleAt(parts, owner, inquiry);
     if (inquiries.get(key) !== inquiry) return;
     if (obstacle === undefined) return end(key);
-    const name = parts.env.replica.members.get(owner)?.name || owner;
+    const name = memberWord(parts.env.replica.members.get(owner)?.name, owner);
     inquiry.found = { prefix: prefixOf(inquiry.block), name, obstacle, owner };
     inquiry.isAsking = false;
     inquiry.timer = setTimeout(() => end(key), keepMs);

@@ -6,6 +6,7 @@ import { type Prefix, prefixOf } from '@hedgerow/core/address';
 import type { OwnerHint } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
 import type { Parts } from '../parts/index.ts';
 import { type Obstacles, watchObstacles } from './obstacles.ts';
@@ -84,5 +85,5 @@ function hint(
   owner: MemberId,
   members: ReadonlyMap<MemberId, Pick<MemberBody, 'name'>>,
 ): OwnerHint {
-  return { prefix, name: members.get(owner)?.name || owner };
+  return { prefix, name: memberWord(members.get(owner)?.name, owner) };
 }

@@ -1,9 +1,12 @@
+import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
-import { dialsOf } from './dials.ts';
+import type { DialFault } from '../../transport/types.ts';
+import type { Parts } from '../parts/index.ts';
+import { answeringMembers, dialsOf, whileDialling } from './dials.ts';
 
 type Dial = Parameters<typeof dialsOf>[0][number];
 
-function dial(member: string, code: 'unreachable' | 'no-answer' | 'refused'): Dial {
+function dial(member: string, code: DialFault): Dial {
   return { member, addresses: [], connected: false, failures: 1, refusal: { code, message: code } };
 }
 
@@ -22,4 +25,25 @@ it('where nobody is at a known address, says how to name a new one', () => {
 
 it('waits for nobody where all others have left', () => {
   expect(dialsOf([dial('birch', 'unreachable')], true)).toEqual([]);
+});
+
+it('blames the network for a missing guardian only after a dial has failed', () => {
+  const missing = waiting('guardians', 'unreachable', { members: ['birch'] });
+  const failed = dial('birch', 'no-answer');
+  const first = { ...failed, failures: 0, refusal: undefined };
+  expect(whileDialling([first], missing).cause).toBe('connecting');
+  expect(whileDialling([failed], missing)).toBe(missing);
+  expect(whileDialling([], missing)).toBe(missing);
+});
+
+it('takes a member for running only on a refusal that its agent caused', () => {
+  const running = ['wrong-key', 'other-version', 'other-network', 'not-admitted'] as const;
+  const others = ['refused', 'no-answer', 'unreachable', 'wrong-identity', 'not-hedgerow'] as const;
+  const dials = [...running, ...others].map((code) => dial(code, code));
+  const parts = {
+    transport: { dials: () => [...dials, dial('revoked and off', 'not-admitted')] },
+    shell: { state: { knocks: new Map([['revoked and running', 0]]), strangers: new Map() } },
+    env: { nowMs: 1, replica: { admissions: { isRevoked: (id: string) => /^revoked/.test(id) } } },
+  } as unknown as Parts;
+  expect([...answeringMembers(parts).keys()]).toEqual([...running, 'revoked and running']);
 });

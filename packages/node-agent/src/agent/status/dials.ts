@@ -1,6 +1,8 @@
 /** What a node waits for on the network: members that it cannot reach, and why. */
 
-import { identityOf, waiting } from '@hedgerow/core/internal/diagnostics';
+import { turnedAway, type Waiting } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { identityOf, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Status } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 
@@ -27,4 +29,45 @@ export function dialsOf(dials: Dials, isLast: boolean = false): Status['waiting'
     dials.every(({ connected, refusal }) => !connected && isNowhere.has(refusal?.code ?? ''));
   const distinct = new Map(failed.map((each) => [identityOf(each), each]));
   return [...(haveMoved ? [waiting('connection', 'all-moved', {})] : []), ...distinct.values()];
+}
+
+/** Missing guardians are no fault while the first attempt to connect to each of them is under way. */
+export function whileDialling(dials: Dials, entry: Waiting): Waiting {
+  if (entry.code !== 'guardians') return entry;
+  const { members } = entry.args as WaitingArguments['guardians']['unreachable'];
+  const isNew = (member: MemberId): boolean => {
+    const own = dials.filter((each) => each.member === member);
+    return own.length > 0 && own.every(({ failures }) => failures === 0);
+  };
+  return members.every(isNew) ? waiting('guardians', 'connecting', { members }) : entry;
+}
+
+/** Faults that only a running agent causes. */
+const fromAgent: ReadonlySet<string> = new Set([
+  'wrong-key',
+  'other-version',
+  'other-network',
+  'not-admitted',
+]);
+
+const knocking =
+  'it is revoked, and still tries to connect. Power it off; it can be forgotten two minutes later.';
+
+/** Members that are not connected although their agents answer, each with the reason and its remedy. */
+export function answeringMembers({
+  shell: { state },
+  env,
+  transport,
+}: Pick<Parts, 'shell' | 'env' | 'transport'>): ReadonlyMap<MemberId, string> {
+  const { admissions } = env.replica;
+  const answering = new Map<MemberId, string>();
+  for (const { member, connected, refusal } of transport.dials()) {
+    // This node itself blocks a dial to a revoked member, which says nothing about that member.
+    if (member === undefined || connected || admissions.isRevoked(member)) continue;
+    if (refusal !== undefined && fromAgent.has(refusal.code))
+      answering.set(member, refusal.message);
+  }
+  for (const member of turnedAway({ state, env }))
+    if (admissions.isRevoked(member)) answering.set(member, knocking);
+  return answering;
 }

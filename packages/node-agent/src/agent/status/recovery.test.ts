@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { commandLineName } from './recovery.ts';
+import { commandLineName, sparing } from './recovery.ts';
 
 test.each([
   ['a unique name', 'birch.example-1', 'birch.example-1'],
@@ -14,4 +14,23 @@ test.each([
     ['Kb', { name }],
   ]);
   expect(commandLineName(members, 'Kb')).toBe(expected);
+});
+
+test('a plan removes no member that answers', () => {
+  const blocked = [
+    { action: 'check-others', members: ['Kb', 'Kc'] },
+    { action: 'reconnect', members: ['Kb', 'Kc'] },
+    { action: 'forget', members: ['Kb'] },
+    { action: 'force-forget', members: ['Kb', 'Kc'] },
+  ] as const;
+  expect(sparing(blocked, new Set(['Kd']))).toEqual(blocked);
+  expect(sparing(blocked, new Set(['Kb']))).toEqual([
+    { action: 'repair-connection', members: ['Kb'] },
+    { action: 'check-others', members: ['Kc'] },
+    { action: 'reconnect', members: ['Kc'] },
+  ]);
+  expect(sparing([{ action: 'forget', members: ['Kb', 'Kc'] }], new Set(['Kb']))).toEqual([
+    { action: 'repair-connection', members: ['Kb'] },
+    { action: 'forget', members: ['Kc'] },
+  ]);
 });

@@ -1,28 +1,54 @@
 /** The recovery plan of this node, with commands that an operator can paste. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
+import { memberWord, type Remedy, recoveryStep } from '@hedgerow/core/internal/diagnostics';
 import { isServing, remediesOf, removalInMs } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
+import { answeringMembers } from './dials.ts';
 
-/** Other machines choose their names, so a name must not mean anything to a shell or look like a flag. */
-const safeName = /^\w[\w.-]*$/;
+const maxReasons = 3;
 
 /** The part of a status that is computed only on request, because it looks at every member. */
-export function recoveryOf({
-  shell: { state },
-  env,
-}: Pick<Parts, 'shell' | 'env'>): Pick<Status, 'hasOpenBlock' | 'recovery'> {
+export function recoveryOf(
+  parts: Pick<Parts, 'shell' | 'env' | 'transport'>,
+): Pick<Status, 'hasOpenBlock' | 'recovery'> {
+  const { env } = parts;
+  const { state } = parts.shell;
   const { members, admissions } = env.replica;
-  const plan = remediesOf(state, env);
+  const answering = answeringMembers(parts);
+  const plan = sparing(remediesOf(state, env), answering);
+  const reasons = plan[0]?.members.flatMap((member) => answering.get(member) ?? []) ?? [];
   const waitMs = removalInMs({ state, env }, plan);
   const context = {
     ...(waitMs === undefined ? {} : { removalInMs: waitMs }),
     nameOf: (member: MemberId): string => commandLineName(members, member),
     isOperator: admissions.mayOrder(state.member),
+    holdDownMs: state.tuning.forgetRestMs,
+    // One of each kind, which the words before the colon name.
+    reasons: [...new Map(reasons.map((each) => [each.split(':')[0], each])).values()].slice(
+      0,
+      maxReasons,
+    ),
   };
   const recovery = plan.map((remedy) => recoveryStep(remedy, context));
   return { hasOpenBlock: isServing(state), ...(recovery.length === 0 ? {} : { recovery }) };
+}
+
+/**
+ * The plan without the members that answer, which the reducer takes for unreachable. A force-forget must name every unreachable
+ * member, so it is left out altogether, with the step that prepares it.
+ */
+export function sparing(
+  plan: readonly Remedy[],
+  answering: Pick<ReadonlySet<MemberId>, 'has'>,
+): readonly Remedy[] {
+  const spared = new Set(plan.flatMap(({ members }) => members).filter((id) => answering.has(id)));
+  if (spared.size === 0) return plan;
+  const rest = plan
+    .filter(({ action }) => action !== 'force-forget' && action !== 'power-off')
+    .map(({ action, members }) => ({ action, members: members.filter((id) => !spared.has(id)) }))
+    .filter(({ members }) => members.length > 0);
+  return [{ action: 'repair-connection', members: [...spared] }, ...rest];
 }
 
 /** The member's name if it can mean no other member, and otherwise its id. Replaced machines often reuse a name. */
@@ -30,8 +56,7 @@ export function commandLineName(
   members: ReadonlyMap<MemberId, { readonly name: string }>,
   member: MemberId,
 ): string {
-  const name = members.get(member)?.name ?? '';
-  if (!safeName.test(name)) return member;
+  const name = memberWord(members.get(member)?.name, member);
   for (const [id, other] of members) {
     if (id !== member && (other.name === name || id === name)) return member;
   }

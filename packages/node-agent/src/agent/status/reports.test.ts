@@ -168,6 +168,15 @@ it('a text has names for ids, but for members without one', () => {
   );
 });
 
+it.each(['n2;date', '$(date)', 'a`date`', '--now', 'a"b', '*'])(
+  'a text has the id of a member that is named %s',
+  (name) => {
+    const parts = node();
+    (parts.env.replica.members as Map<string, unknown>).set('Kb', { name });
+    expect(withNames(parts, 'run `hedgerow forget Kb`')).toBe('run `hedgerow forget Kb`');
+  },
+);
+
 describe('what plugins are told', () => {
   const status = { ...statusOf(node()), waiting: [], alarms: [] };
   const space = { code: 'space', pool: 'six', message: 'for a block of six' } as const;

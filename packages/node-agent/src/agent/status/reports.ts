@@ -14,7 +14,12 @@ import {
   waitingOf,
 } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { adviceFor, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
+import {
+  adviceFor,
+  memberWord,
+  type WaitingArguments,
+  waiting,
+} from '@hedgerow/core/internal/diagnostics';
 import { prefixesOf, withheldSpans } from '@hedgerow/core/internal/pool';
 import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
@@ -34,7 +39,7 @@ import { forwardingProblems } from '../machine/index.ts';
 import { listenOf, type Parts } from '../parts/index.ts';
 import { isApart } from './apart.ts';
 import { withCounts } from './counted.ts';
-import { dialsOf } from './dials.ts';
+import { dialsOf, whileDialling } from './dials.ts';
 import { givesAddresses } from './givesAddresses.ts';
 import { membershipWarnings } from './membershipWarnings.ts';
 import { migrationsInForce } from './migrations.ts';
@@ -48,10 +53,11 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const { present } = env.replica;
   const node = shell.state;
   const others = present.size - (present.has(node.member) ? 1 : 0);
+  const dials = parts.transport.dials();
   const pending = [
     ...waitingForOffline(parts),
-    ...waitingOf(node, env).map((each) => withExpiry(parts, each)),
-    ...dialsOf(parts.transport.dials(), isLast(parts)),
+    ...waitingOf(node, env).map((each) => whileDialling(dials, withExpiry(parts, each))),
+    ...dialsOf(dials, isLast(parts)),
     ...parts.runDirectory.problems(),
     ...routeProblems.map(routeWaiting),
     ...forwarding(parts),
@@ -216,14 +222,15 @@ function forwarding({ options, pools }: Parts): Status['waiting'] {
 const idShape = /^12D3KooW\w{44}$/;
 
 /**
- * The text with names in place of ids: people know nodes by name. Of one without a name the start of its id is left. And
- * options are named as whoever runs the agent calls them.
+ * The text with names in place of ids: people know nodes by name. Of one without a name the start of its id is left, and
+ * of one whose name is unsafe in a command the whole id. Options are named as whoever runs the agent calls them.
  */
 export function withNames({ env, options }: Parts, message: string): string {
   const worded = options.reword?.(message) ?? message;
   return worded.replace(/\w+/g, (word) => {
     const name = env.replica.members.get(word)?.name;
-    return name || (idShape.test(word) ? shortId(word) : word);
+    if (name) return memberWord(name, word);
+    return idShape.test(word) ? shortId(word) : word;
   });
 }
 
