@@ -46,10 +46,11 @@ export async function askAbout(
   node: Libp2p,
   protocol: string,
   member: MemberId,
+  roundTripMs = 0,
 ): Promise<Uint8Array | undefined> {
   const [connection] = node.getConnections(peerIdFromString(member));
   if (connection === undefined) return undefined;
-  const signal = AbortSignal.timeout(timeoutMs);
+  const signal = AbortSignal.timeout(timeoutMs + 2 * roundTripMs);
   const options = { signal, maxOutboundStreams: maxStreams };
   const stream = await connection.newStream(protocol, options).catch(() => undefined);
   if (stream === undefined) return undefined;

@@ -13,7 +13,7 @@ it('a message waits for the connection that it leads to, in its order, and not f
   expect(calls.take('a')).toEqual([message(1), message(2)]);
   expect(calls.take('a')).toEqual([]);
   calls.hold('a', message(3));
-  nowMs = 11_000;
+  nowMs = 20_000;
   expect(calls.take('a')).toEqual([]);
 });
 
@@ -24,6 +24,6 @@ it('only so many wait, for one and for all, until some are given up', () => {
   expect(held.filter(Boolean)).toHaveLength(32);
   const members = Array.from({ length: 300 }, (_, at) => calls.hold(`m${at}`, message(at)));
   expect(members.filter(Boolean)).toHaveLength(255);
-  nowMs = 11_000;
+  nowMs = 20_000;
   expect(calls.hold('another', message(1))).toBe(true);
 });

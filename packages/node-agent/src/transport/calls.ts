@@ -2,11 +2,13 @@
  * Messages to members that are not connected, in a large cluster: they wait for the connection that they lead to. A message whose
  * receiver does not come is dropped; the protocol above repeats what matters.
  */
+
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { allowedMs } from './roundTrips.ts';
 
-/** A dial that works takes milliseconds. */
-const patienceMs = 10_000;
+/** A dial and the opening of its session. */
+const patienceMs = allowedMs(9);
 /** Messages that wait for one member, and members for whom some wait. */
 const mostMessages = 32;
 const mostMembers = 256;

@@ -2,6 +2,7 @@
 // a symptom deep inside; several of them may lie in one another.
 import { type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { maxRoundTripMs } from './roundTrips.ts';
 import type { DialFault } from './types.ts';
 
 /** A fault, what shows it, and what to tell people. The first that matches wins. */
@@ -58,6 +59,13 @@ const dialFaults: readonly Known<DialFault>[] = [
       `${where} cannot be reached: no route, or the name does not resolve. Check the address and the network.`,
   },
   {
+    fault: 'no-answer',
+    shows: /SlowHandshakeError/,
+    message: (where) =>
+      `${where} accepted the connection, but the handshake timed out. The round trip may exceed the supported ` +
+      `${maxRoundTripMs / 1000} s (measure it with ping), the agent there may hang, or another program may have that port.`,
+  },
+  {
     fault: 'not-hedgerow',
     shows: /NoHandshakeError/,
     message: (where) =>
@@ -68,7 +76,7 @@ const dialFaults: readonly Known<DialFault>[] = [
     fault: 'no-answer',
     shows: /TimeoutError|AbortError|ETIMEDOUT|timed? ?out/i,
     message: (where) =>
-      `no answer from ${where}: is the host up, and does a firewall drop the port?`,
+      `no answer from ${where}: the host may be off, a firewall may drop the port, or the round trip may exceed the supported ${maxRoundTripMs / 1000} s.`,
   },
 ];
 

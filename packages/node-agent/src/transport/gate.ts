@@ -1,12 +1,14 @@
 // Who gets through to what only members may use. Somebody who is none, as far as this node knows, may greet: two newcomers can
 // meet before either has heard that the other was let in, and the greeting shows that it was.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { GossipSubComponents } from '@libp2p/gossipsub';
 import type { Libp2pEvents, Topology, TypedEventTarget } from '@libp2p/interface';
+import { allowedMs } from './roundTrips.ts';
 
 /** How long somebody may take to show that it is a member. */
-const patienceMs = 3000;
+const patienceMs = allowedMs(2);
 /** How long somebody who is no member may stay: longer than it takes to ask for that, or to greet. */
 export const strangerMs = 10_000;
 const lookMs = 50;

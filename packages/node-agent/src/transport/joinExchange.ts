@@ -3,6 +3,7 @@
 //
 // Question: CBOR `[network, invitation or null, proof or null]`, and in version 3 the asker's feature level after these.
 // Answer: CBOR `[kind, ...]`, see `JoinAnswer`.
+
 import { createHash } from 'node:crypto';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId } from '@hedgerow/core/crypto';
@@ -12,12 +13,14 @@ import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { reasonOf } from './failures.ts';
 import { joinWithLevelProtocol } from './protocols.ts';
+import { allowedMs, maxRoundTripMs } from './roundTrips.ts';
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 
 const maxQuestionBytes = 2048;
 /** A genesis of 256 KiB, and the entries that prove a membership. */
 const maxAnswerBytes: number = 512 * 1024;
-const exchangeTimeoutMs = 3000;
+/** A large genesis takes several round trips on a new TCP connection. */
+const exchangeTimeoutMs = allowedMs(3);
 
 const bytes = z.instanceof(Uint8Array);
 const questionShape = z.tuple([
@@ -93,8 +96,7 @@ export async function askJoin(
 }
 
 /** The two are connected: short messages go through. */
-const largePackets =
-  'It may be busy; or packets are too large for the path: lower the MTU of the interface, or have the router clamp the MSS';
+const largePackets = `It may be busy, or the round trip may exceed ${maxRoundTripMs / 1000} s; or packets are too large for the path: lower the MTU of the interface, or have the router clamp the MSS`;
 
 function otherNetwork(theirs: string, ours: NetworkId): Result<never, Refusal<DialFault>> {
   return refuse(

@@ -66,7 +66,7 @@ export class Libp2pTransport implements Transport {
       {
         opened: (peer) => {
           this.#redialer.connected(peer);
-          call(() => options.handlers.onConnected(peer));
+          call(() => options.handlers.onConnected(peer, this.#sessions.roundTripMs(peer)));
           // The greeting goes first: what is no greeting means nothing to who does not know this node yet.
           setImmediate(() => {
             for (const message of this.#visits.begun(peer)) this.send(peer, message);
@@ -170,12 +170,14 @@ export class Libp2pTransport implements Transport {
   }
 
   ask(member: MemberId): Promise<Uint8Array | undefined> {
-    return askAbout(this.#node, aboutProtocol(this.#options.network), member);
+    const protocol = aboutProtocol(this.#options.network);
+    return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member));
   }
 
   async askAlarms(member: MemberId): Promise<Uint8Array | undefined> {
     await this.#visits.reach(member, () => this.#sessions.isOpen(member));
-    return askAbout(this.#node, alarmsProtocol(this.#options.network), member);
+    const protocol = alarmsProtocol(this.#options.network);
+    return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member));
   }
 
   async dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {

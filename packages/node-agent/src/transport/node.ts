@@ -3,12 +3,13 @@
 import type { GossipSub } from '@libp2p/gossipsub';
 import type { ConnectionGater } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
-import { tcp } from '@libp2p/tcp';
 import { createLibp2p, type Libp2p } from 'libp2p';
 import type { AgentKey } from '../keys/index.ts';
 import type { GossipService } from './gossip.ts';
 import { maxPlaces } from './multiaddrs.ts';
 import { provenKey } from './preSharedKey.ts';
+import { allowedMs } from './roundTrips.ts';
+import { stagedTcp } from './stagedTcp.ts';
 import type { Limits } from './types.ts';
 import { watchedMuxer } from './watchedMuxer.ts';
 
@@ -38,8 +39,10 @@ export const defaultLimits: Limits = {
   idleMs: 60_000,
 };
 
-const dialTimeoutMs = 5000;
-const negotiationTimeoutMs = 5000;
+/** TCP, the pre-shared key, the choice of the encryption, Noise, and the choice of the multiplexer. */
+const handshakeMs = allowedMs(7);
+/** One round trip for each protocol version that is offered. */
+const negotiationTimeoutMs = allowedMs(4);
 
 /** A node with gossip, not started. */
 export function createNode(options: NodeOptions, gossip: GossipService): Promise<Libp2p<Services>> {
@@ -62,7 +65,7 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
     start: false,
     privateKey: key.privateKey,
     addresses: { listen: [...listen], announce: [...advertise] },
-    transports: [tcp({ maxConnections: maxConnections + 2 * limits.maxPending })],
+    transports: [stagedTcp(maxConnections + 2 * limits.maxPending)],
     connectionEncrypters: [noise()],
     streamMuxers: [watchedMuxer()],
     connectionProtector: provenKey(keys, onWrongKey),
@@ -78,9 +81,10 @@ function common(options: NodeOptions): Parameters<typeof createLibp2p>[0] & { st
       maxPeerAddrsToDial: maxPlaces,
       // In the order in which the member tells them: it knows which of them leads out.
       addressSorter: () => 0,
-      dialTimeout: dialTimeoutMs,
-      addressDialTimeout: dialTimeoutMs / 2,
-      inboundUpgradeTimeout: negotiationTimeoutMs,
+      // Enough for one address that drops packets, and a slow one after it.
+      dialTimeout: allowedMs(1) + handshakeMs,
+      addressDialTimeout: handshakeMs,
+      inboundUpgradeTimeout: handshakeMs,
       outboundStreamProtocolNegotiationTimeout: negotiationTimeoutMs,
       inboundStreamProtocolNegotiationTimeout: negotiationTimeoutMs,
     },

@@ -1,13 +1,15 @@
 // What a member tells another one beside their messages: one frame on a stream of its own, and no answer.
+
 import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { call } from './call.ts';
 import type { Gate } from './gate.ts';
+import { allowedMs } from './roundTrips.ts';
 
 const maxBytes = 1024;
-const timeoutMs = 3000;
+const timeoutMs = allowedMs(2);
 
 /** Takes what members tell by this protocol. */
 export async function takeNotices(

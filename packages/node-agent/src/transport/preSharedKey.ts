@@ -1,13 +1,16 @@
 // The cluster's pre-shared key in front of every connection (see keyedConnection.ts), with a proof that
 // both sides have the same one. Without the proof a wrong key shows as noise, and as a time-out seconds
 // later; with it both sides know within one round trip.
+
 import { createHmac, randomBytes } from 'node:crypto';
 import type { ConnectionProtector, MessageStream } from '@libp2p/interface';
 import { byteStream } from '@libp2p/utils';
 import { underKey } from './keyedConnection.ts';
+import { allowedMs } from './roundTrips.ts';
+import { SlowHandshakeError } from './stagedTcp.ts';
 
 /** How long the other side may take for the first bytes. */
-const handshakeTimeoutMs = 2000;
+const handshakeTimeoutMs = allowedMs(2);
 
 /**
  * What each side sends first under the key. It tells mistakes apart and proves nothing against an
@@ -44,7 +47,8 @@ export function provenKey(
       // libp2p would wait for the time-out of a connection that is gone, and count it until then.
       const gone = new AbortController();
       connection.addEventListener('close', () => gone.abort(), { once: true });
-      const signals = [AbortSignal.timeout(handshakeTimeoutMs), gone.signal];
+      const late = AbortSignal.timeout(handshakeTimeoutMs);
+      const signals = [late, gone.signal];
       if (options?.signal !== undefined) signals.push(options.signal);
       const signal = AbortSignal.any(signals);
       const where = addressOf(connection);
@@ -55,7 +59,9 @@ export function provenKey(
         connection.direction === 'outbound'
           ? await announce(connection, known[refused % known.length], signal)
           : await recognise(connection, known, signal);
-      const theirs = await exchangeProofs(agreed, signal);
+      const theirs = await exchangeProofs(agreed, signal).catch((cause: Error) => {
+        throw late.aborted ? new SlowHandshakeError('', { cause }) : cause;
+      });
       if (Buffer.from(theirs.proof).equals(proof)) return theirs.stream;
       // Who dials tells of it as of any other address where nobody was met.
       if (connection.direction === 'outbound') refusals.set(where, refused + 1);

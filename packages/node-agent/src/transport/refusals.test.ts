@@ -94,6 +94,19 @@ describe('what cannot be', () => {
     expect((await dialled(b, [`/ip4/127.0.0.1/tcp/${port}`])).code).toBe('not-hedgerow');
   });
 
+  it('a handshake that times out is not blamed on a firewall', async () => {
+    const server: Server = createServer((socket) => socket.on('error', () => {}).resume());
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    closeLater(() => new Promise((resolve) => server.close(resolve)));
+    const { port } = server.address() as { port: number };
+    const { code, message } = await dialled(await started(2), [`/ip4/127.0.0.1/tcp/${port}`]);
+    expect(code).toBe('no-answer');
+    expect(message).toMatch(
+      /accepted the connection, but .* round trip may exceed the supported 2 s/,
+    );
+    expect(message).not.toContain('firewall');
+  });
+
   it('a port in use and a foreign address refuse to start, by name', async () => {
     const a = await started(1);
     const listen = a.transport.addresses().map((address) => address.replace(/\/p2p.*/, ''));

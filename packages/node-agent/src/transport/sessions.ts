@@ -14,12 +14,13 @@ import { readMessages } from './inbox.ts';
 import { askJoin } from './joinExchange.ts';
 import { createOutbox, type Outbox } from './outbox.ts';
 import { directProtocol, joinProtocol } from './protocols.ts';
+import { allowedMs, maxRoundTripMs } from './roundTrips.ts';
 import type { Squeezer } from './squeeze.ts';
 import type { Traffic } from './traffic.ts';
 import type { DialFault, Log } from './types.ts';
 import { wentUnanswered } from './watchedMuxer.ts';
 
-const openTimeoutMs = 5000;
+const openTimeoutMs = allowedMs(4);
 /** Pause before a lost stream is opened again on a connection that stands; grows with each failure. */
 const reopenPauseMs = 500;
 const maxReopens = 4;
@@ -77,6 +78,7 @@ interface Session {
   outbox: Outbox | undefined;
   /** The version of our own stream, once it is open. */
   spoken?: DirectVersion;
+  roundTripMs?: number;
 }
 
 /** See the head of this file. */
@@ -144,6 +146,11 @@ export class Sessions {
     return this.#sessions.get(peer)?.spoken?.version;
   }
 
+  /** An estimate from the time that the session took to open; 0 without a session. */
+  roundTripMs(peer: MemberId): number {
+    return this.#sessions.get(peer)?.roundTripMs ?? 0;
+  }
+
   #spokenOn({ protocol }: Stream): DirectVersion {
     const spoken = this.#versions.get(protocol);
     if (spoken === undefined) throw new Error(`a stream of ${protocol}, which was not offered`);
@@ -165,10 +172,12 @@ export class Sessions {
     const member = peer.toString();
     const known = this.#sessions.get(member);
     if (known !== undefined) return known;
+    const beganMs = performance.now();
     const session: Session = { outbox: undefined, established: this.#openStream(peer) };
     this.#sessions.set(member, session);
     void session.established.then((opened) => {
       if (opened.ok && opened.value.status === 'open') {
+        session.roundTripMs = Math.min(maxRoundTripMs, Math.round(performance.now() - beganMs));
         this.#begin(peer, session, opened.value);
         return;
       }

@@ -73,8 +73,8 @@ export interface DialState {
 
 /** What the transport tells. Called one at a time, never from inside a call into the transport. */
 interface TransportHandlers {
-  /** The peer's messages arrive and ours leave. `onMessage` and `send` make sense from here on. */
-  onConnected(peer: MemberId): void;
+  /** The peer's messages arrive and ours leave. `onMessage` and `send` make sense from here on. `roundTripMs` is an estimate. */
+  onConnected(peer: MemberId, roundTripMs?: number): void;
   /** `isSilent`: it did not answer any more. */
   onDisconnected(peer: MemberId, isSilent: boolean): void;
   /** From who is no member this is a greeting, and the last message unless it shows that the peer is one. */
