@@ -12,7 +12,7 @@ import {
   recordPath,
 } from './attachment.ts';
 import { type HeldAddress, isAbsent, isHeld, isOccupied } from './entry.ts';
-import { addressPath, type RunPlace } from './layout.ts';
+import { type Area, addressPath, type RunPlace } from './layout.ts';
 import { isMarked } from './marks.ts';
 import { type ClaimRecord, formatRecord, type NamespaceSight } from './record.ts';
 import { openNetwork } from './records.ts';
@@ -30,6 +30,8 @@ export interface ClaimContext {
   readonly sight?: NamespaceSight;
   /** A claim id that nobody had before, of this ADD: see `claimId`. */
   readonly newClaim: () => string;
+  /** Where the block is. Default: `blocks`. Only a handover claims in `draining`. */
+  readonly area?: Area;
 }
 
 /**
@@ -112,11 +114,11 @@ function place(
   { pool, block, candidates }: ClaimRecord,
   skip: (address: Address) => boolean,
 ): ClaimOutcome {
-  const { files, place, attachment } = context;
+  const { files, place, attachment, area = 'blocks' } = context;
   const from = preparedPath(place, attachment, claim);
   for (const address of candidates) {
     if (skip(address)) continue;
-    const error = files.rename(from, addressPath(place, pool, 'blocks', block, address));
+    const error = files.rename(from, addressPath(place, pool, area, block, address));
     if (error === undefined) return { kind: 'held', held: { claim, pool, block, address } };
     if (isOccupied(error)) continue;
     if (!isAbsent(error)) return { kind: 'failed', error, doing: 'claim an address' };

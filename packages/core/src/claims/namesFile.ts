@@ -2,7 +2,8 @@
  * `names`: the addresses that a pool keeps for names on any node, as the agent last knew. Only a sticky pool of single-address blocks
  * has this file. It says which address to try and which to leave; the rename still decides who gets one.
  *
- * The first line is the time of the agent's last look at `kept/`. Each further line is `<address> <key> <untilMs> <state> <node>`.
+ * The first line is the time of the agent's last look at `kept/`. Each further line is `<address> <key> <untilMs> <state> <node>`, and
+ * while the owner refuses a handover, the reason.
  */
 import { bitsOf } from '../address/index.ts';
 import type { Address } from '../address/types.ts';
@@ -29,6 +30,8 @@ export interface NameLine {
   readonly state: (typeof states)[number];
   /** The node that owns the address. */
   readonly node: string;
+  /** A `HandoverRefusal`. A later agent may write others. */
+  readonly refusal?: string;
 }
 
 /** The content of the file. */
@@ -64,9 +67,9 @@ export function writeNames(
   const path = namesPath(place, pool);
   if (list === undefined) return files.unlink(path);
   let text = `${list.seenAtMs}\n`;
-  for (const { address, key, untilMs, state, node } of list.lines) {
+  for (const { address, key, untilMs, state, node, refusal } of list.lines) {
     const name = node.replace(/[^!-~]/g, '?').slice(0, 64);
-    text += `${addressName(address)} ${key} ${untilMs} ${state} ${name}\n`;
+    text += `${addressName(address)} ${key} ${untilMs} ${state} ${name}${refusal ? ` ${refusal}` : ''}\n`;
   }
   const before = files.readText(path, maxNamesBytes);
   return typeof before !== 'string' && before.text === text
@@ -99,8 +102,9 @@ export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLo
 }
 
 function parseLine(line: string): NameLine | undefined {
-  const [name = '', key = '', until = '', said, node = ''] = line.split(' ');
+  const [name = '', key = '', until = '', said, node = '', refusal] = line.split(' ');
   const address = parseAddressName(name);
   const state = states.find((each) => each === said);
-  return address && state && { address, key, untilMs: Number(until) || 0, state, node };
+  const untilMs = Number(until) || 0;
+  return address && state && { address, key, untilMs, state, node, ...(refusal && { refusal }) };
 }

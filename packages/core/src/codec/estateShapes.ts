@@ -7,6 +7,7 @@ import type {
   Estate,
   Guardian,
   GuardianSet,
+  HandoverTarget,
   Holding,
   OutboxEntry,
   Stamped,
@@ -32,19 +33,29 @@ export const guardianSet: z.ZodType<GuardianSet> = z.strictObject({
   members: z.array(guardian).max(maxGuardians),
 });
 
+const target: z.ZodType<HandoverTarget> = z.strictObject({ member, id: nonce });
+/** Of an address in a handover. */
+export const promisedTo: z.ZodExactOptional<z.ZodType<HandoverTarget>> = z.exactOptional(target);
+
 const holding: z.ZodType<Holding> = z.strictObject({
   pool,
   prefix,
   version: counter,
   record: hash,
   use: z.enum(['reserve', 'committed', 'resting']),
+  promisedTo,
 });
 
 const numbered = { to: member, counter, record };
 const rest = z.exactOptional(z.literal(true));
 /** Of a grant or a floor. 0 is written by leaving it out. */
 export const generation: z.ZodExactOptional<z.ZodType<number>> = z.exactOptional(z.int().min(1));
-const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({ ...numbered, rest, generation });
+const outboxEntry: z.ZodType<OutboxEntry> = z.strictObject({
+  ...numbered,
+  rest,
+  generation,
+  promisedTo,
+});
 const counters = z.record(member, counter);
 
 /** All that one member owns. */
@@ -76,8 +87,22 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('commit'), ...block }),
   z.strictObject({ kind: z.literal('release'), ...block }),
   z.strictObject({ kind: z.literal('yield'), pool, prefix }),
-  z.strictObject({ kind: z.literal('grant'), ...numbered, generation }),
-  z.strictObject({ kind: z.literal('accept'), from: member, counter, record, rest, generation }),
+  z.strictObject({ kind: z.literal('grant'), ...numbered, generation, promisedTo }),
+  z.strictObject({
+    kind: z.literal('accept'),
+    from: member,
+    counter,
+    record,
+    rest,
+    generation,
+    promisedTo,
+  }),
+  z.strictObject({
+    kind: z.enum(['promise', 'cancelPromise']),
+    ...block,
+    promisedTo: target,
+    rest,
+  }),
   z.strictObject({ kind: z.literal('acknowledged'), to: member, counter }),
   z.strictObject({ kind: z.literal('addPool'), record }),
   z.strictObject({ kind: z.literal('coalesce'), record }),

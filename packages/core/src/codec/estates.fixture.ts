@@ -55,15 +55,20 @@ function recordOf(...kinds: readonly RecordKind[]): fc.Arbitrary<SignedRecord> {
 }
 
 const numbered = { to: member, counter, record: recordOf('grant', 'reclaim', 'take-back') };
-const holding: fc.Arbitrary<Holding> = fc.record({
-  pool,
-  prefix,
-  version,
-  record: hash,
-  use: fc.constantFrom('reserve', 'committed', 'resting'),
-});
+const promisedTo = fc.record({ member, id: hash });
+const holding: fc.Arbitrary<Holding> = fc.record(
+  {
+    pool,
+    prefix,
+    version,
+    record: hash,
+    use: fc.constantFrom('reserve', 'committed', 'resting'),
+    promisedTo,
+  },
+  { requiredKeys: ['pool', 'prefix', 'version', 'record', 'use'] },
+);
 const outboxEntry: fc.Arbitrary<OutboxEntry> = fc.record(
-  { ...numbered, rest: isTrue, generation },
+  { ...numbered, rest: isTrue, generation, promisedTo },
   { requiredKeys: ['to', 'counter', 'record'] },
 );
 const adding = fc
@@ -103,9 +108,17 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
   boot: fc.record({ kind: fc.constant('boot'), bootNonce: hash }),
   commit: fc.record({ kind: fc.constant('commit'), pool, block: prefix }),
   release: fc.record({ kind: fc.constant('release'), pool, block: prefix }),
+  promise: fc.record({ kind: fc.constant('promise'), pool, block: prefix, promisedTo }),
+  cancelPromise: fc.record({
+    kind: fc.constant('cancelPromise'),
+    pool,
+    block: prefix,
+    promisedTo,
+    rest: isTrue,
+  }),
   yield: fc.record({ kind: fc.constant('yield'), pool, prefix }),
   grant: fc.record(
-    { kind: fc.constant('grant'), ...numbered, generation },
+    { kind: fc.constant('grant'), ...numbered, generation, promisedTo },
     { requiredKeys: ['kind', 'to', 'counter', 'record'] },
   ),
   accept: fc.record(
@@ -116,6 +129,7 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
       record: recordOf('grant'),
       rest: isTrue,
       generation,
+      promisedTo,
     },
     { requiredKeys: ['kind', 'from', 'counter', 'record'] },
   ),

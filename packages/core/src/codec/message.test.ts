@@ -50,6 +50,18 @@ const censusOf = {
 const piece = { pool, prefix: fc.constantFrom('10.0.0.0/16', '10.1.2.0/26', 'fd00::/64') };
 
 const messages: Record<Others, fc.Arbitrary<Message>> = {
+  handover: fc.record({
+    type: fc.constant('handover'),
+    ...piece,
+    id: hash,
+    step: fc.constantFrom(
+      { kind: 'request', vm: 'lan/lab/virt-launcher-db-:net1' },
+      { kind: 'refused', reason: 'busy' },
+      { kind: 'promised' },
+      { kind: 'reminder' },
+      { kind: 'released' },
+    ),
+  }),
   names: fc.record(
     {
       type: fc.constant('names'),

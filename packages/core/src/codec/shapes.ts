@@ -2,6 +2,7 @@
 // meaning gets a new protocol id, never a field that old members silently drop.
 
 import * as z from 'zod';
+import { handoverRefusals, maxVmChars } from '../claims/handover.ts';
 import { maxNames } from '../claims/namesFile.ts';
 import type {
   Errand,
@@ -20,7 +21,7 @@ import { digestLength, toHex } from '../crypto/index.ts';
 import type { MembershipEntry } from '../entries/index.ts';
 import { decodeEntry } from '../entries/index.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
-import { generation, order } from './estateShapes.ts';
+import { generation, order, promisedTo } from './estateShapes.ts';
 import {
   counter,
   hash,
@@ -166,6 +167,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     record,
     counter,
     generation,
+    promisedTo,
     isLeaving: z.literal(true).exactOptional(),
   }),
   z.strictObject({
@@ -260,5 +262,15 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     type: z.literal('names'),
     bindings: bindingsShape,
     hash: z.exactOptional(hash),
+  }),
+  z.strictObject({
+    type: z.literal('handover'),
+    ...piece,
+    id: nonce,
+    step: z.discriminatedUnion('kind', [
+      z.strictObject({ kind: z.literal('request'), vm: z.string().min(1).max(maxVmChars) }),
+      z.strictObject({ kind: z.literal('refused'), reason: z.enum(handoverRefusals) }),
+      z.strictObject({ kind: z.enum(['promised', 'reminder', 'released']) }),
+    ]),
   }),
 ]);

@@ -15,6 +15,7 @@ import type { Change, Changed } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
 import { applyDropCounter, counted, isBelowFloor, stamp } from './floor.ts';
 import { containing, normalise, overlapping, without } from './holdings.ts';
+import { applyPromise, isSameTarget, promiseOf, withPromiseKept } from './promises.ts';
 import { applyPrune, applyReclaim, applyTakeBack } from './recovery.ts';
 import { withRecord } from './taking.ts';
 import type { Estate, Holding, Use } from './types.ts';
@@ -31,6 +32,9 @@ export function applyChange(estate: Estate, change: Change): Changed {
       return applyUse(estate, change.pool, change.block, 'reserve', 'committed');
     case 'release':
       return applyUse(estate, change.pool, change.block, 'committed', 'reserve');
+    case 'promise':
+    case 'cancelPromise':
+      return applyPromise(estate, change);
     case 'yield':
       return applyYield(estate, change.pool, change.prefix);
     case 'grant':
@@ -76,8 +80,10 @@ function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use)
     const code = from === 'committed' ? 'not-committed' : 'not-reserve';
     return refuse(code, `${block} of pool ${pool} is not ${from} here; nothing was changed`);
   }
+  if (from === 'committed' && holding.promisedTo !== undefined)
+    return refuse('not-committed', `${block} of pool ${pool} is promised to another node`);
   const holdings = [...without(estate.holdings, pool, prefix)];
-  holdings.push({ ...holding, prefix: block, use: to });
+  holdings.push(withPromiseKept(estate, { ...holding, prefix: block, use: to }));
   return ok({ ...estate, holdings: normalise(holdings) });
 }
 
@@ -99,8 +105,12 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
   const { pool } = record.body;
   const prefix = prefixOf(record.body.prefix);
   const parts = overlapping(estate.holdings, pool, prefix);
+  const use = change.promisedTo?.member === to ? 'committed' : 'reserve';
   const covered = parts.every(
-    (part) => part.use === 'reserve' && record.body.predecessors.includes(part.record),
+    (part) =>
+      part.use === use &&
+      isSameTarget(part.promisedTo, change.promisedTo) &&
+      record.body.predecessors.includes(part.record),
   );
   const left = without(estate.holdings, pool, prefix);
   if (!covered || !isWhole(parts, record.body.prefix)) {
@@ -110,7 +120,10 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
     ...estate,
     holdings: left,
     out: { ...estate.out, [to]: counter },
-    outbox: [...estate.outbox, { to, counter, record, ...stamp(change.generation) }],
+    outbox: [
+      ...estate.outbox,
+      { to, counter, record, ...stamp(change.generation), ...promiseOf(change) },
+    ],
   });
 }
 
@@ -137,7 +150,7 @@ function applyAccept(estate: Estate, change: Change & { kind: 'accept' }): Chang
   if (counter !== last + 1) {
     return refuse('counter', `grant ${counter} from ${from} does not follow ${last}`);
   }
-  const taken = withRecord(estate, record, change.rest);
+  const taken = withRecord(estate, record, change.rest, promiseOf(change));
   if (!taken.ok) return taken;
   const next = { ...taken.value, ...counted(estate, from, counter, change) };
   // What guardians prove: they may be gone before this node, killed now, could ask them for their votes again.

@@ -4,7 +4,7 @@ import type { MemberId } from '../crypto/types.ts';
 import type { Order } from '../entries/order.ts';
 import type { RecordId, SignedRecord } from '../entries/types.ts';
 import type { Refusal, Result } from '../result.ts';
-import type { Estate, Stamped } from './types.ts';
+import type { Estate, HandoverTarget, Stamped } from './types.ts';
 
 /** One change of an estate. */
 export type Change =
@@ -21,6 +21,8 @@ export type Change =
       readonly counter: number;
       readonly record: SignedRecord;
       readonly generation?: number;
+      /** Grants the committed block that has this promise, instead of reserve. */
+      readonly promisedTo?: HandoverTarget;
     }
   /** Take what a grant gives; `counter` is `in[from] + 1`. */
   | {
@@ -30,15 +32,27 @@ export type Change =
       readonly record: SignedRecord;
       readonly rest?: true;
       readonly generation?: number;
+      readonly promisedTo?: HandoverTarget;
     }
   /** An authority ruled that these addresses are others': nothing of them is held here any more, whatever its use was. */
   | { readonly kind: 'yield'; readonly pool: string; readonly prefix: Cidr }
   /** `to` accepted every grant up to `counter`. */
   | { readonly kind: 'acknowledged'; readonly to: MemberId; readonly counter: number }
+  | Promising
   | Pooling
   | Coalescing
   | Recovery
   | Census;
+
+/** Promises a committed block to the target of a handover, or cancels that promise. */
+export interface Promising {
+  readonly kind: 'promise' | 'cancelPromise';
+  readonly pool: string;
+  readonly block: Cidr;
+  readonly promisedTo: HandoverTarget;
+  /** With `cancelPromise`: the target was forgotten, so the block begins a hold-down. */
+  readonly rest?: true;
+}
 
 /** One more pool, by a record of kind `pool` over the holding that has the keystone. */
 export interface Pooling {

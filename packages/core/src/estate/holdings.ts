@@ -20,6 +20,7 @@ import type { Estate, Holding, Use } from './types.ts';
 
 /** Same record and use: the two could be halves of one piece. */
 function sameOrigin(a: Holding, b: Holding): boolean {
+  if (a.promisedTo !== undefined || b.promisedTo !== undefined) return false;
   return a.pool === b.pool && a.record === b.record && a.use === b.use && a.use !== 'committed';
 }
 

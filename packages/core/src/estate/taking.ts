@@ -6,13 +6,15 @@ import type { SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import type { Changed } from './changes.ts';
 import { normalise, overlapping } from './holdings.ts';
-import type { Estate, Holding, OutboxEntry } from './types.ts';
+import { withPromiseKept } from './promises.ts';
+import type { Estate, OutboxEntry, Promised } from './types.ts';
 
 /** The estate with what the record gives; refused where any of it is here, or on its way from here, already. */
 export function withRecord(
   estate: Estate,
   { body }: SignedRecord,
   rest: boolean | undefined,
+  promised: Promised = {},
 ): Changed {
   if (body.owner !== estate.member) {
     return refuse('not-owner', `the grant is for ${body.owner}, not for this member`);
@@ -25,13 +27,14 @@ export function withRecord(
   if (estate.outbox.some((entry) => overlapsGrant(entry, pool, prefix))) {
     return refuse('overlap', `${body.prefix} overlaps what is on its way from here to others`);
   }
-  const holding: Holding = {
+  const holding = withPromiseKept(estate, {
     pool,
     prefix: body.prefix,
     version,
     record: recordId(body),
     use: rest ? 'resting' : 'reserve',
-  };
+    ...promised,
+  });
   return ok({ ...estate, holdings: normalise([...estate.holdings, holding]) });
 }
 

@@ -9,8 +9,20 @@ import type { RecordId, SignedRecord } from '../entries/types.ts';
  */
 export type Use = 'reserve' | 'committed' | 'resting';
 
+/** The node to which a VM is migrating, and the id that this node gave its request. */
+export interface HandoverTarget {
+  readonly member: MemberId;
+  readonly id: string;
+}
+
+/** A single address that may be promised to another node. Needs feature level 3. */
+export interface Promised {
+  /** A pod on that node may use the address, so it is never reserve, and is granted to no other node. */
+  readonly promisedTo?: HandoverTarget;
+}
+
 /** One CIDR piece of what a member owns. */
-export interface Holding {
+export interface Holding extends Promised {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly version: number;
@@ -26,7 +38,7 @@ export interface Stamped {
 }
 
 /** A grant that left our holdings and is not acknowledged yet. Resent until it is. */
-export interface OutboxEntry extends Stamped {
+export interface OutboxEntry extends Stamped, Promised {
   readonly to: MemberId;
   /** Counter of grants from us to `to`, from 1 without gaps. */
   readonly counter: number;

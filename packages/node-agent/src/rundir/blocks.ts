@@ -12,6 +12,7 @@
  */
 import { type Cidr, prefixOf } from '@hedgerow/core/address';
 import {
+  type Area,
   blockName,
   blockPath,
   blockState,
@@ -27,6 +28,7 @@ import {
   unmarkBlock,
 } from '@hedgerow/core/claims';
 import type { Input } from '@hedgerow/core/cluster';
+import type { HandoverRole } from '@hedgerow/core/internal/nameFiles';
 import type { BlockNotes, BlockPhase } from './blockNotes.ts';
 
 /** One block of one pool. */
@@ -37,6 +39,8 @@ export interface BlockRef {
   readonly isNew?: boolean;
   /** Its one address moves with its name, so it is withdrawn without a cooldown. */
   readonly skipsCooldown?: boolean;
+  /** It is closed for the handover of a VM's address. */
+  readonly handover?: HandoverRole;
 }
 
 /**
@@ -84,17 +88,22 @@ export function publishStep(
   return wipedStep(context, block) ?? openAside(context, block);
 }
 
-function openAside(context: BlockContext, block: BlockRef): BlockOutcome {
+/** Puts a new block in place: open, or closed from the start. */
+export function openAside(
+  context: BlockContext,
+  block: BlockRef,
+  area: Area = 'blocks',
+): BlockOutcome {
   const { files, place } = context;
   const aside = asidePath(context, block);
   const made = makeAll(files, [`${poolPath(place, block.pool)}/prepared`, aside]);
   if (made !== undefined) return failed('prepare the block', made);
-  const unwritten = noted(context, block, 'open');
+  const unwritten = noted(context, block, area === 'blocks' ? 'open' : 'closed');
   if (unwritten !== undefined) return unwritten;
   const prefix = prefixOf(block.prefix);
   const moved =
     markBlock(files, place, block.pool, prefix) ??
-    files.rename(aside, blockPath(place, block.pool, 'blocks', prefix));
+    files.rename(aside, blockPath(place, block.pool, area, prefix));
   return moved === undefined ? { kind: 'published' } : failed('open the block', moved);
 }
 
@@ -122,7 +131,7 @@ export function isWhole({ files, place }: BlockContext, { pool, prefix }: BlockR
 }
 
 /** A block that is nowhere: undefined when nobody can have an address of it. */
-function wipedStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
+export function wipedStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place, notes } = context;
   if (typeof files.lstat(asidePath(context, block)) !== 'string') return undefined;
   const phase = notes.get(block.pool, block.prefix);

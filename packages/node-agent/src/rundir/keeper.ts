@@ -19,6 +19,7 @@ import {
   publishStep,
   withdrawStep,
 } from './blocks.ts';
+import { borrowedFor, borrowStep, endOffer, isLentBy, isUsedBy } from './handover.ts';
 import { reopenStep } from './reopen.ts';
 
 /** What became of blocks. */
@@ -28,7 +29,7 @@ export type KeeperEvent =
       readonly pool: string;
       readonly prefix: Cidr;
     }
-  | Extract<Input, { readonly type: 'wiped' | 'lossAccepted' }>
+  | Extract<Input, { readonly type: 'wiped' | 'lossAccepted' | 'lent' }>
   /** Use of all blocks in the directory; told when it changed. */
   | { readonly type: 'usage'; readonly blocks: readonly BlockUsage[] };
 
@@ -43,6 +44,7 @@ export interface BlockKeeper {
   publish(block: BlockRef): void;
   /** The same for a block that was closed, with the addresses that it has. */
   reopen(block: BlockRef): void;
+  /** One that lends is answered by `lent`, and does nothing unless that VM has the address. */
   close(block: BlockRef): void;
   withdraw(block: BlockRef): void;
   /** Blocks that it was asked to keep. */
@@ -85,6 +87,7 @@ export function createBlockKeeper(
     advance(key, { ...block, goal, outcome: { kind: 'waiting', reason: '' } });
   }
   function advance(key: string, block: Kept): void {
+    if (blocks.get(key)?.handover?.role === 'borrow' && !block.handover) endOffer(context, block);
     block.outcome = step(context, block, withdrawn.has(key));
     blocks.set(key, block);
     if (isDoubtful(context, block, withdrawn.has(key))) tell(emit, block, inDoubt);
@@ -106,11 +109,10 @@ export function createBlockKeeper(
     const there = allBlocks(context);
     if (!there.ok) return there;
     for (const each of there.value) {
-      const { pool, prefix } = each;
-      blocks.set(`${pool} ${prefix}`, { pool, prefix, goal: 'close', outcome: { kind: 'found' } });
+      blocks.set(`${each.pool} ${each.prefix}`, asFound(context, each));
       if (isHalfClosed(context, each)) aim('close', each);
     }
-    return ok(there.value.map(({ pool, prefix, used }) => ({ pool, prefix, used })));
+    return ok(there.value.map((each) => usageOf(context, each)));
   }
   function poll(): void {
     const seen = seenBlocks(context, new Set([...blocks.values()].map(({ pool }) => pool)));
@@ -125,7 +127,7 @@ export function createBlockKeeper(
     },
     publish: (block) => aim('publish', block),
     reopen: (block) => aim('reopen', block),
-    close: (block) => aim('close', block),
+    close: (block) => closeOrLend(context, block, emit, () => aim('close', block)),
     withdraw(block) {
       const kept = blocks.get(`${block.pool} ${block.prefix}`);
       if (!isInUse(context, kept)) return aim('withdraw', block);
@@ -135,6 +137,28 @@ export function createBlockKeeper(
     poll,
     problems: () => [...blocks.values()].flatMap(problemOf),
   };
+}
+
+function closeOrLend(
+  context: BlockContext,
+  block: BlockRef,
+  emit: (event: KeeperEvent) => void,
+  close: () => void,
+): void {
+  const { pool, prefix, handover } = block;
+  if (handover?.role !== 'lend') return close();
+  if (isUsedBy(context, block, handover.vm)) close();
+  emit({ type: 'lent', pool, prefix, isUsedByVm: isLentBy(context, block, handover.vm) });
+}
+
+function asFound(context: BlockContext, { pool, prefix }: Lying): Kept {
+  const borrowed = borrowedFor(context, { pool, prefix });
+  return { pool, prefix, ...borrowed, goal: 'close', outcome: { kind: 'found' } };
+}
+
+function usageOf(context: BlockContext, { pool, prefix, used }: Lying): BlockUsage {
+  const { handover } = borrowedFor(context, { pool, prefix });
+  return { pool, prefix, used, ...(handover && { isBorrowed: true }) };
 }
 
 const inDoubt = { kind: 'wiped', lost: 'notes' } as const;
@@ -175,6 +199,7 @@ function tell(
 
 function step(context: BlockContext, block: Kept, wasWithdrawn: boolean): BlockOutcome {
   if (block.goal === 'withdraw') return withdrawStep(context, block);
+  if (block.handover?.role === 'borrow') return borrowStep(context, block, block.handover.vm);
   if (block.goal === 'close') return closeStep(context, block);
   const reopened = block.goal === 'reopen' ? reopenStep(context, block) : undefined;
   return reopened ?? publishStep(context, block, wasWithdrawn);

@@ -16,11 +16,11 @@ import { writable } from './writable.ts';
 
 /** Notes what lay in the run directory when the agent started. */
 export function noteFound({ state, env }: Turn, found: readonly BlockUsage[]): void {
-  for (const { pool, prefix, used } of found) {
+  for (const { pool, prefix, used, isBorrowed } of found) {
     writable(state).blocks.set(blockKey(pool, prefix), {
       pool,
       prefix,
-      phase: 'found',
+      phase: isBorrowed ? 'borrowed' : 'found',
       openedAtMs: env.nowMs,
       isAwaited: true,
       usable: 0,

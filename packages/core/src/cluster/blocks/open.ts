@@ -9,6 +9,7 @@ import type { Durable, Turn } from '../state/index.ts';
 import { blockKey, estateOf, isKept, type NodeState, unusableIn } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
 import { watchDisputes } from './disputes.ts';
+import { isPromised, lend, reopenShared } from './shared.ts';
 import { writable } from './writable.ts';
 
 /**
@@ -83,6 +84,9 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
     found.phase = 'withdrawing';
     return;
   }
+  const at = { pool: pool.name, prefix };
+  if (!isNew && isPromised(state, at)) return lend(turn, at);
+  if (found?.phase === 'borrowed') return reopenShared(turn, at);
   blocks.set(key, {
     pool: pool.name,
     prefix,
@@ -118,8 +122,8 @@ export function openMissing(turn: Turn, durable: Durable): void {
   if (!state.booted || state.quarantined || state.isLeaving) return;
   for (const pool of state.pools.values()) {
     for (const { prefix } of ofUse(estateOf(state).holdings, pool.name, 'committed')) {
-      if (!state.blocks.has(blockKey(pool.name, prefix)))
-        openBlock(turn, durable, pool, prefix, false);
+      const { phase = 'borrowed' } = state.blocks.get(blockKey(pool.name, prefix)) ?? {};
+      if (phase === 'borrowed') openBlock(turn, durable, pool, prefix, false);
     }
   }
 }

@@ -91,11 +91,12 @@ function reopen(turn: Turn): void {
   const blocks = [...state.blocks.values()];
   if (!blocks.some(({ phase }) => phase === 'closed' || phase === 'late')) return;
   const usable = certain(state, env.replica.view, estateOf(state));
-  for (const { pool, prefix, use } of usable.holdings) {
+  for (const { pool, prefix, use, promisedTo } of usable.holdings) {
     if (!state.pools.has(pool)) continue;
     const block = writable(state).blocks.get(blockKey(pool, prefix));
     if (use !== 'committed' || (block?.phase !== 'closed' && block?.phase !== 'late')) continue;
-    block.phase = 'opening';
+    block.phase = promisedTo === undefined ? 'opening' : 'lent';
+    if (promisedTo !== undefined) continue;
     block.openedAtMs = env.nowMs;
     turn.effects.push({ type: 'reopenBlock', pool, prefix });
   }

@@ -38,7 +38,7 @@ const ways: Readonly<Record<Cause, Way>> = {
   doubt: { from: inRunDirectory, to: 'closed', effects: ['closeBlock'] },
   // One that closed in doubt may turn out to be somebody else's: its containers must be counted, and it must not be used.
   foreign: {
-    from: [...inRunDirectory, 'closed'],
+    from: [...inRunDirectory, 'closed', 'lent'],
     to: 'lost',
     effects: ['closeBlock', 'withdrawBlock'],
   },
@@ -48,7 +48,7 @@ const ways: Readonly<Record<Cause, Way>> = {
     effects: ['closeBlock', 'withdrawBlock'],
   },
   spare: { from: ['open'], to: 'withdrawing', effects: ['withdrawBlock'] },
-  moved: { from: ['open'], to: 'withdrawing', effects: ['withdrawBlock'] },
+  moved: { from: ['open', 'lent'], to: 'withdrawing', effects: ['withdrawBlock'] },
 };
 
 /** Shuts one block. */
@@ -118,7 +118,13 @@ export function shutAll(turn: Turn, cause: Cause): void {
   for (const { pool, prefix } of turn.state.blocks.values()) shut(turn, cause, pool, prefix);
 }
 
-const closed: ReadonlySet<BlockPhase> = new Set(['closed', 'lost', 'withdrawn']);
+const closed: ReadonlySet<BlockPhase> = new Set([
+  'closed',
+  'lost',
+  'lent',
+  'borrowed',
+  'withdrawn',
+]);
 
 /** True while containers may get addresses on this node. */
 export function isServing({ blocks }: NodeState): boolean {

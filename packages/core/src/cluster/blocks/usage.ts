@@ -58,7 +58,7 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
   const { quarantined, booted } = turn.state;
   // In quarantine nothing is given up: another process may use what is in the register, or it is others' already. Nor
   // before this start is confirmed, which opens what is this node's.
-  if (quarantined || !booted || block.phase === 'lost') {
+  if (quarantined || !booted || block.phase === 'lost' || block.phase === 'borrowed') {
     blocks.delete(key);
     watchStrays(turn);
     return false;

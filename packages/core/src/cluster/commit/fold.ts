@@ -8,9 +8,11 @@ import {
   type Change,
   type Estate,
   grantBody,
+  type Holding,
   pickGrant,
   reservedBlock,
 } from '../../estate/index.ts';
+import { isSameTarget, promiseOf } from '../../estate/promises.ts';
 import { grantable, withoutExcluded, withoutKept } from '../blocks/index.ts';
 import { mayCoalesce, ownStamp, refuseGrant } from '../exchange/index.ts';
 import type { Applied, Intent, Turn } from '../state/index.ts';
@@ -67,13 +69,16 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   const usable = grantable(state, env.replica.view, estate);
   // Who leaves hands on everything; who asks wants what containers may have.
   const { length, minLeft } = intent;
+  const isPromised = (each: Holding): boolean =>
+    each.prefix === intent.prefix && isSameTarget(each.promisedTo, intent.promisedTo);
+  const promised = intent.promisedTo && usable.holdings.find(isPromised)?.prefix;
   const prefix =
     intent.prefix === undefined
       ? pickGrant(withoutKept(state, withoutExcluded(state, usable)), pool, length, minLeft)
-      : reservedBlock(usable, pool, prefixOf(intent.prefix));
+      : (promised ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);
   const counter = (estate.out[intent.to] ?? 0) + 1;
   const record = signRecord(env.signer, body);
-  return { kind: 'grant', to: intent.to, counter, record, ...ownStamp(turn) };
+  return { kind: 'grant', to: intent.to, counter, record, ...ownStamp(turn), ...promiseOf(intent) };
 }

@@ -50,8 +50,8 @@ function problemOf(state: NodeState, estate: Estate): Refusal | undefined {
   for (const [key, { phase }] of state.blocks) {
     // Closed and lost blocks may be somebody else's, and take no new addresses. A found one is not judged yet.
     if (phase === 'closed' || phase === 'lost' || phase === 'found') continue;
-    // A withdrawn one is gone from the run directory, and about to be released.
-    if (phase === 'withdrawn' || committed.has(key)) continue;
+    // A withdrawn one is gone from the run directory, and about to be released. A borrowed one is the holder's.
+    if (phase === 'withdrawn' || phase === 'borrowed' || committed.has(key)) continue;
     return { code: 'S4', message: `${key} is in use and not committed` };
   }
   return undefined;

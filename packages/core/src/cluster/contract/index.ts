@@ -10,6 +10,7 @@ export {
   type Dealings,
   type Errand,
   type ErrandResult,
+  type HandoverStep,
   type KeptAddition,
   maxChanges,
   maxCounted,

@@ -1,12 +1,13 @@
 /** What members say to each other directly. */
 
 import type { Cidr } from '../../address/types.ts';
+import type { HandoverRefusal } from '../../claims/handover.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
 import type { MembershipEntry } from '../../entries/index.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { RecordId, SignedRecord } from '../../entries/types.ts';
 import type { Change } from '../../estate/changes.ts';
-import type { Estate } from '../../estate/types.ts';
+import type { Estate, HandoverTarget } from '../../estate/types.ts';
 import type { Cell } from '../../register/cell.ts';
 import type { Answer, Ask } from '../../register/messages.ts';
 import type { Stuck } from '../../register/stuck.ts';
@@ -116,6 +117,8 @@ export type Message =
       readonly generation?: number;
       readonly record: SignedRecord;
       readonly counter: number;
+      /** That of its outbox entry. */
+      readonly promisedTo?: HandoverTarget;
       /** The giver leaves: do not give it back. */
       readonly isLeaving?: true;
     }
@@ -216,7 +219,18 @@ export type Message =
   | ({ readonly type: 'census'; readonly orders: readonly GiveUpOrder[] } & CensusOf)
   | ({ readonly type: 'censusAnswer' } & CensusAnswer)
   /** Bindings that may be new to the receiver. With `hash`, that of the sender's table, a receiver whose table differs sends all of it. */
-  | { readonly type: 'names'; readonly bindings: readonly NameBinding[]; readonly hash?: string };
+  | { readonly type: 'names'; readonly bindings: readonly NameBinding[]; readonly hash?: string }
+  /** Between the holder of a VM's address and the node that the VM migrates to. The target draws `id`, once for each request. */
+  | ({ readonly type: 'handover'; readonly id: string; readonly step: HandoverStep } & Piece);
+
+/**
+ * From the target: `request`, and `released` once no pod there has the address or can get it under this id. From the holder: `promised`,
+ * which lets the second pod start; `refused`; and `reminder`, which only says that the promise stands.
+ */
+export type HandoverStep =
+  | { readonly kind: 'request'; readonly vm: string }
+  | { readonly kind: 'refused'; readonly reason: HandoverRefusal }
+  | { readonly kind: 'promised' | 'reminder' | 'released' };
 
 /** The name that one address is kept for. It is a hint: ownership never depends on it. Times are wall-clock milliseconds. */
 export interface NameBinding extends Piece {

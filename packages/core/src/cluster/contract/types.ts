@@ -1,6 +1,7 @@
 /** What happens to a node and what it does: the contract between the reducer and the shell that runs it. */
 
 import type { Cidr } from '../../address/types.ts';
+import type { HandoverRole } from '../../claims/handover.ts';
 import type { SeenName } from '../../claims/seenNames.ts';
 import type { BlockStock } from '../../claims/stock.ts';
 import type { SpaceWish } from '../../claims/wanted.ts';
@@ -38,6 +39,8 @@ export interface BlockUsage {
   readonly pool: string;
   readonly prefix: Cidr;
   readonly used: number;
+  /** Only among the blocks that a start found: its address is here for a handover. */
+  readonly isBorrowed?: true;
 }
 
 /** The stored record of a node's offline blocks. Times are wall-clock milliseconds. */
@@ -145,8 +148,15 @@ export type Input =
    * input, and is not stored.
    */
   | { readonly type: 'withheld'; readonly pool: string; readonly prefixes: readonly Cidr[] }
-  /** An ADD found nothing free in this pool and waits. `count`: how many wait with this wish, default 1. */
-  | ({ readonly type: 'wanted'; readonly count?: number } & SpaceWish)
+  /** An ADD found nothing free in this pool and waits. `count`: how many wait with this wish, default 1. `vm`: the launcher pod that wants `requested`, see `vmOf`. */
+  | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceWish)
+  /** The answer to each `closeBlock` that lends. `isUsedByVm`: the block is closed, and a pod of that VM has its address. Not stable. */
+  | {
+      readonly type: 'lent';
+      readonly pool: string;
+      readonly prefix: Cidr;
+      readonly isUsedByVm: boolean;
+    }
   /** A block is open in the run directory. */
   | { readonly type: 'published'; readonly pool: string; readonly prefix: Cidr }
   /** A withdrawn block was empty, rested, and is gone from the run directory. */
@@ -268,8 +278,13 @@ export type Effect =
       readonly prefix: Cidr;
       readonly skipsCooldown?: true;
     }
-  /** Move to draining/ and keep it there: a dispute or an alarm stops new addresses. */
-  | { readonly type: 'closeBlock'; readonly pool: string; readonly prefix: Cidr }
+  /** Move to draining/ and keep it there: a dispute or an alarm stops new addresses, or the address is in a `handover`. */
+  | {
+      readonly type: 'closeBlock';
+      readonly pool: string;
+      readonly prefix: Cidr;
+      readonly handover?: HandoverRole;
+    }
   /**
    * Let a block that a dispute had closed take new addresses again, with those that it has. Answered like `publishBlock`, or by
    * `withdrawn` where it had left before.

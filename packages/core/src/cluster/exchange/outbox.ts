@@ -2,6 +2,7 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { type Change, type OutboxEntry, stamp } from '../../estate/index.ts';
+import { promiseOf } from '../../estate/promises.ts';
 import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
 import { isPublished, isSigned, isWhole, receiveUpdate } from '../replication/index.ts';
@@ -18,8 +19,15 @@ export function sendGrant(turn: Turn, _: Durable, grant: Extract<Change, { kind:
   send(turn, grant.to, grantMessage(turn, grant));
 }
 
-function grantMessage({ state }: Turn, { record, counter, generation }: OutboxEntry): Message {
-  const message = { type: 'grant' as const, record, counter, ...stamp(generation) };
+function grantMessage({ state }: Turn, entry: OutboxEntry): Message {
+  const { record, counter, generation } = entry;
+  const message = {
+    type: 'grant' as const,
+    record,
+    counter,
+    ...stamp(generation),
+    ...promiseOf(entry),
+  };
   return state.isLeaving ? { ...message, isLeaving: true } : message;
 }
 

@@ -103,7 +103,7 @@ function stockInBlocks(
   const idle: Block[] = [];
   const cooldowns: number[] = [];
   for (const block of turn.state.blocks.values()) {
-    if (block.pool !== pool.name || block.phase === 'lost') continue;
+    if (block.pool !== pool.name || block.phase === 'lost' || block.phase === 'borrowed') continue;
     const { prefix, used } = block;
     const now = byPrefix.get(prefix) ?? {
       prefix,
@@ -125,7 +125,8 @@ function stockInBlocks(
 /** Under which heading the free addresses of a block count. */
 function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Place {
   const { pool, prefix, phase } = block;
-  if (phase === 'closed' || isMarkedOffline(turn.state, pool, prefix)) return 'held';
+  if (phase === 'closed' || phase === 'lent' || isMarkedOffline(turn.state, pool, prefix))
+    return 'held';
   if (used > 0) return 'stranded';
   if (isKept(turn.state, pool, prefix)) return 'held';
   if (cooldownMs > 0) return 'cooling';

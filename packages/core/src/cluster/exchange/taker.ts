@@ -16,6 +16,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type Change, type Estate, heldPrefixes, stamp } from '../../estate/index.ts';
+import { promiseOf } from '../../estate/promises.ts';
 import type { Update } from '../../replica/types.ts';
 import { type Message, maxCounted, mostHoldings } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
@@ -125,7 +126,14 @@ function judge(turn: Turn, from: MemberId, message: Grant): void {
       dropPassedOn(turn, record);
       intend(turn, {
         kind: 'change',
-        change: { kind: 'accept', from, counter, record, ...stamp(message.generation) },
+        change: {
+          kind: 'accept',
+          from,
+          counter,
+          record,
+          ...stamp(message.generation),
+          ...promiseOf(message),
+        },
       });
       return;
     case 'pending':

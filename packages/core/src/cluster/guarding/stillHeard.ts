@@ -39,7 +39,7 @@ export function tellStillHeard(turn: Turn): void {
 export function tellStillUsed(turn: Turn): void {
   const { state, env } = turn;
   for (const { pool, prefix, phase, used } of state.blocks.values()) {
-    if (phase !== 'lost' || used === 0) continue;
+    if ((phase !== 'lost' && phase !== 'borrowed') || used === 0) continue;
     const owner = env.replica.view.lookup(pool, prefix)?.owner;
     if (owner === undefined || owner === state.member || env.replica.registers.isGone(owner))
       continue;

@@ -42,12 +42,14 @@ function lineOf(moment: Moment, binding: NameBinding): NameLine {
   const plain = isUsed ? 'used' : 'released';
   const isHeldDown = binding.isHeldDown === true || registers.isGone(owner);
   const silent = isUnreachable(moment, owner, binding) ? 'unreachable' : plain;
+  const { refusal } = moment.state.handovers?.requests.get(keyOf(binding)) ?? {};
   return {
     address: { family, value },
     key: binding.key,
     untilMs: isUsed ? 0 : untilOf(moment.state, binding),
     state: isHeldDown ? 'hold-down' : silent,
     node: memberWord(members.get(owner)?.name, owner),
+    ...(refusal && { refusal }),
   };
 }
 

@@ -7,6 +7,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import { type OutboxEntry, stamp } from '../../estate/index.ts';
+import { promiseOf } from '../../estate/promises.ts';
 import { dropPassedOn, isPremature, isTakeable, refuseTooOld } from '../exchange/index.ts';
 import { mayAccept } from '../register/index.ts';
 import { isInSet, isWhole } from '../replication/index.ts';
@@ -80,7 +81,14 @@ export function collect(
       return 'it is disputed';
     }
     dropPassedOn(turn, record);
-    const change = { kind: 'accept' as const, from: owner, counter, record, ...stamp(generation) };
+    const change = {
+      kind: 'accept' as const,
+      from: owner,
+      counter,
+      record,
+      ...stamp(generation),
+      ...promiseOf(entry),
+    };
     intend(turn, { kind: 'change', change: rest ? { ...change, rest } : change });
   }
   return waiting;

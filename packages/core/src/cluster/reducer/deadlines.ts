@@ -3,6 +3,7 @@
 import { openingMs } from '../blocks/index.ts';
 import type { Env } from '../contract/index.ts';
 import { mayResend } from '../exchange/index.ts';
+import { handoversWakeMs } from '../handover/index.ts';
 import { namesWakeMs } from '../names/index.ts';
 import { firstLookEndsMs, tellAllMs } from '../replication/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
@@ -18,7 +19,7 @@ export function nextWakeMs(state: NodeState, env: Env): number {
     return Math.max(least, Math.min(registersMs, env.nowMs + state.tuning.persistRetryMs));
   }
   let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
-  atMs = Math.min(atMs, namesWakeMs(state));
+  atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
   atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   const firstLookMs = firstLookEndsMs(state) ?? 0;

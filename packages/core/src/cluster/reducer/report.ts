@@ -55,7 +55,7 @@ function servesOn(state: NodeState): boolean {
 
 /** A block that was found and is not judged yet, or is closed, serves nobody. */
 function isOurs({ phase }: { readonly phase: BlockPhase }): boolean {
-  return phase !== 'found' && phase !== 'closed' && phase !== 'lost';
+  return phase !== 'found' && phase !== 'closed' && phase !== 'lost' && phase !== 'borrowed';
 }
 
 /** True while every block that takes new addresses is known to be this node's: its start is confirmed, or none does. */

@@ -33,6 +33,7 @@ import {
   onStillHeard,
   onStillUsed,
 } from '../guarding/index.ts';
+import { onHandover } from '../handover/index.ts';
 import { beginLeaving } from '../leaving/index.ts';
 import { heard, onAnnounce, onMembership } from '../members/index.ts';
 import { onNames } from '../names/index.ts';
@@ -247,6 +248,8 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
       return answerOwn(turn, onCensus(turn, from, message));
     case 'censusAnswer':
       return onCensusAnswer(turn, from, message);
+    case 'handover':
+      return onHandover(turn, from, message);
     case 'names':
       return onNames(turn, from, message);
   }

@@ -17,6 +17,7 @@ import { flush } from '../commit/index.ts';
 import type { Effect, Env, Input } from '../contract/index.ts';
 import { addWanted } from '../exchange/index.ts';
 import { fencesDue } from '../fences/index.ts';
+import { handoversDue } from '../handover/index.ts';
 import { leaveDue } from '../leaving/index.ts';
 import { announce } from '../members/index.ts';
 import { namesDue } from '../names/index.ts';
@@ -105,6 +106,10 @@ const stages: readonly Stage[] = [
   {
     does: offlineUseDue,
     because: 'offline blocks open only after this step has found no reason to doubt them',
+  },
+  {
+    does: handoversDue,
+    because: 'the stages above decide whether this node may still promise or grant a block',
   },
   {
     does: namesDue,

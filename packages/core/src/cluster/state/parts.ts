@@ -3,6 +3,7 @@ import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import type { Change, Estate, Guardian } from '../../estate/index.ts';
+import type { HandoverTarget } from '../../estate/types.ts';
 import type { DecidedCell, SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Message, OfflineMarks, Piece, Stock } from '../contract/index.ts';
@@ -20,6 +21,8 @@ export type Intent =
       readonly minLeft: number;
       /** This very prefix, instead of a picked one. */
       readonly prefix?: Cidr;
+      /** `prefix` is a withdrawn block with this promise. */
+      readonly promisedTo?: HandoverTarget;
     }
   | { readonly kind: 'publish'; readonly entries: readonly SignedEntry[] }
   | { readonly kind: 'republish'; readonly ids: readonly string[] };
@@ -103,7 +106,8 @@ export interface PeerCounters {
 /**
  * `found`: lay there when the agent started, and serves until the register says whose it is. `late`: should be open by
  * now and is not; an earlier life may have been draining it. `closed`: in doubt, or somebody else's. `lost`: not
- * this node's, and on its way out.
+ * this node's, and on its way out. `lent`: closed while its VM migrates away. `borrowed`: another node's, closed to all but the
+ * pod of a VM that migrates here.
  */
 export type BlockPhase =
   | 'found'
@@ -113,6 +117,8 @@ export type BlockPhase =
   | 'withdrawing'
   | 'closed'
   | 'lost'
+  | 'lent'
+  | 'borrowed'
   | 'withdrawn';
 
 /** A block as the run directory has it. */

@@ -18,6 +18,7 @@ import type { Update } from '../../replica/types.ts';
 import type { Alarm, Input } from '../contract/index.ts';
 import type { Censuses, EndedRegister, ErrandCase, RecoveryCase } from './cases.ts';
 import type { Checkpoints } from './checkpoints.ts';
+import type { Handovers } from './handovers.ts';
 import type { Names } from './names.ts';
 import type {
   BlockState,
@@ -226,6 +227,10 @@ export interface Slices {
   readonly names: {
     /** Absent unless a pool's addresses follow names. */
     names?: Names;
+  };
+  readonly handover: {
+    /** Absent until this node first takes part in one. */
+    handovers?: Handovers;
   };
   readonly checkpoints: {
     /** Absent until this node first has to do with checkpoints. */

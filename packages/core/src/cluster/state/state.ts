@@ -46,6 +46,7 @@ export interface NodeState
     ReadOnly<Slices['supply']>,
     ReadOnly<Slices['recovery']>,
     ReadOnly<Slices['names']>,
+    ReadOnly<Slices['handover']>,
     ReadOnly<Slices['checkpoints']>,
     ReadOnly<Slices['census']>,
     ReadOnly<Slices['leaving']>,

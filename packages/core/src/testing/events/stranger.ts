@@ -31,6 +31,17 @@ function aboutRegister({ member: owner, disk }: Machine): Readonly<Record<Kept, 
   };
 }
 
+const aboutNames = {
+  names: { type: 'names', bindings: [], hash: zeros },
+  handover: {
+    type: 'handover',
+    pool: 'default',
+    prefix: '10.32.0.1/32',
+    id: zeros,
+    step: { kind: 'reminder' },
+  },
+} as const;
+
 /** One of each kind, as true as a stranger can make it. */
 function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['type'], Message>> {
   const { member } = target;
@@ -81,7 +92,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
     stillUsed: { type: 'stillUsed', pool: 'default', prefix: '10.32.0.0/26' },
     census: { type: 'census', owners: [member], stuck: [], orders: [] },
     censusAnswer: knowsNothing(member),
-    names: { type: 'names', bindings: [], hash: zeros },
+    ...aboutNames,
   };
 }
 

@@ -1,0 +1,51 @@
+/** Blocks whose one address is in a handover. On both nodes they are closed, so that no other container can claim it. */
+import type { HandoverRole } from '../../claims/handover.ts';
+import type { Piece } from '../contract/index.ts';
+import { type BlockPhase, blockKey, estateOf, type NodeState, type Turn } from '../state/index.ts';
+import { writable } from './writable.ts';
+
+/** True if the register promises this block to another node. */
+export function isPromised(state: NodeState, { pool, prefix }: Piece): boolean {
+  return estateOf(state).holdings.some(
+    (each) => each.promisedTo !== undefined && each.prefix === prefix && each.pool === pool,
+  );
+}
+
+function enter({ state, env }: Turn, { pool, prefix }: Piece, phase: BlockPhase): void {
+  const counts = { usable: 1, used: 0, isCounted: true, emptySinceMs: env.nowMs };
+  const block = { pool, prefix, phase, openedAtMs: env.nowMs, isAwaited: false, ...counts };
+  writable(state).blocks.set(blockKey(pool, prefix), block);
+}
+
+const lendable: readonly BlockPhase[] = ['found', 'opening', 'late', 'open', 'borrowed'];
+
+/** Closes a block of this node for a handover. With `vm`, the run directory answers whether that VM has the address. */
+export function lend(turn: Turn, { pool, prefix }: Piece, vm?: string): void {
+  const block = writable(turn.state).blocks.get(blockKey(pool, prefix));
+  const closes = block !== undefined && lendable.includes(block.phase);
+  if (block === undefined) enter(turn, { pool, prefix }, 'lent');
+  else if (closes) block.phase = 'lent';
+  const check = vm === undefined ? {} : { handover: { role: 'lend', vm } satisfies HandoverRole };
+  if (closes || vm !== undefined) turn.effects.push({ type: 'closeBlock', pool, prefix, ...check });
+}
+
+/** Opens a lent or borrowed block of this node again, with the address that it has. */
+export function reopenShared({ state, env, effects }: Turn, { pool, prefix }: Piece): void {
+  const block = writable(state).blocks.get(blockKey(pool, prefix));
+  if (block?.phase !== 'lent' && block?.phase !== 'borrowed') return;
+  block.phase = 'opening';
+  block.openedAtMs = env.nowMs;
+  effects.push({ type: 'reopenBlock', pool, prefix });
+}
+
+/** Puts another node's block into the run directory for a pod of this VM. */
+export function borrow(turn: Turn, { pool, prefix }: Piece, vm: string): void {
+  enter(turn, { pool, prefix }, 'borrowed');
+  turn.effects.push({ type: 'closeBlock', pool, prefix, handover: { role: 'borrow', vm } });
+}
+
+/** Withdraws a borrowed block. For one that is not here, `withdrawn` proves that it was not wiped under a running pod either. */
+export function giveBack(turn: Turn, { pool, prefix }: Piece): void {
+  enter(turn, { pool, prefix }, 'lost');
+  turn.effects.push({ type: 'withdrawBlock', pool, prefix, skipsCooldown: true });
+}

@@ -1,0 +1,60 @@
+/** What the holder and the target share. */
+import type { HandoverRefusal } from '../../claims/handover.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { handoverLevel } from '../../membership/levels.ts';
+import type { HandoverStep, Message, Piece } from '../contract/index.ts';
+import { isInReach, livingMembers } from '../members/index.ts';
+import {
+  blockKey,
+  type Handovers,
+  mayOpen,
+  type NodeState,
+  send,
+  type Turn,
+} from '../state/index.ts';
+import { writable } from './writable.ts';
+
+export type HandoverMessage = Extract<Message, { type: 'handover' }>;
+
+/** A request, or an empty borrowed block, is given up after this time without a waiting ADD. Milliseconds. */
+export const patienceMs = 5_000;
+
+export function keyOf({ pool, prefix }: Piece): string {
+  return blockKey(pool, prefix);
+}
+
+/** Creates the state at its first use. */
+export function handoversOf(state: NodeState): Handovers {
+  const slice = writable(state);
+  slice.handovers ??= {
+    lendings: new Map(),
+    promises: new Map(),
+    requests: new Map(),
+    loans: new Map(),
+  };
+  return slice.handovers;
+}
+
+/** True while this node knows what it owns, and what its containers use. */
+export function isSound(state: NodeState): boolean {
+  return mayOpen(state) && !state.quarantined;
+}
+
+/** Why this node cannot begin a handover. Any member may become a guardian or an heir, so all must be able to read a promise. */
+export function whyNotBegin(turn: Turn): HandoverRefusal | undefined {
+  if (!isSound(turn.state)) return 'not-ready';
+  const { levels } = turn.env.replica;
+  const isOld = (member: MemberId): boolean => (levels?.of(member) ?? 0) < handoverLevel;
+  return livingMembers(turn).some(isOld) ? 'old-agent' : undefined;
+}
+
+/** Sends one step. Each is repeated until it has had its effect. */
+export function tell(
+  turn: Turn,
+  to: MemberId,
+  { pool, prefix }: Piece,
+  id: string,
+  step: HandoverStep,
+): void {
+  if (isInReach(turn, to)) send(turn, to, { type: 'handover', pool, prefix, id, step });
+}

@@ -1,0 +1,47 @@
+/** The inputs, messages and timers of handovers. A node that has never taken part in one has no state for them. */
+import type { MemberId } from '../../crypto/types.ts';
+import type { Input } from '../contract/index.ts';
+import { estateOf, type NodeState, type Turn } from '../state/index.ts';
+import { type HandoverMessage, handoversOf, isSound, keyOf, patienceMs } from './common.ts';
+import { holderDue, onLent, onReleased, onRequest, promisedIn, settle } from './holder.ts';
+import { onPromise, onRefused, onReturned, onVmWaiting, targetDue } from './target.ts';
+
+/** A step of a handover arrived. */
+export function onHandover(turn: Turn, from: MemberId, message: HandoverMessage): void {
+  const { step } = message;
+  if (step.kind === 'request') onRequest(turn, from, message, step.vm);
+  else if (step.kind === 'refused') onRefused(turn, message, step.reason);
+  else if (step.kind !== 'released') onPromise(turn, from, message);
+  else if (isSound(turn.state)) onReleased(turn, from, message);
+}
+
+/** Called in every step, after the other modules have seen its input. */
+export function handoversDue(turn: Turn, input: Input): void {
+  const { state, env } = turn;
+  if (input.type === 'wanted' && input.vm !== undefined && input.requested !== undefined)
+    onVmWaiting(turn, { pool: input.pool, prefix: input.requested }, input.vm);
+  for (const { pool, prefix, isBorrowed } of (input.type === 'start' && input.found) || []) {
+    const loan = { pool, prefix, lookAtMs: env.nowMs + patienceMs };
+    if (isBorrowed) handoversOf(state).loans.set(keyOf(loan), loan);
+  }
+  if (state.handovers === undefined && promisedIn(estateOf(state)).length === 0) return;
+  if (input.type === 'lent') onLent(turn, input);
+  if (input.type === 'withdrawn') {
+    onReturned(turn, input);
+    if (state.handovers?.lendings.has(keyOf(input))) settle(turn, input);
+  }
+  targetDue(turn);
+  if (isSound(state)) holderDue(turn);
+}
+
+/** The earliest time at which `handoversDue` has work. */
+export function handoversWakeMs(state: NodeState): number {
+  if (state.handovers === undefined) return Number.POSITIVE_INFINITY;
+  const { requests, loans, lendings, promises } = state.handovers;
+  const times = [...requests.values()].map(({ untilMs }) => untilMs);
+  for (const { lookAtMs } of loans.values()) times.push(lookAtMs);
+  if (!isSound(state)) return Math.min(...times);
+  for (const { untilMs } of lendings.values()) times.push(untilMs);
+  for (const { remindAtMs } of promises.values()) times.push(remindAtMs);
+  return Math.min(...times);
+}

@@ -1,0 +1,213 @@
+/**
+ * The node on which a migrating VM runs. It closes the block, checks that the VM's pod has the address, and writes the promise to its
+ * register. Only then may the second pod start. When the first pod has ended, it grants the block to the target.
+ *
+ * Guarantee: a promise ends only by that grant, by the target's release, or because the target was forgotten.
+ */
+import { bitsOf, prefixOf } from '../../address/index.ts';
+import type { HandoverRefusal } from '../../claims/handover.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import type { Promising } from '../../estate/changes.ts';
+import { isSameTarget } from '../../estate/promises.ts';
+import type { Estate, HandoverTarget, Holding } from '../../estate/types.ts';
+import { mayReceive } from '../../fence/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
+import { grantable, lend, noteReleased, reopenShared, shut } from '../blocks/index.ts';
+import type { Input, Piece } from '../contract/index.ts';
+import { isGivenUp } from '../guarding/index.ts';
+import {
+  estateOf,
+  isMarkedOffline,
+  type NodeState,
+  type Standing,
+  type Turn,
+} from '../state/index.ts';
+import { intend, isOnItsWay } from '../writes/index.ts';
+import {
+  type HandoverMessage,
+  handoversOf,
+  keyOf,
+  patienceMs,
+  tell,
+  whyNotBegin,
+} from './common.ts';
+
+/** A target that has restarted or rebooted learns of a promise within this time. Milliseconds. */
+const remindMs = 5_000;
+
+/** Holdings are immutable, and every step asks. */
+const known = new WeakMap<Estate['holdings'], readonly Holding[]>();
+
+/** The holdings with a promise. */
+export function promisedIn({ holdings }: Estate): readonly Holding[] {
+  const promised = known.get(holdings) ?? holdings.filter(({ promisedTo }) => promisedTo);
+  known.set(holdings, promised);
+  return promised;
+}
+
+function holdingAt({ holdings }: Estate, { pool, prefix }: Piece): Holding | undefined {
+  return holdings.find((each) => each.prefix === prefix && each.pool === pool);
+}
+
+function isGone({ state, env }: Turn, member: MemberId): boolean {
+  const { replica } = env;
+  return replica.registers.isGone(member) || isRetired(replica, member) || isGivenUp(state, member);
+}
+
+/** True while a promise of this block is being made, cancelled or kept. */
+function isWriting(state: NodeState, { pool, prefix }: Piece): boolean {
+  return isOnItsWay(state, (intent) => {
+    if (intent.kind === 'grant') return intent.prefix === prefix && intent.pool === pool;
+    if (intent.kind !== 'change' || !('block' in intent.change)) return false;
+    return intent.change.block === prefix && intent.change.pool === pool;
+  });
+}
+
+function write(
+  turn: Turn,
+  { pool, prefix: block }: Piece,
+  how: Omit<Promising, 'pool' | 'block'>,
+): void {
+  intend(turn, { kind: 'change', change: { ...how, pool, block } });
+}
+
+function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal | undefined {
+  const { state, env } = turn;
+  const unready = whyNotBegin(turn);
+  if (unready !== undefined) return unready;
+  const { family, length } = prefixOf(at.prefix);
+  const holding = holdingAt(grantable(state, env.replica.view, estateOf(state)), at);
+  const { used = 0, phase = 'lost' } = state.blocks.get(keyOf(at)) ?? {};
+  const isUsed = used > 0 && ['open', 'late', 'lent', 'withdrawing'].includes(phase);
+  if (holding?.use !== 'committed' || length !== bitsOf(family) || !isUsed) return 'not-ready';
+  if (isGone(turn, target.member)) return 'not-ready';
+  if (!mayReceive(state.fences?.get(at.pool), target.member)) return 'not-ready';
+  if (isMarkedOffline(state, at.pool, at.prefix)) return 'offline';
+  const { promisedTo: other = target } = holding;
+  // A VM whose last migration ended with the loss of its target may migrate again.
+  return isSameTarget(other, target) || isGone(turn, other.member) ? undefined : 'busy';
+}
+
+/** A pod of `vm` waits on another node for this address. */
+export function onRequest(turn: Turn, from: MemberId, message: HandoverMessage, vm: string): void {
+  const { pool, prefix, id } = message;
+  const promisedTo = { member: from, id };
+  const { lendings } = handoversOf(turn.state);
+  const lending = lendings.get(keyOf(message));
+  const isRepeated = isSameTarget(lending?.promisedTo, promisedTo);
+  const reason = whyNot(turn, message, promisedTo) ?? (lending && !isRepeated ? 'busy' : undefined);
+  if (reason !== undefined) return tell(turn, from, message, id, { kind: 'refused', reason });
+  const untilMs = turn.env.nowMs + patienceMs;
+  if (lending === undefined) {
+    lendings.set(keyOf(message), { pool, prefix, promisedTo, isChecked: false, untilMs });
+    return lend(turn, message, vm);
+  }
+  lending.untilMs = untilMs;
+  if (!lending.isChecked || isWriting(turn.state, message)) return;
+  const before = holdingAt(estateOf(turn.state), message)?.promisedTo;
+  if (isSameTarget(before, promisedTo)) return tell(turn, from, message, id, { kind: 'promised' });
+  if (before !== undefined) write(turn, message, { kind: 'cancelPromise', promisedTo: before });
+  write(turn, message, { kind: 'promise', promisedTo });
+}
+
+/** The run directory has looked at a block. If the VM has it, the next request leads to the promise. */
+export function onLent(turn: Turn, input: Extract<Input, { type: 'lent' }>): void {
+  const lending = handoversOf(turn.state).lendings.get(keyOf(input));
+  if (lending === undefined) return;
+  // An earlier withdrawal may have been answered in between, which made the block look open.
+  if (turn.state.blocks.get(keyOf(input))?.phase === 'open') lend(turn, input);
+  lending.isChecked = true;
+  if (input.isUsedByVm) return;
+  const { member, id } = lending.promisedTo;
+  tell(turn, member, input, id, { kind: 'refused', reason: 'other-workload' });
+  settle(turn, input);
+}
+
+/** The target has no pod with the address. */
+export function onReleased(turn: Turn, from: MemberId, message: HandoverMessage): void {
+  const promisedTo = { member: from, id: message.id };
+  const standing = holdingAt(estateOf(turn.state), message)?.promisedTo;
+  if (isSameTarget(standing, promisedTo) && !isWriting(turn.state, message))
+    write(turn, message, { kind: 'cancelPromise', promisedTo });
+}
+
+/** A request or a promise is over: the block is an ordinary one again, unless another promise stands. */
+export function settle(turn: Turn, at: Piece): void {
+  const { state } = turn;
+  const { lendings } = handoversOf(state);
+  // An unanswered check stays, so that its answer is not taken for that of a later one.
+  if (lendings.get(keyOf(at))?.isChecked === false) return;
+  lendings.delete(keyOf(at));
+  const holding = holdingAt(estateOf(state), at);
+  if (holding?.promisedTo !== undefined || state.isInDoubt) return;
+  const isWithdrawn = state.blocks.get(keyOf(at))?.phase === 'withdrawn';
+  if (holding?.use !== 'committed')
+    return isWithdrawn ? noteReleased(turn, at.pool, at.prefix) : undefined;
+  if (!isWithdrawn) return reopenShared(turn, at);
+  if (!isWriting(state, at) && !isMarkedOffline(state, at.pool, at.prefix))
+    intend(turn, { kind: 'change', change: { kind: 'release', pool: at.pool, block: at.prefix } });
+}
+
+/** Takes the next step of each request and each promise. */
+export function holderDue(turn: Turn): void {
+  const { state, env } = turn;
+  const { lendings, promises } = handoversOf(state);
+  for (const lending of lendings.values()) {
+    if (env.nowMs < lending.untilMs) continue;
+    lending.untilMs = env.nowMs + patienceMs;
+    if (!isWriting(state, lending)) settle(turn, lending);
+  }
+  const promised = new Map(promisedIn(estateOf(state)).map((each) => [keyOf(each), each]));
+  for (const [key, standing] of promises) {
+    if (isSameTarget(promised.get(key)?.promisedTo, standing.promisedTo)) continue;
+    promises.delete(key);
+    if (!promised.has(key)) settle(turn, standing);
+  }
+  for (const [key, { pool, prefix, use, promisedTo }] of promised) {
+    // An heir that is the target itself waits for the hold-down alone.
+    if (promisedTo === undefined || promisedTo.member === state.member) continue;
+    const standing = promises.get(key) ?? { pool, prefix, promisedTo, remindAtMs: env.nowMs };
+    promises.set(key, standing);
+    if (isGone(turn, promisedTo.member)) standing.goneSinceMs ??= env.nowMs;
+    if (use === 'committed') advance(turn, standing);
+    if (env.nowMs >= standing.remindAtMs) remind(turn, standing);
+  }
+}
+
+/** Keeps a promised block closed, withdraws it when the first pod has ended, and then passes it on. */
+function advance(turn: Turn, standing: Standing): void {
+  const { state, env } = turn;
+  const { pool, prefix, promisedTo } = standing;
+  lend(turn, standing);
+  const { used, phase } = state.blocks.get(keyOf(standing)) ?? {};
+  if (used === 0) shut(turn, 'moved', pool, prefix);
+  if (phase !== 'withdrawn' || isWriting(state, standing)) return;
+  if (standing.goneSinceMs !== undefined)
+    return write(turn, standing, { kind: 'cancelPromise', promisedTo, rest: true });
+  if (holdingAt(grantable(state, env.replica.view, estateOf(state)), standing) === undefined)
+    return;
+  const { length } = prefixOf(prefix);
+  intend(turn, {
+    kind: 'grant',
+    to: promisedTo.member,
+    pool,
+    length,
+    minLeft: 0,
+    prefix,
+    promisedTo,
+  });
+}
+
+/** A promise to a forgotten node lasts as long as the hold-down of that node's own blocks would. */
+function remind(turn: Turn, standing: Standing): void {
+  const { state, env } = turn;
+  const { promisedTo, goneSinceMs } = standing;
+  const { heartbeatMs, forgetRestMs } = state.tuning;
+  const isConnected = state.peers.get(promisedTo.member)?.connected === true;
+  standing.remindAtMs = env.nowMs + (goneSinceMs === undefined ? remindMs : heartbeatMs);
+  if (goneSinceMs === undefined)
+    tell(turn, promisedTo.member, standing, promisedTo.id, { kind: 'reminder' });
+  else if (isConnected) standing.goneSinceMs = env.nowMs;
+  else if (env.nowMs - goneSinceMs >= forgetRestMs && !isWriting(state, standing))
+    write(turn, standing, { kind: 'cancelPromise', promisedTo });
+}

@@ -1,0 +1,7 @@
+/**
+ * Owns: the handover of a VM's address during a live migration, as the holder and as the target.
+ * May call: blocks, guarding, members, supply, writes.
+ * Tells by: the event `names`.
+ * Never: end a promise because the target is silent.
+ */
+export { handoversDue, handoversWakeMs, onHandover } from './due.ts';

@@ -1,0 +1,120 @@
+/**
+ * The node to which a VM migrates. It requests the address for the VM's second pod, and borrows the block once the holder has promised it.
+ *
+ * Guarantee: it releases a promise only after the run directory has shown that no pod here has the address, and never borrows under
+ * that id again.
+ */
+import { prefixOf } from '../../address/index.ts';
+import type { HandoverRefusal } from '../../claims/handover.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { containing } from '../../estate/index.ts';
+import { borrow, giveBack } from '../blocks/index.ts';
+import type { Piece } from '../contract/index.ts';
+import { estateOf, type Turn } from '../state/index.ts';
+import { seek } from '../supply/index.ts';
+import {
+  type HandoverMessage,
+  handoversOf,
+  isSound,
+  keyOf,
+  patienceMs,
+  tell,
+  whyNotBegin,
+} from './common.ts';
+
+const requestAgainMs = 200;
+
+function isOwn({ state }: Turn, { pool, prefix }: Piece): boolean {
+  return containing(estateOf(state).holdings, pool, prefixOf(prefix)) !== undefined;
+}
+
+function newId({ env }: Turn): string {
+  const half = (): string =>
+    Math.floor(env.random() * 2 ** 32)
+      .toString(16)
+      .padStart(8, '0');
+  return half() + half();
+}
+
+/** The ADD of a launcher pod waits for this address. */
+export function onVmWaiting(turn: Turn, at: Piece, vm: string): void {
+  const { state, env } = turn;
+  const { requests, loans } = handoversOf(state);
+  const key = keyOf(at);
+  const untilMs = env.nowMs + patienceMs;
+  if (loans.has(key) || state.blocks.has(key) || state.isLeaving || isOwn(turn, at)) return;
+  const request = requests.get(key) ?? { ...at, id: newId(turn), vm, againAtMs: 0, untilMs };
+  requests.set(key, request);
+  if (request.vm !== vm) return;
+  request.untilMs = untilMs;
+  const holder = env.replica.view.lookup(at.pool, at.prefix)?.owner;
+  if (holder === undefined || holder === state.member || env.nowMs < request.againAtMs) return;
+  request.againAtMs = env.nowMs + requestAgainMs;
+  const reason = whyNotBegin(turn);
+  if (reason === undefined) tell(turn, holder, at, request.id, { kind: 'request', vm });
+  else onRefused(turn, { ...at, id: request.id }, reason);
+}
+
+/** Plugins are told why. */
+export function onRefused(
+  turn: Turn,
+  at: Piece & { readonly id: string },
+  reason: HandoverRefusal,
+): void {
+  const request = handoversOf(turn.state).requests.get(keyOf(at));
+  if (request?.id !== at.id || request.refusal === reason) return;
+  request.refusal = reason;
+  turn.effects.push({ type: 'event', event: { type: 'names' } });
+}
+
+/** The holder has a promise to this node. It answers a request, or is one that no pod here may need. */
+export function onPromise(turn: Turn, holder: MemberId, message: HandoverMessage): void {
+  const { state, env } = turn;
+  const { pool, prefix, id, step } = message;
+  const { requests, loans } = handoversOf(state);
+  const key = keyOf(message);
+  const { blockLength } = state.pools.get(pool) ?? {};
+  if (!isSound(state) || blockLength !== prefixOf(prefix).length || isOwn(turn, message)) return;
+  const request = requests.get(key);
+  const isRequested = request?.id === id;
+  const loan = loans.get(key);
+  if (loan !== undefined && !isRequested) loan.promise = { holder, id };
+  if (state.blocks.has(key) || (isRequested && step.kind !== 'promised')) return;
+  if (!isRequested && env.replica.view.lookup(pool, prefix)?.owner !== holder) return;
+  loans.set(key, { pool, prefix, promise: { holder, id }, lookAtMs: env.nowMs + patienceMs });
+  if (!isRequested) return giveBack(turn, message);
+  requests.delete(key);
+  borrow(turn, message, request.vm);
+}
+
+/** A block has left the run directory. */
+export function onReturned(turn: Turn, at: Piece): void {
+  const { loans } = handoversOf(turn.state);
+  const { promise } = loans.get(keyOf(at)) ?? {};
+  loans.delete(keyOf(at));
+  if (promise !== undefined && isSound(turn.state) && !turn.state.blocks.has(keyOf(at)))
+    tell(turn, promise.holder, at, promise.id, { kind: 'released' });
+}
+
+/** Drops requests that no ADD waits for, and withdraws borrowed blocks that no pod uses. */
+export function targetDue(turn: Turn): void {
+  const { state, env } = turn;
+  const { requests, loans } = handoversOf(state);
+  for (const [key, request] of requests)
+    if (env.nowMs >= request.untilMs || isOwn(turn, request)) requests.delete(key);
+  for (const [key, loan] of loans) {
+    const block = state.blocks.get(key);
+    if (block?.phase !== 'borrowed' && block?.phase !== 'lost') loans.delete(key);
+    if (block === undefined || env.nowMs < loan.lookAtMs) continue;
+    loan.lookAtMs = env.nowMs + patienceMs;
+    const pool = state.pools.get(loan.pool);
+    if (block.phase !== 'borrowed') continue;
+    if (block.used === 0) giveBack(turn, loan);
+    // A force-forget of the holder loses the promise. Its heir then grants the block like that of any requested address.
+    else if (
+      pool &&
+      env.replica.view.lookup(pool.name, loan.prefix)?.owner !== loan.promise?.holder
+    )
+      seek(turn, pool, loan.prefix);
+  }
+}

@@ -1,0 +1,44 @@
+/**
+ * Addresses that are promised to the target of a VM's live migration.
+ *
+ * Guarantee: a promised address is never reserve, so no node opens, grants or reclaims it as free space. The promise follows the address
+ * to an heir, and ends when the target accepts the address, as a committed block.
+ */
+import { ok, refuse } from '../result.ts';
+import type { Changed, Promising } from './changes.ts';
+import { normalise } from './holdings.ts';
+import type { Estate, HandoverTarget, Holding, Promised } from './types.ts';
+
+/** The field to copy into a holding, a grant or an outbox entry. */
+export function promiseOf({ promisedTo }: Promised): Promised {
+  return promisedTo === undefined ? {} : { promisedTo };
+}
+
+/** True if both are absent, or are the same promise. */
+export function isSameTarget(one?: HandoverTarget, other?: HandoverTarget): boolean {
+  return one?.member === other?.member && one?.id === other?.id;
+}
+
+/** A holding that has arrived, or whose hold-down has ended: with a promise it is committed instead of reserve. */
+export function withPromiseKept({ member }: Estate, holding: Holding): Holding {
+  const { promisedTo, ...plain } = holding;
+  if (promisedTo === undefined || holding.use === 'resting') return holding;
+  return { ...(promisedTo.member === member ? plain : holding), use: 'committed' };
+}
+
+/** Makes or cancels a promise. A block has at most one. */
+export function applyPromise(estate: Estate, change: Promising): Changed {
+  const { kind, pool, block, promisedTo, rest } = change;
+  const holding = estate.holdings.find((each) => each.pool === pool && each.prefix === block);
+  const isNew = kind === 'promise';
+  if (holding === undefined || (isNew && holding.use !== 'committed'))
+    return refuse('not-committed', `${block} of pool ${pool} is not committed here`);
+  if (!isSameTarget(holding.promisedTo, isNew ? undefined : promisedTo))
+    return refuse('nothing', `${block} of pool ${pool} has another promise, or none`);
+  const { promisedTo: _, ...plain } = holding;
+  const next: Holding = isNew
+    ? { ...plain, promisedTo }
+    : { ...plain, use: rest ? 'resting' : plain.use };
+  const holdings = estate.holdings.map((each) => (each === holding ? next : each));
+  return ok({ ...estate, holdings: normalise(holdings) });
+}

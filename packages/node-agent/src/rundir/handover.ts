@@ -1,0 +1,76 @@
+/** The run directory's part in the handover of a VM's address. See core's `claims/handover.ts`. */
+import { prefixOf } from '@hedgerow/core/address';
+import { holderAt, podOf } from '@hedgerow/core/claims';
+import { offeredTo, offerTo, takeHandoverWish, vmOf } from '@hedgerow/core/internal/nameFiles';
+import { lastingName } from '@hedgerow/core/internal/podNames';
+import {
+  type BlockContext,
+  type BlockOutcome,
+  type BlockRef,
+  closeStep,
+  failed,
+  isWhole,
+  openAside,
+  stateOf,
+  wipedStep,
+} from './blocks.ts';
+
+type Place = Pick<BlockContext, 'files' | 'place'>;
+
+function addressOf(
+  { files, place }: Place,
+  { pool, prefix }: BlockRef,
+): Parameters<typeof offeredTo>[0] {
+  const { family, value } = prefixOf(prefix);
+  return { files, place, pool, address: { family, value } };
+}
+
+/** True if a pod of this VM has the block's address. */
+export function isUsedBy(context: Place, block: BlockRef, vm: string): boolean {
+  const { files, place, pool, address } = addressOf(context, block);
+  const { attachment } =
+    holderAt(files, place, { pool, block: prefixOf(block.prefix), address }) ?? {};
+  const pod = attachment && podOf(files, place, attachment);
+  if (attachment === undefined || pod === undefined) return false;
+  return lastingName(pod) === pod.slice(0, -5) && vmOf(attachment, pod) === vm;
+}
+
+/** The same, and no other container can get it: the block is looked at first. */
+export function isLentBy(context: BlockContext, block: BlockRef, vm: string): boolean {
+  return (
+    stateOf(context, block) === 'draining' &&
+    isWhole(context, block) &&
+    isUsedBy(context, block, vm)
+  );
+}
+
+/** Creates a closed block, then offers its address to the VM. A crash in between leaves an empty block that no pod can claim. */
+export function borrowStep(context: BlockContext, block: BlockRef, vm: string): BlockOutcome {
+  const outcome =
+    stateOf(context, block) === 'absent'
+      ? (wipedStep(context, { ...block, isNew: true }) ?? openAside(context, block, 'draining'))
+      : closeStep(context, block);
+  if (outcome.kind !== 'published' && outcome.kind !== 'closed') return outcome;
+  const error = offerTo(addressOf(context, block), vm);
+  return error === undefined ? { kind: 'closed' } : failed('offer the address to the VM', error);
+}
+
+/** Comes before any other step with a borrowed block. */
+export function endOffer(context: BlockContext, block: BlockRef): void {
+  offerTo(addressOf(context, block), undefined);
+}
+
+/** What an earlier run of the agent borrowed this block for. */
+export function borrowedFor(context: BlockContext, block: BlockRef): Pick<BlockRef, 'handover'> {
+  const vm = offeredTo(addressOf(context, block));
+  return vm === undefined ? {} : { handover: { role: 'borrow', vm } };
+}
+
+/** The VM whose pod waits for a requested address, as a field of the input `wanted`. */
+export function vmWaiting(
+  context: Place,
+  { pool, requested }: { readonly pool: string; readonly requested?: string },
+): { readonly vm?: string } {
+  const vm = requested && takeHandoverWish(addressOf(context, { pool, prefix: requested }));
+  return vm ? { vm } : {};
+}
