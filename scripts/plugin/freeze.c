@@ -66,12 +66,19 @@ static void populate(void) {
 /** The `main` that qjsc generated. It ends by calling `freeze`. */
 int load(int count, char **words);
 
+/** See addresses.c. */
+int print_addresses(int count, char **paths);
+
+static int lists_addresses(int count, char **words) { return count > 1 && strcmp(words[1], "--addresses") == 0; }
+
 #ifdef __GLIBC__
 
 /** glibc's own start is not made for this. */
 void freeze(JSContext *context) { run(context); }
 
-int main(int count, char **words) { return load(count, words); }
+int main(int count, char **words) {
+  return lists_addresses(count, words) ? print_addresses(count - 2, words + 2) : load(count, words);
+}
 
 #else
 
@@ -137,6 +144,7 @@ static void load_on_fixed_stack(void) {
 
 /** Continues from the picture if there is one. Otherwise `--freeze FILE` writes the memory before and after loading. */
 int main(int count, char **words) {
+  if (lists_addresses(count, words)) return print_addresses(count - 2, words + 2);
   if (frozen) {
     populate();
     run(frozen);

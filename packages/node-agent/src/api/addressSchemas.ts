@@ -110,4 +110,5 @@ export const lossSchema: z.ZodType<LossReport> = z.object({
     }),
   ),
   inUse: z.string().exactOptional(),
+  unseen: z.string().exactOptional(),
 });

@@ -46,7 +46,8 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
   ['POST /v1/gc', {}, 'collectGarbage', [undefined]],
   ['POST /v1/gc', { dryRun: true }, 'collectGarbage', [true]],
   ['GET /v1/run-dir/loss', undefined, 'aboutLoss', []],
-  ['POST /v1/run-dir/loss', {}, 'acceptLoss', []],
+  ['POST /v1/run-dir/loss', {}, 'acceptLoss', [undefined]],
+  ['POST /v1/run-dir/loss', { ignoreBlind: true }, 'acceptLoss', [true]],
   ['GET /v1/forget?member=birch', undefined, 'aboutForget', ['birch']],
   ['POST /v1/forget', { member: 'birch' }, 'forget', ['birch', undefined, undefined, undefined]],
   [

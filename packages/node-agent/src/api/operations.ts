@@ -66,7 +66,7 @@ interface NodeRoutes {
   'POST /v1/address/drop-name': Route<{ readonly address: string }, DroppedName>;
   'POST /v1/gc': Route<{ readonly dryRun?: boolean | undefined }, GcReport>;
   'GET /v1/run-dir/loss': Route<Nothing, LossReport>;
-  'POST /v1/run-dir/loss': Route<Nothing, LossReport>;
+  'POST /v1/run-dir/loss': Route<{ readonly ignoreBlind?: boolean | undefined }, LossReport>;
 }
 
 const node: Handlers<NodeRoutes> = {
@@ -165,9 +165,9 @@ const node: Handlers<NodeRoutes> = {
   'POST /v1/run-dir/loss': {
     id: 'acceptLoss',
     summary: 'Confirm that no container uses the lost blocks, and use them again',
-    input: nothing,
+    input: z.strictObject({ ignoreBlind: z.boolean().optional() }),
     output: lossSchema,
-    run: (agent) => agent.acceptLoss(),
+    run: (agent, { ignoreBlind }) => agent.acceptLoss(ignoreBlind),
   },
 };
 

@@ -3,17 +3,11 @@
  * allocations in the run directory. A new cluster divides the pool afresh, and would allocate the same addresses on other nodes.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import {
-  type Address,
-  contains,
-  formatAddress,
-  parseAddress,
-  prefixOf,
-} from '@hedgerow/core/address';
+import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { listAttachments, ownerText, podOf, readAgentFile, runPlace } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Command } from 'commander';
-import { addressesHere, machineNamespaces, namespaceState } from '../leaks/index.ts';
+import { addressesSeen, machineNamespaces, namespaceState } from '../leaks/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
 import { checkUnused } from '../store/index.ts';
 import { decodeToken } from '../token/index.ts';
@@ -77,14 +71,11 @@ export function checkBeforeJoin({ config, command }: Place, token: string): Resu
   );
 }
 
-/** Warns of containers on this machine that have addresses of new pools, whoever allocated them. None where they cannot be seen. */
+/** Warns of containers on this machine that have addresses of new pools, whoever allocated them. Also of those that cannot be inspected. */
 export async function liveWarnings(pools: readonly Pool[]): Promise<readonly string[]> {
-  const here = await addressesHere();
-  const live = [...(here.ok ? here.value : [])].flatMap(([text, path]) => {
-    const address = parseAddress(text);
-    return address.ok ? [{ address: address.value, holder: path || 'a container' }] : [];
-  });
-  return pools.flatMap((pool) => {
+  const { addresses, unseen } = await addressesSeen();
+  const live = addresses.map(({ address, path }) => ({ address, holder: path ?? 'a container' }));
+  const warnings = pools.flatMap((pool) => {
     const inside = insidePools(live, [pool]);
     if (inside.length === 0) return [];
     return [
@@ -93,6 +84,11 @@ export async function liveWarnings(pools: readonly Pool[]): Promise<readonly str
         '--migrating fences a pool from its creation.',
     ];
   });
+  if (unseen === undefined) return warnings;
+  return [
+    ...warnings,
+    `Cannot check whether all containers on this machine are outside the new pools: ${unseen}.`,
+  ];
 }
 
 /** The id of the cluster whose agent last ran on this boot: '' if the agent did not record it, undefined if none ran. */

@@ -1,7 +1,7 @@
 /** Where pools meet networks of this host. */
 import type { Pool } from '@hedgerow/core/pool';
 
-/** None where nobody can tell. */
+/** A check that cannot run is a warning too. */
 export async function hostWarnings(
   pools: readonly Pool[],
   areMigrating = false,
@@ -10,7 +10,9 @@ export async function hostWarnings(
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
     return overlapWarnings(pools, await neighbourhood(), await hostRoutes(), migrating);
-  } catch {
-    return [];
+  } catch (error) {
+    return [
+      `cannot check whether the pools overlap networks of this host: ${(error as Error).message}`,
+    ];
   }
 }

@@ -1,7 +1,7 @@
 /** The MAC addresses with which a container of this node can answer. Any other answer for its address is a conflict. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { type AddressInUse, addressesInUse, readNetFile } from '../leaks/index.ts';
+import { type AddressesSeen, addressesSeen, readNetFile } from '../leaks/index.ts';
 import type { AddressHolder } from '../report/index.ts';
 
 /** Undefined where they cannot be known. */
@@ -15,18 +15,20 @@ const scanMs = 1_000;
 
 /** Enters the namespace, which needs CAP_SYS_ADMIN, or else reads /proc of a process in it. */
 export function containerMacs(): ContainerMacs {
-  let scan: Promise<readonly AddressInUse[]> | undefined;
+  let scan: Promise<AddressesSeen> | undefined;
   return async (address, { netns, netnsState }) => {
     const links = netnsState === 'present' && netns ? await linksIn(netns) : undefined;
     if (links !== undefined) return macsOfLinks(links);
     if (scan === undefined) {
-      scan = addressesInUse();
+      scan = addressesSeen();
       setTimeout(() => {
         scan = undefined;
       }, scanMs).unref();
     }
-    const user = (await scan).find(({ text }) => text === address);
-    if (user !== undefined) return macsOfLinkLocals(readNetFile(user.process, 'if_inet6'));
+    const user = (await scan).addresses.find(
+      ({ text, process }) => text === address && process !== '',
+    );
+    if (user !== undefined) return macsOfLinkLocals(readNetFile(user.process, 'if_inet6') ?? '');
     return netnsState === 'gone' ? [] : undefined;
   };
 }

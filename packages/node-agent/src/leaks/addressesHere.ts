@@ -1,104 +1,164 @@
 /**
- * Addresses in all network namespaces of this machine but this process' own, each with the place where its namespace is kept.
- * Nothing is left out: whoever takes an address for free because it is not in here must be right.
+ * Asks the kernel which addresses are live in the other network namespaces of this machine.
+ *
+ * Guarantee: each namespace that has a process or a reachable mount is either read, or named in `unseen`. One that cannot be read hides
+ * nothing about the others. Never throws.
  */
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formatAddress, parseAddress } from '@hedgerow/core/address';
-import { eachInTurns, nextTurn } from '../turns/index.ts';
-import { type AddressInUse, addressesInUse, ofList, ofTrie, read } from './addressesInUse.ts';
+import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
+import { eachInTurns } from '../turns/index.ts';
 import {
+  inodeOrProblem,
   machineNamespaces,
   mountedNamespaces,
   namespaceOf,
   namespacesOfProcesses,
+  netStatOf,
+  type Seen,
 } from './namespaces.ts';
+import { addressesOfProcess } from './netFiles.ts';
+import { readMounted } from './readMounted.ts';
 
-/** Canonical texts, and a path of each namespace; '' where only its processes keep it. Code: `blind`. */
-export async function addressesHere(): Promise<Result<ReadonlyMap<string, string>>> {
-  const used = await machineNamespaces.inUse();
-  if ('problem' in used) return refuse('blind', `Cannot inspect all containers: ${used.problem}.`);
+/** An address, and the network namespace that has it. */
+export interface AddressInUse {
+  readonly address: Address;
+  /** Canonical. */
+  readonly text: string;
+  /** A process in that namespace; '' where none is. */
+  readonly process: string;
+  /** Where the namespace is mounted, if it is known. */
+  readonly path?: string;
+}
+
+/** The result of one look. */
+export interface AddressesSeen {
+  readonly addresses: readonly AddressInUse[];
+  /** What could not be inspected, and why. Undefined if the look was complete. */
+  readonly unseen?: string | undefined;
+}
+
+/** What a look has found so far. */
+interface Found {
+  readonly addresses: AddressInUse[];
+  readonly problems: string[];
+}
+
+/** A namespace may end, or its name be reused, while it is read. After this many attempts it counts as unseen. */
+const mostTries = 3;
+const mostNamed = 3;
+
+/** Looks at all namespaces but this process' own. */
+export async function addressesSeen(): Promise<AddressesSeen> {
+  const found: Found = { addresses: [], problems: [] };
+  if (process.pid === 1)
+    found.problems.push("this process does not share the host's PID namespace");
   try {
-    const { members, own } = await namespacesOfProcesses();
-    const paths = await reachablePaths();
-    const found = new Map<string, string>();
-    for (const inode of new Set([...members.keys(), ...paths.keys()])) {
-      if (inode === own) continue;
-      await nextTurn();
-      const path = paths.get(inode) ?? '';
-      const text = await textOf(inode, members.get(inode), path);
-      for (const each of [...ofTrie(text), ...ofList(text)]) {
-        const address = parseAddress(each);
-        if (address.ok) found.set(formatAddress(address.value), path);
-      }
-    }
-    return ok(found);
+    const seen = await namespacesOfProcesses();
+    const paths = await pathsOf(seen, found);
+    const read = await readProcesses(seen, paths, found);
+    await readPaths(
+      [...paths].filter(([inode]) => !read.has(inode)),
+      found,
+    );
   } catch (error) {
-    return refuse('blind', `Cannot inspect all containers: ${(error as Error).message}.`);
+    found.problems.push(`/proc cannot be read: ${(error as Error).message}`);
   }
+  const { addresses, problems } = found;
+  if (problems.length === 0) return { addresses };
+  const more = problems.length > mostNamed ? [`and ${problems.length - mostNamed} more`] : [];
+  return { addresses, unseen: [...problems.slice(0, mostNamed), ...more].join('; ') };
 }
 
-/** The same together with the addresses in this process' own namespace. Code: `blind`. */
-export async function addressesAnywhere(): Promise<Result<ReadonlySet<string>>> {
-  const here = await addressesHere();
-  return here.ok ? ok(new Set([...here.value.keys(), ...addressesOfHost()])) : here;
-}
-
-/**
- * The same for who goes by what there is: where not everything can be seen, what processes show. A container may have its
- * namespace and no process for a moment, as a pod between two containers.
- */
-export async function addressesSeen(): Promise<readonly AddressInUse[]> {
-  const [here, shown] = [await addressesHere(), await addressesInUse()];
-  const mounted = [...(here.ok ? here.value : [])].flatMap(([text, path]) => {
-    const address = parseAddress(text);
-    return address.ok && path !== '' ? [{ address: address.value, text, process: '', path }] : [];
-  });
-  return [...shown, ...mounted];
+/** For callers that need a complete look: canonical texts, and a path of each namespace or ''. Code: `blind`. */
+export async function addressesHere(): Promise<Result<ReadonlyMap<string, string>>> {
+  const { addresses, unseen } = await addressesSeen();
+  if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
+  return ok(new Map(addresses.map(({ text, path = '' }) => [text, path])));
 }
 
 /** Canonical texts of the addresses in this process' own namespace. */
 export function addressesOfHost(): readonly string[] {
-  const texts = [...ofTrie(read('self', 'fib_trie')), ...ofList(read('self', 'if_inet6'))];
+  return inUse(addressesOfProcess('self') ?? [], 'self').map(({ text }) => text);
+}
+
+/** Where an address was seen, in words. */
+export function whereSeen({ process, path }: AddressInUse): string {
+  return `the network namespace ${path ?? `of process ${process}`}`;
+}
+
+function inUse(texts: readonly string[], process: string, path?: string): readonly AddressInUse[] {
   return texts.flatMap((text) => {
-    const address = parseAddress(text);
-    return address.ok ? [formatAddress(address.value)] : [];
+    const parsed = parseAddress(text);
+    if (!parsed.ok) return [];
+    const address = parsed.value;
+    return [{ address, text: formatAddress(address), process, ...(path && { path }) }];
   });
 }
 
-/** So often a namespace is looked into that is there, and gone when it is opened. */
-const mostTries = 5;
-
-/** What one namespace says of its addresses. Containers may end meanwhile: nothing where this one has. */
-async function textOf(inode: string, member: string | undefined, path: string): Promise<string> {
-  for (let process = member; process !== undefined; ) {
-    const text = `${read(process, 'fib_trie')}\n${read(process, 'if_inet6')}`;
-    if (namespaceOf(process) === inode) return text;
-    process = (await namespacesOfProcesses()).members.get(inode);
-  }
-  for (let tries = 1; path !== '' && machineNamespaces.inodeAt(path) === inode; tries += 1) {
-    try {
-      return await readInside(path);
-    } catch (error) {
-      // Another one may be under its name by now, and have its number.
-      if (tries === mostTries) throw error;
-    }
-  }
-  return '';
-}
-
-/** Of a namespace that no process is in, such as a pod's between two containers. */
-async function readInside(path: string): Promise<string> {
-  const files = ['/proc/self/net/fib_trie', '/proc/self/net/if_inet6'];
-  return (await promisify(execFile)('nsenter', [`-n${path}`, 'cat', ...files])).stdout;
-}
-
-/** A path of each mounted namespace. One that a later mount covers is unreachable. */
-async function reachablePaths(): Promise<ReadonlyMap<string, string>> {
+/** A path for each mounted namespace. In a container, the host's other mounts are reached through process 1. */
+async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<string, string>> {
   const paths = new Map<string, string>();
-  await eachInTurns(await mountedNamespaces(), ({ inode, path }) => {
-    if (machineNamespaces.inodeAt(path) === inode) paths.set(inode, path);
-  });
+  const problems = new Map<string, string>();
+  if (!existsSync('/proc/1/mountinfo'))
+    found.problems.push('/proc hides the processes of other users');
+  for (const [pid, root] of [
+    ['self', ''],
+    ['1', '/proc/1/root'],
+  ] as const) {
+    if (!existsSync(`/proc/${pid}/mountinfo`)) continue;
+    await eachInTurns(await mountedNamespaces(pid), ({ inode, path }) => {
+      if (paths.has(inode) || (root !== '' && members.has(inode))) return;
+      // A mount that a later one covers shows nothing, and belongs to a host around this one.
+      const there = inodeOrProblem(`${root}${path}`);
+      if (there === inode) paths.set(inode, `${root}${path}`);
+      else if (typeof there === 'object') problems.set(inode, there.problem);
+    });
+  }
+  const advice = closed.length > 0 ? '; run as root, with CAP_SYS_PTRACE' : '';
+  for (const [inode, problem] of problems)
+    if (!paths.has(inode) && !members.has(inode)) found.problems.push(`${problem}${advice}`);
   return paths;
+}
+
+/** Reads each namespace through one of its processes. Returns the inodes that need no further reading. */
+async function readProcesses(
+  { members, closed, own = '' }: Seen,
+  paths: ReadonlyMap<string, string>,
+  found: Found,
+): Promise<ReadonlySet<string>> {
+  const read = new Set([own]);
+  const stats = new Set([netStatOf('self')]);
+  const readOne = (pid: string, inode: string | undefined): void => {
+    const stat = closed.length === 0 ? undefined : netStatOf(pid);
+    if (inode === undefined ? stat !== undefined && stats.has(stat) : read.has(inode)) return;
+    const texts = addressesOfProcess(pid);
+    // The process has ended or moved meanwhile.
+    if (namespaceOf(pid) !== inode) return;
+    if (texts === undefined && machineNamespaces.isAbsent(`/proc/${pid}/net/stat`)) return;
+    if (texts === undefined) found.problems.push(`/proc/${pid}/net cannot be read`);
+    else found.addresses.push(...inUse(texts, pid, paths.get(inode ?? '')));
+    stats.add(stat);
+    if (inode !== undefined) read.add(inode);
+  };
+  await eachInTurns(members, ([inode, pids]) => {
+    for (const pid of pids) if (!read.has(inode)) readOne(pid, inode);
+  });
+  await eachInTurns(closed, (pid) => readOne(pid, undefined));
+  return read;
+}
+
+async function readPaths(all: readonly (readonly [string, string])[], found: Found): Promise<void> {
+  let left = all;
+  for (let tries = 1; left.length > 0; tries += 1) {
+    const readings = await readMounted(left.map(([, path]) => path));
+    left = left.filter(([inode, path], at) => {
+      const reading = readings[at] ?? [];
+      if (!('problem' in reading)) found.addresses.push(...inUse(reading, '', path));
+      else if (inodeOrProblem(path) !== inode) return false;
+      else if (tries < mostTries) return true;
+      else found.problems.push(`${path} has no process and cannot be read (${reading.problem})`);
+      return false;
+    });
+  }
 }

@@ -86,7 +86,10 @@ export function namespaceState(
 ): 'present' | 'gone' | 'unknown' {
   if (!netns.startsWith('/')) return 'unknown';
   const directory = namespaces.directory(posix.dirname(netns));
-  if ('problem' in directory) return netns.startsWith('/proc/') ? 'gone' : 'unknown';
+  if ('problem' in directory) {
+    const hasEnded = netns.startsWith('/proc/') && namespaces.isAbsent(posix.dirname(netns));
+    return hasEnded ? 'gone' : 'unknown';
+  }
   if (!namespaces.isAbsent(netns)) return 'present';
   return seenIn === undefined || seenIn === directory.id ? 'gone' : 'unknown';
 }

@@ -2,7 +2,7 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync, statfsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { eachInTurns } from '../turns/index.ts';
-import type { Namespaces } from './types.ts';
+import type { Blind, Namespaces } from './types.ts';
 
 /** Linux, include/uapi/linux/magic.h: NSFS_MAGIC. */
 const nsfs = 0x6e736673;
@@ -18,11 +18,8 @@ export const machineNamespaces: Namespaces = {
     }
   },
   inodeAt(path) {
-    try {
-      return statfsSync(path).type === nsfs ? String(statSync(path).ino) : undefined;
-    } catch {
-      return undefined;
-    }
+    const inode = inodeOrProblem(path);
+    return typeof inode === 'string' ? inode : undefined;
   },
   isAbsent(path) {
     try {
@@ -45,10 +42,21 @@ export const machineNamespaces: Namespaces = {
   },
 };
 
+/** The inode of the namespace that is mounted at a path; undefined if none is. */
+export function inodeOrProblem(path: string): string | Blind | undefined {
+  try {
+    return statfsSync(path).type === nsfs ? String(statSync(path).ino) : undefined;
+  } catch (error) {
+    const code = codeOf(error);
+    if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
+    return { problem: `${path} cannot be read (${code})` };
+  }
+}
+
 /** Namespaces that processes are in. */
-interface Seen {
-  /** One process of each, by inode. */
-  readonly members: ReadonlyMap<string, string>;
+export interface Seen {
+  /** The processes of each, by inode. */
+  readonly members: ReadonlyMap<string, readonly string[]>;
   /** Processes that may not be looked into. */
   readonly closed: readonly string[];
   /** Inode of the namespace that this process is in. */
@@ -59,12 +67,13 @@ interface Seen {
 export async function namespacesOfProcesses(): Promise<Seen> {
   const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
   if (!pids.includes(String(process.pid))) throw new Error('it shows other processes');
-  const members = new Map<string, string>();
+  const members = new Map<string, string[]>();
   const closed: string[] = [];
   await eachInTurns(pids, (pid) => {
     const inode = namespaceOf(pid);
     if (inode === undefined) closed.push(pid);
-    else if (inode !== '') members.set(inode, pid);
+    else if (members.has(inode)) members.get(inode)?.push(pid);
+    else if (inode !== '') members.set(inode, [pid]);
   });
   return { members, closed, own: namespaceOf('self') };
 }
@@ -86,7 +95,7 @@ export function namespaceOf(pid: string): string | undefined {
 async function unknownAmong({ members, closed }: Seen): Promise<string | undefined> {
   if (closed.length === 0) return undefined;
   const known = new Set<number | undefined>();
-  await eachInTurns(members.values(), (pid) => known.add(netStatOf(pid)));
+  await eachInTurns(members.values(), (pids) => known.add(netStatOf(pids.at(-1) ?? '')));
   let unknown: string | undefined;
   await eachInTurns(closed, (pid) => {
     if (unknown !== undefined) return;
@@ -97,7 +106,8 @@ async function unknownAmong({ members, closed }: Seen): Promise<string | undefin
   return `the namespace of process ${unknown} cannot be read; run as root, with CAP_SYS_PTRACE`;
 }
 
-function netStatOf(pid: string): number | undefined {
+/** Equal for the processes of one namespace. */
+export function netStatOf(pid: string): number | undefined {
   try {
     return statSync(`/proc/${pid}/net/stat`).ino;
   } catch {
@@ -112,14 +122,19 @@ interface Mounted {
 }
 
 /** proc_pid_mountinfo(5): the fourth field of a namespace is `net:[inode]`, the fifth is where it is mounted. Rejects without /proc. */
-export async function mountedNamespaces(): Promise<readonly Mounted[]> {
-  const text = await readFile('/proc/self/mountinfo', 'utf8');
+export async function mountedNamespaces(pid = 'self'): Promise<readonly Mounted[]> {
+  const text = await readFile(`/proc/${pid}/mountinfo`, 'utf8');
   const mounts: Mounted[] = [];
   await eachInTurns(
     text.matchAll(/^\S+ \S+ \S+ net:\[(\d+)\] (\S+)/gm),
-    ([, inode = '', path = '']) => mounts.push({ inode, path }),
+    ([, inode = '', path = '']) => mounts.push({ inode, path: unescaped(path) }),
   );
   return mounts;
+}
+
+/** The kernel writes white space and backslashes in octal. */
+function unescaped(path: string): string {
+  return path.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
 }
 
 function inodeOf(text: string): string {

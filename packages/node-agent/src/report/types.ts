@@ -256,6 +256,8 @@ export interface LossReport {
   readonly lost: readonly LostBlock[];
   /** A description of a running container that has an address in a lost block. */
   readonly inUse?: string;
+  /** The network namespaces that could not be checked for such containers, and why. */
+  readonly unseen?: string;
 }
 
 /** A block that stays closed until an operator accepts the loss. */

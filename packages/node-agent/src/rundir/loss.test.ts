@@ -130,11 +130,21 @@ describe('addresses whose records somebody removed', () => {
     expect(await run.loss.accept()).toEqual({ ok: true, value: { lost: [] } });
   });
 
+  test('stay while a namespace cannot be inspected, unless the operator overrides that', async () => {
+    removeRecords().stop();
+    const { loss } = start({ inUse: async () => ({ addresses: [], unseen: '/run/netns/a' }) });
+    const message = expect.stringMatching(/\/run\/netns\/a.*--ignore-blind/);
+    expect(await loss.accept()).toMatchObject({ ok: false, error: { code: 'blind', message } });
+    expect(isTaken()).toBe(true);
+    expect(await loss.accept(true)).toMatchObject({ ok: true, value: { unseen: '/run/netns/a' } });
+    expect(isTaken()).toBe(false);
+  });
+
   test('stay while a process has one of them, and not for another address of the block', async () => {
     const run = removeRecords();
-    const inUse = async (text: string) => [
-      { address: must(parseAddress(text)), text, process: '7' },
-    ];
+    const inUse = async (text: string) => ({
+      addresses: [{ address: must(parseAddress(text)), text, process: '7' }],
+    });
     expect(await run.loss.report()).toEqual({ lost: [stray] });
     run.stop();
     const refused = await start({ inUse: () => inUse('10.0.1.5') }).loss.accept();
@@ -151,7 +161,7 @@ describe('refused, and nothing is changed', () => {
   test('while a container can be seen that has an address there', async () => {
     await wipeAll();
     const address = must(parseAddress('10.0.1.5'));
-    const inUse = async () => [{ address, text: '10.0.1.5', process: '77' }];
+    const inUse = async () => ({ addresses: [{ address, text: '10.0.1.5', process: '77' }] });
     const run = start({ inUse });
     run.publish(block);
     const refused = await run.loss.accept();

@@ -26,7 +26,7 @@ import {
   parseBlockName,
   unmarkedBlocks,
 } from '@hedgerow/core/claims';
-import type { AddressInUse, Namespaces } from '../leaks/index.ts';
+import type { AddressesSeen, Namespaces } from '../leaks/index.ts';
 import type { LossReport, LostBlock } from '../report/index.ts';
 import { type BlockContext, type BlockRef, lossOf } from './blocks.ts';
 
@@ -35,7 +35,7 @@ export interface LossOptions {
   readonly context: BlockContext;
   readonly namespaces: Pick<Namespaces, 'inodeAt'>;
   /** Addresses in other network namespaces. */
-  readonly inUse: () => Promise<readonly AddressInUse[]>;
+  readonly inUse: () => Promise<AddressesSeen>;
   /** Blocks that this node means to have open: they may be lost without a note. */
   readonly known: () => readonly BlockRef[];
   /** Called once the word is durable. */
@@ -45,8 +45,8 @@ export interface LossOptions {
 /** What is lost, and the way back. */
 export interface Loss {
   report(): Promise<LossReport>;
-  /** Refusals: `in-use` while a container can be seen that has an address there; `run-directory`, `storage-...`. */
-  accept(): Promise<Result<LossReport>>;
+  /** Refusals: `in-use` while a container can be seen that has an address there; `blind` unless `ignoreBlind`; `run-directory`, `storage-...`. */
+  accept(ignoreBlind?: boolean): Promise<Result<LossReport>>;
 }
 
 /** Over a run directory that an agent keeps, or one whose agent is stopped. */
@@ -54,14 +54,18 @@ export function createLoss(options: LossOptions): Loss {
   const { context, known, onAccepted } = options;
   async function report(): Promise<LossReport> {
     const lost = [...lostBlocks(context, known()), ...strayAddresses(context)];
-    const inUse = lost.length === 0 ? undefined : await liveIn(options, lost);
-    return { lost, ...(inUse === undefined ? {} : { inUse }) };
+    if (lost.length === 0) return { lost };
+    const seen = await options.inUse();
+    const inUse = liveIn(options, lost, seen);
+    return { lost, ...(inUse && { inUse }), ...(seen.unseen && { unseen: seen.unseen }) };
   }
   return {
     report,
-    async accept() {
+    async accept(ignoreBlind = false) {
       const found = await report();
       if (found.inUse !== undefined) return refuse('in-use', inUseText(found.inUse));
+      if (found.unseen !== undefined && !ignoreBlind)
+        return refuse('blind', blindText(found.unseen));
       if (found.lost.length === 0 && isWhole(context)) return ok(found);
       const blocks = found.lost.filter(({ lost }) => lost !== 'record');
       const accepted = acceptLost(context, blocks);
@@ -80,6 +84,13 @@ function inUseText(inUse: string): string {
   return (
     `A container still has an address from the lost run directory: ${inUse}. That address could be ` +
     'allocated twice. Stop all containers of this node first; nothing was changed.'
+  );
+}
+
+function blindText(unseen: string): string {
+  return (
+    `Cannot check that no container has an address from the lost run directory: ${unseen}. Fix that or reboot. ` +
+    'If you have checked those namespaces yourself, add --ignore-blind. Nothing was changed.'
   );
 }
 
@@ -142,10 +153,11 @@ export function acceptLost(context: BlockContext, lost: readonly LostBlock[]): R
 }
 
 /** A container that can be seen to live with an address of these blocks, in words. */
-async function liveIn(
-  { context, namespaces, inUse }: LossOptions,
+function liveIn(
+  { context, namespaces }: LossOptions,
   lost: readonly LostBlock[],
-): Promise<string | undefined> {
+  { addresses }: AddressesSeen,
+): string | undefined {
   const has = (address: Address): boolean =>
     lost.some(({ prefix }) => contains(prefixOf(prefix), address));
   const listed = listAttachments(context.files, context.place);
@@ -156,7 +168,7 @@ async function liveIn(
       return `${ownerText(attachment)}, whose network namespace ${record.netns} exists`;
     }
   }
-  const live = (await inUse()).find(({ address }) => has(address));
+  const live = addresses.find(({ address }) => has(address));
   if (live === undefined) return undefined;
   return live.process === ''
     ? `the network namespace ${live.path} has ${live.text}`

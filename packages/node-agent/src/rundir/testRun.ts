@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Files } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressInUse, Namespaces } from '../leaks/index.ts';
+import type { AddressesSeen, Namespaces } from '../leaks/index.ts';
 import type { NoteStore } from './blockNotes.ts';
 import { nodeFiles } from './nodeFiles.ts';
 import { createRunDirectory, type RunDirectory, type RunEvent } from './runDirectory.ts';
@@ -68,7 +68,7 @@ export interface Over {
   readonly uptimeSeconds?: () => number;
   readonly pools?: readonly Pool[];
   readonly namespaces?: Namespaces;
-  readonly inUse?: () => Promise<readonly AddressInUse[]>;
+  readonly inUse?: () => Promise<AddressesSeen>;
   readonly onTrouble?: (problem: string) => void;
 }
 
@@ -83,7 +83,7 @@ export function create(over: Over = {}): Result<RunDirectory> {
     name: 'alder',
     onEvent: (event) => events.push(event),
     pollMs: 3_600_000,
-    inUse: async () => [],
+    inUse: async () => ({ addresses: [] }),
     ...over,
   });
   if (result.ok) open.push(result.value);

@@ -68,7 +68,8 @@ export function agentHandle(parts: Parts, outlet: Outlet, stop: () => Promise<vo
     status,
     ...reportsOf(parts),
     ...withDeprecatedCalls(guarded(ending.signal, verbsOf(parts))),
-    acceptLoss: async () => (ending.signal.aborted ? stopped() : runDirectory.loss.accept()),
+    acceptLoss: async (ignoreBlind) =>
+      ending.signal.aborted ? stopped() : runDirectory.loss.accept(ignoreBlind),
     migrate: async (step) => {
       const given = checkOptions({ step }, { step: 'an object' });
       if (!given.ok) return given;

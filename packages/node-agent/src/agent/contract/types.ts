@@ -188,9 +188,9 @@ export interface Agent {
   aboutLoss(): Promise<LossReport>;
   /**
    * Confirms that no running container has an address in the lost blocks, and reopens them. Refuses with `in-use` while such a
-   * container is visible. Returns what was lost.
+   * container is visible, and with `blind` while a network namespace cannot be inspected, unless `ignoreBlind`. Returns what was lost.
    */
-  acceptLoss(): Promise<Result<LossReport>>;
+  acceptLoss(ignoreBlind?: boolean): Promise<Result<LossReport>>;
   /** @deprecated Pass `{ ttlMs }`. */
   createToken(ttlMs: number | undefined): Result<string>;
   /**

@@ -4,32 +4,29 @@
  * Guarantee: an address is released only after it was on no interface of this machine at every look for a whole cooldown, and at two
  * looks at least. Where some namespace cannot be seen, nothing is released.
  */
-import type { Result } from '@hedgerow/core';
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
-import { addressesAnywhere } from '../../leaks/index.ts';
+import { addressesHere, addressesOfHost } from '../../leaks/index.ts';
 import { type Parts, restMsOf } from '../parts/index.ts';
 
 /** Between two looks, while this node holds addresses. Milliseconds. */
 const lookEveryMs = 5_000;
 
-/** Returns what stops it. `look`: the addresses on all interfaces of this machine. */
-export function watchHeld(
-  parts: Parts,
-  look: () => Promise<Result<ReadonlySet<string>>> = addressesAnywhere,
-): () => void {
+/** Returns what stops it. */
+export function watchHeld(parts: Parts): () => void {
   let absentSinceMs = new Map<string, number>();
   let isLooking = false;
   async function check(): Promise<void> {
     const holding = parts.pools.filter(({ name }) => heldIn(parts, name).length > 0);
-    const seen = holding.length === 0 ? undefined : await look();
+    const seen = holding.length === 0 ? undefined : await addressesHere();
     parts.heldProblem = seen?.ok === false ? seen.error.message : undefined;
     const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
     absentSinceMs = new Map();
     if (seen?.ok !== true) return;
+    const live = new Set([...seen.value.keys(), ...addressesOfHost()]);
     for (const pool of holding) {
       const held = heldIn(parts, pool.name).filter((address) => {
         const text = formatAddress(address);
-        if (seen.value.has(text)) return false;
+        if (live.has(text)) return false;
         const sinceMs = before.get(text);
         absentSinceMs.set(text, sinceMs ?? nowMs);
         return sinceMs !== undefined && nowMs - sinceMs >= restMsOf(parts.options, pool);

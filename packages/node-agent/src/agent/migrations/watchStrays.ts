@@ -4,17 +4,10 @@
  * The node holds them and takes back its import, so that `end` refuses.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  bitsOf,
-  contains,
-  enclosingPrefix,
-  type Prefix,
-  parseAddress,
-  prefixOf,
-} from '@hedgerow/core/address';
+import { bitsOf, contains, enclosingPrefix, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { blockOf, bookPool } from '@hedgerow/core/book';
 import { type FenceStep, isStating, minus, stageOf } from '@hedgerow/core/internal/fence';
-import { openAllocator } from '../../allocator/index.ts';
-import { addressesHere } from '../../leaks/index.ts';
+import { addressesSeen } from '../../leaks/index.ts';
 import type { Parts } from '../parts/index.ts';
 
 /** Between two looks at the interfaces, while this node has imported and the migration is open. Milliseconds. */
@@ -79,29 +72,24 @@ function oldRangeOf({ shell: { state } }: Parts, pool: string): readonly Prefix[
   return own.length > 0 ? own : minus(fence.range, fence.othersOwn);
 }
 
-/** None where not all containers can be seen. Without leak collection none either, because nothing would release them. */
+/** Those that can be seen. */
 async function straysIn(
   parts: Parts,
   name: string,
   range: readonly Prefix[],
 ): Promise<readonly Prefix[]> {
   const pool = parts.pools.find((each) => each.name === name);
-  if (range.length === 0 || pool === undefined || parts.options.leakCollection === 'off') return [];
-  const here = await addressesHere();
-  const { runDir } = parts.options;
-  const allocator = openAllocator({ network: 'import', ...(runDir !== undefined && { runDir }) });
-  if (!here.ok || !allocator.ok) return [];
+  if (range.length === 0 || pool === undefined) return [];
+  const { addresses } = await addressesSeen();
   const { fences, member } = parts.shell.state;
   const held = fences?.get(name)?.held.get(member) ?? [];
   const known = [...held, ...(pool.exclude ?? []).map(prefixOf)];
-  return [...here.value.keys()].flatMap((text) => {
-    const address = parseAddress(text);
-    if (!address.ok || text === pool.gateway) return [];
-    const has = (prefix: Prefix): boolean => contains(prefix, address.value);
-    if (!range.some(has) || known.some(has)) return [];
-    const holder = allocator.value.holder(text);
-    const isStray = holder.ok && holder.value === undefined;
-    return isStray ? [enclosingPrefix(address.value, bitsOf(address.value.family))] : [];
+  return addresses.flatMap(({ address, text }) => {
+    const has = (prefix: Prefix): boolean => contains(prefix, address);
+    if (text === pool.gateway || !range.some(has) || known.some(has)) return [];
+    const place = { pool: name, block: blockOf(bookPool(pool), address), address };
+    if (parts.runDirectory.isAllocated(place)) return [];
+    return [enclosingPrefix(address, bitsOf(address.family))];
   });
 }
 

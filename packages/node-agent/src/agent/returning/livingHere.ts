@@ -20,7 +20,9 @@ export function livingHere({
   if (place === undefined) return [];
   const listed = listAttachments(nodeFiles, place);
   // No agent has run on this boot.
-  if (typeof listed === 'string') return [];
+  if (listed === 'ENOENT' || listed === 'ENOTDIR') return [];
+  if (typeof listed === 'string')
+    return [`unknown containers (cannot read ${place.boot}: ${listed})`];
   return listed.flatMap(({ attachment, claims }) => {
     const mayLive = claims.some(
       ({ record }) =>

@@ -11,7 +11,7 @@ const word = 'accept-loss';
 /** Who answers: the agent, or its state directory while it is stopped. */
 interface Source {
   report(): Promise<Result<LossReport>>;
-  accept(): Promise<Result<LossReport>>;
+  accept(ignoreBlind: boolean): Promise<Result<LossReport>>;
   close(): void;
 }
 
@@ -23,6 +23,10 @@ export const acceptLoss: CommandSpec = {
   options: [],
   setUp: (command) => {
     command.option('--yes', 'do not ask for confirmation');
+    command.option(
+      '--ignore-blind',
+      'proceed even if some network namespaces cannot be checked for such containers',
+    );
   },
   async run(context) {
     const source = await sourceOf(context);
@@ -39,13 +43,17 @@ async function accept(context: CommandContext, source: Source): Promise<Result<u
   const { command, io } = context;
   const plan = await source.report();
   if (!plan.ok) return plan;
-  if (plan.value.lost.length > 0 && plan.value.inUse === undefined) {
+  const { yes = false, ignoreBlind = false } = command.opts<{
+    yes?: boolean;
+    ignoreBlind?: boolean;
+  }>();
+  const { lost, inUse, unseen } = plan.value;
+  if (lost.length > 0 && inUse === undefined && (unseen === undefined || ignoreBlind)) {
     io.err(lossPlanText(plan.value));
-    const { yes = false } = command.opts<{ yes?: boolean }>();
     const meant = yes ? ok(undefined) : await confirm(io, word);
     if (!meant.ok) return meant;
   }
-  const accepted = await source.accept();
+  const accepted = await source.accept(ignoreBlind);
   return accepted.ok ? say(context, accepted.value, acceptedLossText) : accepted;
 }
 
@@ -54,7 +62,8 @@ async function sourceOf({ config }: CommandContext): Promise<Result<Source>> {
   if (first.ok || first.error.code !== 'agent-down') {
     return ok({
       report: async () => first,
-      accept: () => callAgent(config.run, 'POST /v1/run-dir/loss'),
+      accept: (ignoreBlind) =>
+        callAgent(config.run, 'POST /v1/run-dir/loss', ignoreBlind ? { ignoreBlind } : {}),
       close: () => undefined,
     });
   }

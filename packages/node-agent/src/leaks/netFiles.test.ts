@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { addressesInUse, ofList, ofTrie } from './addressesInUse.ts';
+import { addressesSeen } from './addressesHere.ts';
+import { ofList, ofTrie } from './netFiles.ts';
 
 it('reads local addresses as the kernel lists them', () => {
   const trie = `Local:
@@ -10,13 +11,18 @@ it('reads local addresses as the kernel lists them', () => {
         /32 host LOCAL
      |-- 10.0.1.63
         /32 link BROADCAST
+     |-- 10.0.1.70
+        /32 link UNICAST
+        /32 host LOCAL
 `;
-  expect(ofTrie(trie)).toEqual(['10.0.1.5']);
+  expect(ofTrie(trie)).toEqual(['10.0.1.5', '10.0.1.70']);
   const list = 'fd000000000000000000000000000005 02 40 00 80     eth0\n';
   expect(ofList(list)).toEqual(['fd00:0000:0000:0000:0000:0000:0000:0005']);
 });
 
 it('leaves out the namespace that this process is in', async () => {
-  const own = (await addressesInUse()).filter(({ process: id }) => id === String(process.pid));
+  const own = (await addressesSeen()).addresses.filter(
+    ({ process: id }) => id === String(process.pid),
+  );
   expect(own).toEqual([]);
 });

@@ -1,0 +1,30 @@
+/** Reads the addresses of a network namespace from /proc/PID/net, which needs no privilege. Never throws. */
+import { readFileSync } from 'node:fs';
+
+/** A file of the network that a process is in; undefined where it cannot be read. */
+export function readNetFile(process: string, name: string): string | undefined {
+  try {
+    return readFileSync(`/proc/${process}/net/${name}`, 'utf8');
+  } catch {
+    return undefined;
+  }
+}
+
+/** The addresses in the namespace of a process; undefined where they cannot be read. A kernel without IPv6 has no `if_inet6`. */
+export function addressesOfProcess(process: string): readonly string[] | undefined {
+  const trie = readNetFile(process, 'fib_trie');
+  if (trie === undefined) return undefined;
+  return [...ofTrie(trie), ...ofList(readNetFile(process, 'if_inet6') ?? '')];
+}
+
+/** Local IPv4 addresses: `|-- 10.0.0.5`, and `/32 host LOCAL` among the routes below it. */
+export function ofTrie(text: string): readonly string[] {
+  const found = text.matchAll(/\|-- ([\d.]+)\n(?: +\/32 .*\n)*? +\/32 host LOCAL/g);
+  return [...new Set([...found].map(([, address = '']) => address))];
+}
+
+/** proc_net(5): an IPv6 address begins each line, as 32 hex digits. */
+export function ofList(text: string): readonly string[] {
+  const found = text.matchAll(/^([\da-f]{32}) /gm);
+  return [...found].map(([, digits = '']) => digits.replaceAll(/(.{4})(?!$)/g, '$1:'));
+}

@@ -1,0 +1,119 @@
+// `hedgerow-ipam --addresses PATH...` prints one line for each network namespace: "ok" and its addresses, or "error" and a reason.
+//
+// The agent runs this for namespaces without a process, which /proc does not show. Entering one takes CAP_SYS_ADMIN. A netlink dump
+// can instead name it by an id (IFA_TARGET_NETNSID, Linux 4.20), which takes only CAP_NET_ADMIN. Node has no netlink sockets.
+// A namespace without an id gets one, as it would for a veth pair. See rtnetlink(7); musl comes without the kernel's headers.
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+enum { NLMSG_ERROR = 2, NLMSG_DONE = 3, RTM_NEWADDR = 20, RTM_GETADDR = 22, RTM_NEWNSID = 88, RTM_GETNSID = 90 };
+enum { NLM_F_REQUEST = 1, NLM_F_ACK = 4, NLM_F_DUMP_INTR = 0x10, NLM_F_DUMP = 0x300 };
+enum { NETNSA_NSID = 1, NETNSA_FD = 3, IFA_ADDRESS = 1, IFA_LOCAL = 2, IFA_TARGET_NETNSID = 10 };
+enum { NETLINK_ROUTE = 0, NETLINK_LEVEL = 270, NETLINK_GET_STRICT_CHK = 12 };
+
+typedef struct {
+  uint32_t length;
+  uint16_t type, flags;
+  uint32_t sequence, port;
+} Header;
+
+typedef struct {
+  uint16_t length, type;
+} Attribute;
+
+/** An attribute whose value is one number. */
+typedef struct {
+  Attribute head;
+  int32_t value;
+} Number;
+
+#define NUMBER(type, value) {{sizeof(Number), type}, value}
+#define ALIGNED(length) (((length) + 3) & ~3u)
+/** The bytes between the header and the attributes: struct rtgenmsg with padding, and struct ifaddrmsg. */
+#define ID_PART 4
+#define ADDRESS_PART 8
+
+/** The payload of a message's attribute, or null. */
+static const void *attribute_of(const Header *message, size_t fixed_part, int type) {
+  const char *at = (const char *)(message + 1) + fixed_part, *end = (const char *)message + message->length;
+  while (at + sizeof(Attribute) <= end) {
+    const Attribute *attribute = (const void *)at;
+    if (attribute->length < sizeof *attribute) break;
+    if (attribute->type == type) return attribute + 1;
+    at += ALIGNED(attribute->length);
+  }
+  return 0;
+}
+
+/** On a point-to-point link IFA_ADDRESS is the peer's, and IFA_LOCAL is present. */
+static void print_address(const Header *message, FILE *out) {
+  const void *address = attribute_of(message, ADDRESS_PART, IFA_LOCAL);
+  if (!address) address = attribute_of(message, ADDRESS_PART, IFA_ADDRESS);
+  char text[INET6_ADDRSTRLEN];
+  int family = *(const uint8_t *)(message + 1);
+  if (address && inet_ntop(family, address, text, sizeof text)) fprintf(out, " %s", text);
+}
+
+/** Sends a request and reads the whole reply: addresses go to `out`, a namespace's id to `id`. Returns 0 or an errno. */
+static int ask(int link, int type, int flags, const Number *numbers, size_t count, int *id, FILE *out) {
+  uint32_t buffer[8192] = {0};
+  size_t start = sizeof(Header) + (type == RTM_GETADDR ? ADDRESS_PART : ID_PART);
+  Header request = {start + count * sizeof *numbers, type, NLM_F_REQUEST | flags};
+  memcpy(buffer, &request, sizeof request);
+  memcpy((char *)buffer + start, numbers, count * sizeof *numbers);
+  if (send(link, buffer, request.length, 0) < 0) return errno;
+  for (int is_interrupted = 0;;) {
+    ssize_t size = recv(link, buffer, sizeof buffer, 0);
+    if (size <= 0) return size < 0 ? errno : EIO;
+    for (const char *at = (char *)buffer; at < (char *)buffer + size;) {
+      const Header *message = (const void *)at;
+      is_interrupted |= message->flags & NLM_F_DUMP_INTR;
+      if (message->type == NLMSG_ERROR || message->type == NLMSG_DONE)
+        return is_interrupted ? EAGAIN : -*(const int32_t *)(message + 1);
+      const int32_t *found = message->type == RTM_NEWNSID ? attribute_of(message, ID_PART, NETNSA_NSID) : 0;
+      if (found) *id = *found;
+      if (message->type == RTM_NEWADDR) print_address(message, out);
+      at += ALIGNED(message->length);
+    }
+  }
+}
+
+/** Returns 0 or an errno. The descriptor keeps the namespace, and so its id, until the dump has ended. */
+static int list(int link, const char *path, FILE *out) {
+  int namespace = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC), id = -1;
+  if (namespace < 0) return errno;
+  Number name[] = {NUMBER(NETNSA_FD, namespace), NUMBER(NETNSA_NSID, -1)};
+  int error = ask(link, RTM_NEWNSID, NLM_F_ACK, name, 2, &id, out);
+  if (error == 0 || error == EEXIST) error = ask(link, RTM_GETNSID, NLM_F_ACK, name, 1, &id, out);
+  Number target = NUMBER(IFA_TARGET_NETNSID, id);
+  if (error == 0) error = ask(link, RTM_GETADDR, NLM_F_DUMP, &target, 1, &id, out);
+  close(namespace);
+  return error;
+}
+
+int print_addresses(int count, char **paths) {
+  int link = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE), on = 1;
+  // Without strict checking the kernel would ignore the id, and list the caller's own addresses.
+  int is_strict = link >= 0 && setsockopt(link, NETLINK_LEVEL, NETLINK_GET_STRICT_CHK, &on, sizeof on) == 0;
+  int unusable = is_strict ? 0 : errno;
+  for (int at = 0; at < count; at++) {
+    char *text = 0;
+    size_t length;
+    FILE *out = open_memstream(&text, &length);
+    if (!out) return 1;
+    int error = unusable ? unusable : list(link, paths[at], out);
+    if (fclose(out) != 0) return 1;
+    if (error) printf("error %s\n", strerror(error));
+    else printf("ok%s\n", text);
+    free(text);
+  }
+  return fflush(stdout) != 0;
+}
