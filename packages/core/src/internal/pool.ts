@@ -15,7 +15,7 @@ export { automaticIn, usableBlocks, withheldSpans } from '../book/automatic.ts';
 export { rangeWarnings } from '../book/rangeWarnings.ts';
 export { addedPrefixes } from '../entries/addition.ts';
 export { Pools } from '../membership/pools.ts';
-export { largeBlockLength } from '../pool/blockSize.ts';
+export { fittedBlockLength, largeBlockLength } from '../pool/blockSize.ts';
 export { namesBlock } from '../pool/poolSpec.ts';
 export { withLiftableExclusions } from '../pool/properties.ts';
 export { fixedKeys } from '../pool/propertySpec.ts';

@@ -45,6 +45,9 @@ export function editExclusions(
 /** Why a pool with this prefix cannot have these exclusions, or undefined. */
 export function exclusionsProblem(exclude: readonly Cidr[], prefix: Prefix): string | undefined {
   if (!Array.isArray(exclude)) return wrongKind('exclude', 'a list', exclude);
+  if (exclude.length === 0 || exclude.length > maxExcluded) {
+    return `exclude has ${exclude.length} prefixes and must have 1 to ${maxExcluded}; use fewer, larger prefixes`;
+  }
   const excluded: Prefix[] = [];
   for (const text of exclude) {
     const parsed = parseCidr(text);
@@ -57,9 +60,6 @@ export function exclusionsProblem(exclude: readonly Cidr[], prefix: Prefix): str
   const merged = mergePrefixes(excluded).map(formatPrefix);
   if (merged.join() !== exclude.join()) {
     return `exclude must be merged and sorted: ${merged.join(', ')}`;
-  }
-  if (exclude.length === 0 || exclude.length > maxExcluded) {
-    return `exclude has ${exclude.length} prefixes and must have 1 to ${maxExcluded}; use fewer, larger prefixes`;
   }
   const isAll = subtract(prefix, excluded).length === 0;
   return isAll ? 'exclude leaves no address to allocate; exclude less' : undefined;

@@ -1,6 +1,9 @@
 /** The `KEY=VALUE` settings of a pool, as typed after its prefix or after `pool set`. */
 import { quote } from '../address/index.ts';
+import { listItems } from '../address/spans.ts';
 import { ok, type Result, refuse } from '../result.ts';
+import { maxExcluded } from './exclusions.ts';
+import { maxRanges } from './ranges.ts';
 import { invalid, poolProperties, type Syntax } from './table.ts';
 import type { Pool } from './types.ts';
 
@@ -84,12 +87,39 @@ export function settingsHelp(settings: readonly Setting[]): string {
 /** Values by field. Null stands for `KEY=default`. */
 type Values = Partial<Record<keyof Pool, unknown>>;
 
+/** The most items of one list before they are merged. Merging takes quadratic time, and no list may keep nearly as many. */
+const maxUnmerged = 512;
+
+function tooMany(key: string, count: number): Result<never> {
+  const most = key === 'exclude' ? `${maxExcluded} prefixes` : `${maxRanges} items`;
+  return refuse(
+    'bad-pool',
+    `${key} has ${count} items, and a pool can have at most ${most} there; use fewer, larger ranges`,
+  );
+}
+
+/** Counts the items of each list without parsing them. */
+function checkLengths(typed: readonly Typed[]): Result<void> {
+  const lists = new Map<string, number>();
+  for (const { key, value = '' } of typed)
+    lists.set(key, (lists.get(key) ?? 0) + Math.max(1, listItems(value).length));
+  const counts = new Map<string, number>();
+  for (const [written, count] of lists) {
+    const { key, edit } = findSetting(written) ?? {};
+    if (key !== undefined && edit !== undefined) counts.set(key, (counts.get(key) ?? 0) + count);
+  }
+  const long = [...counts].find(([, count]) => count > maxUnmerged);
+  return long === undefined ? ok(undefined) : tooMany(...long);
+}
+
 /** Parses settings, which must be among `known`. `+=` and `-=` apply last, in their order, starting from `current`. */
 export function parseSettings(
   typed: readonly Typed[],
   known: readonly Setting[],
   current: Values = {},
 ): Result<Values> {
+  const short = checkLengths(typed);
+  if (!short.ok) return short;
   const values: Values = {};
   const first = new Map<Setting, Typed>();
   for (const each of [...typed.filter(({ sign }) => !sign), ...typed.filter(({ sign }) => sign)]) {
@@ -101,6 +131,9 @@ export function parseSettings(
     const before = field in values ? values[field] : current[field];
     const value = nextValue(setting, each, first.get(setting), before);
     if (!value.ok) return value;
+    // One range of IPv6 addresses can make over 200 prefixes.
+    if (Array.isArray(value.value) && value.value.length > maxUnmerged)
+      return tooMany(setting.key, value.value.length);
     values[field] = value.value;
     if (!first.has(setting)) first.set(setting, each);
   }

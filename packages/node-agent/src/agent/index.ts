@@ -7,6 +7,7 @@ export {
   foundingPath,
   type InitOptions,
   initCluster,
+  initWithKey,
   type JoinOptions,
   joinCluster,
   settleFounding,

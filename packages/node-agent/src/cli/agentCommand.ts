@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { commonOptions, nodeOptions } from '../config/index.ts';
+import { shellWord } from '../report/index.ts';
 import { camelCase, valuesOf } from './options.ts';
 import type { Surroundings } from './surroundings.ts';
 
@@ -29,7 +30,7 @@ export function startAdvice(
     const routes = hint('routes: host-gw in /etc/hedgerow/config.yaml');
     return { start: 'systemctl start hedgerow', routes };
   }
-  return { start: words.map(quoted).join(' '), routes: hint('--routes host-gw') };
+  return { start: words.map(shellWord).join(' '), routes: hint('--routes host-gw') };
 }
 
 /** `hedgerow agent` with the flags of `command` that it takes too. */
@@ -45,8 +46,4 @@ function agentWords(command: Command): readonly string[] {
     for (const each of [value].flat()) words.push(`--${key}`, `${each}`);
   }
   return words;
-}
-
-function quoted(word: string): string {
-  return /^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -10,13 +10,14 @@ import { callAgent } from '../api/index.ts';
 import type { Config } from '../config/index.ts';
 import type { CommandContext } from './commands/types.ts';
 import { passphraseOf, passphraseOption } from './passphrase.ts';
+import { keySource, streamedKey } from './streamedKey.ts';
 
 /** Adds the flags that name the key of an authority, and what opens it. */
 export function withAuthorityKey(
   command: Command,
   help = 'authority key (default: authority.key in the state directory)',
 ): void {
-  command.option('--authority-key <file>', help);
+  command.option('--authority-key <file>', `${help}; - reads the key from standard input`);
   passphraseOption(command);
 }
 
@@ -32,6 +33,9 @@ export async function authorityOf(
     import('../agent/index.ts'),
     import('../keys/index.ts'),
   ]);
+  const streamed = await streamedKey(context);
+  if (streamed !== undefined)
+    return streamed.ok ? { ok: true, value: signerOf(streamed.value) } : streamed;
   const named = authorityKey ?? authorityKeyPath(context.config.state);
   // Kubernetes mounts the files of a Secret as links. The owner and mode of the target are checked as usual.
   const isLink = existsSync(named) && lstatSync(named).isSymbolicLink();
@@ -62,7 +66,7 @@ export async function countingAuthority(
   if (authorityKey !== undefined) {
     return refuse(
       'not-authority',
-      `${authorityKey} contains the key ${member}, which is not a current authority of this cluster. "hedgerow authority ls" lists the ` +
+      `The key ${member} in ${keySource(authorityKey)} is not a current authority of this cluster. "hedgerow authority ls" lists the ` +
         'current keys. Nothing was changed.',
     );
   }

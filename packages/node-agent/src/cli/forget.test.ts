@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -7,8 +7,8 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
-import { createKey, signerOf, verify, writeKey } from '../keys/index.ts';
-import type { ForgetReport, Status } from '../report/index.ts';
+import { createKey, keyToBytes, sealKey, signerOf, verify, writeKey } from '../keys/index.ts';
+import type { ForgetReport, MemberReport, Status } from '../report/index.ts';
 import { envIn, type Ran, runCommand } from './testCli.ts';
 
 const plan: ForgetReport = {
@@ -50,6 +50,7 @@ afterEach(async () => {
 /** Serves an agent that gives these answers one after the other, and the last one again; what it was asked. */
 async function serve(parts: {
   readonly forgets: readonly Result<ForgetReport>[];
+  readonly more?: Partial<AgentHandle>;
 }): Promise<readonly string[]> {
   const asked: string[] = [];
   let at = 0;
@@ -65,6 +66,7 @@ async function serve(parts: {
       asked.push(`forget ${member}${now === true ? ' now' : ''}${orders}`);
       return ok(running);
     },
+    ...parts.more,
   };
   const started = await startApi(join(base, 'run'), agent as AgentHandle);
   if (!started.ok) throw new Error(started.error.message);
@@ -202,5 +204,62 @@ describe('forget', () => {
       code: 2,
       err: 'hedgerow: No member is called "x".',
     });
+  });
+});
+
+test('a plain member is refused before it is asked to confirm', async () => {
+  const members = [
+    { member: '12D3a', name: 'alder', role: 'member' },
+    { member: '12D3c', name: 'cedar', role: 'operator' },
+  ] as MemberReport[];
+  const authorities = () => ({ sequence: 0, authorities: [] });
+  const asked = await serve({ forgets: [ok(plan)], more: { members: () => members, authorities } });
+  const ran = await hedgerow('forget birch', 'birch');
+  expect(ran.err).toMatch(/^hedgerow: .*only an operator.*run it on cedar.*--authority-key.*$/);
+  expect(asked).toEqual(['about birch']);
+});
+
+test('the confirmation says that the member answers', async () => {
+  await serve({ forgets: [ok({ ...plan, answers: 'wrong key' })] });
+  expect((await hedgerow('forget birch', 'no')).err).toContain('SEEMS TO BE RUNNING: wrong key');
+});
+
+describe('an authority key on standard input', () => {
+  const raw = Buffer.from(keyToBytes(authority));
+  const piping = (piped: Buffer, ...more: string[]): Promise<Ran> =>
+    runCommand(
+      [...'forget birch --unsafe --yes --authority-key -'.split(' '), ...more],
+      envIn(base),
+      { piped },
+    );
+
+  test.each([
+    ['as it is stored', raw],
+    ['in base64', Buffer.from(`${raw.toString('base64').replace(/.{76}/, '$&\n')}\n`)],
+  ])('signs %s', async (_, piped) => {
+    const asked = await serve({ forgets: [ok(plan), ok(done)] });
+    expect(await piping(piped)).toMatchObject({ code: 0 });
+    expect(asked).toContain('forget 12D3b, 12D3b to 12D3a');
+  });
+
+  test('is opened with a passphrase file', async () => {
+    const [path, words] = [join(base, 'sealed.key'), join(base, 'words')];
+    sealKey(path, authority, 'green');
+    writeFileSync(words, 'green');
+    await serve({ forgets: [ok(plan), ok(plan), ok(done)] });
+    expect((await piping(readFileSync(path))).err).toMatch(/encrypted.*--passphrase-file/);
+    expect(await piping(readFileSync(path), '--passphrase-file', words)).toMatchObject({ code: 0 });
+  });
+
+  test.each([
+    ['', /standard input: it is empty/],
+    ['not a key', /standard input is not an Ed25519 private key/],
+  ])('is refused if it is "%s"', async (text, expected) => {
+    const asked = await serve({ forgets: [ok(plan)] });
+    expect(await piping(Buffer.from(text))).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(expected),
+    });
+    expect(asked).toEqual(['about birch']);
   });
 });

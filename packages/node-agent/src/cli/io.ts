@@ -1,7 +1,7 @@
 /** What a command may touch of the process, so that tests run commands without one. */
 import { createInterface, type ReadLineOptions } from 'node:readline/promises';
 import { Writable } from 'node:stream';
-import { readInputStream } from '../input/inputFile.ts';
+import { readInputStream, readStreamBytes } from '../input/inputFile.ts';
 
 /** See the head of this file. */
 export interface Io {
@@ -16,6 +16,8 @@ export interface Io {
   readonly redraw?: (text: string) => void;
   /** All of standard input; at a terminal one line, which is asked for. */
   input(): Promise<string>;
+  /** The authority key that is piped to standard input; absent where that is a terminal. */
+  readonly pipedKey?: () => Promise<Buffer>;
   /** Asks whoever sits at the terminal, and gives the line; absent where nobody does. */
   readonly ask?: (question: string) => Promise<string>;
   /** The same, and what is typed is not shown. */
@@ -72,7 +74,9 @@ export function processIo(): Io {
     },
     input: () =>
       process.stdin.isTTY === true ? ask('Token: ') : readInputStream(process.stdin, 'token'),
-    ...(process.stdin.isTTY === true ? { ask, askSecret } : {}),
+    ...(process.stdin.isTTY === true
+      ? { ask, askSecret }
+      : { pipedKey: () => readStreamBytes(process.stdin, 'authority key') }),
     untilStopped: () =>
       new Promise((resolve) => {
         for (const signal of ['SIGTERM', 'SIGINT'] as const) {

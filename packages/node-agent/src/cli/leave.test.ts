@@ -6,7 +6,7 @@ import { type Diagnostic, refusal, waiting } from '@hedgerow/core/internal/diagn
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
-import type { LeaveReport } from '../report/index.ts';
+import type { LeaveReport, NodeReport, Status } from '../report/index.ts';
 import { envIn, type Ran, runCommand } from './testCli.ts';
 
 let base: string;
@@ -79,5 +79,50 @@ describe('leave', () => {
       code: 1,
       err: 'hedgerow: No other member is there.',
     });
+  });
+});
+
+describe.each([
+  ['leave', 'alder'],
+  ['leave birch', 'birch'],
+])('%s', (args, name) => {
+  /** Whether the agent was told, and what was printed. */
+  async function leave(used: number, typed?: string, more = ''): Promise<[boolean, string]> {
+    let isTold = false;
+    const tell = () => {
+      isTold = true;
+      return refuse('alone', 'told');
+    };
+    const told = { pools: [{ used }] };
+    const nodes = ['alder', 'birch'].map((each) => ({ member: each, name: each, told }));
+    const agent = {
+      status: () => ({ member: 'alder', state: 'ready', peers: [{}] }) as unknown as Status,
+      nodes: async () => nodes as unknown as NodeReport[],
+      aboutForget: () => ok({ member: 'birch' }),
+      leave: tell,
+      orderLeave: tell,
+    };
+    const started = await startApi(join(base, 'run'), agent as unknown as AgentHandle);
+    if (started.ok) server = started.value;
+    const ran = await runCommand(
+      `${args}${more}`.split(' '),
+      envIn(base),
+      typed === undefined ? {} : { typed },
+    );
+    await server?.close();
+    return [isTold, ran.err];
+  }
+
+  test('asks on a terminal while containers run', async () => {
+    expect(await leave(2, 'no')).toEqual([
+      false,
+      expect.stringContaining(`${name} use 2 addresses`),
+    ]);
+    expect(await leave(2, name)).toEqual([true, expect.stringContaining(`Type ${name}`)]);
+  });
+
+  test('does not ask a script, with --yes, or without containers', async () => {
+    for (const ran of [await leave(2), await leave(2, 'no', ' --yes'), await leave(0, 'no')])
+      expect(ran).toEqual([true, 'hedgerow: told']);
   });
 });

@@ -15,17 +15,18 @@ export function passphraseOption(command: Command): void {
   );
 }
 
-/** What opens this key of an authority; undefined for one that needs none, or where nobody says. Codes: `passphrase-file`. */
+/** What opens this key of an authority; undefined for one that needs none, or where nobody says. `open` reads a key that is in no file. Codes: `passphrase-file`. */
 export async function passphraseOf(
   { command, io }: Asking,
   path: string,
+  open?: (passphrase?: string) => Result<unknown>,
 ): Promise<Result<string | undefined>> {
   const { loadAuthorityKey } = await import('../keys/index.ts');
-  const key = loadAuthorityKey(path);
+  const load = open ?? ((passphrase?: string) => loadAuthorityKey(path, passphrase));
+  const key = load();
   if (key.ok || key.error.code !== 'key-sealed') return ok(undefined);
   const { passphraseFile } = command.opts<{ passphraseFile?: string }>();
-  if (passphraseFile !== undefined)
-    return passphraseIn(passphraseFile, (each) => loadAuthorityKey(path, each).ok);
+  if (passphraseFile !== undefined) return passphraseIn(passphraseFile, (each) => load(each).ok);
   return ok(await io.askSecret?.(`Passphrase of ${path}: `));
 }
 

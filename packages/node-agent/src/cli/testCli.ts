@@ -23,11 +23,15 @@ export function envIn(folder: string): {
   };
 }
 
-/** Runs one command. `typed`: what somebody types at the terminal; else there is none. Default: nobody stops it. */
+/** Runs one command. `typed`: what somebody types at the terminal; else there is none. `piped`: a key on standard input. Default: nobody stops it. */
 export async function runCommand(
   args: readonly string[],
   env: Io['env'],
-  { typed, stop = new Promise(() => {}) }: { typed?: string; stop?: Promise<string> } = {},
+  {
+    typed,
+    piped,
+    stop = new Promise(() => {}),
+  }: { typed?: string; piped?: Buffer; stop?: Promise<string> } = {},
 ): Promise<Ran> {
   const out: string[] = [];
   const err: string[] = [];
@@ -41,6 +45,7 @@ export async function runCommand(
     out: (line) => out.push(line),
     err: (line) => err.push(line),
     ...(typed === undefined ? {} : { ask }),
+    ...(piped === undefined ? {} : { pipedKey: async () => piped }),
     input: async () => '',
     untilStopped: () => stop,
   });

@@ -114,12 +114,21 @@ export function checkPeers({ agent, tries }: Facts): readonly Finding[] {
       const isMeant = agent.status === undefined;
       return isMeant
         ? fine(`${who} answers`)
-        : warning(`${who} answers, but is not connected`, 'run "hedgerow status" for the reason');
+        : warning(`${who} answers, but is not connected`, refusalOf(agent, name));
     }
     const todo =
       'start the agent there, or open its TCP port in the firewalls between the two hosts';
     return warning(`${who} cannot be reached: ${why}`, todo);
   });
+}
+
+/** Why the agent's last dial of the member with this name failed. */
+function refusalOf({ status, nodes = [] }: Facts['agent'], name: string): string {
+  const members = nodes.filter((node) => node.name === name).map(({ member }) => member);
+  const failed = status?.waiting.find(
+    ({ code, args }) => code === 'connection' && members.includes(String(args?.['target'])),
+  );
+  return failed?.message ?? 'run "hedgerow status" for the reason';
 }
 
 /** Do the clocks agree? Tokens run out by them. */

@@ -37,6 +37,12 @@ export function checkPlugin({ cni, version }: Facts): readonly Finding[] {
   });
 }
 
+function installAdvice(plugin: string): string {
+  return plugin === 'hedgerow-ipam'
+    ? 'run "hedgerow install --bin-dir DIRECTORY"'
+    : 'install the standard plugins there (Debian: containernetworking-plugins)';
+}
+
 /** Is there a network that uses it, and would it work? */
 export function checkNetworks({ cni, config, pools }: Facts): readonly Finding[] {
   if (cni.confDirs.length === 0) return notMounted('CNI network', '--conf-dir');
@@ -52,7 +58,7 @@ export function checkNetworks({ cni, config, pools }: Facts): readonly Finding[]
   return cni.networks.map(({ file, problem: why, missing, runDir, refusal, pools: wanted }) => {
     if (why !== undefined) return problem(`${file} cannot be read: ${why}`);
     if (missing.length > 0 && cni.binDirs.length > 0) {
-      const todo = 'install the standard plugins there (Debian: containernetworking-plugins)';
+      const todo = [...new Set(missing.map(installAdvice))].join(', and ');
       return problem(`${file} needs plugins that are not installed: ${missing.join(', ')}`, todo);
     }
     if (runDir !== undefined && runDir !== config.run) {

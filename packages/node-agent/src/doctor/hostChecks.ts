@@ -1,5 +1,5 @@
 /** The host's side of the network: without it containers have addresses and reach nobody. */
-import { plural } from '../report/index.ts';
+import { plural, shellWord } from '../report/index.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fine, problem, skipped, warning } from './findings.ts';
 
@@ -58,7 +58,10 @@ export function checkRoutes({ agent, config, routes }: Facts): readonly Finding[
   if (others === undefined)
     return [skipped('skipped: the space of other nodes is known only while the agent runs')];
   if (others.length === 0) return [fine('no other node has containers')];
-  const todo = 'start the agents with --routes host-gw, unless your own network routes the pools';
+  const todo =
+    config.routes === 'host-gw'
+      ? 'restart the agent: the configuration has routes: host-gw, but the agent was started without it'
+      : 'start the agents with --routes host-gw, unless your own network routes the pools';
   return [warning('this host has no routes to the containers of other nodes', todo)];
 }
 
@@ -84,11 +87,14 @@ export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[
     }
     if (switches[arp] === '0') {
       const message = `containers on ${bridge} cannot reach those of other nodes`;
-      return [...findings, problem(message, `sysctl -w ${arp}=1${isSlow ? ` ${delay}=0` : ''}`)];
+      return [
+        ...findings,
+        problem(message, `sysctl -w ${shellWord(arp)}=1${isSlow ? ` ${shellWord(delay)}=0` : ''}`),
+      ];
     }
     if (isSlow) {
       const message = `the first packet from ${bridge} to each container of another node waits up to 0.8 s`;
-      return [...findings, warning(message, `sysctl -w ${delay}=0`)];
+      return [...findings, warning(message, `sysctl -w ${shellWord(delay)}=0`)];
     }
     return [...findings, fine(`${bridge} answers ARP for containers of other nodes`)];
   });

@@ -9,6 +9,7 @@ const mebibyte = 1024 * kibibyte;
 
 /** Size limits in bytes. docs/reference/import-files.md lists them. */
 const limits: Readonly<Record<InputKind, number>> = {
+  'authority key': kibibyte,
   'configuration file': mebibyte,
   'network file': 4 * mebibyte,
   'founders file': 16 * mebibyte,
@@ -20,6 +21,7 @@ const limits: Readonly<Record<InputKind, number>> = {
 
 /** What is being read, which decides the size limit. */
 export type InputKind =
+  | 'authority key'
   | 'configuration file'
   | 'network file'
   | 'founders file'
@@ -56,6 +58,14 @@ export async function readInputStream(
   stream: AsyncIterable<Uint8Array>,
   kind: InputKind,
 ): Promise<string> {
+  return decodeInput(await readStreamBytes(stream, kind));
+}
+
+/** The bytes of such a stream. */
+export async function readStreamBytes(
+  stream: AsyncIterable<Uint8Array>,
+  kind: InputKind,
+): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of stream) {
@@ -63,7 +73,7 @@ export async function readInputStream(
     checkSize(size, kind);
     chunks.push(chunk);
   }
-  return decodeInput(Buffer.concat(chunks));
+  return Buffer.concat(chunks);
 }
 
 /**

@@ -7,6 +7,6 @@ export {
   seedOf,
   signerOf,
 } from './agentKey.ts';
-export { loadAuthorityKey, loadKey, sealKey, writeKey } from './keyFile.ts';
+export { loadAuthorityKey, loadKey, parseAuthorityKey, sealKey, writeKey } from './keyFile.ts';
 export { type KeyRing, readKeyRing, signKeyRing } from './keyRing.ts';
 export { createVerify, isMemberId, verify } from './verify.ts';

@@ -114,19 +114,38 @@ function load(path: string, use: Use, passphrase?: string): Result<AgentKey, Ref
   try {
     const refusal = checkKeyFile(path, use);
     if (refusal !== undefined) return refusal;
-    const bytes = readFileSync(path);
-    if (isSealed(bytes)) return openSealed(path, bytes, passphrase);
-    const key = keyFromBytes(bytes);
-    if (key !== undefined) return ok(key);
-    return refuse(
-      'key-malformed',
-      `${path} is not an Ed25519 private key in libp2p format. ${use.malformed}`,
-    );
+    return keyIn(readFileSync(path), path, use, passphrase);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT')
       return refuse('key-missing', `There is no key at ${path}.${use.missing}`);
     return refuse('key-io', `The key at ${path} could not be read: ${fileErrorText(error)}.`);
   }
+}
+
+/** The key of an authority from the content of its file, or from the base64 of that. `source` names it in messages. */
+export function parseAuthorityKey(
+  bytes: Buffer,
+  source: string,
+  passphrase?: string,
+): Result<AgentKey, Refusal<KeyFault>> {
+  const text = bytes.toString('latin1');
+  const raw = /^[\w+/=\s-]+$/.test(text) ? Buffer.from(text, 'base64') : bytes;
+  return keyIn(raw, source, ofAuthority, passphrase);
+}
+
+function keyIn(
+  bytes: Uint8Array,
+  source: string,
+  use: Use,
+  passphrase: string | undefined,
+): Result<AgentKey, Refusal<KeyFault>> {
+  if (isSealed(bytes)) return openSealed(source, bytes, passphrase);
+  const key = keyFromBytes(bytes);
+  if (key !== undefined) return ok(key);
+  return refuse(
+    'key-malformed',
+    `${source} is not an Ed25519 private key in libp2p format. ${use.malformed}`,
+  );
 }
 
 function openSealed(
@@ -137,7 +156,7 @@ function openSealed(
   if (passphrase === undefined) {
     return refuse(
       'key-sealed',
-      `The key ${path} is encrypted: supply its passphrase with \`passphrase\`.`,
+      `The key in ${path} is encrypted: supply its passphrase with \`passphrase\`.`,
     );
   }
   const bytes = unseal(sealed, passphrase);

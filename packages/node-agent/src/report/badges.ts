@@ -1,5 +1,5 @@
 /**
- * How members are told apart in pictures: each has a letter and a colour out of its id, so that both stay with it between
+ * How members are told apart in pictures: each has a letter out of its name and a colour out of its id, so that both stay with it between
  * two looks, after a restart, and on every node.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
@@ -15,18 +15,30 @@ const capitals = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ';
 const more = 'abcdefghijklmnopqrstuvwxyz0123456789';
 
 /**
- * Badges for these members. Two whose ids lead to one letter get two: the lower id keeps it. From the 63rd member on letters are
- * shared.
+ * Badges for these members. Of those whose names have one initial, the first by name gets it, and the others get a letter out of their
+ * id. From the 63rd member on letters are shared.
  */
-export function badgesOf(members: Iterable<MemberId>): ReadonlyMap<MemberId, Badge> {
+export function badgesOf(
+  members: Iterable<MemberId>,
+  names: ReadonlyMap<MemberId, string> = new Map(),
+): ReadonlyMap<MemberId, Badge> {
   const badges = new Map<MemberId, Badge>();
   const taken = new Set<string>();
+  const initials = new Map<MemberId, string>();
+  for (const [member, name] of [...names].sort(([a, x], [b, y]) =>
+    `${x} ${a}` < `${y} ${b}` ? -1 : 1,
+  )) {
+    const initial = name.charAt(0).toUpperCase();
+    if (!/[A-Z]/.test(initial) || taken.has(initial)) continue;
+    initials.set(member, initial);
+    taken.add(initial);
+  }
   for (const member of [...new Set(members)].sort()) {
     const hash = hashOf(member);
     const at = hash % capitals.length;
     const own = capitals.charAt(at);
     const wishes = capitals.slice(at) + capitals.slice(0, at) + more;
-    const letter = [...wishes].find((each) => !taken.has(each)) ?? own;
+    const letter = initials.get(member) ?? [...wishes].find((each) => !taken.has(each)) ?? own;
     taken.add(letter);
     badges.set(member, { letter, colour: Math.floor(hash / capitals.length) });
   }

@@ -17,6 +17,7 @@ export {
   revocationPlanText,
   revokedText,
   tokensText,
+  twoKeysWarning,
   votedText,
 } from './admittingText.ts';
 export type {
@@ -51,8 +52,10 @@ export { recoveryLines } from './recoveryText.ts';
 export { smallPool } from './scattered.ts';
 export { statusText } from './statusText.ts';
 export {
+  addressCount,
   plural,
   type Screen,
+  shellWord,
   shortId,
   type Tone,
   timeText,

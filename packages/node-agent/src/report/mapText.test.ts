@@ -56,7 +56,7 @@ function open(prefix: string, used: number, usable = 16): BlockUse {
   return { prefix, use: 'committed', used, usable };
 }
 
-const [a, b] = ['ma', 'mb'].map((member) => badgesOf(['ma', 'mb']).get(member)?.letter ?? '');
+const [a, b] = ['A', 'B'];
 
 describe('the map', () => {
   test('has the letter of a member in each cell, and a legend in the order of letters', () => {
@@ -127,6 +127,16 @@ describe('the map', () => {
 
 describe('the badge of a member', () => {
   const ids = Array.from({ length: 100 }, (_, at) => `12D3KooW${at}`);
+
+  test('has the initial of its name, unless an earlier name has it', () => {
+    const names = new Map(
+      ['birch', 'alder', 'ash', 'cedar'].map((name, at) => [`${ids[at]}`, name]),
+    );
+    const badges = badgesOf(ids.slice(0, 30), names);
+    const [birch, alder, ash, cedar] = [...names.keys()].map((id) => badges.get(id)?.letter);
+    expect([alder, birch, cedar]).toEqual(['A', 'B', 'C']);
+    expect(ash).not.toMatch(/[ABC]/);
+  });
 
   test('is the same whoever else is asked about in whatever order, but for who shares its letter', () => {
     const all = badgesOf(ids.slice(0, 5));

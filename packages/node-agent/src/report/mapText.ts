@@ -48,8 +48,9 @@ type Badges = ReadonlyMap<MemberId, Badge>;
 
 /** Of all members where they are known: a picture of one pool has the letters of the whole. */
 function badgesFor({ pools, nodes = [] }: Drawn): Badges {
-  const owners = pools.flatMap(({ shares }) => shares.map(({ member }) => member));
-  return badgesOf([...nodes.map(({ member }) => member), ...owners]);
+  const known = [...nodes, ...pools.flatMap(({ shares }) => shares)];
+  const names = new Map(known.map(({ member, name }) => [member, name]));
+  return badgesOf(names.keys(), names);
 }
 
 function blocksOf(pool: PoolMap): number {

@@ -90,3 +90,8 @@ function visibleLength(text: string): number {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
   return text.replaceAll(/\u001b\[[\d;]*m/g, '').length;
 }
+
+/** The word as a shell takes it: in single quotes if it has a character that a shell would interpret. */
+export function shellWord(word: string): string {
+  return /^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+}

@@ -10,6 +10,7 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
+import { shellWord } from '../report/index.ts';
 import { isGiven, type Neighbourhood, routerProblem } from './heldBack.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
@@ -76,7 +77,7 @@ function networkText(
   if (isContainerBridge(found, routers)) {
     return (
       `${network}: ${meaning}. To migrate its containers to Hedgerow, run: hedgerow migration begin ${name}. ` +
-      `If no container uses the bridge, remove it: ip link delete ${device}. Otherwise move that network out of the pool`
+      `If no container uses the bridge, remove it: ip link delete ${shellWord(device)}. Otherwise move that network out of the pool`
     );
   }
   // Ranges already say which addresses containers may have.

@@ -1,11 +1,11 @@
 /** How an authority widens a pool: what it signs, and what that means for running containers. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { formatPrefix, parsePrefix } from '@hedgerow/core/address';
+import { bitsOf, formatPrefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { growthLevel } from '@hedgerow/core/internal/levels';
-import { Pools } from '@hedgerow/core/internal/pool';
+import { fittedBlockLength, Pools } from '@hedgerow/core/internal/pool';
 import { type Pool, parseProperties } from '@hedgerow/core/pool';
-import type { GrowthPlan } from '../../report/index.ts';
+import { addressCount, type GrowthPlan } from '../../report/index.ts';
 import { checkLevel } from '../entrance/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { unchanged, waitsFor } from './addition.ts';
@@ -61,5 +61,18 @@ function warningsOf({ name, prefix, subnet }: Pool, grown: Pool): readonly strin
   return [
     ...(subnet === 'pool' ? ofSubnets : []),
     ...(grown.range === undefined ? [] : [ofRanges]),
+    ...smallBlockWarnings(grown),
+  ];
+}
+
+/** Warns of blocks of up to 8 addresses, where a new pool with the whole prefix would get blocks at least four times as large. */
+export function smallBlockWarnings({ range: _, ...pool }: Pool): readonly string[] {
+  const bits = bitsOf(prefixOf(pool.prefix).family);
+  const [size, fitted] = [2 ** (bits - pool.blockLength), fittedBlockLength(pool)];
+  if (size > 8 || pool.blockLength - fitted < 2) return [];
+  return [
+    `The pool keeps its very small blocks of /${pool.blockLength} (${addressCount(size)} each); a new pool of this size would get /${fitted}. ` +
+      'Each block takes a write to a quorum, so many containers start more slowly, and routes can multiply. ' +
+      'For larger blocks, add a pool with "hedgerow pool add NAME=CIDR" and move networks to it.',
   ];
 }

@@ -6,5 +6,11 @@
  */
 export { type Born, bornIn, storedGenesis } from './born.ts';
 export { foundAside, foundingPath, settleFounding } from './foundAside.ts';
-export { authorityKeyPath, type Founded, type InitOptions, initCluster } from './initCluster.ts';
+export {
+  authorityKeyPath,
+  type Founded,
+  type InitOptions,
+  initCluster,
+  initWithKey,
+} from './initCluster.ts';
 export { type JoinOptions, joinCluster } from './joinCluster.ts';

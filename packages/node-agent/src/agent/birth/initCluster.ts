@@ -70,6 +70,11 @@ const optionKinds: OptionKinds<InitOptions> = {
  * `pools-overlap`, `genesis`, `state-used`, and other codes for the state directory and keys.
  */
 export function initCluster(options: InitOptions): Result<Founded> {
+  return initWithKey(options);
+}
+
+/** The same. With `authorityKey`, no key file is read or written. */
+export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Result<Founded> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;
   const { stateDir, cluster, founders = [], authorities = [] } = options;
@@ -84,7 +89,8 @@ export function initCluster(options: InitOptions): Result<Founded> {
   if (!key.ok) return key;
   const { member } = key.value;
   const path = options.authorityKey ?? authorityKeyPath(stateDir);
-  const former = loadAuthorityKey(path, options.passphrase);
+  const former =
+    authorityKey === undefined ? loadAuthorityKey(path, options.passphrase) : ok(authorityKey);
   if (!former.ok && former.error.code !== 'key-missing') return former;
   const authority = former.ok ? former.value : createKey();
   const genesis = checkGenesis({

@@ -1,11 +1,11 @@
 /** Warns while the loss of one node or one key would leave the cluster unable to admit or forget members. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { promotionCommand, shortId } from '../../report/index.ts';
+import { promotionCommand, shortId, twoKeysWarning } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 
 const oneKey =
-  'the cluster has only one authority key. If it is lost, pools cannot be changed and members cannot be revoked or promoted. Create a ' +
-  'second key with "hedgerow authority create FILE", add it with "hedgerow authority set KEY KEY", and keep the two in different places';
+  'the cluster has only one authority key. If it is lost, pools cannot be changed and members cannot be revoked or promoted. Create two ' +
+  'more with "hedgerow authority create FILE", add them with "hedgerow authority set KEY KEY KEY", and keep the three in different places';
 
 /** A cluster of one operator gets none: it ends with that member anyway. */
 export function membershipWarnings({ env }: Pick<Parts, 'env'>): readonly string[] {
@@ -15,7 +15,8 @@ export function membershipWarnings({ env }: Pick<Parts, 'env'>): readonly string
   const sponsors = members.filter((member) => admissions.mayAdmit(member));
   const operators = sponsors.filter((member) => admissions.mayOrder(member));
   if (members.length < 2 && operators.length === members.length) return [];
-  const keys = admissions.authorities.current.length === 1 ? [oneKey] : [];
+  const few = [oneKey, twoKeysWarning][admissions.authorities.current.length - 1];
+  const keys = few === undefined ? [] : [few];
   const candidate = members.find((member) => !operators.includes(member));
   if (operators.length > 1 || candidate === undefined) return keys;
   const risk = riskOf(operators.map(nameOf), sponsors.map(nameOf));

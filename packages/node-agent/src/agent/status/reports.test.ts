@@ -49,7 +49,7 @@ function node({
           isRevoked: () => false,
           mayAdmit: () => true,
           mayOrder: () => true,
-          authorities: { current: ['Kx', 'Ky'] },
+          authorities: { current: ['Kx', 'Ky', 'Kz'] },
         },
       },
     },

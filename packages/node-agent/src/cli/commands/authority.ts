@@ -1,7 +1,7 @@
 /** `hedgerow authority`: the keys that say who is a member. */
-import type { Result } from '@hedgerow/core';
+import { type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { authoritiesText, votedText } from '../../report/index.ts';
+import { authoritiesText, twoKeysWarning, votedText } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { newPassphrase, passphraseOf, passphraseOption } from '../passphrase.ts';
@@ -9,6 +9,11 @@ import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 
 const group = 'authority';
+
+const needsFile = refuse(
+  'usage',
+  'This command writes a key file, so it needs a path instead of -. It needs no agent: run it where the key is kept.',
+);
 
 /** `hedgerow authority ls` */
 const authorityLs: CommandSpec = {
@@ -27,6 +32,7 @@ const authorityCreate: CommandSpec = {
   help: 'create an authority key and print its public key; `authority set` activates it',
   options: [],
   async run(context) {
+    if (context.command.args[0] === '-') return needsFile;
     const { createKey, writeKey } = await import('../../keys/index.ts');
     const key = createKey();
     const written = writeKey(context.command.args[0] ?? '', key);
@@ -49,6 +55,7 @@ const authoritySeal: CommandSpec = {
   },
   async run(context) {
     const path = context.command.args[0] ?? '';
+    if (path === '-') return needsFile;
     const { loadAuthorityKey, sealKey } = await import('../../keys/index.ts');
     const former = await passphraseOf(context, path);
     if (!former.ok) return former;
@@ -95,7 +102,9 @@ const authoritySet: CommandSpec = {
       ...rulings.map((body) => signRuling(signer.value, body)),
       signAuthorities(signer.value, vote),
     ]);
-    return published.ok ? say(context, plan.value, (told) => votedText(told, voter)) : published;
+    if (!published.ok) return published;
+    if (vote.authorities.length === 2) context.io.err(`warning: ${twoKeysWarning}.`);
+    return say(context, plan.value, (told) => votedText(told, voter));
   },
 };
 

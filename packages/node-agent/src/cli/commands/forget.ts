@@ -1,7 +1,7 @@
 /** `hedgerow forget`: the operator's word that a member is off for good. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { GiveUpOrder } from '@hedgerow/core/entries';
-import { refusal } from '@hedgerow/core/internal/diagnostics';
+import { notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent, type Encoded } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
 import {
@@ -67,6 +67,11 @@ export const forget: CommandSpec = {
       ? await ordersOf(context, plans.value)
       : await orderOf(context, member, 'forget');
     if (!orders.ok) return orders;
+    const allowed =
+      first.isGone || Object.keys(orders.value).length > 0
+        ? ok(undefined)
+        : await checkOperator(context, member);
+    if (!allowed.ok) return allowed;
     const late = now ? plans.value.flatMap((plan) => lateNowText(plan) ?? []) : [];
     for (const warning of late) io.err(warning);
     if (unsafe || !first.isGone) {
@@ -89,6 +94,26 @@ export const forget: CommandSpec = {
     return config.json ? say(context, unsafe ? ended : ended[0], () => '') : ok(undefined);
   },
 };
+
+/** Refuses early what the agent would refuse after the confirmation. If the agent does not say who may order, it decides later. */
+async function checkOperator({ config }: CommandContext, lost: string): Promise<Result<void>> {
+  const status = await callAgent(config.run, 'GET /v1/status');
+  const members = await callAgent(config.run, 'GET /v1/members');
+  const keys = await callAgent(config.run, 'GET /v1/authorities');
+  if (!status.ok || !members.ok || !keys.ok) return ok(undefined);
+  const self = status.value.member;
+  const able = members.value.filter(({ role, isGone }) => role === 'operator' && !isGone);
+  if (
+    able.some(({ member }) => member === self) ||
+    keys.value.authorities.some(({ key }) => key === self)
+  )
+    return ok(undefined);
+  const operators = able
+    .filter(({ member }) => member !== lost)
+    .map(({ name, member }) => name || shortId(member));
+  const why = notForgotten('not-operator', { operators });
+  return refuse('refused', `The member was not forgotten: ${why}. Nothing was changed.`);
+}
 
 /** An authority's orders to give these up, with this node as the heir. */
 async function ordersOf(

@@ -15,6 +15,7 @@ import { withAuthorityKey } from '../authority.ts';
 import { crowdWarnings, strandingNotes } from '../crowdWarnings.ts';
 import { hostWarnings } from '../hostWarnings.ts';
 import { passphraseOf } from '../passphrase.ts';
+import { streamedKey } from '../streamedKey.ts';
 import { surroundingsOf } from '../surroundings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -41,7 +42,7 @@ export const init: CommandSpec = {
     const founders = readFounders(said.founders);
     if (!founders.ok) return founders;
     // Loaded late, so that commands that only ask start fast.
-    const { initCluster } = await import('../../agent/index.ts');
+    const { initWithKey } = await import('../../agent/index.ts');
     const { tokenWarnings } = await import('../../token/index.ts');
     const { firstToken } = await import('../firstToken.ts');
     const { checkBeforeInit, ignoresLive, liveWarnings } = await import('../earlierCluster.ts');
@@ -51,19 +52,26 @@ export const init: CommandSpec = {
       authorityKey?: string;
       migrating?: boolean;
     }>();
+    const streamed = await streamedKey(context);
+    if (streamed?.ok === false) return streamed;
     const passphrase =
-      authorityKey === undefined ? ok(undefined) : await passphraseOf(context, authorityKey);
+      authorityKey === undefined || streamed
+        ? ok(undefined)
+        : await passphraseOf(context, authorityKey);
     if (!passphrase.ok) return passphrase;
-    const born = initCluster({
-      stateDir: config.state,
-      cluster,
-      pools: pools.value,
-      founders: founders.value,
-      authorities,
-      isMigrating: migrating,
-      ...(authorityKey === undefined ? {} : { authorityKey }),
-      ...(passphrase.value === undefined ? {} : { passphrase: passphrase.value }),
-    });
+    const born = initWithKey(
+      {
+        stateDir: config.state,
+        cluster,
+        pools: pools.value,
+        founders: founders.value,
+        authorities,
+        isMigrating: migrating,
+        ...(authorityKey === undefined ? {} : { authorityKey }),
+        ...(passphrase.value === undefined ? {} : { passphrase: passphrase.value }),
+      },
+      streamed?.value,
+    );
     if (!born.ok) return born;
     const token = firstToken(config, pools.value, Date.now());
     if (!token.ok) return token;
@@ -100,7 +108,7 @@ function madeText(
   cluster  ${network}
   state    ${config.state}
 
-Keep ${authorityKey} in a safe place, off this machine: this authority key controls membership. You need it to
+Keep ${authorityKey === '-' ? 'the key' : authorityKey} in a safe place, off this machine: this authority key controls membership. You need it to
 revoke members, to add and change pools, and to admit or forget nodes when no operator is left.
 
 Start this node:           ${start}

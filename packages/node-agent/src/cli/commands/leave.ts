@@ -1,12 +1,13 @@
 /** `hedgerow leave`: takes this node, or another one, out of the cluster for good. */
 import { existsSync } from 'node:fs';
-import { type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { identityOf, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
-import { type LeaveReport, shortId } from '../../report/index.ts';
+import { type LeaveReport, plural, shortId } from '../../report/index.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
+import { confirm } from '../confirm.ts';
 import { orderOf } from '../order.ts';
 import { leaveWarning } from '../sponsors.ts';
 import { untilEnded } from '../untilEnded.ts';
@@ -40,6 +41,7 @@ export const leave: CommandSpec = {
       'how long to wait until this node has left, such as 30s or 5m',
       '10m',
     );
+    command.option('--yes', 'do not ask for confirmation on a terminal while containers run');
     withAuthorityKey(
       command,
       'authority key that signs the order for another member; an operator node needs none',
@@ -53,6 +55,8 @@ export const leave: CommandSpec = {
     const [other] = command.args;
     if (other !== undefined) return leaveThere(context, other);
     const lost = await rightsLost(context);
+    const meant = await confirmLeave(context, lost);
+    if (!meant.ok) return meant;
     const begun = await callAgent(config.run, 'POST /v1/leave');
     if (!begun.ok) return begun;
     if (lost !== undefined) io.err(`warning: ${lost}`);
@@ -87,14 +91,42 @@ async function leaveThere(context: CommandContext, text: string): Promise<Result
   const { member } = found.value;
   const order = await orderOf(context, member, 'leave');
   if (!order.ok) return order;
+  const lost = await rightsLost(context, member);
+  const meant = await confirmLeave(context, lost, member);
+  if (!meant.ok) return meant;
   const asked = await callAgent(run, 'POST /v1/members/leave', { member, ...order.value });
   if (!asked.ok) return asked;
-  const lost = await rightsLost(context, member);
   if (lost !== undefined) context.io.err(`warning: ${lost}`);
   return say(context, asked.value, ({ name }) => {
     const who = name || shortId(member);
     return `${who} was ordered to leave. It allocates no new addresses, hands over its blocks as its containers end, and then stops.`;
   });
+}
+
+/** Asks on a terminal if containers run on the member, by default this node. Scripts are never asked. `lost`: see `rightsLost`. */
+async function confirmLeave(
+  { config, command, io }: CommandContext,
+  lost: string | undefined,
+  member?: string,
+): Promise<Result<void>> {
+  if (io.ask === undefined || config.json || command.opts<{ yes?: boolean }>().yes === true)
+    return ok(undefined);
+  const status = await callAgent(config.run, 'GET /v1/status');
+  if (!status.ok) return status;
+  // The command then only waits, or is refused.
+  const isSettled = ['leaving', 'quarantined'].includes(status.value.state);
+  if (member === undefined && (isSettled || status.value.peers.length === 0)) return ok(undefined);
+  const nodes = await callAgent(config.run, 'GET /v1/nodes');
+  if (!nodes.ok) return nodes;
+  const node = nodes.value.find((each) => each.member === (member ?? status.value.member));
+  const used = node?.told?.pools.reduce((sum, pool) => sum + pool.used, 0) ?? 0;
+  if (node === undefined || used === 0) return ok(undefined);
+  const who = node.name || shortId(node.member);
+  io.err(
+    `Containers on ${who} use ${plural(used, 'address')}. Once it leaves, no container can start there, and it finishes only when ` +
+      `these have stopped. This cannot be undone: the machine can return only as a new member.${lost === undefined ? '' : ` Also, ${lost}`}`,
+  );
+  return confirm(io, who);
 }
 
 /** A warning if the member, by default this node, is the last that may admit or forget. A failure here does not stop the leave. */
