@@ -1,10 +1,12 @@
 /** Files of JSON or YAML as runtimes and kubectl have them: one object, a list, or several YAML documents. */
 import { statSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { parseAllDocuments } from 'yaml';
+import { stringify } from 'yaml';
 import { type InputKind, readInputText } from '../input/index.ts';
 import { fileErrorText } from '../report/index.ts';
 import { badFile, type Fields, isFields } from './goJson.ts';
+import { type KeyPath, parseYaml, withScalar, type Yaml } from './kubectlYaml.ts';
 
 /** One object of a file. */
 export interface Item {
@@ -21,7 +23,7 @@ export interface Documents {
 
 interface Parsed {
   readonly value: unknown;
-  replaced(keys: readonly (string | number)[], text: string): string;
+  replaced(keys: KeyPath, text: string): string;
 }
 
 /** A pipe can be read only once, and import plans several times in one run. */
@@ -38,12 +40,13 @@ export function readText(path: string, kind: InputKind): Result<string> {
   }
 }
 
-/** Text that begins like JSON, or like a comment or code fence around it, must be JSON; any other is YAML. Code: `input`. */
+/** Text that begins like JSON, or like a comment or code fence around it, must be JSON unless it has Kubernetes objects; any other is YAML. Code: `input`. */
 export function readDocuments(path: string, kind: InputKind): Result<Documents> {
   const text = readText(path, kind);
   if (!text.ok) return text;
-  const isJson = /^\s*[{[/`]/.test(text.value);
-  const parsed = isJson ? fromJson(path, text.value) : fromYaml(path, text.value);
+  const json = /^\s*[{[/`]/.test(text.value) ? fromJson(path, text.value) : undefined;
+  const isJson = json?.ok === true;
+  const parsed = isJson ? json : orYaml(path, text.value, json);
   if (!parsed.ok) return parsed;
   const items: Item[] = [];
   for (const { value, replaced } of parsed.value) {
@@ -57,7 +60,7 @@ export function readDocuments(path: string, kind: InputKind): Result<Documents> 
   return parsed.value.length > 0 ? ok({ items, isJson }) : badFile(path, 'it is empty');
 }
 
-function unpacked(value: unknown): readonly (readonly [readonly (string | number)[], unknown])[] {
+function unpacked(value: unknown): readonly (readonly [KeyPath, unknown])[] {
   if (Array.isArray(value)) return value.map((each, at) => [[at], each]);
   if (!isFields(value) || !('items' in value)) return [[[], value]];
   const items = value['items'] ?? [];
@@ -85,33 +88,56 @@ function fromJson(path: string, text: string): Result<readonly Parsed[]> {
   return ok([{ value, replaced: (keys, by) => jsonText(replacedIn(value, keys, by)) }]);
 }
 
-function replacedIn(value: unknown, keys: readonly (string | number)[], by: string): unknown {
+function replacedIn(value: unknown, keys: KeyPath, by: string): unknown {
   const [key, ...rest] = keys;
   if (key === undefined) return by;
   if (Array.isArray(value)) return value.map((x, at) => (at === key ? replacedIn(x, rest, by) : x));
   return { ...(value as Fields), [key]: replacedIn((value as Fields)[key], rest, by) };
 }
 
+/** kubectl also reads JSON objects that follow each other, and YAML in braces. `json`: why the text is not one JSON value. */
+function orYaml(
+  path: string,
+  text: string,
+  json: Result<readonly Parsed[]> | undefined,
+): Result<readonly Parsed[]> {
+  if (json === undefined) return fromYaml(path, text);
+  const yaml = fromYaml(path, text.replaceAll(/}[ \t\r\n]*\n(?={)/g, '}\n---\n'));
+  const isObject = ({ value }: Parsed): boolean => isFields(value) && 'kind' in value;
+  return yaml.ok && yaml.value.length > 0 && yaml.value.every(isObject) ? yaml : json;
+}
+
 function fromYaml(path: string, text: string): Result<readonly Parsed[]> {
   try {
-    // The check for repeated keys takes quadratic time, and an IPPool has a key for each address.
-    const all = parseAllDocuments(text.replaceAll(/\r\n?/g, '\n'), {
-      uniqueKeys: false,
-      merge: true,
-    });
-    const [error] = all.flatMap(({ errors }) => errors);
-    if (error !== undefined) return notYaml(path, error);
-    const parsed = all.map((document): Parsed => {
+    const yaml = parseYaml(text);
+    const values = valuesOf(yaml);
+    const parsed = yaml.documents.map((document, at): Parsed => {
       const replaced: Parsed['replaced'] = (keys, by) => {
-        const changed = document.clone();
-        changed.setIn(keys, Object.assign(changed.createNode(by), { type: 'BLOCK_LITERAL' }));
-        return all.map((each) => (each === document ? changed : each).toString()).join('');
+        const edited = /^\s*{/.test(text) ? undefined : withScalar(yaml, document, keys, by);
+        const folded = by.trim().replaceAll(/\n */g, ' ');
+        if (edited && hasValues(edited, replacedIn(values, [at, ...keys], folded))) return edited;
+        // An alias or a repeated key leads to the value, so the file cannot be edited in place.
+        return (replacedIn(values, [at, ...keys], by) as readonly unknown[])
+          .flatMap((each) => (each === null ? [] : stringify(each, { compat: 'yaml-1.1' })))
+          .join('---\n');
       };
-      return { value: document.toJS(), replaced };
+      return { value: values[at], replaced };
     });
     return ok(parsed.filter(({ value }) => value !== null));
   } catch (error) {
     return notYaml(path, error as Error);
+  }
+}
+
+function valuesOf({ documents }: Yaml): readonly unknown[] {
+  return documents.map((document) => document.toJS());
+}
+
+function hasValues(text: string, values: unknown): boolean {
+  try {
+    return isDeepStrictEqual(valuesOf(parseYaml(text)), values);
+  } catch {
+    return false;
   }
 }
 

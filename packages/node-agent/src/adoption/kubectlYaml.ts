@@ -1,0 +1,91 @@
+/**
+ * YAML as kubectl reads it. Unlike the specification, kubectl does not care how the lines inside quotes or brackets are indented, and
+ * many NetworkAttachmentDefinitions rely on that.
+ */
+import { CST, type Document, isScalar, Lexer, parseAllDocuments } from 'yaml';
+
+/** The keys and indexes that lead to a value. */
+export type KeyPath = readonly (string | number)[];
+
+/** The documents of a file. */
+export interface Yaml {
+  /** The text that was parsed. It differs from the file only in line ends and indentation. */
+  readonly text: string;
+  readonly documents: readonly Document[];
+}
+
+/** Each repaired line costs one pass over its document. This bounds the characters of all passes. */
+const maxWork = 20_000_000;
+
+/** Throws at a syntax error, with its line in the message. */
+export function parseYaml(source: string): Yaml {
+  const plain = parsed(source.replaceAll(/\r\n?/g, '\n'));
+  if (errorOf(plain) === undefined) return plain;
+  const parts = plain.text.split(/^(?=---)/m);
+  const repaired = parsed(parts.map(indented).join(''));
+  const error = errorOf(repaired);
+  if (error !== undefined) throw error;
+  return repaired;
+}
+
+function parsed(text: string): Yaml {
+  // The check for repeated keys takes quadratic time, and an IPPool has a key for each address.
+  return { text, documents: parseAllDocuments(text, { uniqueKeys: false, merge: true }) };
+}
+
+function errorOf({ documents }: Yaml): Error | undefined {
+  // kubectl accepts a comment directly after a closing quote.
+  const counts = ({ message }: Error): boolean => !message.startsWith('Comments must be separated');
+  return documents.flatMap(({ errors }) => errors).find(counts);
+}
+
+/** Indents the lines that continue a quoted scalar or a flow collection. Indentation has no meaning there. */
+function indented(document: string): string {
+  let text = document;
+  for (let [work, last] = [0, -1]; work < maxWork; work += text.length) {
+    const cut = firstCut(text);
+    if (cut === undefined || cut.line <= last) break;
+    last = cut.line;
+    text = `${text.slice(0, cut.line)}${' '.repeat(cut.column + 1)}${text.slice(cut.line)}`;
+  }
+  return text;
+}
+
+/** The offset of the first line at which the lexer gives up a scalar or collection, and the column at which that began. */
+function firstCut(text: string): { line: number; column: number } | undefined {
+  const lineOf = (at: number): number => text.lastIndexOf('\n', at) + 1;
+  let [at, opened, isPlain] = [0, 0, false];
+  for (const token of new Lexer().lex(text)) {
+    const type: string | null = isPlain ? 'plain' : CST.tokenType(token);
+    isPlain = type === 'scalar';
+    if (type === 'flow-error-end') return { line: lineOf(at - 1), column: opened };
+    if (type === 'doc-mode' || type === 'scalar') continue;
+    const column = at - lineOf(at - 1);
+    if (type === 'flow-map-start' || type === 'flow-seq-start') opened = Math.max(opened, column);
+    at += token.length;
+    if (type?.endsWith('quoted-scalar') && !isClosed(token))
+      return text[at] === '\n' ? { line: at + 1, column } : undefined;
+  }
+  return undefined;
+}
+
+function isClosed(quoted: string): boolean {
+  const inner = quoted.slice(1).replaceAll(quoted.startsWith("'") ? /''/g : /\\./gs, '');
+  return inner.endsWith(quoted.charAt(0));
+}
+
+/** The text with one scalar replaced and all else unchanged. Line breaks of `by` become spaces in its value. */
+export function withScalar(
+  { text }: Yaml,
+  document: Document,
+  keys: KeyPath,
+  by: string,
+): string | undefined {
+  const node = document.getIn(keys, true);
+  if (!isScalar(node) || !node.range) return undefined;
+  const [start, end] = node.range;
+  const line = text.slice(text.lastIndexOf('\n', start) + 1, start);
+  const indent = `\n${' '.repeat(line.search(/[^ -]|$/) + 2)}`;
+  const quoted = `'${by.trim().replaceAll("'", "''").replaceAll('\n', indent)}'`;
+  return text.slice(0, start) + quoted + text.slice(text[end - 1] === '\n' ? end - 1 : end);
+}
