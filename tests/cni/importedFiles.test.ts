@@ -160,7 +160,7 @@ describe.skipIf(requires({ binaries: [hostLocal] }))('an imported host-local net
     ).toEqual([]);
 
     const { node, allocator } = nodeWith(pools);
-    const made = must(newIpam(allocator, old));
+    const made = must(newIpam(allocator, old, { pools: [], members: 1 }));
     expect(made.objections).toEqual([]);
     const after = drain((id) => {
       const { status, answer } = node.call(envOf('ADD', id), made.text);
@@ -172,6 +172,21 @@ describe.skipIf(requires({ binaries: [hostLocal] }))('an imported host-local net
     ).toEqual(lost);
     expect(after[0]?.routes).toEqual(before[0]?.routes ?? []);
     expect(after[0]?.dns).toEqual(before[0]?.dns);
+  });
+
+  it('stays in its range when the pool grows', () => {
+    const old = must(readOldNetwork(fileWith(range(3, 5)).path, 'host-local'));
+    const { text } = must(newIpam(nodeWith([named]).allocator, old, { pools: [], members: 1 }));
+    const { node } = nodeWith(['a=10.1.0.0/26,gateway=10.1.0.1']);
+    const answers = drain((id) => {
+      const { status, answer } = node.call(envOf('ADD', id), text);
+      return status === 0 ? (answer as unknown as Answer) : undefined;
+    });
+    expect(answers.map(({ ips }) => ips[0]?.address).sort()).toEqual([
+      '10.1.0.3/28',
+      '10.1.0.4/28',
+      '10.1.0.5/28',
+    ]);
   });
 
   it.each([

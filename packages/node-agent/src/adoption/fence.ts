@@ -9,6 +9,8 @@ import type { PoolRange, Site } from './types.ts';
 export interface ClusterState {
   readonly pools: readonly PoolReport[];
   readonly migrations: readonly MigrationReport[];
+  /** The number of members. */
+  readonly members: number;
 }
 
 /** Codes: those of `callAgent`. */
@@ -16,7 +18,11 @@ export async function readCluster({ runDir }: Site): Promise<Result<ClusterState
   const pools = await callAgent(runDir, 'GET /v1/pools');
   if (!pools.ok) return pools;
   const migrations = await callAgent(runDir, 'GET /v1/migrations');
-  return migrations.ok ? ok({ pools: pools.value, migrations: migrations.value }) : migrations;
+  if (!migrations.ok) return migrations;
+  const all = await callAgent(runDir, 'GET /v1/members');
+  if (!all.ok) return all;
+  const members = all.value.filter(({ isGone }) => !isGone).length;
+  return ok({ pools: pools.value, migrations: migrations.value, members });
 }
 
 /** Takes the steps in order and stops at the first refusal. Each step can be repeated. */

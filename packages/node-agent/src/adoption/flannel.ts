@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
-import { formatPrefix, type Prefix } from '@hedgerow/core/address';
+import { formatPrefix, type Prefix, sizeOf } from '@hedgerow/core/address';
 import * as z from 'zod';
 import { readText } from './documents.ts';
 import { badFile, cidr, cidrIn, type Fields, goObject, readAs, respell, textAs } from './goJson.ts';
@@ -71,6 +71,9 @@ export function delegated(file: NetworkFile, given: readonly Prefix[]): Result<D
         ? `flannel's ${subnetFile} has no FLANNEL_SUBNET`
         : `flannel takes the subnet from ${subnetFile}, which does not exist: pass this node's subnet with --subnet`,
     );
+  const small = hasFile ? subnets.find((each) => sizeOf(each) < 4n) : undefined;
+  if (small !== undefined)
+    return badFile(subnetFile, `subnet ${formatPrefix(small)} is too small for host-local`);
   if (hasFile && (mtu === undefined || FLANNEL_IPMASQ === undefined))
     return badFile(path, `flannel's ${subnetFile} must have FLANNEL_MTU and FLANNEL_IPMASQ`);
   const clusterSubnets = [...env.value.FLANNEL_NETWORK, ...env.value.FLANNEL_IPV6_NETWORK];

@@ -129,7 +129,7 @@ export function hostLocalSettings(file: Source, given: readonly Prefix[]): Resul
     );
   const sets = setsOf(path, written, given);
   if (!sets.ok) return sets;
-  const dns = resolvConf ? readResolvConf(resolvConf) : ok({});
+  const dns = resolvConf ? readResolvConf(path, resolvConf) : ok({});
   if (!dns.ok) return dns;
   const loose = (['rangeStart', 'rangeEnd', 'gateway'] as const).filter(
     (key) => subnet === undefined && read.value[key],
@@ -238,9 +238,9 @@ function subnetOf(text: string, given: readonly Prefix[]): Result<Prefix> {
 }
 
 /** The last `domain` counts; the other lines add up. */
-function readResolvConf(path: string): Result<Fields> {
+function readResolvConf(conf: string, path: string): Result<Fields> {
   const text = readText(path, 'configuration file');
-  if (!text.ok) return refuse('input', `ipam.resolvConf: ${text.error.message}`);
+  if (!text.ok) return refuse('input', `${conf}: ipam.resolvConf: ${text.error.message}`);
   const lines = text.value.split(/[\r\n]/).map((line) => line.trim().split(/\s+/));
   const of = (key: string): string[][] =>
     lines.filter((words) => words[0] === key && words.length > 1).map((words) => words.slice(1));

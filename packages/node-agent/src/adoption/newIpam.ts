@@ -16,9 +16,11 @@ import {
 } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Allocator, OpenPoolInfo } from '../allocator/index.ts';
+import type { ClusterState } from './fence.ts';
 import { type Fields, isFields } from './goJson.ts';
 import { isRewritable } from './networkFile.ts';
 import type { OldNetwork } from './oldNetwork.ts';
+import { fitOf, poolAdvice } from './poolFit.ts';
 import { type Range, shifted, single, spaceOf } from './ranges.ts';
 
 /** The rewritten network. */
@@ -70,6 +72,7 @@ const standardPlugins: readonly unknown[] = [
 export function newIpam(
   allocator: Pick<Allocator, 'pools' | 'probe' | 'runDir'>,
   old: OldNetwork,
+  cluster: Pick<ClusterState, 'pools' | 'members'>,
 ): Result<NewNetwork> {
   const known = allocator.pools();
   if (!known.ok) return known;
@@ -81,45 +84,85 @@ export function newIpam(
   );
   const widened = sets.flatMap((set) => (isWidened(old, set) ? set : []));
   const exact = sets.flat().filter((range) => !widened.includes(range));
+  const narrowed = exact.filter((range) => isNarrowed(range, exact));
   const exclude = mergePrefixes([...excludedBy(exact), ...widened.flatMap(reservedIn)]);
   const ipam = withoutEmpty({
     type: 'hedgerow-ipam',
     ...poolKeys(sets),
-    ...subnetKeys(exact, widened.length > 0),
+    ...subnetKeys(exact, narrowed, widened.length > 0),
     routes: old.routes,
     dns: old.dns,
-    staticAddresses: old.statics.map(({ address: { address, prefix }, gateway }) => ({
-      address: `${formatAddress(address)}/${prefix.length}`,
-      ...(gateway && { gateway: formatAddress(gateway) }),
-    })),
+    staticAddresses: old.statics.map(staticEntry),
     exclude: exclude.map(formatPrefix),
     runDir: allocator.runDir === defaultRunDir ? undefined : allocator.runDir,
   });
+  const fits = sets.flatMap((set) => fitsOf(old, set, cluster));
   const file = rewrite(old, ipam);
   const gateways = [
     ...exact.map(({ gateway }) => gateway && formatAddress(gateway)),
     ...widened.map(({ pool }) => pool.gateway),
   ];
+  const objections = [
+    ...poolObjections(old, known.value, cluster),
+    ...fits.flatMap((fit) => fit.objections),
+    ...setObjections(sets),
+    ...fileObjections(old),
+  ];
+  const notes = [
+    ...old.notes,
+    ...file.notes,
+    ...widened.map(widenedNote),
+    ...exact.flatMap((range) => lostIn(allocator, range)),
+    ...fits.flatMap((fit) => fit.notes),
+  ];
   return ok({
     ipam,
     text: file.text,
     gateways: [...new Set(gateways.flatMap((each) => each ?? []))],
-    objections: [
-      ...new Set([
-        ...poolObjections(old, known.value),
-        ...setObjections(sets),
-        ...fileObjections(old),
-      ]),
-    ],
-    notes: [
-      ...new Set([
-        ...old.notes,
-        ...file.notes,
-        ...widened.map(widenedNote),
-        ...exact.flatMap((range) => lostIn(allocator, range)),
-      ]),
-    ],
+    objections: [...new Set(objections)],
+    notes: [...new Set(notes)],
   });
+}
+
+function staticEntry({
+  address: { address, prefix },
+  gateway,
+}: OldNetwork['statics'][number]): Fields {
+  return {
+    address: `${formatAddress(address)}/${prefix.length}`,
+    ...(gateway && { gateway: formatAddress(gateway) }),
+  };
+}
+
+/** How the pools of one set serve it. One that serves nothing is no reason to object while another does. */
+function fitsOf(
+  old: OldNetwork,
+  set: readonly Placed[],
+  { pools, members }: Pick<ClusterState, 'pools' | 'members'>,
+): readonly ReturnType<typeof fitOf>[] {
+  const { capabilities, args, runtimeConfig } = old.file.main;
+  const mayRequest = /"ips":(true|\[)/.test(JSON.stringify([capabilities, args, runtimeConfig]));
+  const nodes = old.source === 'whereabouts' ? members : 1;
+  const fits = (hasFallback: boolean): readonly ReturnType<typeof fitOf>[] =>
+    pools.flatMap((pool) => {
+      const own = set.filter((range) => range.pool.name === pool.name);
+      if (own.length === 0) return [];
+      const space = isWidened(old, set) ? [must(parsePrefix(pool.prefix))] : own.flatMap(spaceOf);
+      const fit = fitOf(pool, { space, mayRequest, hasFallback, nodes });
+      return space.length === 0 ? [] : isWidened(old, set) ? { ...fit, notes: [] } : fit;
+    });
+  return fits(fits(false).some(({ objections }) => objections.length === 0));
+}
+
+/**
+ * True for a network that may use only part of its subnet. Its `exclude` lists the rest of today's pool, so it must name its subnet, or
+ * it would allocate all that the pool gains when it grows.
+ */
+function isNarrowed({ subnet }: Range, all: readonly Range[]): boolean {
+  // whereabouts skips the last address of an IPv6 subnet too.
+  const last = single(lastAddress(subnet));
+  const own = all.filter((range) => overlaps(range.subnet, subnet));
+  return excludedBy(own).some((part) => !covers(last, part));
 }
 
 function prefixOf(pool: OpenPoolInfo): Prefix {
@@ -177,10 +220,16 @@ function poolKeys(sets: readonly (readonly Placed[])[]): Fields {
 }
 
 /** The shortest way to give each range its prefix length and gateway: nothing, `gateway`, or `subnets`. */
-function subnetKeys(ranges: readonly Placed[], hasWidened: boolean): Fields {
+function subnetKeys(
+  ranges: readonly Placed[],
+  narrowed: readonly Placed[],
+  hasWidened: boolean,
+): Fields {
   const gatewayOf = ({ gateway }: Range): string | undefined => gateway && formatAddress(gateway);
-  const isPool = ({ subnet, pool }: Placed): boolean =>
-    pool.subnet === 'pool' && pool.prefix === formatPrefix(subnet);
+  const isPool = (range: Placed): boolean =>
+    range.pool.subnet === 'pool' &&
+    range.pool.prefix === formatPrefix(range.subnet) &&
+    !narrowed.includes(range);
   const differing = ranges.filter(
     (range) => !isPool(range) || gatewayOf(range) !== range.pool.gateway,
   );
@@ -249,21 +298,41 @@ function routerNote({ gateway, pool }: Placed): readonly string[] {
   ];
 }
 
+/** The pool for a subnet that has none, or for flannel's range of all nodes. */
+function adviceFor(
+  old: OldNetwork,
+  subnet: Prefix,
+  cluster: Pick<ClusterState, 'members'>,
+): string {
+  const ofAll = old.clusterSubnets.find(
+    (each) => each.length < subnet.length && covers(each, subnet),
+  );
+  if (ofAll !== undefined)
+    return `${poolAdvice(cluster, { subnet: ofAll, gateway: undefined, isRouted: false })} adds one for all nodes`;
+  const ranges = old.sets.flat().filter((range) => covers(subnet, range.subnet));
+  const command = poolAdvice(cluster, {
+    subnet,
+    space: mergePrefixes(ranges.flatMap(spaceOf)),
+    gateway: ranges[0]?.gateway ?? 'none',
+    isRouted: ['ptp', 'bridge'].includes(String(old.file.main['type'])),
+  });
+  if (old.source === 'whereabouts') return `${command} adds one`;
+  return `${command} adds one. If other nodes have other subnets or ranges, widen it to cover those too`;
+}
+
 function poolObjections(
-  { subnets, statics, sets }: OldNetwork,
+  old: OldNetwork,
   pools: readonly OpenPoolInfo[],
+  cluster: Pick<ClusterState, 'members'>,
 ): readonly string[] {
+  const { subnets, statics } = old;
   const missing = subnets
     .filter((subnet) => !pools.some((pool) => covers(prefixOf(pool), subnet)))
     .map((subnet) => {
       const text = formatPrefix(subnet);
       const part = pools.find((pool) => overlaps(prefixOf(pool), subnet));
-      const gateway = sets.flat().find((range) => range.subnet === subnet)?.gateway;
-      const router =
-        gateway && contains(subnet, gateway) ? `,gateway=${formatAddress(gateway)}` : '';
-      if (part === undefined)
-        return `no pool has ${text}: \`hedgerow pool add NAME=${text}${router}\` adds one`;
-      return `no pool has all of ${text}: pool ${part.name} is only ${part.prefix}. Use a pool that covers the whole subnet`;
+      if (part === undefined) return `no pool has ${text}: ${adviceFor(old, subnet, cluster)}`;
+      return `no pool has all of ${text}: pool ${part.name} is only ${part.prefix}. \`hedgerow pool grow ${part.name} ${text}\` widens it`;
     });
   const shared = statics.flatMap(({ address: { address } }) => {
     const pool = pools.find((each) => contains(prefixOf(each), address));

@@ -6,8 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must, ok, type Result } from '@hedgerow/core';
 import { formatPrefix } from '@hedgerow/core/address';
+import { parsePoolSpec } from '@hedgerow/core/pool';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
+import type { PoolReport } from '../report/index.ts';
 import { newIpam } from './newIpam.ts';
 import { type ReadOptions, readLeases, readOldNetwork, type Source } from './oldNetwork.ts';
 
@@ -34,10 +36,11 @@ const allocator = {
   probe: () => ok({ pool: '' }),
   runDir: '/run/hedgerow',
 };
+const cluster = { pools: [], members: 3 };
 
 function imported(source: Source, content: unknown, options?: ReadOptions) {
   const old = must(readOldNetwork(saved(content), source, options));
-  return { old, ...must(newIpam(allocator, old)) };
+  return { old, ...must(newIpam(allocator, old, cluster)) };
 }
 
 const refusal = (result: Result<unknown>) => (result.ok ? 'accepted' : result.error.message);
@@ -57,6 +60,7 @@ const lan = { type: 'hedgerow-ipam', pools: ['lan'] };
 
 describe('whereabouts', () => {
   const gateway = '192.0.2.254';
+  const subnets = [{ subnet: range, gateway }];
 
   it.each([
     [{ exclude: ['192.0.2.5/30', '192.0.2.9'] }, ['192.0.2.4/30', '192.0.2.9/32']],
@@ -74,7 +78,11 @@ describe('whereabouts', () => {
     [{ range: '', ipRanges: [{ range, exclude: ['192.0.2.8/29'] }] }, ['192.0.2.8/29']],
     [{ node_slice_size: '/28', exclude: ['192.0.2.8/29'] }, undefined],
   ])('%j excludes %j', (ipam, exclude) => {
-    expect(imported('whereabouts', where({ gateway, ...ipam })).ipam).toEqual({ ...lan, exclude });
+    expect(imported('whereabouts', where({ gateway, ...ipam })).ipam).toEqual({
+      ...lan,
+      exclude,
+      subnets: exclude && subnets,
+    });
   });
 
   it.each([
@@ -121,6 +129,7 @@ describe('whereabouts', () => {
     );
     expect(ipam).toEqual({
       ...lan,
+      subnets,
       exclude: ['192.0.2.0/25'],
       dns: { domain: 'own', search: ['s'] },
     });
@@ -151,6 +160,129 @@ describe('whereabouts', () => {
     [{ configuration_path: saved({ omit: [] }) }, 'does not understand omit'],
   ])('%j stops the import', (ipam, why) => {
     expect(refusal(readOldNetwork(saved(where(ipam)), 'whereabouts'))).toContain(why);
+  });
+});
+
+it.each([
+  [
+    'a range in the flat file',
+    (path: string) => where({ range: '', configuration_path: path }),
+    { range: '192.0.2.0/31' },
+  ],
+  [
+    'a gateway in the flat file',
+    (path: string) => where({ configuration_path: path }),
+    { gateway: 'router' },
+  ],
+  [
+    "flannel's subnet",
+    (subnetFile: string) => ({ name: 'net', type: 'flannel', subnetFile }),
+    'FLANNEL_SUBNET=10.244.7.1/31\nFLANNEL_MTU=1450\nFLANNEL_IPMASQ=true',
+  ],
+])('the refusal of %s names that file', (what, networkWith, content) => {
+  const path = saved(content);
+  const source = what.includes('flannel') ? 'host-local' : 'whereabouts';
+  expect(refusal(readOldNetwork(saved(networkWith(path)), source))).toMatch(
+    new RegExp(`^${path}: `),
+  );
+});
+
+describe('the pool of a network', () => {
+  const slice = { range: '192.0.2.100-192.0.2.150/24' };
+  const into = (pool: Partial<PoolReport>, content: object = where(slice)) => {
+    const report = { ...pools[1], blockLength: 32, exclude: [], ...pool } as PoolReport;
+    const old = must(readOldNetwork(saved(content), 'whereabouts'));
+    return must(newIpam(allocator, old, { pools: [report], members: 3 }));
+  };
+
+  it.each([
+    [{ range: ['192.0.2.200-192.0.2.250'] }, 'pool set lan range+=192.0.2.100-192.0.2.150'],
+    [{ static: ['192.0.2.64-192.0.2.191'] }, 'pool set lan static-=192.0.2.100-192.0.2.150'],
+    [{ exclude: ['192.0.2.64/26', '192.0.2.128/26'] }, 'exclude-=192.0.2.100-192.0.2.150'],
+    [{ disabled: true as const }, 'pool enable lan'],
+  ])('with %j starts no container, and is objected to', (pool, command) => {
+    expect(into(pool).objections).toEqual([expect.stringContaining(command)]);
+  });
+
+  it.each([
+    [{ range: ['192.0.2.120-192.0.2.250'] }, 'has no range for 192.0.2.100-192.0.2.119'],
+    [{ static: ['192.0.2.150'] }, 'allocates only on request 192.0.2.150'],
+    [{ exclude: ['192.0.2.128/30'] }, 'excludes 192.0.2.128-192.0.2.131'],
+    [{ blockLength: 26 }, 'only 2 of 3 nodes'],
+  ])('with %j serves a part, and the plan says so', (pool, note) => {
+    expect(into(pool)).toMatchObject({
+      objections: [],
+      notes: expect.arrayContaining([expect.stringContaining(note)]),
+    });
+  });
+
+  it('may be all static where pods request their addresses', () => {
+    const requesting = where(slice, { capabilities: { ips: true } });
+    expect(into({ static: [range] }, requesting).objections).toEqual([]);
+  });
+
+  it.each([
+    [
+      { range: 'fd00:1::30-fd00:1::70/64' },
+      3,
+      { blockLength: 128, range: ['fd00:1::30-fd00:1::70'] },
+    ],
+    [
+      { range: '10.9.0.0/16', range_end: '10.9.0.40', gateway: '10.9.0.254' },
+      3,
+      { blockLength: 32, gateway: '10.9.0.254' },
+    ],
+    [{ range: '10.9.0.0/20' }, 3, { blockLength: 26, gateway: 'none', routes: 'none' }],
+    [{ range: '10.9.0.0/20' }, 100, { blockLength: 30 }],
+  ])('is advised for %j and %i members', (ipam, members, pool) => {
+    const old = must(readOldNetwork(saved(where(ipam)), 'whereabouts'));
+    const [advice = ''] = must(newIpam(allocator, old, { pools: [], members })).objections;
+    const spec = /pool add NAME(\S+) --migrating/.exec(advice)?.[1];
+    expect(must(parsePoolSpec(`lan${spec}`))).toMatchObject(pool);
+  });
+});
+
+describe('a NetworkAttachmentDefinition that kubectl reads', () => {
+  const head = 'kind: NetworkAttachmentDefinition\nmetadata:\n  name: data\nspec:\n';
+  const json = `{\n"cniVersion": "1.0.0", "type": "macvlan",\n\n\t"ipam": {"type": "host-local", "subnet": "${range}"}\n}`;
+  const line = json.replaceAll(/\s+/g, ' ');
+  const object = JSON.stringify({
+    kind: 'NetworkAttachmentDefinition',
+    metadata: { name: 'data' },
+    spec: { config: line },
+  });
+
+  it.each([
+    ['single quotes without indentation', `${head}  config: '${json}'\n`],
+    ['double quotes without indentation', `${head}  config: "${json.replaceAll('"', '\\"')}"\n`],
+    ['a comment at the quote', `${head}  config: '${json}'# lan\n`],
+    ['CRLF', `${head}  config: '${json}'\n`.replaceAll('\n', '\r\n')],
+    ['braces without indentation', `${head.trim()} {\nconfig: '${json}'\n}\n`],
+    ['a list', `items:\n- ${head.replaceAll('\n', '\n  ')}  config: '${json}'\n`],
+    ['a block scalar', `${head}  config: |-\n    ${line}\n\nstatus: {}\n`],
+    ['a repeated key', `${head}  config: ''\n  config: '${line}'\n`],
+    ['an alias', `x: &c '${line}'\n${head}  config: *c\n`],
+    ['JSON objects in a row', `{"kind": "Namespace"}\n${object}\n`],
+  ])('with %s is read and rewritten', (_, yaml) => {
+    const path = saved(imported('host-local', yaml).text);
+    writeFileSync(`${path}.before-hedgerow`, yaml);
+    const after = must(readOldNetwork(path, 'host-local'));
+    expect(after).toMatchObject({ isDone: true, file: { name: 'data' } });
+    expect(after.subnets.map(formatPrefix)).toEqual([range]);
+  });
+
+  it('keeps the text of the other objects', () => {
+    const pod = '---\nkind: Pod\nspec: {defaultMode: 0644,   tty: yes} # octal\n';
+    expect(imported('host-local', `${head}  config: '${json}'\n${pod}`).text).toContain(
+      `}'\n${pod}`,
+    );
+  });
+
+  it('is refused with its line where a quote stays open', () => {
+    const path = saved(`${head}  config: '${json}\n`);
+    expect(refusal(readOldNetwork(path, 'host-local'))).toMatch(
+      /Missing closing 'quote at line \d+/,
+    );
   });
 });
 
@@ -288,7 +420,7 @@ describe('the file of a network', () => {
     const old = must(readOldNetwork(pipe, 'whereabouts'));
     await once(writer, 'exit');
     expect(must(readOldNetwork(pipe, 'whereabouts')).space).toEqual(old.space);
-    expect(must(newIpam(allocator, old)).objections).toEqual([
+    expect(must(newIpam(allocator, old, cluster)).objections).toEqual([
       expect.stringContaining('not a regular file'),
     ]);
   });

@@ -14,6 +14,7 @@ function cluster(stage?: string, held: readonly string[] = [], changes: object =
   return {
     pools: [{ ...pool, ...changes } as unknown as PoolReport],
     migrations: stage ? [migration as unknown as MigrationReport] : [],
+    members: 1,
   };
 }
 
@@ -41,7 +42,7 @@ it.each<[string, Facts, string]>([
   ['is in use', before, 'adopt'],
   ['is on no interface', { ...before, here: new Map() }, 'gone'],
   ['is on the host', { ...before, here: new Map(), onHost: [address] }, 'hold'],
-  ['is in no pool', { ...before, cluster: { pools: [], migrations: [] } }, 'refused'],
+  ['is in no pool', { ...before, cluster: { ...cluster(), pools: [] } }, 'refused'],
   ['is the gateway of new containers', { ...before, gateways: [address] }, 'refused'],
   [
     'is reserved',

@@ -42,10 +42,10 @@ async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan
   const old = read.value;
   const allocator = site.allocatorOf('import');
   if (!allocator.ok) return allocator;
-  const made = newIpam(allocator.value, old);
-  if (!made.ok) return made;
   const cluster = await readCluster(site);
   if (!cluster.ok) return cluster;
+  const made = newIpam(allocator.value, old, cluster.value);
+  if (!made.ok) return made;
   // Interfaces first: a container that starts meanwhile has its lease before it has its address.
   const here = await addressesHere();
   if (!here.ok) return here;

@@ -93,7 +93,7 @@ export function whereaboutsSettings(
 ): Result<Settings & { readonly naming: PoolNaming }> {
   const notes: string[] = [];
   const own = readAs(section, file.ipam, file.path, 'ipam');
-  const merged = own.ok ? withFlatFile(own.value, notes) : own;
+  const merged = own.ok ? withFlatFile(file.path, own.value, notes) : own;
   if (!merged.ok) return merged;
   const all = merged.value;
   const { range, ipRanges = [], routes = [], dns = {}, addresses = [] } = all;
@@ -102,7 +102,7 @@ export function whereaboutsSettings(
   const small = written.find((each) => sizeOf(each.range.subnet) < 4n);
   if (small !== undefined)
     return badFile(
-      file.path,
+      own.ok ? fileOf(small, own.value, file.path) : file.path,
       `range ${formatPrefix(small.range.subnet)} is too small for whereabouts`,
     );
   const naming = { network: all.network_name ?? '', isSliced: Boolean(all.node_slice_size) };
@@ -137,13 +137,26 @@ function unusedIn(all: Section, written: readonly Written[]): readonly string[] 
   return notes;
 }
 
+/** The file that a range is written in. */
+function fileOf({ range }: Written, own: Section, conf: string): string {
+  const isOwn = [own, ...(own.ipRanges ?? [])].some((each) => each.range === range);
+  return (isOwn ? undefined : flatFileOf(own)) ?? conf;
+}
+
+function flatFileOf(own: Section): string | undefined {
+  return own.configuration_path || flatFiles.find((each) => existsSync(each));
+}
+
 /** The flat file supplies each setting that the network leaves empty. */
-function withFlatFile(own: Section, notes: string[]): Result<Section> {
-  const path = own.configuration_path || flatFiles.find((each) => existsSync(each));
+function withFlatFile(conf: string, own: Section, notes: string[]): Result<Section> {
+  const path = flatFileOf(own);
   if (path === undefined) return ok(own);
   const text = readText(path, 'configuration file');
   if (!text.ok)
-    return refuse('input', `whereabouts' flat file (configuration_path) ${text.error.message}`);
+    return refuse(
+      'input',
+      `${conf}: whereabouts' flat file (configuration_path) ${text.error.message}`,
+    );
   const json = parseJson(path, text.value);
   const flat = json.ok ? readAs(section, json.value, path, '') : json;
   if (!flat.ok) return flat;
