@@ -148,7 +148,7 @@ export class ClaimsRunDir implements RunDir {
           netns: `/run/netns/${container}`,
           newAdd: () => this.hex() + this.hex(),
           wallMs: this.parts.wallMs,
-          ...(more?.name === undefined ? {} : { stickyName: more.name }),
+          ...(more?.name === undefined ? {} : { stickyName: more.name, isVm: true }),
           takesFollowed: more?.isLast ?? true,
           waitForSpace: ({ pool, requested }) => {
             const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;

@@ -9,6 +9,15 @@ test.each([
   ['lab/virt-launcher-db-x7k2p', 'lab/virt-launcher-db-'],
   ['lab/virt-launcher-db-1-9wz4q', 'lab/virt-launcher-db-1-'],
   [`lab/virt-launcher-${vm42}-x7k2p`, `lab/virt-launcher-${vm42}-`],
+  // Cut to 58 characters, without a hyphen before the suffix.
+  [`lab/${'a'.repeat(50)}-2940962b7k2p`, undefined],
+  [`lab/virt-launcher-${vm42}aax7k2p`, undefined],
+  // An indexed Job keeps its index when it is cut.
+  [`lab/${'a'.repeat(54)}-12-b7k2p`, undefined],
+  [`lab/${'a'.repeat(61)}-2`, `lab/${'a'.repeat(61)}-2`],
+  [`lab/${'a'.repeat(58)}-b7k2p`, `lab/${'a'.repeat(58)}-b7k2p`],
+  ['lab/lighttpd', 'lab/lighttpd'],
+  ['podman-b7k2p', 'podman-b7k2p'],
   // The VM's name may have been cut after a hyphen.
   [`lab/virt-launcher-${vm42}a-x7k2p`, undefined],
 ])('%s keeps its address as %s', (pod, name) => {

@@ -14,7 +14,6 @@ import {
   wayToAttachment,
   wayToBlocks,
 } from '@hedgerow/core/claims';
-import { shortageFor } from '@hedgerow/core/internal/noSpace';
 import { addAnswer } from '../contract/answer.ts';
 import { readNames } from '../contract/containerName.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
@@ -32,11 +31,6 @@ import { orHeld, refusalOf } from './refusal.ts';
 import type { Request, Verb } from './request.ts';
 import { bridgeAddresses, checkRouter } from './router.ts';
 import { type Waiting, waiter } from './waiter.ts';
-
-/** So long an ADD waits for a block of a pool that has a fallback. Milliseconds. */
-const fallbackWaitMs = 250;
-/** The same if blocks of that pool normally come from other nodes. The wait ends earlier when none has any. */
-const onDemandWaitMs = 2_000;
 
 /** For each address of an ADD, the wishes that are tried in turn. */
 type Chains = readonly (readonly PoolWish[])[];
@@ -72,6 +66,7 @@ export const add: Verb = (request) => {
     newAdd: () => port.randomId(),
     wallMs: () => port.wallMs(),
     waitForSpace: waiter(waiting, ipam.value.waitMs - waitedMs),
+    isAgentRunning: () => isRunning(port, agent),
     poolNow(pool) {
       const read = readPools(port, place, { pools: [pool.name], by: '' }, agent);
       const found = read.ok ? (read.value[0] ?? pool) : pool;
@@ -80,10 +75,8 @@ export const add: Verb = (request) => {
     },
     ...names.value,
   };
-  const held = attachFirst(context, wishes.value, () =>
-    briefWaiter(waiting, wishes.value, ipam.value),
-  );
-  waiting.began?.asker.end();
+  const held = attach(context, wishes.value.map(withFallbacks));
+  waiting.patience?.asker.end();
   noteAdd(request, place, held.ok);
   if (!held.ok) return refused(waiting, held.error, wishes.value);
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
@@ -95,32 +88,18 @@ export const add: Verb = (request) => {
   return ok(addAnswer(version, given, ipam.value));
 };
 
-/** The waiter for pools that have a fallback. */
-function briefWaiter(
-  waiting: Waiting,
-  chains: Chains,
-  ipam: IpamConfig,
-): AttachContext['waitForSpace'] {
-  const { port, agent } = waiting;
-  const isOnDemand = chains
-    .flatMap((chain) => chain.slice(0, -1))
-    .some(({ pool }) => agent?.pools[pool.name]?.isOnDemand === true);
-  const mostMs = isOnDemand && isRunning(port, agent) ? onDemandWaitMs : fallbackWaitMs;
-  return waiter(waiting, Math.min(ipam.waitMs, mostMs), true);
-}
-
 /** The answer to an ADD that got no address. */
 function refused(
-  { port, place, began }: Waiting,
+  { port, place, patience }: Waiting,
   error: AttachRefusal,
   chains: Chains,
 ): CniResult<never> {
   const wish = chains.flat().find(({ pool, requested }) => pool.name === error.pool && !requested);
-  const shortage = wish && began && shortageFor(port, place, wish, began.wallMs);
+  const shortage = wish && patience?.shortageOf(place, wish);
   return refusalOf(port, place, error, chains[0]?.[0]?.excluded, shortage);
 }
 
-/** For each chosen pool its wish, then those of its fallbacks. A requested address leaves only the wish of its own pool. */
+/** For each chosen pool its wish, then those of its fallbacks. */
 function makeWishes(
   { port, config }: Request,
   { place, agent }: Entered,
@@ -148,41 +127,12 @@ function makeWishes(
     ? wishesOf(pools.value, ipam, bridgeAddresses(config, pools.value, ipam))
     : router;
   if (!wishes.ok) return wishes;
-  return ok(
-    chains.map((chain) => {
-      const all = wishes.value.filter(({ pool }) => chain.includes(pool.name));
-      return all.some(({ requested }) => requested)
-        ? all.filter(({ requested }) => requested)
-        : all;
-    }),
-  );
+  return ok(chains.map((chain) => wishes.value.filter(({ pool }) => chain.includes(pool.name))));
 }
 
-/** Attaches with the first wish of each chain. A pool with a fallback is waited for only briefly, then replaced by the next. */
-function attachFirst(
-  context: AttachContext,
-  chains: Chains,
-  briefWait: () => AttachContext['waitForSpace'],
-): ReturnType<typeof attach> {
-  if (chains.every(({ length }) => length === 1)) return attach(context, chains.flat());
-  const chainOf = (name: string | undefined): Chains[number] | undefined =>
-    chains.find((chain) => chain.length > 1 && chain[0]?.pool.name === name);
-  const brief = briefWait();
-  const held = attach(
-    {
-      ...context,
-      waitForSpace: (wish, shortage) =>
-        (chainOf(wish.pool.name) ? brief : context.waitForSpace)(wish, shortage),
-    },
-    chains.flatMap((chain) => chain.slice(0, 1)),
-  );
-  const full = !held.ok && held.error.code === 'no-space' ? chainOf(held.error.pool) : undefined;
-  if (full === undefined) return held;
-  return attachFirst(
-    context,
-    chains.map((chain) => (chain === full ? chain.slice(1) : chain)),
-    briefWait,
-  );
+function withFallbacks(chain: readonly PoolWish[]): PoolWish {
+  const first = chain[0] as PoolWish;
+  return chain.length === 1 ? first : { ...first, fallbacks: chain.slice(1) };
 }
 
 function wishesOf(

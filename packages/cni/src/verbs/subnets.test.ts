@@ -55,7 +55,7 @@ describe('ipam.fallbackPools', () => {
     const before = node.clock.passedMs;
     const fifth = add(node, 'c5', ipam);
     expect(ips(fifth)).toEqual(['192.0.2.8/28', 'fd00::8/64']);
-    expect(node.clock.passedMs - before).toBeLessThan(1000);
+    expect(node.clock.passedMs - before).toBe(2000);
     expect(node.call(envOf('CHECK', 'c5'), config(ipam, { prevResult: fifth.answer })).status).toBe(
       0,
     );

@@ -52,7 +52,7 @@ test('without a running agent an ADD wakes by itself once a second, and removes 
   const { sleeps, waiting, tickets } = stage(true);
   const wait = waiter(waiting, 2_500);
   while (wait(wish, none)) expect(tickets()).toEqual(['default@1000000-ab']);
-  waiting.began?.asker.end();
+  waiting.patience?.asker.end();
   expect([sleeps, tickets()]).toEqual([[1_000, 1_000, 500], []]);
 });
 

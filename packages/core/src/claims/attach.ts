@@ -8,8 +8,9 @@
  * is refused. What others hold, which were killed or are under way, is undone: nobody was told of it, nor will be.
  */
 import { ok, type Result, refuse } from '../result.ts';
+import { type Chosen, chainOf, choose } from './choose.ts';
 import { stillHolds } from './claim.ts';
-import { claimAny, claimThis, type PoolWish, type WishContext } from './claimWish.ts';
+import type { PoolWish, WishContext } from './claimWish.ts';
 import { beAnswered, claimId, endAdd, removeAttachment } from './ending.ts';
 import { type HeldAddress, isAbsent } from './entry.ts';
 import { answeredBefore } from './former.ts';
@@ -18,6 +19,7 @@ import { isMarked, unmarkedText } from './marks.ts';
 import { namePod } from './podName.ts';
 import { sightOf } from './record.ts';
 import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
+import { endRest } from './resting.ts';
 import { claimsOf, undoAll, undoClaim } from './undo.ts';
 
 /** What an ADD needs from the world. */
@@ -67,8 +69,7 @@ function tryOnce(
   const add = context.newAdd();
   let count = 0;
   const newClaim = (): string => claimId(add, count++);
-  const isSticky = wishes.some(({ pool }) => pool.stickyMs !== undefined);
-  const stickyName = isSticky ? context.stickyName : undefined;
+  const { stickyName } = context;
   const named = stickyName === undefined ? {} : { nameKey: nameKey(attachment, stickyName) };
   const sight = sightOf(files, context.netns);
   const seen = sight === undefined ? {} : { sight };
@@ -81,9 +82,12 @@ function answerAgain(
   former: readonly HeldAddress[],
   wishes: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> {
-  const answers = wishes.flatMap(({ pool, requested }) => {
-    const held = former.find((one) => one.pool === pool.name);
-    const isWanted = requested === undefined || requested.value === held?.address.value;
+  const answers = wishes.flatMap((wish) => {
+    const chain = chainOf(wish);
+    const held = former.find((one) => chain.some(({ pool }) => one.pool === pool.name));
+    const isWanted = chain.every(
+      ({ requested }) => requested === undefined || requested.value === held?.address.value,
+    );
     return held !== undefined && isWanted ? [held] : [];
   });
   if (repeat === 'answer' && answers.length === wishes.length) return ok(answers);
@@ -95,25 +99,24 @@ function claimAll(
   wishes: readonly PoolWish[],
 ): Result<readonly HeldAddress[], AttachRefusal> | undefined {
   const held: HeldAddress[] = [];
+  const chosen: Chosen[] = [];
   for (const wish of wishes) {
-    const { requested } = wish;
-    const outcome =
-      requested === undefined
-        ? claimAny(context, wish)
-        : claimThis(context, { ...wish, requested });
+    const outcome = choose(context, wish);
     if (!outcome.ok) return giveBack(context, held, outcome);
-    held.push(outcome.value);
+    chosen.push(outcome.value);
+    held.push(outcome.value.held);
   }
   // An entry of somebody else may have been removed before ours was made.
   const lost = held.find(({ pool, block }) => !isMarked(context.files, context.place, pool, block));
   if (lost !== undefined) {
     return giveBack(context, held, refuse('tidied', unmarkedText(lost.block)));
   }
-  noteNames(context, wishes, held);
+  noteNames(context, wishes, chosen);
+  const key = chosen.some(({ isSecond }) => isSecond) ? undefined : context.nameKey;
   const { files, place, attachment, add } = context;
   // In this order: what counts as answered may be shown to a repeated ADD, and must not be given back.
   const ending =
-    beAnswered(files, place, attachment) ?? endAdd(files, place, attachment, add, 'answered');
+    beAnswered(files, place, attachment, key) ?? endAdd(files, place, attachment, add, 'answered');
   if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
   if (ending === 'answered' && held.every((one) => stillHolds(context, one))) return ok(held);
   const isEnded = ending === 'answered' || ending === 'undone' || isAbsent(ending);
@@ -124,11 +127,14 @@ function claimAll(
 function noteNames(
   { files, place, attachment, add, pod, nameKey }: Claiming,
   wishes: readonly PoolWish[],
-  held: readonly HeldAddress[],
+  chosen: readonly Chosen[],
 ): void {
   if (pod !== undefined) namePod(files, place, attachment, add, pod);
-  for (const [at, { pool, address }] of held.entries()) {
-    if (wishes[at]?.pool.stickyMs !== undefined) keepFor(files, place, pool, address, nameKey);
+  for (const [at, { held, isSecond }] of chosen.entries()) {
+    const chain = chainOf(wishes[at] as PoolWish);
+    if (!chain.some(({ pool }) => pool.name === held.pool && pool.stickyMs)) continue;
+    keepFor(files, place, held.pool, held.address, isSecond ? undefined : nameKey);
+    endRest(files, place, held.pool, held.address);
   }
 }
 

@@ -4,13 +4,11 @@
  */
 import { formatAddress } from '../address/index.ts';
 import type { Address, Prefix } from '../address/types.ts';
-import { isWithheld } from '../book/candidates.ts';
 import { blockOf, explainReserved, reservedReason } from '../book/index.ts';
 import { ok, type Result } from '../result.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
 import type { HeldAddress } from './entry.ts';
-import { claimFollowed, followedLeft } from './follow.ts';
-import { keptFor, keptLeft } from './kept.ts';
+import { followedLeft, keptLeft } from './kept.ts';
 import { blockPath } from './layout.ts';
 import { type NameLookup, readNames } from './namesFile.ts';
 import type { OpenPool } from './poolFile.ts';
@@ -33,6 +31,10 @@ export interface PoolWish {
   readonly excluded: readonly Prefix[];
   /** This address or none. Whether it may be given at all was checked before. */
   readonly requested?: Address;
+  /** Wishes for the pools that are used, in turn, when this one has no free address. */
+  readonly fallbacks?: readonly PoolWish[];
+  /** Set by `attach` while it has other pools to try: an address that is kept for a name will not do. */
+  readonly isFreeOnly?: boolean;
 }
 
 /** What a claim for a wish needs from the world. */
@@ -52,6 +54,12 @@ export interface WishContext extends ClaimContext {
   readonly takesFollowed?: boolean;
   /** Whose former address this container gets again, where the pool keeps such: see `nameKey`. */
   readonly nameKey?: string;
+  /** True for the pod of a VM, whose guest keeps its address: a second pod of it must not start with another. */
+  readonly isVm?: boolean;
+  /** False if the agent's list of names may be out of date. Default: true. */
+  readonly isAgentRunning?: () => boolean;
+  /** True once `waitForSpace` has returned false only because its caller sleeps between whole ADDs. The ADD then tries nothing else. */
+  readonly isPausing?: () => boolean;
 }
 
 /** An address that is free but for its rest, or kept for a name. */
@@ -63,52 +71,35 @@ interface Resting {
 
 const noneRests: Shortage = { resting: 0, leftMs: 0 };
 
-/** Any address of the pool that may be given. */
+/** A free address of one pool; after the wait, one in its cooldown, and last one that is kept for another name. */
 export function claimAny(
   context: WishContext,
   first: PoolWish,
 ): Result<HeldAddress, AttachRefusal> {
-  for (let wish = first, round = 0; ; wish = afterWait(context, wish), round++) {
+  for (let wish = first; ; wish = afterWait(context, wish)) {
     const { pool } = wish;
     const names = readNames(context.files, context.place, pool);
-    const kept = names === undefined && round === 0 ? claimKept(context, wish) : undefined;
-    const waitFor = (requested: Address): boolean =>
-      context.waitForSpace({ ...wish, requested }, noneRests);
-    const own = names === undefined ? kept : claimFollowed(context, wish, names, waitFor);
-    if (own === 'again') continue;
-    if (own !== undefined) return own;
     const found = searchOnce(context, wish, names);
     if ('ok' in found) return found;
     const closed = restrictedRefusal(pool, false);
     if (closed !== undefined) return closed;
-    // An address that follows a name is taken only when the whole wait is over: another node may have a free one.
-    const soon = names === undefined ? found : found.filter(({ isKept }) => !isKept);
-    const shortage = { resting: soon.length, leftMs: soon[0]?.leftMs ?? 0 };
+    const cooling = found.filter(({ isKept }) => !isKept);
+    // Where addresses follow names, the agent decides when a kept one is due, and takes the oldest of all nodes.
+    const kept = names === undefined ? found.length - cooling.length : 0;
+    const soon = { resting: cooling.length, leftMs: cooling[0]?.leftMs ?? 0 };
+    const shortage = kept > 0 ? { ...soon, kept } : soon;
     if (context.waitForSpace(wish, shortage)) continue;
-    const last = soon.length > 0 || context.takesFollowed === false ? soon : found;
-    const rested = context.takesResting === false ? undefined : claimResting(context, pool, last);
-    if (rested !== undefined) return rested;
-    // Others were faster, and took them all.
-    if (found.length > 0 && context.waitForSpace(wish, noneRests)) continue;
+    const mayBeKept = !wish.isFreeOnly && (names === undefined || context.takesFollowed !== false);
+    const last = cooling.length > 0 || !mayBeKept ? cooling : found;
+    if (last.length > 0 && context.takesResting !== false && !context.isPausing?.()) {
+      const rested = claimResting(context, pool, last);
+      if (rested !== undefined) return rested;
+      // Others were faster, and took them all.
+      if (context.waitForSpace(wish, noneRests)) continue;
+    }
     const message = `no free address in pool ${pool.name} on this node`;
     return refuseFor(pool, 'no-space', message, shortage);
   }
-}
-
-/** The address that a container of this name had last, if it can be had and may still be given here. */
-function claimKept(
-  context: WishContext,
-  { pool, excluded }: PoolWish,
-): Result<HeldAddress, AttachRefusal> | undefined {
-  const { files, place, nameKey } = context;
-  if (nameKey === undefined || pool.stickyMs === undefined) return undefined;
-  const address = keptFor(files, place, pool, nameKey);
-  if (address === undefined) return undefined;
-  const block = blockOf(pool, address);
-  if (reservedReason(pool, block, address, excluded) !== undefined) return undefined;
-  if (isWithheld(pool, address)) return undefined;
-  const outcome = claimOne(context, pool.name, block, [address], () => false);
-  return outcome.kind === 'held' ? ok(awake(context, outcome.held)) : refusalOf(outcome);
 }
 
 function afterWait<W extends PoolWish>({ poolNow }: WishContext, wish: W): W {
@@ -180,16 +171,19 @@ function claimResting(
 ): Result<HeldAddress, AttachRefusal> | undefined {
   for (const { address } of resting) {
     const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
-    if (outcome.kind === 'held') return ok(awake(context, outcome.held));
+    if (outcome.kind === 'held') return ok(awake(context, pool, outcome.held));
     const refused = refusalOf(outcome);
     if (refused !== undefined) return refused;
   }
   return undefined;
 }
 
-/** An address that is taken does not rest: its mark would make it look free. */
-function awake({ files, place }: WishContext, held: HeldAddress): HeldAddress {
-  endRest(files, place, held.pool, held.address);
+/**
+ * An address that is taken does not rest: its mark would make it look free. In a sticky pool the mark also says how long the address
+ * is kept, so `attach` removes it only when it has all addresses.
+ */
+function awake({ files, place }: WishContext, pool: OpenPool, held: HeldAddress): HeldAddress {
+  if (!pool.stickyMs) endRest(files, place, held.pool, held.address);
   return held;
 }
 
@@ -215,7 +209,7 @@ export function claimThis(
     const isOpen = typeof stat !== 'string' && stat.kind === 'directory';
     if (isOpen) {
       const outcome = claimOne(context, pool.name, block, [requested], () => false);
-      if (outcome.kind === 'held') return ok(awake(context, outcome.held));
+      if (outcome.kind === 'held') return ok(awake(context, pool, outcome.held));
       const refused = refusalOf(outcome);
       if (refused !== undefined) return refused;
       if (outcome.kind === 'taken')

@@ -57,9 +57,26 @@ const anyAdd = 'e'.repeat(16);
 /**
  * Of ADDs of one attachment that come at once only one is answered: the others get `EEXIST`. Example: a runtime sends an ADD twice, with ptp. Were
  * both answered, the second would find the interface of the first there and take its answer back by a DEL, which frees the addresses of both.
+ *
+ * The link also records the key of the container's name, for a pool that becomes sticky later.
  */
-export function beAnswered(files: Files, place: RunPlace, attachment: Attachment): FileError {
-  return files.symlink('answered', endingPath(place, attachment, anyAdd));
+export function beAnswered(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+  key: string = '',
+): FileError {
+  return files.symlink(`answered:${key}`, endingPath(place, attachment, anyAdd));
+}
+
+/** Undefined until an ADD of the attachment is answered. `key`: empty without a name, and undefined after an ADD of an earlier release. */
+export function answeredAs(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+): { readonly key: string | undefined } | undefined {
+  const read = files.readlink(endingPath(place, attachment, anyAdd));
+  return typeof read === 'string' ? undefined : { key: read.target.split(':')[1] };
 }
 
 /** Removes these endings, of the names that stand in the directory of an attachment. */

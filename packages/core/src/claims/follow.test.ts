@@ -9,7 +9,7 @@ import { seenNames } from './seenNames.ts';
 import { type AddResult, createTestbed, smallPool } from './testbed.ts';
 
 const stickyMs = 600_000;
-const vm = { stickyName: 'vm' };
+const vm = { stickyName: 'vm', isVm: true };
 const key = nameKey(pod('any'), 'vm');
 
 /** This node has .4 and .5 open. */
@@ -33,7 +33,7 @@ test.each([
   ['unreachable', 'not-here', 'node birch, is unreachable', 'hedgerow forget birch'],
   ['hold-down', 'not-here', 'the hold-down has not ended', 'hedgerow addr drop-name 10.244.0.9'],
   ['released', 'not-here', 'did not arrive from node birch', 'hedgerow status'],
-] as const)('a name whose address is %s elsewhere gets no other', (state, code, why, advice) => {
+] as const)('a VM whose address is %s elsewhere gets no other', (state, code, why, advice) => {
   const { bed } = node({ at: '10.244.0.9', state });
   const error = {
     code,
@@ -56,7 +56,7 @@ test('an address that has arrived for a name goes to others last', () => {
   expect(text(bed.add(pod('c2')))).toEqual(['10.244.0.4']);
 });
 
-test('a name that the agent has not listed keeps its address here, and runs only once', () => {
+test('a VM that the agent has not listed keeps its address here, and runs only once', () => {
   const { bed, seen } = node();
   bed.pass(1);
   const first = text(bed.add(pod('c1'), vm));

@@ -1,90 +1,143 @@
 /**
- * The ADD of a name in a pool whose addresses follow names. A name that has an address gets that one or none: the ADD requests its
- * block like that of any requested address, and waits. Links in `kept/` that are newer than the agent's list take precedence over it, so
+ * A name's own address. In a pool whose addresses follow names, the ADD requests its block like that of any requested address, and
+ * waits; if it does not arrive, the name gets no other. Links in `kept/` that are newer than the agent's list take precedence over it, so
  * names keep their addresses on this node while the agent is down.
  */
 import { contains, formatAddress } from '../address/index.ts';
-import type { Address, Prefix } from '../address/types.ts';
+import type { Address } from '../address/types.ts';
 import { isWithheld } from '../book/candidates.ts';
 import { blockOf, reservedReason } from '../book/index.ts';
 import { ok, type Result } from '../result.ts';
-import { type ClaimContext, claimOne } from './claim.ts';
+import { claimOne } from './claim.ts';
+import type { PoolWish, WishContext } from './claimWish.ts';
+import { answeredAs } from './ending.ts';
 import type { HeldAddress } from './entry.ts';
-import { keptFor, keptLeft } from './kept.ts';
+import { isNewer, keptFor, keyOf, leftOf } from './kept.ts';
 import { keptPath, type RunPlace, restingPath, wantedPath } from './layout.ts';
+import { holderAt } from './list.ts';
 import { type NameLine, type NameLookup, readNames } from './namesFile.ts';
 import type { OpenPool } from './poolFile.ts';
 import { blockState } from './publish.ts';
 import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
-import { endRest } from './resting.ts';
 import type { Files } from './types.ts';
 import { takenBy } from './whyNot.ts';
 
-interface NameContext extends ClaimContext {
-  readonly wallMs: () => number;
-  readonly nameKey?: string;
+/** The address that a name has in one pool. */
+interface Own {
+  readonly wish: PoolWish;
+  readonly line: NameLine;
+  /** The pool's addresses follow names from node to node. */
+  readonly follows: boolean;
+  readonly isOpen: boolean;
+  /** Where a container of the name uses the address. */
+  readonly runs: 'here' | 'elsewhere' | undefined;
 }
 
-/** The name's address, a refusal, `again` after a wait, or undefined if the name has no address that this network may use. */
-export function claimFollowed(
-  context: NameContext,
-  { pool, excluded }: { readonly pool: OpenPool; readonly excluded: readonly Prefix[] },
-  names: NameLookup,
-  waitFor: (address: Address) => boolean,
-): Result<HeldAddress, AttachRefusal> | 'again' | undefined {
-  const { files, place } = context;
-  const line = lineOf(context, pool, names);
+/**
+ * Claims the address that the name had last in any of these pools. Undefined: it has none that this network may use. `second`: a
+ * running container of the name has it.
+ */
+export function claimOwn(
+  context: WishContext,
+  first: readonly PoolWish[],
+): Result<HeldAddress, AttachRefusal> | 'second' | undefined {
+  const { poolNow = (pool) => pool } = context;
+  for (let chain = first; ; chain = chain.map((wish) => ({ ...wish, pool: poolNow(wish.pool) }))) {
+    const own = latestOwn(context, chain);
+    if (own === undefined) return undefined;
+    const { wish, line, follows, runs } = own;
+    const claimed = own.isOpen && isAllowed(own) ? claimHere(context, own) : undefined;
+    if (claimed !== undefined) return claimed;
+    if (!follows) return runs && 'second';
+    const maySecond = runs !== undefined && context.isVm !== true;
+    if (maySecond && runs === 'here') return 'second';
+    // A container on another node may have ended a moment ago. Only a running agent finds that out.
+    const isInUse = maySecond && context.isAgentRunning?.() !== false;
+    const lack = { resting: 0, leftMs: 0, isInUse };
+    if (context.waitForSpace({ ...wish, requested: line.address }, lack)) continue;
+    return isInUse && !context.isPausing?.() ? 'second' : whyNotFollowed(context, wish.pool, line);
+  }
+}
+
+/** True if a running container of the name has another address than this one. */
+export function runsWithAnother(
+  context: WishContext,
+  chain: readonly PoolWish[],
+  address: Address,
+): boolean {
+  const own = latestOwn(context, chain);
+  return own?.runs !== undefined && own.line.address.value !== address.value;
+}
+
+function claimHere(
+  context: WishContext,
+  { wish: { pool }, line: { address } }: Own,
+): Result<HeldAddress, AttachRefusal> | undefined {
+  const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
+  return outcome.kind === 'held' ? ok(outcome.held) : refusalOf(outcome);
+}
+
+function isAllowed({ wish: { pool, excluded }, line: { address } }: Own): boolean {
+  if (isWithheld(pool, address)) return false;
+  return reservedReason(pool, blockOf(pool, address), address, excluded) === undefined;
+}
+
+/** A name has addresses in two pools if it started while the first could not be used. */
+function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | undefined {
+  let latest: Own | undefined;
+  for (const wish of chain) {
+    const own = ownIn(context, wish);
+    if (own === undefined) continue;
+    if (own.runs === undefined && !(isAllowed(own) && (own.follows || own.isOpen))) continue;
+    if (latest === undefined || releasedMs(own) > releasedMs(latest)) latest = own;
+  }
+  return latest;
+}
+
+function releasedMs({ wish, line: { untilMs } }: Own): number {
+  return untilMs === 0 ? Number.POSITIVE_INFINITY : untilMs - (wish.pool.stickyMs ?? 0);
+}
+
+function ownIn(context: WishContext, wish: PoolWish): Own | undefined {
+  const { files, place, nameKey: key } = context;
+  const { pool } = wish;
+  if (key === undefined || !pool.stickyMs) return undefined;
+  const names = readNames(files, place, pool);
+  const line = localLine(context, pool, key, names) ?? names?.ofKey(key);
   if (line === undefined || !contains(pool.prefix, line.address)) return undefined;
   const { address } = line;
   const block = blockOf(pool, address);
-  if (reservedReason(pool, block, address, excluded) !== undefined) return undefined;
-  if (isWithheld(pool, address)) return undefined;
-  if (blockState(files, place, pool.name, block) === 'open') {
-    const outcome = claimOne(context, pool.name, block, [address], () => false);
-    if (outcome.kind === 'held') {
-      endRest(files, place, pool.name, address);
-      return ok(outcome.held);
-    }
-    const refused = refusalOf(outcome);
-    if (refused !== undefined) return refused;
+  const isOpen = blockState(files, place, pool.name, block) === 'open';
+  const own = { wish, line, follows: names !== undefined, isOpen };
+  const holder = holderAt(files, place, { pool: pool.name, block, address });
+  if (holder === undefined) {
+    if (leftOf(line, pool, context.wallMs()) === 0) return undefined;
+    return { ...own, runs: line.state === 'used' ? 'elsewhere' : undefined };
   }
-  return waitFor(address) ? 'again' : whyNotFollowed(context, pool, line);
+  // Another container may have got the address since the agent wrote its list.
+  const isAnswered = answeredAs(files, place, holder.attachment) !== undefined;
+  if (isAnswered && keyOf(files, place, pool.name, address) !== key) return undefined;
+  return { ...own, line: { ...line, untilMs: 0 }, runs: 'here' };
 }
 
-function lineOf(context: NameContext, pool: OpenPool, names: NameLookup): NameLine | undefined {
-  const { files, place, nameKey: key } = context;
-  if (key === undefined) return undefined;
-  const isNew = isNewer(files, keptPath(place, pool.name, key), names);
-  const address = isNew ? keptFor(files, place, pool, key) : undefined;
-  if (address && blockState(files, place, pool.name, blockOf(pool, address)) === 'open')
-    return { address, key, untilMs: 0, state: 'released', node: '' };
-  const line = names.ofKey(key);
-  return line && leftOf(line, pool, context.wallMs()) > 0 ? line : undefined;
-}
-
-function isNewer(files: Files, path: string, { seenAtMs }: NameLookup): boolean {
-  const stat = files.lstat(path);
-  return typeof stat !== 'string' && stat.mtimeMs > seenAtMs;
-}
-
-function leftOf({ untilMs }: NameLine, { stickyMs = 0 }: OpenPool, wallMs: number): number {
-  return untilMs === 0 ? stickyMs : Math.max(0, untilMs - wallMs);
-}
-
-/** Like `keptLeft`, but for the names of all nodes. */
-export function followedLeft(
-  { files, place, wallMs, nameKey }: NameContext,
+/** What the links in `kept/` say, unless the agent's list is newer or the block has left. */
+function localLine(
+  { files, place }: WishContext,
   pool: OpenPool,
-  address: Address,
-  names: NameLookup,
-): number {
-  if (isNewer(files, restingPath(place, pool.name, address), names))
-    return keptLeft(files, place, pool, address, wallMs(), nameKey);
-  const line = names.ofAddress(address);
-  return line === undefined || line.key === nameKey ? 0 : leftOf(line, pool, wallMs());
+  key: string,
+  names: NameLookup | undefined,
+): NameLine | undefined {
+  if (names && !isNewer(files, keptPath(place, pool.name, key), names)) return undefined;
+  const address = keptFor(files, place, pool, key);
+  if (address === undefined) return undefined;
+  if (names && blockState(files, place, pool.name, blockOf(pool, address)) !== 'open')
+    return undefined;
+  const mark = files.lstat(restingPath(place, pool.name, address));
+  const untilMs = typeof mark === 'string' ? 0 : mark.mtimeMs + (pool.stickyMs ?? 0);
+  return { address, key, untilMs, state: 'released', node: '' };
 }
 
-function whyNotFollowed({ files, place }: NameContext, pool: OpenPool, line: NameLine): Refused {
+function whyNotFollowed({ files, place }: WishContext, pool: OpenPool, line: NameLine): Refused {
   const address = formatAddress(line.address);
   const { node, state } = line;
   const drop = `\`hedgerow addr drop-name ${address}\``;
@@ -97,7 +150,11 @@ function whyNotFollowed({ files, place }: NameContext, pool: OpenPool, line: Nam
   if (local !== undefined) return refused('taken', `${local} on this node still uses it`, stop);
   switch (state) {
     case 'used':
-      return refused('taken', `a container on node ${node} still uses it`, stop);
+      return refused(
+        'taken',
+        `a container on node ${node} still uses it`,
+        `${stop}; if it has ended, check \`hedgerow status\` on both nodes`,
+      );
     case 'unreachable':
       return refused(
         'not-here',
@@ -129,7 +186,7 @@ export function namesChangedPath(place: RunPlace): string {
 
 /**
  * Wakes the agent after the ADD of a name. Returns a test that is true once the agent has listed these addresses for the name, and so
- * has sent them to other nodes. Touches no file for pools whose addresses do not follow names.
+ * has sent them to other nodes. Ignores pools whose addresses do not follow names, and the address of a second container.
  */
 export function announceName(
   files: Files,
@@ -137,7 +194,11 @@ export function announceName(
   key: string,
   given: readonly { readonly pool: OpenPool; readonly address: Address }[],
 ): () => boolean {
-  const followed = given.filter(({ pool }) => readNames(files, place, pool) !== undefined);
+  const followed = given.filter(
+    ({ pool, address }) =>
+      readNames(files, place, pool) !== undefined &&
+      keyOf(files, place, pool.name, address) === key,
+  );
   if (followed.length > 0) files.mkdir(namesChangedPath(place));
   return () =>
     followed.every(

@@ -14,6 +14,7 @@ import type { Attachment } from './attachment.ts';
 import { hashOf } from './hashOf.ts';
 import { addressName, keptPath, parseAddressName, type RunPlace, restingPath } from './layout.ts';
 import { holderAt } from './list.ts';
+import type { NameLine, NameLookup } from './namesFile.ts';
 import type { OpenPool } from './poolFile.ts';
 import type { Files } from './types.ts';
 
@@ -47,7 +48,7 @@ export function keepFor(
 export function keptFor(
   files: Files,
   place: RunPlace,
-  pool: OpenPool,
+  pool: Pick<OpenPool, 'name' | 'prefix'>,
   key: string,
 ): Address | undefined {
   const address = parseAddressName(targetOf(files, keptPath(place, pool.name, key)));
@@ -71,6 +72,37 @@ export function keptLeft(
   const owner = keyOf(files, place, name, address);
   if (owner === '' || owner === key) return 0;
   return Math.max(1, stickyMs - Math.max(0, wallMs - stat.mtimeMs));
+}
+
+interface NameContext {
+  readonly files: Files;
+  readonly place: RunPlace;
+  readonly wallMs: () => number;
+  readonly nameKey?: string;
+}
+
+/** True if a link or mark was made after the agent's last look. */
+export function isNewer(files: Files, path: string, { seenAtMs }: NameLookup): boolean {
+  const stat = files.lstat(path);
+  return typeof stat !== 'string' && stat.mtimeMs > seenAtMs;
+}
+
+/** Milliseconds for which the name of this line still has its address. */
+export function leftOf({ untilMs }: NameLine, { stickyMs = 0 }: OpenPool, wallMs: number): number {
+  return untilMs === 0 ? stickyMs : Math.max(0, untilMs - wallMs);
+}
+
+/** Like `keptLeft`, but for the names of all nodes. */
+export function followedLeft(
+  { files, place, wallMs, nameKey }: NameContext,
+  pool: OpenPool,
+  address: Address,
+  names: NameLookup,
+): number {
+  if (isNewer(files, restingPath(place, pool.name, address), names))
+    return keptLeft(files, place, pool, address, wallMs(), nameKey);
+  const line = names.ofAddress(address);
+  return line === undefined || line.key === nameKey ? 0 : leftOf(line, pool, wallMs());
 }
 
 /** Removes links of addresses that nobody has and that are kept no longer, and those that lead to another name's. */
@@ -105,7 +137,7 @@ function isForgotten(
 }
 
 /** The name that an address is kept for, or ''. */
-function keyOf(files: Files, place: RunPlace, pool: string, address: Address): string {
+export function keyOf(files: Files, place: RunPlace, pool: string, address: Address): string {
   return targetOf(files, keptPath(place, pool, addressName(address)));
 }
 

@@ -5,7 +5,7 @@
  * empty and rested, one `rmdir`, which fails while an address is taken; then the mark goes. What must be durable before and after each of
  * them is the caller's business: a block that is missing here without the agent's intent was wiped.
  */
-import { contains } from '../address/index.ts';
+import { contains, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
 import { isAbsent, isOccupied } from './entry.ts';
@@ -21,9 +21,11 @@ import {
   wantedPath,
 } from './layout.ts';
 import { markBlock } from './marks.ts';
+import { namesIn } from './namesIn.ts';
 import { formatPoolFile } from './poolFile.ts';
 import { completeRecords } from './records.ts';
 import { restLeft } from './resting.ts';
+import { keepRunning } from './runningNames.ts';
 import type { FileError, FileErrorCode, Files } from './types.ts';
 
 /**
@@ -41,15 +43,27 @@ export function openPlace(files: Files, place: RunPlace): FileError {
 /** Makes a pool's directories and writes its file. Safe to repeat, also with other values. */
 export function publishPool(files: Files, place: RunPlace, pool: Pool, restMs: number): FileError {
   const path = poolPath(place, pool.name);
-  const parts = [
-    path,
-    ...['blocks', 'draining', 'resting', 'marks'].map((part) => `${path}/${part}`),
-    ...(pool.stickyMs === undefined ? [] : [keptPath(place, pool.name)]),
-  ];
+  const parts = ['blocks', 'draining', 'resting', 'marks'].map((part) => `${path}/${part}`);
   return (
-    makeAll(files, parts) ??
+    makeAll(files, [path, ...parts]) ??
+    publishKept(files, place, pool) ??
     files.writeText(poolFilePath(place, pool.name), formatPoolFile(pool, restMs))
   );
+}
+
+/** `kept/` exists while the pool is sticky. ADDs in other pools do not update its links, so none may stay for a later time. */
+function publishKept(files: Files, place: RunPlace, { name, prefix, stickyMs }: Pool): FileError {
+  const path = keptPath(place, name);
+  if (!stickyMs) {
+    for (const link of namesIn(files, path)) files.unlink(`${path}/${link}`);
+    files.rmdir(path);
+    return undefined;
+  }
+  const error = files.mkdir(path);
+  // The sweep repeats this for ADDs that are under way now.
+  if (error === undefined)
+    Array.from(keepRunning(files, place, { name, prefix: prefixOf(prefix) }));
+  return error === 'EEXIST' ? undefined : error;
 }
 
 function makeAll(files: Files, paths: readonly string[]): FileError {

@@ -14,6 +14,10 @@ export interface Shortage {
   /** Free addresses that still rest; the shortest rest ends after `leftMs`. */
   readonly resting: number;
   readonly leftMs: number;
+  /** Addresses of this node that are kept for other names, in a pool whose addresses do not follow names. */
+  readonly kept?: number;
+  /** True while a container on another node uses the name's own address, and the ADD may go on with another. */
+  readonly isInUse?: boolean;
 }
 
 /**

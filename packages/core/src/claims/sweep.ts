@@ -30,6 +30,7 @@ import { listEntries, ownerOf } from './list.ts';
 import { maxPoolFileBytes, type OpenPool, parsePoolFile } from './poolFile.ts';
 import { hasAllRecords } from './records.ts';
 import { endRest, removeStrayOwner, restLeft } from './resting.ts';
+import { keepRunning } from './runningNames.ts';
 import type { Files } from './types.ts';
 
 /** What a sweep removed. */
@@ -145,6 +146,7 @@ function* sweepResting(files: Files, place: RunPlace, wallMs: () => number): Gen
         endRest(files, place, name, address);
     }
     yield* sweepKept(files, place, pool.value, wallMs());
+    if (pool.value.stickyMs) yield* keepRunning(files, place, pool.value);
   }
 }
 

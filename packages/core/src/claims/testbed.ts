@@ -47,6 +47,7 @@ interface AddOptions {
   readonly pod?: string;
   /** As `AttachContext` has it. */
   readonly stickyName?: string;
+  readonly isVm?: boolean;
 }
 
 export type AddResult = Result<readonly HeldAddress[], AttachRefusal>;
@@ -122,6 +123,7 @@ export function createTestbed(options: TestbedOptions): Testbed {
         wallMs: () => nowMs,
         waitForSpace: (wish) => add.wait?.(wish.pool.name) ?? false,
         repeat: add.repeat ?? 'refuse',
+        isVm: add.isVm ?? false,
         takesResting: add.takesResting ?? true,
         ...(add.pod === undefined ? {} : { pod: add.pod }),
         ...(add.stickyName === undefined ? {} : { stickyName: add.stickyName }),

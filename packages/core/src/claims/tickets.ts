@@ -72,10 +72,11 @@ export class Asker<T extends Ticket> {
    * Asks for a block if that is due. `sinceMs`: when the wait began, by the wall clock; undefined if the caller will not sleep, and
    * so needs no ticket.
    */
-  ask(place: RunPlace, { pool, excluded, requested }: PoolWish, sinceMs?: number): Asked<T> {
+  ask(place: RunPlace, wish: PoolWish, sinceMs?: number): Asked<T> {
+    const { pool, excluded, requested, isFreeOnly } = wish;
     const host = this.#host;
     const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
-    const asked = { excluded: near, requested };
+    const asked = { excluded: near, requested, isFreeOnly };
     const name = wishName(pool.name, asked);
     // The ticket comes first: the wish makes the agent count tickets.
     const isNew = sinceMs !== undefined && this.#hold(`${ticketsPath(place)}/${name}@${sinceMs}`);

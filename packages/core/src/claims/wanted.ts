@@ -2,7 +2,8 @@
  * Wishes: what a plugin that found nothing free leaves in `wanted/`, which the agent watches and takes away.
  *
  * A directory with the pool's name says that somebody waits for any address. A link `<pool>:<hash>` says more: its
- * target is the requested address, or the prefixes that the network excludes, so that no block is opened in vain.
+ * target is the requested address, or the prefixes that the network excludes, so that no block is opened in vain. A target that ends in
+ * `-free` rules out addresses that are kept for names; older agents ignore that word.
  */
 import {
   bitsOf,
@@ -24,6 +25,8 @@ export interface SpaceWish {
   readonly excluded?: readonly Cidr[];
   /** This one address, as a prefix that has no other. */
   readonly requested?: Cidr;
+  /** The container has other pools to try, so the agent takes no kept address from its name. */
+  readonly isFreeOnly?: boolean;
 }
 
 /** A wish as it lies there, with the name to take it away by. */
@@ -50,10 +53,13 @@ export const newBlockMs = 100;
 /** So much fits into the target of a link. Of more prefixes the largest are told. */
 const maxTargetChars = 3_000;
 
+const freeOnly = '-free';
+
 /** What an ADD asks for beside an address. Of the excluded prefixes only those that lie in the pool say anything. */
 interface AskedFor {
   readonly excluded?: readonly Prefix[];
   readonly requested?: Address | undefined;
+  readonly isFreeOnly?: boolean | undefined;
 }
 
 /** Asks for a block. A wish that nobody has taken note of yet is renewed, which wakes the watcher. */
@@ -84,8 +90,9 @@ function nameOf(pool: string, target: string): string {
   return target === '' ? pool : `${pool}:${hashOf(target)}`;
 }
 
-function targetOf({ excluded = [], requested }: AskedFor): string {
-  return requested === undefined ? excludedText(excluded) : textOf(requested);
+function targetOf({ excluded = [], requested, isFreeOnly }: AskedFor): string {
+  if (requested !== undefined) return textOf(requested);
+  return excludedText(excluded) + (isFreeOnly ? freeOnly : '');
 }
 
 /** A short name for what a wish excludes, the same in the plugin and in the agent. */
@@ -117,7 +124,8 @@ export function readWanted(files: Files, place: RunPlace): readonly FoundWish[] 
     if (!isPoolName(pool)) return [];
     const read = name === pool ? undefined : files.readlink(`${wantedPath(place)}/${name}`);
     const target = read === undefined || typeof read === 'string' ? '' : read.target;
-    return [{ name, pool, ...parseTarget(target) }];
+    const only = target.endsWith(freeOnly) ? { isFreeOnly: true } : {};
+    return [{ name, pool, ...parseTarget(target), ...only }];
   });
 }
 

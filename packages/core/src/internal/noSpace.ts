@@ -1,4 +1,5 @@
 /** Waiting for a block, and the wording of a failed allocation: what the plugin and the agent share. */
+export { Patience, type Pause } from '../claims/patience.ts';
 export { shorten } from '../claims/shorten.ts';
 export { type BlockStock, blockStock, freeForWish } from '../claims/stock.ts';
 export {
@@ -9,4 +10,4 @@ export {
   ticketsPath,
 } from '../claims/tickets.ts';
 export { type FoundWish, wishId } from '../claims/wanted.ts';
-export { agentSocketPath, isLasting, noSpaceMessage, shortageFor } from '../claims/whyNoSpace.ts';
+export { agentSocketPath, noSpaceMessage } from '../claims/whyNoSpace.ts';

@@ -15,25 +15,22 @@ import {
   checkPlain,
   defaultWaitMs,
   isRunning,
-  newBlockMs,
   type OpenPool,
   type PoolWish,
   type RunPlace,
   readAgent,
   readPools,
   rebootAdvice,
-  type Shortage,
   wayToAttachment,
   wayToBlocks,
   whyNoSpace,
 } from '@hedgerow/core/claims';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
-  type Asker,
   agentSocketPath,
-  isLasting,
   noSpaceMessage,
-  shortageFor,
+  Patience,
+  type Pause,
 } from '@hedgerow/core/internal/noSpace';
 import { answers } from '../rundir/answers.ts';
 import {
@@ -48,12 +45,12 @@ import {
 import { createAsker, sleepOn, type WatchedTicket } from './ticket.ts';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from './types.ts';
 
-/** One try. `mayCome`: waiting may help. `refusal` is worded only for the last try. */
+/** One try. `pause`: how to sleep before the next, if waiting may help; `agent`: until the agent is ready. `refusal` is worded only for the last try. */
 type Tried =
   | { readonly ok: true; readonly value: readonly Allocation[]; readonly isListed: () => boolean }
   | {
       readonly ok: false;
-      readonly mayCome: boolean;
+      readonly pause: Pause<WatchedTicket> | 'agent' | undefined;
       readonly refusal: () => Refused | Promise<Refused>;
     };
 
@@ -61,7 +58,8 @@ type Tried =
 interface Asked {
   readonly attachment: Attachment;
   readonly excluded: readonly Prefix[];
-  readonly pools: readonly string[];
+  /** For each address, its pool and then the fallbacks. */
+  readonly chains: readonly (readonly string[])[];
   readonly requested: readonly string[];
   readonly named: Pick<Wish, 'stickyName' | 'pod'>;
   readonly netns: string;
@@ -78,6 +76,7 @@ const optionKinds: OptionKinds<Wish> = {
   ...wishKinds,
   attachment: 'a text or an object',
   pools: 'a list of texts',
+  fallbackPools: 'an object?',
   stickyName: 'a text?',
   pod: 'a text?',
   netns: 'a text?',
@@ -90,67 +89,62 @@ export async function allocate(
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
   const given = checkOptions(wish, optionKinds);
   if (!given.ok) return given;
-  const { pools, requested = [], exclude = [], waitMs = defaultWaitMs, signal, netns = '' } = wish;
+  const { requested = [], exclude = [], waitMs = defaultWaitMs, signal, netns = '' } = wish;
   const attachment = attachmentOf(ground, wish.attachment);
   if (!attachment.ok) return attachment;
   const excluded = parseExcluded(exclude);
   if (!excluded.ok) return excluded;
+  const chains = chainsOf(wish);
+  if (!chains.ok) return chains;
   const { stickyName, pod } = wish;
   const named = { ...(stickyName === undefined ? {} : { stickyName }), ...(pod && { pod }) };
   const asked = {
     attachment: attachment.value,
     excluded: excluded.value,
-    pools,
+    chains: chains.value,
     requested,
     netns,
     named,
   };
   const asker = createAsker(ground.host.files);
   try {
-    return await keepTrying(ground, asked, { asker, waitMs, signal });
+    const patience = new Patience(ground.host, () => performance.now(), asker, waitMs);
+    return await keepTrying(ground, asked, patience, signal);
   } finally {
     asker.end();
   }
 }
 
-/** How one call waits. */
-interface Waiting {
-  readonly asker: Asker<WatchedTicket>;
-  readonly waitMs: number;
-  readonly signal: AbortSignal | undefined;
+function chainsOf({ pools, fallbackPools = {} }: Wish): Result<Asked['chains'], AllocationRefusal> {
+  const fallbacks = new Map(Object.entries(fallbackPools));
+  const isList = (list: unknown): boolean =>
+    Array.isArray(list) && list.every((name) => typeof name === 'string');
+  if ([...fallbacks].some(([pool, list]) => !pools.includes(pool) || !isList(list)))
+    return refuse('bad-option', '`fallbackPools` must map pools of `pools` to lists of pool names');
+  const chains = pools.map((name) => [name, ...(fallbacks.get(name) ?? [])]);
+  const names = chains.flat();
+  if (fallbacks.size === 0 || new Set(names).size === names.length) return ok(chains);
+  return refuse('bad-option', '`pools` and `fallbackPools` must name each pool only once');
 }
 
 async function keepTrying(
   ground: Ground,
   asked: Asked,
-  { asker, waitMs, signal }: Waiting,
+  patience: Patience<WatchedTicket>,
+  signal: AbortSignal | undefined,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
-  const startMs = performance.now();
-  const sinceMs = ground.host.wallMs();
-  for (;;) {
+  for (let waitedMs = 0; ; waitedMs = patience.woke()) {
     if (signal?.aborted) return aborted();
-    const waitedMs = performance.now() - startMs;
-    const isLast = waitedMs >= waitMs;
-    const takesResting = isLast || waitedMs >= newBlockMs;
-    let sleeping: { readonly ticket?: WatchedTicket | undefined; readonly dueInMs: number } = {
-      dueInMs: Number.POSITIVE_INFINITY,
-    };
-    let limitMs = waitMs;
-    const tried = attempt(ground, asked, { takesResting, takesFollowed: isLast }, (...lack) => {
-      const [place, wish, { resting }] = lack;
-      sleeping = asker.ask(place, wish, isLast ? undefined : sinceMs);
-      const shortage = wish.requested ? undefined : shortageFor(ground.host, place, wish, sinceMs);
-      if (!takesResting && (resting > 0 || isLasting(shortage)))
-        limitMs = Math.min(waitMs, newBlockMs);
-      return shortage;
-    });
+    const tried = attempt(ground, asked, patience);
     if (tried.ok) {
-      asker.end();
+      patience.asker.end();
       return untilListed(tried.isListed).then(() => ok(tried.value));
     }
-    if (!tried.mayCome || isLast) return tried.refusal();
-    const leftMs = limitMs - (performance.now() - startMs);
-    await sleepOn(sleeping.ticket, Math.max(0, Math.min(sleeping.dueInMs, leftMs)), signal);
+    const { pause } = tried;
+    const leftMs = patience.waitMs - waitedMs;
+    if (pause === undefined || (pause === 'agent' && leftMs <= 0)) return tried.refusal();
+    if (pause === 'agent') await sleepOn(undefined, leftMs, signal);
+    else await sleepOn(pause.ticket, Math.min(pause.dueInMs, pause.leftMs), signal);
   }
 }
 
@@ -160,29 +154,22 @@ async function untilListed(isListed: () => boolean): Promise<void> {
   while (!isListed() && performance.now() < untilMs) await sleep(2);
 }
 
-/** What one try may do. */
-interface Allowed {
-  readonly takesResting: boolean;
-  readonly takesFollowed: boolean;
-}
-
 function aborted(): Refused {
   return refuse('aborted', 'The caller stopped waiting for an address; nothing was allocated.');
 }
 
-/** Asks for a block. Returns what the agent has found on other nodes since the call began. */
-type Ask = (place: RunPlace, wish: PoolWish, shortage: Shortage) => string | undefined;
-
-function attempt(ground: Ground, asked: Asked, takes: Allowed, ask: Ask): Tried {
+function attempt(ground: Ground, asked: Asked, patience: Patience<WatchedTicket>): Tried {
   const { host } = ground;
   const found = lookUp(ground, asked);
-  if (!found.ok)
-    return { ok: false, mayCome: later.has(found.error.code), refusal: () => told(found.error) };
+  if (!found.ok) {
+    const pause = later.has(found.error.code) ? 'agent' : undefined;
+    return { ok: false, pause, refusal: () => told(found.error) };
+  }
   const { place, pools, agent } = found.value;
   const wishes = wishesOf(ground, pools, asked);
-  if (!wishes.ok) return { ok: false, mayCome: false, refusal: () => wishes };
-  let mayCome = false;
-  let shortage: string | undefined;
+  if (!wishes.ok) return { ok: false, pause: undefined, refusal: () => wishes };
+  let pause: Pause<WatchedTicket> | undefined;
+  let lacking: PoolWish | undefined;
   const held = attach(
     {
       files: host.files,
@@ -194,23 +181,23 @@ function attempt(ground: Ground, asked: Asked, takes: Allowed, ask: Ask): Tried 
       repeat: 'answer',
       newAdd: () => randomBytes(16).toString('hex'),
       wallMs: host.wallMs,
-      ...takes,
+      isAgentRunning: () => isRunning(host, agent),
+      isPausing: () => pause !== undefined,
       waitForSpace: (wish, lack) => {
-        shortage = ask(place, wish, lack);
-        mayCome = !takes.takesResting || !isLasting(shortage);
+        lacking = wish.requested === undefined ? wish : undefined;
+        pause = patience.pause(place, agent, wish, lack);
         return false;
       },
     },
     wishes.value,
   );
-  if (!held.ok)
-    return {
-      ok: false,
-      mayCome,
-      refusal: () => whyNot(ground, place, held.error, asked.excluded, shortage),
-    };
-  const given = held.value.flatMap(({ address }, at) => {
-    const pool = pools[at];
+  if (!held.ok) {
+    const shortage = () => lacking && patience.shortageOf(place, lacking);
+    const refusal = () => whyNot(ground, place, held.error, asked.excluded, shortage());
+    return { ok: false, pause, refusal };
+  }
+  const given = held.value.flatMap(({ address, pool: name }) => {
+    const pool = pools.find((each) => each.name === name);
     return pool === undefined ? [] : [{ pool, address }];
   });
   const { stickyName } = asked.named;
@@ -224,7 +211,8 @@ function attempt(ground: Ground, asked: Asked, takes: Allowed, ask: Ask): Tried 
 const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
 
 /** The run directory with these pools, where new addresses may be given. */
-function lookUp(ground: Ground, { attachment, pools: names }: Asked) {
+function lookUp(ground: Ground, { attachment, chains }: Asked) {
+  const names = chains.flat();
   const { host } = ground;
   const entered = enter(ground);
   if (!entered.ok) return entered;
@@ -241,11 +229,11 @@ function lookUp(ground: Ground, { attachment, pools: names }: Asked) {
   return pools.ok ? ok({ place, pools: pools.value, agent: agent.value }) : pools;
 }
 
-/** One wish for each pool, with the address that is requested of it. */
+/** One wish for each pool and its fallbacks, with the address that is requested of it. */
 function wishesOf(
   ground: Ground,
   pools: readonly OpenPool[],
-  { excluded, requested }: Asked,
+  { chains, excluded, requested }: Asked,
 ): Result<readonly PoolWish[], AllocationRefusal> {
   const checked = checkRequested(
     pools.map((pool) => forRequests(ground, pool)),
@@ -253,13 +241,23 @@ function wishesOf(
     excluded,
   );
   if (!checked.ok) return checked;
-  return ok(
-    pools.map((pool) => {
-      const place = checked.value.find((one) => one.pool.name === pool.name);
-      if (place === undefined) return { pool, excluded };
-      return { pool: forRequests(ground, pool), excluded, requested: place.address };
-    }),
-  );
+  const all = pools.map((pool): PoolWish => {
+    const place = checked.value.find((one) => one.pool.name === pool.name);
+    if (place === undefined) return { pool, excluded };
+    return { pool: forRequests(ground, pool), excluded, requested: place.address };
+  });
+  const wishes: PoolWish[] = [];
+  for (const { length } of chains) {
+    const [first, ...fallbacks] = all.splice(0, length) as [PoolWish, ...PoolWish[]];
+    const { name, prefix } = first.pool;
+    if (fallbacks.some(({ pool }) => pool.prefix.family !== prefix.family))
+      return refuse(
+        'bad-option',
+        `The fallbacks of pool ${name} must be IPv${prefix.family} pools`,
+      );
+    wishes.push({ ...first, fallbacks });
+  }
+  return ok(wishes);
 }
 
 async function whyNot(

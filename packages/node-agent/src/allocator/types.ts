@@ -31,9 +31,12 @@ export interface Wish extends AddressWish {
   readonly attachment: AttachmentId;
   /** The pools to allocate from: one address from each, all or none. */
   readonly pools: readonly string[];
+  /** For a pool of `pools`, the pools that supply its address, in turn, when it has no free one. */
+  readonly fallbackPools?: Readonly<Record<string, readonly string[]>>;
   /**
-   * In pools with a sticky time (`sticky=10m`), allocates the addresses that this name last had, if they are free. In a pool of
-   * single-address blocks they come from any node, and the call is refused with `taken` or `not-here` if they cannot.
+   * In pools with a sticky time (`sticky=10m`), allocates the addresses that this name last had. In a pool of single-address blocks
+   * they come from any node, and the call is refused with `taken` or `not-here` if they cannot move. While another attachment has
+   * them, this one gets other addresses, which are not kept.
    */
   readonly stickyName?: string;
   /** The name that `hedgerow addr ls` shows for the holder: `namespace/pod`. */
@@ -123,7 +126,12 @@ export interface AllocatorOptions {
 export interface Allocator {
   /** The run directory that it uses. */
   readonly runDir: string;
-  /** Allocates one address from each pool. Waits for a new block if no address is free. */
+  /**
+   * Allocates one address from each pool. Waits for a new block if no address is free.
+   *
+   * **Allocations end when this machine reboots**, and other callers may then get their addresses. Do not use them for anything that
+   * outlives the boot, such as a WireGuard peer or a VM on another host.
+   */
   allocate(wish: Wish): Promise<Result<readonly Allocation[], AllocationRefusal>>;
   /**
    * Releases an attachment's addresses, or one address. Given both, releases the address only if that attachment holds it. Returns

@@ -31,6 +31,7 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
     if (names.kept.has(keyOf(at))) waitFor(turn, names, at, false);
     return;
   }
+  if (input.isFreeOnly) return;
   const before = names.shortages.get(pool.name);
   const sinceMs = before && env.nowMs - before.lastMs < awaitedMs ? before.sinceMs : env.nowMs;
   names.shortages.set(pool.name, { sinceMs, lastMs: env.nowMs });
@@ -86,9 +87,11 @@ function releasedFirst(
 }
 
 /** A block has opened. If it is ordinary free space, the pool is not full. */
-export function onSpaceArrived({ state }: Turn, block: Piece): void {
+export function onSpaceArrived({ state, env }: Turn, block: Piece): void {
   const { names } = writable(state);
-  if (names?.awaited.has(keyOf(block)) === false) names.shortages.delete(block.pool);
+  const shortage = names?.shortages.get(block.pool);
+  if (shortage !== undefined && names?.awaited.has(keyOf(block)) === false)
+    names.shortages.set(block.pool, { ...shortage, sinceMs: env.nowMs });
 }
 
 /** Requests the awaited blocks again, and forgets those that no container waits for any more. */

@@ -13,7 +13,7 @@ import { sharesIn } from '../blocks/index.ts';
 import type { Stock } from '../contract/index.ts';
 import { bounded, stockOf } from '../exchange/index.ts';
 import { isInReach } from '../members/index.ts';
-import { fencedIn, type NodeState, type Shortage, type Survey, type Turn } from '../state/index.ts';
+import { fencedIn, type Shortage, type Survey, type Turn } from '../state/index.ts';
 import { helps } from './wishes.ts';
 
 /** The conclusion of a survey that has ended. Undefined if a block may still come, or if an owner in reach did not answer. */
@@ -45,7 +45,7 @@ export function shortageOf(
     const members = having(({ cooling }) => cooling > 0);
     return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...ends), members };
   }
-  if (hasLastResort(state, pool, excluded)) return undefined;
+  if (hasLastResort(turn, pool, excluded)) return undefined;
   const owners = [...sharesIn(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
   const missing = owners.filter((member) => !stocks.has(member)).sort();
   if (missing.some((member) => isInReach(turn, member))) return undefined;
@@ -59,9 +59,17 @@ export function shortageOf(
   return fencedIn(state, pool.name).length > 0 ? undefined : { ...facts, kind: 'full', members };
 }
 
-/** True if the names module can fetch a kept address for the container, or is fetching one. It then no longer counts as kept here. */
-function hasLastResort({ names }: NodeState, pool: Pool, excluded: readonly Prefix[]): boolean {
-  if (names === undefined) return false;
+/** A waiting ADD repeats its request at least once a second. Milliseconds. */
+const waitingMs = 2_000;
+
+/**
+ * True if a waiting container would take a kept address, and the names module can fetch one or is fetching one. It then no longer counts
+ * as kept here.
+ */
+function hasLastResort({ state, env }: Turn, pool: Pool, excluded: readonly Prefix[]): boolean {
+  const { names } = state;
+  const askedMs = names?.shortages.get(pool.name)?.lastMs;
+  if (names === undefined || askedMs === undefined || env.nowMs - askedMs > waitingMs) return false;
   return [
     ...[...names.kept.values()].filter(({ releasedAtMs }) => releasedAtMs !== undefined),
     ...[...names.awaited.values()].filter(({ isLastResort }) => isLastResort),

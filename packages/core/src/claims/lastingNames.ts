@@ -1,0 +1,38 @@
+/** Which names of pods and containers come back, and so keep an address. */
+
+/** Kubernetes cuts the prefix of a generated name to 58 characters, and adds five. */
+const longestGenerated = 63;
+
+/**
+ * True for `namespace/pod` of a Deployment, a DaemonSet or a Job. Kubernetes generates the suffix, so the next pod has another name
+ * and no address is kept for it. Controllers end the prefix with a hyphen, which only the cut removes. Source: `SimpleNameGenerator`
+ * of k8s.io/apiserver.
+ */
+function hasGeneratedName(pod: string): boolean {
+  const slash = pod.indexOf('/');
+  const length = pod.length - slash - 1;
+  if (slash < 0 || length < 7 || length > longestGenerated) return false;
+  if (length < longestGenerated && pod.at(-6) !== '-') return false;
+  return /^[bcdfghjklmnpqrstvwxz2456789]{5}$/.test(pod.slice(-5));
+}
+
+/** True for `namespace/pod` of a KubeVirt VM. */
+export function isLauncher(pod: string): boolean {
+  return pod.includes('/virt-launcher-') && hasGeneratedName(pod);
+}
+
+/**
+ * The name under which a pod keeps its address, or undefined if the next pod has another name. KubeVirt generates the name of a VM's pod
+ * from `virt-launcher-<vm>-`, so the prefix identifies the VM. A pod whose prefix may have been cut has no name, because it may be one
+ * of several VMs.
+ */
+export function lastingName(pod: string): string | undefined {
+  if (!hasGeneratedName(pod)) return pod;
+  const prefix = pod.slice(0, -5);
+  return /\/virt-launcher-.{1,42}-$/.test(prefix) ? prefix : undefined;
+}
+
+/** Swarm appends the id of a task to its service and slot (`web.1`), and never uses that id again. */
+export function withoutTaskId(container: string): string {
+  return container.replace(/\.[\da-z]{25}$/, '');
+}
