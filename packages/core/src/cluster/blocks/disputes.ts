@@ -10,6 +10,7 @@ import type { Dispute, OwnershipView } from '../../ownership/types.ts';
 import { estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
 import { isContradicted } from './contradicted.ts';
 import { withoutExcluded } from './excluded.ts';
+import { withoutHeld } from './held.ts';
 import { shut } from './shut.ts';
 
 /** What may be committed: what is certain, and of use to containers. */
@@ -40,12 +41,12 @@ export function certain(state: NodeState, view: OwnershipView, estate: Estate): 
 }
 
 /**
- * What may be granted: what is not disputed and has a record in the set. A grant of anything else would wait at its
+ * What may be granted: what is not disputed or held, and has a record in the set. A grant of anything else would wait at its
  * taker for that record, and with it all grants after it. Example: a liar's record was taken here and a crash kept it
  * from being published: nobody will ever see it.
  */
 export function grantable(state: NodeState, view: OwnershipView, estate: Estate): Estate {
-  const all = certain(state, view, estate);
+  const all = certain(state, view, withoutHeld(state, estate));
   const holdings = all.holdings.filter(({ record }) => view.status(record) !== undefined);
   return holdings.length === all.holdings.length ? all : { ...all, holdings };
 }

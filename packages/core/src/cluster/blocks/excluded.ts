@@ -5,6 +5,7 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, without } from '../../estate/index.ts';
 import type { Input } from '../contract/index.ts';
 import { type NodeState, type Turn, unusableIn } from '../state/index.ts';
+import { noteHeld } from './held.ts';
 import { shut } from './shut.ts';
 import { withoutUnusable } from './usable.ts';
 import { writable } from './writable.ts';
@@ -65,12 +66,13 @@ function withheldWhole(
 /** Records which addresses of a pool other machines use, so that they no longer count as free. */
 export function onWithheld(
   turn: Turn,
-  { pool, prefixes }: Extract<Input, { type: 'withheld' }>,
+  { pool, prefixes, held = [] }: Extract<Input, { type: 'withheld' }>,
 ): void {
   const withheld = new Map(turn.state.withheld);
   if (prefixes.length === 0) withheld.delete(pool);
   else withheld.set(pool, prefixes.map(prefixOf));
   writable(turn.state).withheld = withheld;
+  noteHeld(turn, pool, held);
   recount(turn);
 }
 

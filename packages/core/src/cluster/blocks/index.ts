@@ -4,9 +4,11 @@
  * Tells by: nothing.
  * Never: open a block without the proof of a durable write, or its offline mark.
  */
+export { heldDue } from './commitHeld.ts';
 export { closeContradicted } from './contradicted.ts';
 export { certain, grantable, usableEstate, watchDisputes } from './disputes.ts';
 export { onWithheld, recount, withoutExcluded, withoutForbidden } from './excluded.ts';
+export { isHeld } from './held.ts';
 export { withoutKept, yieldKept } from './kept.ts';
 export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
 export {

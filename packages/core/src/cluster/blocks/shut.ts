@@ -20,6 +20,7 @@ import {
   type NodeState,
   type Turn,
 } from '../state/index.ts';
+import { isHeld } from './held.ts';
 import { writable } from './writable.ts';
 
 /** Why a block is shut. */
@@ -56,6 +57,7 @@ export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void
   const block = writable(turn.state).blocks.get(blockKey(pool, prefix));
   const { from, to, effects } = ways[cause];
   if (block === undefined || !from.includes(block.phase)) return;
+  if (to === 'withdrawing' && cause !== 'leaving' && isHeld(turn.state, pool, prefix)) return;
   block.phase = to;
   const hurry = cause === 'moved' ? { skipsCooldown: true as const } : {};
   for (const type of effects) turn.effects.push({ type, pool, prefix, ...hurry });
@@ -88,7 +90,7 @@ const leastOpenMs = 500;
 export function isClosable({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
   const block = state.blocks.get(blockKey(pool, prefix));
   if (block?.phase !== 'open' || isMarkedOffline(state, pool, prefix)) return false;
-  if (isKept(state, pool, prefix)) return false;
+  if (isKept(state, pool, prefix) || isHeld(state, pool, prefix)) return false;
   return env.nowMs - block.openedAtMs >= leastOpenMs;
 }
 
@@ -105,7 +107,7 @@ function emptyOf({ state, env }: Turn, pool: string, openMs: number) {
     const { prefix, openedAtMs, isAwaited, isCounted, emptySinceMs } = block;
     const isOpen = block.pool === pool && block.phase === 'open';
     if (isOpen && isMarkedOffline(state, pool, prefix)) return [];
-    if (isOpen && isKept(state, pool, prefix)) return [];
+    if (isOpen && (isKept(state, pool, prefix) || isHeld(state, pool, prefix))) return [];
     const isOld = !isAwaited || env.nowMs - openedAtMs >= openMs;
     return isOpen && isCounted && isOld && emptySinceMs !== undefined
       ? [{ prefix, emptySinceMs }]

@@ -145,9 +145,14 @@ export type Input =
   | { readonly type: 'usage'; readonly blocks: readonly BlockUsage[] }
   /**
    * All addresses of a pool that this host keeps from its plugins because other machines use them, merged. It replaces the last such
-   * input, and is not stored.
+   * input, and is not stored. `held`: those that are live on this host without a claim; their blocks stay with this node.
    */
-  | { readonly type: 'withheld'; readonly pool: string; readonly prefixes: readonly Cidr[] }
+  | {
+      readonly type: 'withheld';
+      readonly pool: string;
+      readonly prefixes: readonly Cidr[];
+      readonly held?: readonly Cidr[];
+    }
   /** An ADD found nothing free in this pool and waits. `count`: how many wait with this wish, default 1. `vm`: the launcher pod that wants `requested`, see `vmOf`. */
   | ({ readonly type: 'wanted'; readonly count?: number; readonly vm?: string } & SpaceWish)
   /** The answer to each `closeBlock` that lends. `isUsedByVm`: the block is closed, and a pod of that VM has its address. Not stable. */

@@ -9,7 +9,14 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { grantable, isClosable, sizeIn, withoutExcluded, withoutKept } from '../blocks/index.ts';
+import {
+  grantable,
+  isClosable,
+  isHeld,
+  sizeIn,
+  withoutExcluded,
+  withoutKept,
+} from '../blocks/index.ts';
 import { type BlockStock, type Message, maxOffers, type Stock } from '../contract/index.ts';
 import { canTake } from '../register/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
@@ -127,7 +134,7 @@ function placeOf(turn: Turn, block: Block, { used, cooldownMs }: BlockStock): Pl
   const { pool, prefix, phase } = block;
   if (phase === 'closed' || phase === 'lent' || isMarkedOffline(turn.state, pool, prefix))
     return 'held';
-  if (used > 0) return 'stranded';
+  if (used > 0 || isHeld(turn.state, pool, prefix)) return 'stranded';
   if (isKept(turn.state, pool, prefix)) return 'held';
   if (cooldownMs > 0) return 'cooling';
   return isClosable(turn, pool, prefix) ? 'idle' : 'moving';

@@ -10,7 +10,7 @@
  * are carried out in order; see `Effect` for what their order promises.
  */
 
-import { rulingsDue } from '../blocks/index.ts';
+import { heldDue, rulingsDue } from '../blocks/index.ts';
 import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts';
 import { checkpointsDue } from '../checkpoints/index.ts';
 import { flush } from '../commit/index.ts';
@@ -98,6 +98,10 @@ const stages: readonly Stage[] = [
     does: rulingsDue,
     because:
       "blocks that are this node's again are counted by the stages that open and ask for others",
+  },
+  {
+    does: heldDue,
+    because: 'a block with a held address is committed before the stages below count free space',
   },
   {
     does: offlineMarksDue,

@@ -79,6 +79,8 @@ export interface Slices {
     readonly rests: Map<string, number>;
     /** Addresses that other machines use, by pool. Replaced at each change; absent until the first. */
     withheld?: ReadonlyMap<string, readonly Prefix[]>;
+    /** Blocks with an address that is live on this host without a claim, by `pool prefix`. Replaced in the same way. */
+    held?: ReadonlyMap<string, { readonly pool: string; readonly prefix: string }>;
     quarantined: boolean;
     /** More than a lost run directory is wrong: what is owned here is not certain, or is others'. No word ends that. */
     isInDoubt: boolean;
