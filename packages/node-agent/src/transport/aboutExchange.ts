@@ -1,5 +1,5 @@
 // How members are, for people who look: whoever opens the stream gets one frame. It costs nothing while nobody looks, and
-// nothing is decided by what is told.
+// no ownership is decided by what is told.
 import type { MemberId } from '@hedgerow/core/crypto';
 import { peerIdFromString } from '@libp2p/peer-id';
 import { lpStream, RateLimiter } from '@libp2p/utils';
@@ -18,7 +18,7 @@ export async function handleAbout(
   node: Libp2p,
   protocol: string,
   gate: Gate,
-  answer: () => Uint8Array | undefined,
+  answer: () => Uint8Array | undefined | Promise<Uint8Array | undefined>,
 ): Promise<void> {
   const answers = new RateLimiter({ points: maxAnswers, duration: seconds });
   await node.handle(
@@ -28,7 +28,7 @@ export async function handleAbout(
         const asker = remotePeer.toString();
         if (!gate.admits(asker)) throw new Error('the peer is not a member');
         answers.consume(asker);
-        const told = answer();
+        const told = await answer();
         if (told === undefined) throw new Error('nobody is told');
         const signal = AbortSignal.timeout(timeoutMs);
         await lpStream(stream).write(told, { signal });
@@ -47,10 +47,11 @@ export async function askAbout(
   protocol: string,
   member: MemberId,
   roundTripMs = 0,
+  workMs = 0,
 ): Promise<Uint8Array | undefined> {
   const [connection] = node.getConnections(peerIdFromString(member));
   if (connection === undefined) return undefined;
-  const signal = AbortSignal.timeout(timeoutMs + 2 * roundTripMs);
+  const signal = AbortSignal.timeout(timeoutMs + workMs + 2 * roundTripMs);
   const options = { signal, maxOutboundStreams: maxStreams };
   const stream = await connection.newStream(protocol, options).catch(() => undefined);
   if (stream === undefined) return undefined;

@@ -12,6 +12,7 @@ import {
   joinWithLevelProtocol,
   keyProtocol,
   leaveProtocol,
+  lookProtocol,
 } from './protocols.ts';
 import type { TransportOptions } from './types.ts';
 
@@ -30,4 +31,5 @@ export async function answerStreams(
   await takeNotices(node, leaveProtocol(network), gate, (_, order) => handlers.onOrdered?.(order));
   await handleAbout(node, aboutProtocol(network), gate, () => handlers.onAsked?.());
   await handleAbout(node, alarmsProtocol(network), gate, () => handlers.onAskedAlarms?.());
+  await handleAbout(node, lookProtocol(network), gate, () => handlers.onAskedToLook?.());
 }

@@ -16,7 +16,13 @@ import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import type { Services } from './node.ts';
 import { tellNotice } from './notices.ts';
-import { aboutProtocol, alarmsProtocol, keyProtocol, leaveProtocol } from './protocols.ts';
+import {
+  aboutProtocol,
+  alarmsProtocol,
+  keyProtocol,
+  leaveProtocol,
+  lookProtocol,
+} from './protocols.ts';
 import { Redialer } from './redial.ts';
 import { Sessions, whyDropped } from './sessions.ts';
 import { Squeezer } from './squeeze.ts';
@@ -178,6 +184,12 @@ export class Libp2pTransport implements Transport {
     await this.#visits.reach(member, () => this.#sessions.isOpen(member));
     const protocol = alarmsProtocol(this.#options.network);
     return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member));
+  }
+
+  async askToLook(member: MemberId): Promise<Uint8Array | undefined> {
+    await this.#visits.reach(member, () => this.#sessions.isOpen(member));
+    const protocol = lookProtocol(this.#options.network);
+    return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member), 3_000);
   }
 
   async dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {

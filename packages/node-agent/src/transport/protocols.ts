@@ -39,6 +39,11 @@ export function alarmsProtocol(network: NetworkId): string {
   return `/hedgerow/${shortOf(network)}/alarms/1`;
 }
 
+/** The result of a new look at a member's containers, asked before a migration ends. */
+export function lookProtocol(network: NetworkId): string {
+  return `/hedgerow/${shortOf(network)}/look/1`;
+}
+
 /**
  * Gossip of entries of the replicated set, and its version. Every message has it, so it is short; it goes between members alone, so it
  * need not name their network.

@@ -91,6 +91,8 @@ interface TransportHandlers {
   onAsked?(): Uint8Array | undefined;
   /** The same for `askAlarms`. */
   onAskedAlarms?(): Uint8Array | undefined;
+  /** The same for `askToLook`. */
+  onAskedToLook?(): Promise<Uint8Array | undefined>;
   /**
    * Takes an update in, and says whether it may be passed on to others. Must be quick. `from` is the neighbour, not the
    * author.
@@ -181,6 +183,8 @@ export interface Transport {
   ask(member: MemberId): Promise<Uint8Array | undefined>;
   /** The same for a member's alarms. In a large cluster it connects first, which may take three more seconds. */
   askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
+  /** The same for the result of a new look at its containers, which may take three seconds more. */
+  askToLook(member: MemberId): Promise<Uint8Array | undefined>;
   /** Dials these addresses now and until they are connected; the outcome of the first attempt. */
   dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>>;
   /**
