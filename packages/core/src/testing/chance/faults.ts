@@ -150,6 +150,9 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
     ),
   ),
   moveName: special(hourly(120, 'a container with a sticky name starts on another node')),
+  migrateVm: special(
+    hourly(120, 'a second pod of a VM starts on another node, and one of the two ends'),
+  ),
   falseProposal: special(hourly(10, 'a member proposes a checkpoint with one false row')),
   voteTwice: special(hourly(10, 'a member proposes two checkpoints, and votes for both')),
   falseCheckpoint: special(

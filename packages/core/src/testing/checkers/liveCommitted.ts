@@ -1,6 +1,7 @@
-/** S4: every live address lies in a block that its node's member has committed, durably. */
+/** S4: every live address lies in a block that its node's member has committed, durably. S19 judges how a VM's pod gets one. */
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings, wasGivenUp } from '../truth/index.ts';
+import { isVm } from './handedOver.ts';
 
 interface Blocks {
   /** How often each is committed: twice only where a register was copied. */
@@ -30,11 +31,11 @@ export function liveCommitted(): Checker {
   return {
     invariant: 'S4',
     says: 'every live address lies in a block committed by its node',
-    claimed(node, address) {
+    claimed(node, address, name) {
       const { committed, live } = blocksOf(node);
       const block = address >> 8;
       add(live, block, 1);
-      if (committed.get(block)) return undefined;
+      if (committed.get(block) || isVm(name)) return undefined;
       const what = `${node.name} has ${node.cluster.space.textOf(address)} on a container, and its block is not committed there`;
       return judged(node, what);
     },

@@ -1,7 +1,8 @@
-/** S1: no address is live on two nodes. */
+/** S1: no address is live on two nodes, except in two pods of one VM (S19). */
 import type { Holding } from '../../estate/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wasGivenUp } from '../truth/index.ts';
+import { isVm } from './handedOver.ts';
 
 /**
  * Remembers which nodes have each live address. Three documented limits are counted, and are no violations: two copies of one
@@ -10,22 +11,23 @@ import { wasGivenUp } from '../truth/index.ts';
  * What such a machine gives out after it can know of its end is not excused: see `afterTheEnd`.
  */
 export function liveOnce(): Checker {
-  const live = new Map<number, readonly Machine[]>();
+  const live = new Map<number, readonly (readonly [Machine, string | undefined])[]>();
   return {
     invariant: 'S1',
     says: 'no address is live on two nodes',
-    claimed(node, address) {
+    claimed(node, address, name) {
       const others = live.get(address) ?? [];
-      live.set(address, [...others, node]);
+      live.set(address, [...others, [node, name]]);
       if (others.length === 0 || isExcused(node, address)) return undefined;
-      for (const other of others) {
+      for (const [other, otherName] of others) {
+        if (other !== node && name === otherName && isVm(name)) continue;
         const problem = judged(node, other, address);
         if (problem !== undefined) return problem;
       }
       return undefined;
     },
     freed(node, address) {
-      const left = (live.get(address) ?? []).filter((each) => each !== node);
+      const left = (live.get(address) ?? []).filter(([each]) => each !== node);
       if (left.length > 0) live.set(address, left);
       else live.delete(address);
     },

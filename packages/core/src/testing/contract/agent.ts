@@ -67,7 +67,7 @@ export interface Containers {
   isWiped: boolean;
   /** The container with this id, if it runs. */
   find(id: string): Container | undefined;
-  /** ADD for a new container. Where no address is free it waits up to 5 s of virtual time for a block, then fails. `name`: its sticky name. */
+  /** ADD for a new container. Where no address is free it waits up to 5 s of virtual time for a block, then fails. `name`: its sticky name; one that begins with `virt-launcher-` is a VM's. */
   add(name?: string): void;
   /** Repeats the ADD of a running container. It is refused, and the container keeps its addresses. */
   addAgain(pick: number): void;

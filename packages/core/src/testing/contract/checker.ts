@@ -13,8 +13,8 @@ export interface Checker {
   readonly invariant: string;
   /** The invariant in one sentence. */
   readonly says: string;
-  /** A container got an address. */
-  claimed?(node: Machine, address: number): string | undefined;
+  /** A container got an address. `name`: its sticky name. */
+  claimed?(node: Machine, address: number, name?: string): string | undefined;
   /** No container of this node holds the address any more. */
   freed?(node: Machine, address: number): void;
   /** A plugin returned addresses, or rechecked those of a container. */

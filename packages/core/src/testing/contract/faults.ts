@@ -73,6 +73,7 @@ export type FaultName =
   | 'churn'
   | 'flap'
   | 'moveName'
+  | 'migrateVm'
   | 'falseProposal'
   | 'voteTwice'
   | 'falseCheckpoint';

@@ -20,7 +20,7 @@ export interface News<Node> {
   /** @internal It has carried the input through. */
   stepped(node: Node, input: Input): void;
   /** @internal A container got an address. */
-  claimed(node: Node, address: number): void;
+  claimed(node: Node, address: number, name?: string): void;
   /** @internal An address is on no container of this node any more. */
   freed(node: Node, address: number): void;
   /** @internal A plugin answered, or looked again at what a container has. */

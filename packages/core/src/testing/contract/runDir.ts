@@ -1,9 +1,10 @@
 /** What a simulated node wants of its run directory. A model stands behind it, or the real claim algorithms. */
 import type { Cidr } from '../../address/types.ts';
+import type { HandoverRole } from '../../claims/handover.ts';
 import type { NameList } from '../../claims/namesFile.ts';
 import type { SeenName } from '../../claims/seenNames.ts';
 import type { SpaceWish } from '../../claims/wanted.ts';
-import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
+import type { BlockStock, BlockUsage, Input } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Disk } from './disk.ts';
 import type { Space } from './space.ts';
@@ -37,7 +38,8 @@ export type RunEvent =
       readonly type: 'usage';
       /** All blocks that are there. */
       readonly blocks: readonly BlockUsage[];
-    };
+    }
+  | Extract<Input, { readonly type: 'lent' }>;
 
 /** The dependencies of a run directory. */
 export interface RunDirParts {
@@ -57,7 +59,7 @@ export interface RunDirParts {
 export interface RunDir {
   /**
    * Agent: sets the target state of a block. `poll` reports the outcome, but closing takes effect immediately. `isNew`: the block
-   * was in reserve until now. `skipsCooldown`: its address moves with its name.
+   * was in reserve until now. `skipsCooldown`: its address moves with its name. `handover`: why it closes; the built-in model has none.
    */
   aim(
     goal: 'publish' | 'withdraw' | 'close' | 'reopen',
@@ -65,6 +67,7 @@ export interface RunDir {
     prefix: Cidr,
     isNew?: boolean,
     skipsCooldown?: boolean,
+    handover?: HandoverRole,
   ): void;
   /** Agent: moves blocks towards their target states, and returns the changes. */
   poll(nowMs: number): readonly RunEvent[];

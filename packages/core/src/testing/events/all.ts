@@ -20,7 +20,7 @@ import { initTwice, lie } from './lies.ts';
 import { equivocate, forge, greedy, oversize, replayRecord } from './malice.ts';
 import { join, revoke } from './membership.ts';
 import { migrate } from './migration.ts';
-import { moveName } from './names.ts';
+import { migrateVm, moveName } from './names.ts';
 import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
 import { rebootCutOff, setOffline } from './offline.ts';
 import { announce, tidyRun, wipeRun } from './operators.ts';
@@ -108,4 +108,5 @@ export const allFaultEvents: readonly FaultEvent[] = [
   falseProposal,
   voteTwice,
   falseCheckpoint,
+  migrateVm,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

@@ -181,6 +181,12 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
     arg('name', 0, 5, 'which name'),
     arg('overlapMs', 0, 20_000, 'how long its previous container keeps running'),
   ],
+  migrateVm: [
+    node,
+    arg('vm', 0, 2, 'which VM'),
+    arg('lastsMs', 10, 30_000, 'how long the migration takes'),
+    arg('fails', 0, 1, '1: the second pod ends, instead of the first'),
+  ],
   setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), down()],
   refuseDials: [node, lasts(1_000, hour)],
   connectionLimit: [node, lasts(1_000, hour), arg('most', 0, 15, 'the connection limit')],

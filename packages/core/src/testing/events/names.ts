@@ -28,3 +28,38 @@ export const moveName: FaultEvent = {
     return `${name} starts on ${node.name}, and stops elsewhere after ${overlapMs} ms`;
   },
 };
+
+/** A VM starts, or migrates live: its second pod starts while the first runs. Migrations of one VM may overlap. */
+export const migrateVm: FaultEvent = {
+  name: 'migrateVm',
+  hourly: rateOf('migrateVm'),
+  draw: (random) => [
+    random.below(1024),
+    random.below(3),
+    Math.round(random.scaled(10, 30_000)),
+    random.chance(0.3) ? 1 : 0,
+  ],
+  play(cluster, [pick, which = 0, lastsMs = 0, fails]) {
+    const node = nodeAt(cluster, pick);
+    const name = `virt-launcher-vm${which}`;
+    const pods = () =>
+      cluster.nodes.flatMap(({ containers }) =>
+        containers.running.flatMap((pod) => (pod.name === name ? [{ containers, pod }] : [])),
+      );
+    const before = new Set(pods().map(({ pod }) => pod));
+    const stop = (stopsFirst: boolean): void => {
+      const doomed = pods().filter(({ pod }) => before.has(pod) === stopsFirst);
+      for (const { containers, pod } of doomed) containers.del(containers.running.indexOf(pod));
+    };
+    if (before.size > 0) cluster.after(lastsMs, () => stop(fails !== 1));
+    // A pod that started late is not left beside the other one.
+    cluster.after(lastsMs + lateMs, () => {
+      if (pods().length > 1) stop(false);
+    });
+    node.containers.add(name);
+    return `${name} starts on ${node.name}, and its ${fails === 1 ? 'new' : 'old'} pod ends after ${lastsMs} ms`;
+  },
+};
+
+/** Longer than an ADD waits. Milliseconds. */
+const lateMs = 6_000;

@@ -51,6 +51,7 @@ export function carryOut(node: InnerMachine, effect: Effect, random: Random): vo
         effect.prefix,
         false,
         'skipsCooldown' in effect,
+        effect.type === 'closeBlock' ? effect.handover : undefined,
       );
       return node.pollSoon(10);
     case 'wake':

@@ -129,7 +129,7 @@ export class SimContainers implements Containers {
 
   private got(id: string, addresses: readonly number[], name?: string): void {
     const { node } = this;
-    for (const address of addresses) node.cluster.claimed(node, address);
+    for (const address of addresses) node.cluster.claimed(node, address, name);
     const container = { id, addresses, ...(name === undefined ? {} : { name }) };
     this.running.push(container);
     this.byId.set(id, container);

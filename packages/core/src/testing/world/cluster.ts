@@ -216,10 +216,10 @@ export class Cluster implements World<SimNode> {
     this.say(() => `documented limit of ${invariant}: ${what}`);
   }
 
-  /** @internal */ claimed(node: Machine, address: number): void {
+  /** @internal */ claimed(node: Machine, address: number, name?: string): void {
     this.history.add(this.nowMs, address, node.index);
     this.say(() => `${node.name} puts ${this.space.textOf(address)} on a container`);
-    for (const each of this.asked.claimed) this.verdict(each, each.claimed?.(node, address));
+    for (const each of this.asked.claimed) this.verdict(each, each.claimed?.(node, address, name));
   }
 
   /** @internal */ freed(node: Machine, address: number): void {

@@ -1,0 +1,90 @@
+/** S19: an address is live twice only in two pods of one VM, while it is promised to the second pod's node. */
+import type { Estate } from '../../estate/types.ts';
+import type { Checker, Machine, World } from '../contract/index.ts';
+import { wasGivenUp } from '../truth/index.ts';
+
+/** True for the sticky name of a VM's pod. S1 and S4 leave its second pod to this checker. */
+export function isVm(name: string | undefined): boolean {
+  return name?.startsWith('virt-launcher-') === true;
+}
+
+interface Pod {
+  readonly node: Machine;
+  readonly address: number;
+}
+
+/** After every step, the address of each VM's pod is committed by its node or promised to it. S1 finds any other workload that gets it. */
+export function handedOver(): Checker {
+  let pods: readonly Pod[] = [];
+  const judge = (): string | undefined => pods.map(whyUnprotected).find(Boolean);
+  return {
+    invariant: 'S19',
+    says: 'an address is live twice only in two pods of one VM, during a handover',
+    claimed(node, address, name) {
+      if (!isVm(name)) return undefined;
+      pods = [...pods, { node, address }];
+      const { cluster } = node;
+      const live = pods.filter((pod) => pod.address === address && !isExcused(pod.node));
+      return live.length > 2 ? `${cluster.space.textOf(address)} is in three pods` : judge();
+    },
+    freed(node, address) {
+      pods = pods.filter((pod) => pod.node !== node || pod.address !== address);
+    },
+    stepped: (_, { type }) => (type.endsWith('ersisted') ? judge() : undefined),
+    settled: (cluster) => cluster.nodes.map((node) => leftOver(node, pods)).find(Boolean),
+  };
+}
+
+function isExcused({ cluster, member }: Machine): boolean {
+  return wasGivenUp(cluster, member) || cluster.nodesOf(member).length > 1;
+}
+
+function whyUnprotected({ node, address }: Pod): string | undefined {
+  const { cluster, member, name } = node;
+  const block = cluster.space.prefixOf(address >> 8);
+  const covers = ({ member: owner, holdings, outbox }: Estate): boolean =>
+    holdings.some(
+      ({ prefix, use, promisedTo }) =>
+        prefix === block &&
+        (promisedTo?.member === member || (owner === member && use === 'committed')),
+    ) ||
+    outbox.some(
+      ({ to, counter, record, promisedTo }) =>
+        record.body.prefix === block &&
+        promisedTo?.member === member &&
+        !isAccepted(cluster, owner, to, counter),
+    );
+  if (isExcused(node) || cluster.registers.all().some(covers)) return undefined;
+  return `a VM on ${name} has ${block}, which is neither committed there nor promised to it`;
+}
+
+function isAccepted({ registers }: World, from: string, to: string, counter: number): boolean {
+  return registers.of(to).some((estate) => (estate.in[from] ?? 0) >= counter);
+}
+
+/** In a settled cluster, a block is closed for a handover only while its target has the pod or cannot answer. */
+function leftOver(
+  { state, cluster, name, isLeaving }: Machine,
+  pods: readonly Pod[],
+): string | undefined {
+  if (state === undefined || !state.booted || state.quarantined || isLeaving) return undefined;
+  const { holdings } = state.register.value.estate;
+  for (const { prefix, promisedTo } of holdings) {
+    const [target] = cluster.nodesOf(promisedTo?.member ?? '');
+    if (target?.state?.booted !== true || target.state.quarantined || target.name === name)
+      continue;
+    const isUsed = pods.some(
+      ({ node, address }) => node === target && cluster.space.prefixOf(address >> 8) === prefix,
+    );
+    if (!isUsed) return `${name} still promises ${prefix} to ${target.name}, which has no such pod`;
+  }
+  for (const { prefix, phase, used } of state.blocks.values()) {
+    const holding = holdings.find((each) => each.prefix === prefix);
+    const isStuck =
+      phase === 'borrowed'
+        ? used === 0 || holding?.use === 'committed'
+        : phase === 'lent' && !holding?.promisedTo;
+    if (isStuck) return `${prefix} is still ${phase} on ${name}`;
+  }
+  return undefined;
+}
