@@ -47,7 +47,8 @@ const rules: readonly Rule[] = [
   },
   {
     alert: 'HedgerowPoolNearlyFull',
-    expr: 'sum by (pool) (hedgerow_pool_addresses{use="used"}) / sum by (pool) (hedgerow_pool_addresses) > 0.9',
+    // A pool without capacity, such as a disabled one, yields NaN and never fires.
+    expr: '1 - sum by (pool) (hedgerow_pool_addresses{use=~"free|reserve"}) / sum by (pool) (hedgerow_pool_capacity_addresses) > 0.9',
     for: '15m',
     advice: waits.space,
     summary: 'Pool {{ $labels.pool }} is over 90% full, not counting nodes that are down.',

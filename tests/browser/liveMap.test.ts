@@ -40,6 +40,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
     let page: Page;
     let agent: AgentProcess;
     let last: Agent;
+    const peers: Agent[] = [];
     let token: string;
     let containers = 0;
     const errors: string[] = [];
@@ -98,6 +99,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
         const options = quickOptions(home, name);
         await until(`${name} has joined`, () => tryToJoin({ ...options, token }), patienceMs);
         last = await start(cleanup, options);
+        peers.push(last);
         for (let count = 12 - 3 * at; count > 0; count--) {
           const wish = { pool: 'default', attachment: `db-${count}` };
           const take = async () => (await last.allocate(wish)).ok;
@@ -177,6 +179,14 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       await page.keyboard.press('Escape');
       await takePicture('live-map-light', 'light');
       await takePicture('live-map-dark', 'dark');
+    });
+
+    it('without a quorum is not ready, and shows the steps of status', async () => {
+      for (const each of peers.slice(1, -1)) await each.stop();
+      await page.locator('.state', { hasText: 'no quorum' }).waitFor();
+      await page.locator('.recovery li', { hasText: 'Check from another machine' }).waitFor();
+      expect(await page.locator('.state.ready, .unheard li').count()).toBe(0);
+      expect(await page.locator('.notices').textContent()).not.toContain('hedgerow forget');
     });
 
     it('shows the steps and the runbook of every alarm as the catalogue has them', async () => {

@@ -61,6 +61,20 @@ describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {
     expect(promtool(['check', 'rules', `${docs}monitoring/alerts.yaml`])).toContain('SUCCESS');
   });
 
+  it.each([
+    ['a pool with 5 of 100 free', 95, 5, 100, 1],
+    ['a disabled pool', 95, 0, 0, 0],
+    ['a free range beside many static addresses in use', 200, 10, 10, 0],
+  ])('evaluates HedgerowPoolNearlyFull for %s', (_, used, free, capacity, alerts) => {
+    const input_series = Object.entries({
+      'hedgerow_pool_addresses{pool="p",use="used"}': used,
+      'hedgerow_pool_addresses{pool="p",use="free"}': free,
+      'hedgerow_pool_addresses{pool="p",use="withheld"}': 1000,
+      'hedgerow_pool_capacity_addresses{pool="p"}': capacity,
+    }).map(([series, value]) => ({ series, values: `${value}x20` }));
+    expectAlerts('HedgerowPoolNearlyFull', input_series, alerts);
+  });
+
   // One sample a minute. The rules are evaluated in minute 19.
   it.each([
     ['the first refusal', '0x15 1x5', '0x20', 1],
@@ -76,7 +90,11 @@ describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {
       },
       { series: 'process_start_time_seconds{instance="a"}', values: started },
     ];
-    const expr = 'count(ALERTS{alertname="HedgerowNoAddress"}) or vector(0)';
+    expectAlerts('HedgerowNoAddress', input_series, alerts);
+  });
+
+  function expectAlerts(name: string, input_series: readonly object[], alerts: number): void {
+    const expr = `count(ALERTS{alertname="${name}"}) or vector(0)`;
     const promql_expr_test = [
       { expr, eval_time: '19m', exp_samples: [{ labels: '{}', value: alerts }] },
     ];
@@ -84,5 +102,5 @@ describe.skipIf(requires({ binaries: ['promtool'] }))('Prometheus', () => {
     const file = `${createHome(cleanup)}/test.json`;
     writeFileSync(file, JSON.stringify({ rule_files: [`${docs}monitoring/alerts.yaml`], tests }));
     expect(promtool(['test', 'rules', file])).toContain('SUCCESS');
-  });
+  }
 });

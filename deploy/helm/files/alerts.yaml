@@ -184,7 +184,7 @@ groups:
             3. Add addresses with `hedgerow pool grow NAME CIDR`, or with `hedgerow pool set NAME range+=FIRST-LAST` if the pool has ranges.
           runbook: docs/runbooks/full-pool.md
       - alert: HedgerowPoolNearlyFull
-        expr: sum by (pool) (hedgerow_pool_addresses{use="used"}) / sum by (pool) (hedgerow_pool_addresses) > 0.9
+        expr: 1 - sum by (pool) (hedgerow_pool_addresses{use=~"free|reserve"}) / sum by (pool) (hedgerow_pool_capacity_addresses) > 0.9
         for: 15m
         labels:
           severity: warning

@@ -19,5 +19,11 @@ export { fittedBlockLength, largeBlockLength } from '../pool/blockSize.ts';
 export { namesBlock } from '../pool/poolSpec.ts';
 export { withLiftableExclusions } from '../pool/properties.ts';
 export { fixedKeys } from '../pool/propertySpec.ts';
-export { findSetting, poolSettings, settingsHelp, splitSettings } from '../pool/settings.ts';
+export {
+  checkLengths,
+  findSetting,
+  poolSettings,
+  settingsHelp,
+  splitSettings,
+} from '../pool/settings.ts';
 export { type PoolProperty, poolProperties, propertySchemas } from '../pool/table.ts';

@@ -99,7 +99,7 @@ function tooMany(key: string, count: number): Result<never> {
 }
 
 /** Counts the items of each list without parsing them. */
-function checkLengths(typed: readonly Typed[]): Result<void> {
+export function checkLengths(typed: readonly Typed[]): Result<void> {
   const lists = new Map<string, number>();
   for (const { key, value = '' } of typed)
     lists.set(key, (lists.get(key) ?? 0) + Math.max(1, listItems(value).length));

@@ -1,25 +1,42 @@
-/** What somebody should look at, with what to do: alarms first, then who is not heard, then what is waited for. */
+/** What somebody should look at, with what to do: alarms and a lost quorum first, then the recovery steps, who is not heard, and what is waited for. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, waits } from '@hedgerow/core/internal/diagnostics';
 import type { NoticeRow, Snapshot } from '../../src/history/index.ts';
 import { clockText, nameOf } from '../words/names.ts';
 
+type Notice = Exclude<NoticeRow, { readonly kind: 'recovery' }>;
+type Plan = Extract<NoticeRow, { readonly kind: 'recovery' }>;
+
 export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
-  const notices = Object.entries(snapshot.notices);
+  const rows = Object.entries(snapshot.notices);
+  const notices = rows.filter((row): row is [string, Notice] => row[1].kind !== 'recovery');
+  const plan = Object.values(snapshot.notices).find((row) => row.kind === 'recovery');
+  const quorum = notices.find(([, { code }]) => code === 'quorum')?.[1];
   const alarms = notices.filter(([, { kind }]) => kind === 'alarm');
   const silent = Object.keys(snapshot.members).filter(
     (member) => snapshot.members[member]?.health === 'silent',
   );
   // Why somebody cannot be reached stands where it is said who is not heard.
-  const isReason = ({ code }: NoticeRow): boolean => code === 'connection' && silent.length > 0;
+  const isReason = ({ code }: Notice): boolean => code === 'connection' && silent.length > 0;
   const reasons = notices.flatMap(([, notice]) => (isReason(notice) ? [notice.message] : []));
-  const others = notices.filter(([, notice]) => notice.kind !== 'alarm' && !isReason(notice));
+  const others = notices.filter(
+    ([, notice]) => notice.kind !== 'alarm' && !isReason(notice) && notice !== quorum,
+  );
   return (
     <section class="notices" aria-label="Notices">
       {alarms.map(([key, notice]) => (
         <Alarm key={key} {...notice} />
       ))}
-      {silent.length > 0 && <Unheard snapshot={snapshot} silent={silent} reasons={reasons} />}
+      {quorum !== undefined && <Note {...quorum} />}
+      {plan !== undefined && <Recovery {...plan} />}
+      {silent.length > 0 && (
+        <Unheard
+          snapshot={snapshot}
+          silent={silent}
+          reasons={reasons}
+          hasSteps={plan === undefined && quorum === undefined}
+        />
+      )}
       {others.map(([key, notice]) => (
         <Note key={key} {...notice} />
       ))}
@@ -27,7 +44,29 @@ export function Notices({ snapshot }: { readonly snapshot: Snapshot }) {
   );
 }
 
-function Alarm({ code, message }: NoticeRow) {
+/** The steps of `hedgerow status`. A command never appears without its condition and its risk. */
+function Recovery({ steps }: Plan) {
+  return (
+    <article class="recovery">
+      <h3>Recovery steps</h3>
+      <ol>
+        {steps.map(({ action, summary, risk, commands }) => (
+          <li key={action}>
+            <p class="line">{withCommands(summary)}</p>
+            {risk !== undefined && <p class="line risk">Risk: {withCommands(risk)}</p>}
+            {commands.map((command) => (
+              <p key={command} class="line">
+                <kbd>{command}</kbd>
+              </p>
+            ))}
+          </li>
+        ))}
+      </ol>
+    </article>
+  );
+}
+
+function Alarm({ code, message }: Notice) {
   const advice = adviceFor('alarm', code);
   return (
     <article class="alarm" aria-live="assertive">
@@ -52,10 +91,10 @@ function Steps({ steps }: { readonly steps: readonly string[] }) {
   );
 }
 
-function Note({ kind, code, message }: NoticeRow) {
+function Note({ kind, code, message }: Notice) {
   const advice = kind === 'waiting' ? adviceFor(kind, code) : undefined;
   return (
-    <article class={kind}>
+    <article class={code === 'quorum' ? 'quorum' : kind}>
       <h3>{advice?.title ?? (kind === 'waiting' ? 'Waiting' : 'Warning')}</h3>
       <p>{withCommands(message)}</p>
       {advice !== undefined && <p class="more">Runbook: {advice.runbook}</p>}
@@ -75,10 +114,12 @@ interface UnheardProps {
   readonly snapshot: Snapshot;
   readonly silent: readonly MemberId[];
   readonly reasons: readonly string[];
+  /** False where the general steps could fail, or contradict the recovery steps. */
+  readonly hasSteps: boolean;
 }
 
 /** Who is silent is off, or on the other side of a partition: from here nobody can tell. */
-function Unheard({ snapshot, silent, reasons }: UnheardProps) {
+function Unheard({ snapshot, silent, reasons, hasSteps }: UnheardProps) {
   const { members } = snapshot;
   const heard = Object.values(members).filter(({ health }) => health === 'heard').length;
   const names = silent.slice(0, mostNames).map((member) => {
@@ -99,7 +140,7 @@ function Unheard({ snapshot, silent, reasons }: UnheardProps) {
           {withCommands(reason)}
         </p>
       ))}
-      <Steps steps={waits.connection.steps} />
+      {hasSteps && <Steps steps={waits.connection.steps} />}
       <p class="more">Runbook: {waits.connection.runbook}</p>
     </article>
   );

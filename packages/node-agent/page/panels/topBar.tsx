@@ -13,7 +13,11 @@ interface Props {
 
 export function TopBar({ snapshot, isHeard, pool, onPool, onGo }: Props) {
   const here = Object.values(snapshot.members).find(({ health }) => health === 'here');
-  const state = isHeard ? (here?.state ?? '') : 'agent unreachable';
+  const hasNoQuorum = Object.values(snapshot.notices).some(
+    (each) => each.kind === 'waiting' && each.code === 'quorum',
+  );
+  const phase = hasNoQuorum && here?.state === 'ready' ? 'no quorum' : (here?.state ?? '');
+  const state = isHeard ? phase : 'agent unreachable';
   const pools = Object.entries(snapshot.pools);
   return (
     <header>

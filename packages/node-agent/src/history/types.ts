@@ -2,7 +2,14 @@
 
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
-import type { HoldingStatus, MapPiece, PoolMap, Status, StatusAlarm } from '../report/index.ts';
+import type {
+  HoldingStatus,
+  MapPiece,
+  PoolMap,
+  RecoveryStatus,
+  Status,
+  StatusAlarm,
+} from '../report/index.ts';
 
 /** Rows by their keys. */
 export type Rows<Row> = Readonly<Record<string, Row>>;
@@ -35,9 +42,10 @@ export interface MemberRow {
   readonly guardians?: { readonly members: readonly MemberId[]; readonly quorum: number };
 }
 
-/** An alarm, something that is waited for, or what may not do what was meant. */
+/** An alarm, something that is waited for, the recovery plan, or what may not do what was meant. */
 export type NoticeRow =
   | { readonly kind: 'alarm'; readonly code: StatusAlarm['code']; readonly message: string }
+  | { readonly kind: 'recovery'; readonly steps: readonly RecoveryStatus[] }
   | { readonly kind: 'waiting' | 'warning'; readonly code: string; readonly message: string };
 
 /** Rows that are new or different from this moment on, and keys of those that are no more. */

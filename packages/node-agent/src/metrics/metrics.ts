@@ -4,11 +4,12 @@ import type { Agent } from '../agent/index.ts';
 import type { Counts, Status } from '../report/index.ts';
 import { eachInTurns } from '../turns/index.ts';
 import { podMetric } from './podMetric.ts';
+import { capacityOf, withheldOf } from './poolSpace.ts';
 
 /** The part of an agent that is measured. */
 export type Measured = Pick<
   Agent,
-  'status' | 'map' | 'counts' | 'takeAdds' | 'podUse' | 'on' | 'off'
+  'status' | 'pools' | 'map' | 'counts' | 'takeAdds' | 'podUse' | 'on' | 'off'
 >;
 
 /** The measures of one agent. */
@@ -29,6 +30,7 @@ export function createMetrics(agent: Measured, version: string): Metrics {
   const registry = new Registry();
   const look = { status: agent.status(), counts: agent.counts() };
   ofStatus(registry, look, version);
+  ofSpace(registry, look, agent);
   ofForeign(registry, look);
   ofCheckpoint(registry, look);
   ofCounts(registry, look);
@@ -104,14 +106,6 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
   gauge(registry, 'state', '1 for the current state of the node', ['state'], (it) => {
     for (const state of states) it.set({ state }, look.status.state === state ? 1 : 0);
   });
-  gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (it) => {
-    for (const { name: pool, holdings, free } of look.status.pools) {
-      const used = holdings.reduce((sum, holding) => sum + holding.used, 0);
-      it.set({ pool, use: 'used' }, used);
-      it.set({ pool, use: 'free' }, free.committed);
-      it.set({ pool, use: 'reserve' }, free.reserve);
-    }
-  });
   gauge(registry, 'pool_blocks', 'Open blocks on this node', ['pool'], (it) => {
     for (const { name: pool, holdings } of look.status.pools) {
       it.set({ pool }, holdings.filter(({ use }) => use === 'committed').length);
@@ -143,6 +137,27 @@ function ofStatus(registry: Registry, look: Look, version: string): void {
   gauge(registry, 'waiting', 'Active waiting codes; `route` counts failed routes', ['code'], (it) =>
     codes(look.status.waiting, it),
   );
+}
+
+function ofSpace(registry: Registry, look: Look, agent: Measured): void {
+  gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (it) => {
+    const { pools, migrations = [] } = look.status;
+    const reports = agent.pools();
+    for (const own of pools) {
+      const { name: pool, holdings, free } = own;
+      const used = holdings.reduce((sum, holding) => sum + holding.used, 0);
+      const report = reports.find(({ name }) => name === pool);
+      const isFenced = migrations.some((each) => each.pool === pool);
+      it.set({ pool, use: 'used' }, used);
+      it.set({ pool, use: 'free' }, free.committed);
+      it.set({ pool, use: 'reserve' }, free.reserve);
+      it.set({ pool, use: 'withheld' }, withheldOf(own, report, isFenced));
+    }
+  });
+  const help = 'Addresses that this node may allocate automatically, free or in use';
+  gauge(registry, 'pool_capacity_addresses', help, ['pool'], (it) => {
+    for (const own of look.status.pools) it.set({ pool: own.name }, capacityOf(own));
+  });
 }
 
 function ofForeign(registry: Registry, look: Look): void {

@@ -12,6 +12,8 @@ export interface Cell {
   /** Addresses in open blocks that containers have, and may have. */
   readonly used: number;
   readonly usable: number;
+  /** Containers have addresses there that are not allocated automatically. Their blocks count in neither number. */
+  readonly isWithheld: boolean;
   /** A part of it was a forgotten member's, and rests. */
   readonly rests: boolean;
 }
@@ -80,8 +82,10 @@ function ownerOf(
 }
 
 function useOf(blocks: readonly Placed<BlockUse>[]): Omit<Cell, 'owner' | 'disputed'> {
-  const open = blocks.filter(({ what }) => what.use === 'committed');
+  const committed = blocks.filter(({ what }) => what.use === 'committed');
+  const open = committed.filter(({ what }) => what.used <= what.usable);
   return {
+    isWithheld: open.length < committed.length,
     used: open.reduce((sum, { what }) => sum + what.used, 0),
     usable: open.reduce((sum, { what }) => sum + what.usable, 0),
     rests: blocks.some(({ what }) => what.use === 'resting'),

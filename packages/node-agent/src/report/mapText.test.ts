@@ -89,6 +89,13 @@ describe('the map', () => {
     expect(lines.join('\n')).toMatch(/birch .* 17 in use .*mb/);
   });
 
+  test('does not call a block full that allocates nothing automatically', () => {
+    const drawn = { ...half, nodes: [node('mb', 'here', [open('10.0.0.128/28', 1, 0)])] };
+    const text = mapText(drawn, { colour: false });
+    expect(text).toMatch(/- +in use, but static/);
+    expect(text).not.toContain('#');
+  });
+
   test('is as wide as the terminal', () => {
     const pools = half.pools.map((pool) => ({ ...pool, blockLength: 32 }));
     const widest = (width: number) => {

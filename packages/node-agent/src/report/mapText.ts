@@ -25,6 +25,7 @@ const step = 16;
 const signs: Readonly<Record<string, string>> = {
   '1-9': 'tenths of its open blocks are in use',
   '#': 'full',
+  '-': 'in use, but static, excluded, fenced, outside the ranges or disabled',
   '~': 'in hold-down: a forgotten node owned it',
   x: 'its node is unreachable',
   '!': 'disputed: granted to two members',
@@ -104,11 +105,12 @@ function letterOf({ owner, disputed }: Cell, badges: Badges, colour: boolean): s
 
 /** How a cell is used: a space where nothing of it is, or nobody knows. */
 function useSign(
-  { owner, used, usable, rests }: Cell,
+  { owner, used, usable, isWithheld, rests }: Cell,
   states: ReadonlyMap<MemberId, NodeReport['state']>,
 ): string {
   const state = owner === undefined ? undefined : states.get(owner);
   if (state === 'silent' || state === 'gone') return 'x';
+  if (used === 0 && isWithheld) return '-';
   if (used === 0) return rests ? '~' : ' ';
   if (used >= usable) return '#';
   return `${Math.max(1, Math.floor((10 * used) / usable))}`;

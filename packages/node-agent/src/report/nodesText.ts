@@ -89,7 +89,15 @@ function countdownText(peer: PeerStatus | undefined): string {
 /** Of all pools together: `24 of 61`, of those that containers may have at once. */
 function useText(node: NodeReport): string {
   const use = usedBy(node);
-  return use === undefined ? '' : `${use.used} of ${use.used + use.free}`;
+  if (use === undefined) return '';
+  const blocks = node.told?.pools.flatMap((pool) => pool.blocks) ?? [];
+  // A disabled or static pool has no free address, and is not full.
+  const isWithheld =
+    use.free === 0 &&
+    blocks.length > 0 &&
+    !blocks.some(({ used, usable }) => used > 0 && usable > 0) &&
+    use.used > 0;
+  return isWithheld ? `${use.used}` : `${use.used} of ${use.used + use.free}`;
 }
 
 function usedBy({

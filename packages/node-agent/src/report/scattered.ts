@@ -18,6 +18,9 @@ export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): 
   if (living.length < 2 || uses.length < living.length) return undefined;
   if (uses.some(({ blocks }) => blocks.some(({ use, usable }) => use === 'reserve' && usable > 0)))
     return undefined;
+  // Nothing is used up in a pool that allocates nothing automatically.
+  if (uses.every(({ blocks }) => blocks.length > 0 && blocks.every(({ usable }) => usable === 0)))
+    return undefined;
   // A starting node reports no blocks until its register is confirmed.
   if (living.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
   const isPartial = nodes.some((node) => !living.includes(node) && owns(node, pool));

@@ -215,3 +215,33 @@ test('an address in hold-down says so, and for how long', () => {
     /not open\n.*this node.*\n.*in hold-down for another 10 min/,
   );
 });
+
+describe('a pool in the status', () => {
+  const textOf = (changed: Partial<Status['pools'][number]>): string =>
+    statusText({ ...status, pools: status.pools.map((pool) => ({ ...pool, ...changed })) }, plain);
+  const block = { prefix: '10.0.0.0/28', version: 1, use: 'committed', used: 1, size: 16 } as const;
+
+  test('takes as few lines for 3,000 prefixes as for 30', () => {
+    const uses = ['committed', 'resting', 'reserve'] as const;
+    const lines = (count: number): readonly string[] => {
+      const holdings = uses.flatMap((use) =>
+        Array.from({ length: count }, () => ({ ...block, use })),
+      );
+      return textOf({ holdings }).split('\n');
+    };
+    expect(lines(1000)).toHaveLength(lines(10).length);
+    expect(lines(1000).join('\n')).toMatch(/1000 blocks +committed +1000 of them in use/);
+  });
+
+  test('does not look full when it is disabled', () => {
+    const text = textOf({ disabled: true, holdings: [{ ...block, usable: 0 }] });
+    expect(text).toMatch(/\/28: 1 in use\n.*1 in use; no automatic allocation\n/);
+  });
+});
+
+test('a status lists only the first few waits of one cause', () => {
+  const waiting = Array.from({ length: 100 }, () => status.waiting).flat();
+  const text = statusText({ ...status, waiting }, plain);
+  expect(text.match(/no member has a free block/g)).toHaveLength(8);
+  expect(text).toContain('92 more like these');
+});

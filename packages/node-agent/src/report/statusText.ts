@@ -20,8 +20,10 @@ import {
 } from './terminal.ts';
 import type { HoldingStatus, PoolStatus, Status, StatusAdvice } from './types.ts';
 
-/** Pieces of reserve that are listed one by one. */
-const maxReserveRows = 4;
+/** Prefixes of one use that are listed one by one. */
+const maxRows = { committed: 8, reserve: 4, resting: 4 } as const;
+/** Entries of one cause that a node waits for, and that are listed one by one. */
+const maxWaiting = 8;
 /** Alarms of one kind that are told one by one. */
 const maxAlike = 3;
 
@@ -40,8 +42,10 @@ export function statusText(
   screen: Screen,
 ): string {
   const { colour } = screen;
+  const hasNoQuorum = status.waiting.some(({ code }) => code === 'quorum');
+  const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : tones[status.state];
   return [
-    `${status.name}  ${tint(status.state, tones[status.state], colour)}`,
+    `${status.name}  ${tint(status.state, tone, colour)}`,
     ...troubles(status, colour),
     selfText(status),
     ...status.pools.map((pool) => poolText(pool, status.nodes)),
@@ -81,8 +85,16 @@ function alarmLines(alarms: Status['alarms']): readonly string[] {
 
 /** The runbooks follow the list, each once. An entry that normally clears without action needs none. */
 function waitingLines(waiting: Status['waiting']): readonly string[] {
+  const counts = new Map<string, number>();
+  const shown = waiting.filter(({ code, cause }) => {
+    const count = (counts.get(`${code} ${cause}`) ?? 0) + 1;
+    counts.set(`${code} ${cause}`, count);
+    return count <= maxWaiting;
+  });
+  const left = waiting.length - shown.length;
   return [
-    ...waiting.map(({ pool, message }) => `  - ${pool === undefined ? '' : `${pool}: `}${message}`),
+    ...shown.map(({ pool, message }) => `  - ${pool === undefined ? '' : `${pool}: `}${message}`),
+    ...(left > 0 ? [`    ${left} more like these: hedgerow status --json lists all`] : []),
     ...runbookLines(waiting.filter(({ severity }) => severity !== 'info')),
   ];
 }
@@ -108,7 +120,8 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
   const committed = pool.holdings.filter((holding) => holding.use === 'committed');
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
-  const free = `${used} in use, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
+  const left = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
+  const free = `${used} in use${pool.disabled === true ? '' : left}`;
   const rows = rowsOf(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
@@ -130,14 +143,26 @@ function notesOf(
   return [holdDown, scatteredText(name, nodes), strandedText(name, nodes)];
 }
 
-/** Reserve comes in a piece for each power of two: many pieces are one row. */
+/** Many prefixes of one use are one row. */
 function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
-  const reserve = holdings.filter(({ use }) => use === 'reserve');
-  if (reserve.length <= maxReserveRows) return holdings.map(rowOf);
-  const lengths = reserve.map(({ prefix }) => Number(prefix.split('/')[1]));
-  const sizes = `/${Math.min(...lengths)} to /${Math.max(...lengths)}`;
-  const used = holdings.filter(({ use }) => use !== 'reserve').map(rowOf);
-  return [...used, [`${reserve.length} prefixes`, 'reserve', sizes]];
+  const many = (['committed', 'resting', 'reserve'] as const)
+    .map((use) => ({ use, all: holdings.filter((each) => each.use === use) }))
+    .filter(({ use, all }) => all.length > maxRows[use]);
+  const few = holdings.filter((each) => !many.some(({ use }) => use === each.use));
+  return [...few.map(rowOf), ...many.map(({ use, all }) => summaryOf(use, all))];
+}
+
+function summaryOf(use: HoldingStatus['use'], all: readonly HoldingStatus[]): readonly string[] {
+  if (use === 'committed') {
+    const closed = all.filter((each) => each.closed).length;
+    const inUse = `${all.filter(({ used }) => used > 0).length} of them in use`;
+    const some = closed === 0 ? '' : `, ${closed} closed to new allocations`;
+    return [`${all.length} blocks`, use, `${inUse}${some}; hedgerow status --json lists all`];
+  }
+  const lengths = [...new Set(all.map(({ prefix }) => Number(prefix.split('/')[1])))];
+  const [least, most] = [Math.min(...lengths), Math.max(...lengths)];
+  const sizes = least === most ? `/${least}` : `/${least} to /${most}`;
+  return [`${all.length} prefixes`, use === 'resting' ? 'hold-down' : use, sizes];
 }
 
 /** A block of 16 addresses may have 13 for containers: the network's own, the gateway's, and excluded ones are no one's. */
@@ -146,8 +171,9 @@ function rowOf(holding: HoldingStatus): readonly string[] {
   if (use !== 'committed')
     return [prefix, use === 'resting' ? 'hold-down' : use, addressCount(size)];
   if (closed) return [prefix, use, `${used} in use; closed to new allocations`];
+  if (usable === 0) return [prefix, use, `${used} in use; no automatic allocation`];
   const kept = usable < size ? `; ${size - usable} of ${size} cannot be allocated` : '';
-  return [prefix, use, `${used} of ${usable} in use${kept}`];
+  return [prefix, use, `${used}${used > usable ? '' : ` of ${usable}`} in use${kept}`];
 }
 
 function guardianText({ guardians }: Status, colour: boolean): string {

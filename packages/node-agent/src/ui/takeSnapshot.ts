@@ -87,7 +87,7 @@ function healthOf(
 
 /** What is waited for changes its words from second to second, and has a key without them. */
 function noticeRows(status: Status): Rows<NoticeRow> {
-  const { alarms, waiting } = status;
+  const { alarms, waiting, recovery } = status;
   const rows: [string, NoticeRow][] = [];
   for (const { code, message } of alarms) {
     rows.push([`alarm ${code} ${rows.length}`, { kind: 'alarm', code, message }]);
@@ -96,6 +96,7 @@ function noticeRows(status: Status): Rows<NoticeRow> {
     const about = pool === '' ? message : `${pool}: ${message}`;
     rows.push([`waiting ${code} ${pool}${member}`, { kind: 'waiting', code, message: about }]);
   }
+  if (recovery !== undefined) rows.push(['recovery', { kind: 'recovery', steps: recovery }]);
   for (const message of hostWarningsOf(status)) {
     rows.push([`warning ${message}`, { kind: 'warning', code: 'network', message }]);
   }

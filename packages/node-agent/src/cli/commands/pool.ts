@@ -1,7 +1,12 @@
 /** `hedgerow pool`: what pools are like, and how that changes while containers run. */
 
 import { ok, type Result } from '@hedgerow/core';
-import { poolProperties, settingsHelp } from '@hedgerow/core/internal/pool';
+import {
+  checkLengths,
+  poolProperties,
+  settingsHelp,
+  splitSettings,
+} from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
 import { changedPoolText, type PoolPlan, poolsText, withRemainder } from '../../report/index.ts';
 import { orUnchanged, say } from '../answer.ts';
@@ -84,6 +89,9 @@ export async function changePool(
   changes: readonly string[],
 ): Promise<Result<PoolPlan>> {
   const { config } = context;
+  // Such a list would not even fit into a request.
+  const short = checkLengths(splitSettings(changes));
+  if (!short.ok) return short;
   const signer = await authorityOf(context);
   if (!signer.ok) return signer;
   const writer = signer.value.member;

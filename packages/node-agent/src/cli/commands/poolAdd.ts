@@ -1,6 +1,6 @@
 /** `hedgerow pool add`: one more pool, on all nodes, while they run. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { rangeWarnings } from '@hedgerow/core/internal/pool';
+import { checkLengths, rangeWarnings, splitSettings } from '@hedgerow/core/internal/pool';
 import { type Pool, poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
@@ -41,6 +41,8 @@ export const poolAdd: CommandSpec = {
     const { timeout, yes = false, migrating = false } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
+    const short = checkLengths(splitSettings(command.args));
+    if (!short.ok) return short;
     const signer = await authorityOf(context);
     if (!signer.ok) return signer;
     const query = {
