@@ -34,6 +34,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
 import { readBlockNotes } from '../../packages/node-agent/src/rundir/blockNotes.ts';
 import type { BlockContext } from '../../packages/node-agent/src/rundir/blocks.ts';
+import { vmWaiting } from '../../packages/node-agent/src/rundir/handover.ts';
 import {
   type BlockKeeper,
   createBlockKeeper,
@@ -86,9 +87,11 @@ export class ClaimsRunDir implements RunDir {
   }
 
   aim(
-    ...[goal, pool, prefix, isNew = false, skipsCooldown = false]: Parameters<RunDir['aim']>
+    ...[goal, pool, prefix, isNew = false, skipsCooldown = false, handover]: Parameters<
+      RunDir['aim']
+    >
   ): void {
-    this.keeper[goal]({ pool, prefix, isNew, skipsCooldown });
+    this.keeper[goal]({ pool, prefix, isNew, skipsCooldown, ...(handover && { handover }) });
     this.isDirty = true;
   }
 
@@ -149,10 +152,12 @@ export class ClaimsRunDir implements RunDir {
           newAdd: () => this.hex() + this.hex(),
           wallMs: this.parts.wallMs,
           ...(more?.name === undefined ? {} : { stickyName: more.name, isVm: true }),
+          ...(more?.name?.startsWith('virt-launcher-') && { pod: `lab/${more.name}-bbbbb` }),
           takesFollowed: more?.isLast ?? true,
           waitForSpace: ({ pool, requested }) => {
             const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;
-            if (prefix) more?.awaited.push({ pool: pool.name, requested: prefix });
+            const wish = prefix && { pool: pool.name, requested: prefix };
+            if (wish) more?.awaited.push({ ...wish, ...vmWaiting(this.context, wish) });
             return false;
           },
         },

@@ -12,6 +12,7 @@ import { claimOne } from './claim.ts';
 import type { PoolWish, WishContext } from './claimWish.ts';
 import { answeredAs } from './ending.ts';
 import type { HeldAddress } from './entry.ts';
+import { claimBorrowed, handoverAdvice } from './handover.ts';
 import { isNewer, keptFor, keyOf, leftOf } from './kept.ts';
 import { keptPath, type RunPlace, restingPath, wantedPath } from './layout.ts';
 import { holderAt } from './list.ts';
@@ -46,7 +47,7 @@ export function claimOwn(
     const own = latestOwn(context, chain);
     if (own === undefined) return undefined;
     const { wish, line, follows, runs } = own;
-    const claimed = own.isOpen && isAllowed(own) ? claimHere(context, own) : undefined;
+    const claimed = claimHere(context, own);
     if (claimed !== undefined) return claimed;
     if (!follows) return runs && 'second';
     const maySecond = runs !== undefined && context.isVm !== true;
@@ -69,10 +70,13 @@ export function runsWithAnother(
   return own?.runs !== undefined && own.line.address.value !== address.value;
 }
 
-function claimHere(
-  context: WishContext,
-  { wish: { pool }, line: { address } }: Own,
-): Result<HeldAddress, AttachRefusal> | undefined {
+function claimHere(context: WishContext, own: Own): Result<HeldAddress, AttachRefusal> | undefined {
+  const {
+    wish: { pool },
+    line: { address },
+  } = own;
+  if (!own.isOpen) return own.runs === 'here' ? undefined : claimBorrowed(context, pool, address);
+  if (!isAllowed(own)) return undefined;
   const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
   return outcome.kind === 'held' ? ok(outcome.held) : refusalOf(outcome);
 }
@@ -137,7 +141,11 @@ function localLine(
   return { address, key, untilMs, state: 'released', node: '' };
 }
 
-function whyNotFollowed({ files, place }: WishContext, pool: OpenPool, line: NameLine): Refused {
+function whyNotFollowed(
+  { files, place, isVm }: WishContext,
+  pool: OpenPool,
+  line: NameLine,
+): Refused {
   const address = formatAddress(line.address);
   const { node, state } = line;
   const drop = `\`hedgerow addr drop-name ${address}\``;
@@ -153,7 +161,9 @@ function whyNotFollowed({ files, place }: WishContext, pool: OpenPool, line: Nam
       return refused(
         'taken',
         `a container on node ${node} still uses it`,
-        `${stop}; if it has ended, check \`hedgerow status\` on both nodes`,
+        isVm
+          ? handoverAdvice(line.refusal)
+          : `${stop}; if it has ended, check \`hedgerow status\` on both nodes`,
       );
     case 'unreachable':
       return refused(

@@ -4,10 +4,16 @@
  * The agent puts the borrowed block into `draining/`, where no ADD looks for an address, and then links `handovers/<address>` to the name
  * of the VM. Only an ADD of that VM claims it there. The claim is an ordinary one, so DEL, CHECK, GC and leak collection need nothing new.
  */
-import type { Address, Prefix } from '../address/types.ts';
+import type { Address } from '../address/types.ts';
+import { blockOf } from '../book/index.ts';
+import { ok, type Result } from '../result.ts';
 import type { Attachment } from './attachment.ts';
-import { type ClaimContext, type ClaimOutcome, claimOne } from './claim.ts';
+import { type ClaimContext, claimOne } from './claim.ts';
+import type { HeldAddress } from './entry.ts';
 import { addressName, poolPath, type RunPlace } from './layout.ts';
+import { followsNames } from './namesFile.ts';
+import type { OpenPool } from './poolFile.ts';
+import { type AttachRefusal, ioRefused, refusalOf } from './refused.ts';
 import type { FileError, Files } from './types.ts';
 import { undoClaim } from './undo.ts';
 
@@ -64,14 +70,14 @@ function targetOf(files: Files, path: string): string | undefined {
   return typeof read === 'string' ? undefined : read.target;
 }
 
-/** The plugin says which VM waits for an address, beside its request for the block. An older agent ignores it. */
-export function askForHandover(at: At, vm: string): void {
-  link(at, `${offerPath(at)}.wanted`, vm);
+/** Where the plugin says which VM waits for an address, beside its request for the block. An older agent ignores it. */
+function wishPath(at: At): string {
+  return `${offerPath(at)}.wanted`;
 }
 
 /** The agent takes that note away. */
 export function takeHandoverWish(at: At): string | undefined {
-  const path = `${offerPath(at)}.wanted`;
+  const path = wishPath(at);
   const vm = targetOf(at.files, path);
   if (vm !== undefined) at.files.unlink(path);
   return vm !== undefined && vm.length <= maxVmChars ? vm : undefined;
@@ -87,25 +93,48 @@ export function offeredTo(at: At): string | undefined {
   return targetOf(at.files, offerPath(at));
 }
 
-/** Claims an address that is borrowed for this VM. Undefined if it is not. */
+/** What an ADD knows of its container. */
+type PodContext = ClaimContext & { readonly isVm?: boolean; readonly pod?: string };
+
+/**
+ * For the ADD of a VM whose address is in use on another node: claims it if it is borrowed for this VM, and otherwise asks for that.
+ * The guest has the address already, so it does not matter whether the pool would still allocate it. Undefined: the ADD must wait.
+ */
 export function claimBorrowed(
-  context: ClaimContext,
-  pool: string,
-  block: Prefix,
-  vm: string,
-): ClaimOutcome | undefined {
-  const { files, place, attachment } = context;
-  const at = { files, place, pool, address: { family: block.family, value: block.value } };
-  if (offeredTo(at) !== vm) return undefined;
-  const outcome = claimOne(
-    { ...context, area: 'draining' },
-    pool,
-    block,
-    [at.address],
-    () => false,
-  );
+  context: PodContext,
+  pool: OpenPool,
+  address: Address,
+): Result<HeldAddress, AttachRefusal> | undefined {
+  const { files, place, attachment, isVm, pod } = context;
+  if (isVm !== true || pod === undefined || !followsNames(pool)) return undefined;
+  const vm = vmOf(attachment, pod);
+  const at = { files, place, pool: pool.name, address };
+  if (offeredTo(at) !== vm) return void link(at, wishPath(at), vm);
+  const closed = { ...context, area: 'draining' } as const;
+  const outcome = claimOne(closed, pool.name, blockOf(pool, address), [address], () => false);
+  if (outcome.kind !== 'held') return refusalOf(outcome);
   // The block may have left meanwhile, and have come back for another VM.
-  if (outcome.kind !== 'held' || offeredTo(at) === vm) return outcome;
+  if (offeredTo(at) === vm) return ok(outcome.held);
   const error = undoClaim(files, place, attachment, outcome.held.claim, { rest: false });
-  return error === undefined ? undefined : { kind: 'failed', error, doing: 'undo a claim' };
+  return error && ioRefused(error, 'undo a claim');
+}
+
+const advice: Readonly<Record<HandoverRefusal, string>> = {
+  'old-agent':
+    'a live migration needs this version of the agent on every member: upgrade the others, or forget those that are permanently off',
+  'other-workload':
+    'that container is not a pod of this VM, although their names have the same hash: stop it, or rename one of the two',
+  busy: 'an earlier migration of this VM has not ended: `hedgerow status` on that node says what it waits for',
+  offline:
+    'the address is an offline block of that node, which never moves: stop the VM, or set --offline-blocks 0 there',
+  'not-ready':
+    'a live migration needs both agents and their quorums: check `hedgerow status` on both nodes',
+};
+
+/** What to do about a handover that did not begin. Without a reason, an agent did not answer or is too old to. */
+export function handoverAdvice(refusal: string | undefined): string {
+  const known = handoverRefusals.find((each) => each === refusal);
+  return known
+    ? advice[known]
+    : `${advice['not-ready']}, and upgrade any agent that is older than this plugin`;
 }
