@@ -28,7 +28,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('commands for o
   const cleanup = createCleanup();
   let node: TypedHost;
   /** Values of the placeholders in commands. */
-  const values = { FILE: 'authority.key', ID: '', NEW: '', STOLEN: '', SECOND: '' };
+  const values = { FILE: 'authority.key', ID: '', NEW: '', STOLEN: '', SECOND: '', THIRD: '' };
   const ready = block('docs/runbooks/node-not-ready.md', 'hedgerow status');
 
   /** Runs the commands in the state directory, and returns what each printed. */
@@ -38,7 +38,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('commands for o
       const filled = command
         .replace(/12D3KooW\w+(\.\.\.)?/, 'ID')
         .replaceAll(
-          /\b(FILE|ID|NEW|STOLEN|SECOND)\b/g,
+          /\b(FILE|ID|NEW|STOLEN|SECOND|THIRD)\b/g,
           (name) => values[name as keyof typeof values],
         );
       printed.push((await node.type(`cd /var/lib/hedgerow && ${filled}`)).stdout);
@@ -98,7 +98,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('commands for o
     expect(await type(block(security, 'find'))).toEqual(['']);
   });
 
-  it('replaces a stolen authority key, then adds a second one', async () => {
+  it('replaces a stolen authority key, then adds two more', async () => {
     const [create = '', ...replace] = block(compromised, 'hedgerow authority create');
     const keyOf = async (command: string): Promise<string> =>
       lastLine((await type([command]))[0] ?? '');
@@ -107,11 +107,17 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('commands for o
     await type(replace);
     expect(await authorities()).toEqual([values.NEW]);
 
-    const [createSecond = '', ...add] = block(membership, 'hedgerow authority create');
+    const [createSecond = '', createThird = '', ...add] = block(
+      membership,
+      'hedgerow authority create',
+    );
     values.SECOND = await keyOf(createSecond);
+    values.THIRD = await keyOf(createThird);
     values.FILE = 'new.key';
-    await type(add.map((command) => command.replace('KEY KEY', 'NEW SECOND')));
-    expect(new Set(await authorities())).toEqual(new Set([values.NEW, values.SECOND]));
+    await type(add.map((command) => command.replace('KEY KEY KEY', 'NEW SECOND THIRD')));
+    expect(new Set(await authorities())).toEqual(
+      new Set([values.NEW, values.SECOND, values.THIRD]),
+    );
   });
 
   it('starts with --adopt', async () => {

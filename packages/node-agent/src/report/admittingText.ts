@@ -101,5 +101,5 @@ export function promotionCommand(member: string): string {
 
 /** A change of the authorities needs a majority of them, and a majority of two is both. */
 export const twoKeysWarning: string =
-  'with two authority keys, a change of the keys needs both, so a lost or stolen key can never be replaced. Create a third with ' +
+  'with two authority keys, a change of the keys needs both, so a lost key can never be replaced. Create a third with ' +
   '"hedgerow authority create FILE", and add it with "hedgerow authority set KEY KEY KEY", run once with each of the two';
