@@ -29,7 +29,12 @@ const text = (result: AddResult): string[] =>
   must(result).map(({ address }) => formatAddress(address));
 
 test.each([
-  ['used', 'taken', 'a container on node birch still uses it', 'stop that container'],
+  [
+    'used',
+    'taken',
+    'a container on node birch still uses it',
+    'a live migration needs both agents',
+  ],
   ['unreachable', 'not-here', 'node birch, is unreachable', 'hedgerow forget birch'],
   ['hold-down', 'not-here', 'the hold-down has not ended', 'hedgerow addr drop-name 10.244.0.9'],
   ['released', 'not-here', 'did not arrive from node birch', 'hedgerow status'],

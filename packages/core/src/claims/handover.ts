@@ -123,7 +123,7 @@ const advice: Readonly<Record<HandoverRefusal, string>> = {
   'old-agent':
     'a live migration needs this version of the agent on every member: upgrade the others, or forget those that are permanently off',
   'other-workload':
-    'that container is not a pod of this VM, although their names have the same hash: stop it, or rename one of the two',
+    "that container is not known to be a pod of this VM, because two names have one hash or the VM's name has more than 42 characters: stop it, or rename the VM",
   busy: 'an earlier migration of this VM has not ended: `hedgerow status` on that node says what it waits for',
   offline:
     'the address is an offline block of that node, which never moves: stop the VM, or set --offline-blocks 0 there',
