@@ -8,10 +8,11 @@ export function callPod(
   verb: 'ADD' | 'DEL',
   pod: string,
   ipam: Readonly<Record<string, unknown>>,
+  plugin: string = hedgerowIpam,
 ): Promise<CniAnswer> {
   const { runDir } = node.place;
   return callCni({
-    plugin: hedgerowIpam,
+    plugin,
     verb,
     containerId: pod,
     ifname: 'pod16477688c0e',
