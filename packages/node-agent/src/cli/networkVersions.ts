@@ -1,7 +1,7 @@
 /** Chooses the CNI versions of a network, so that all of its plugins and every runtime can use it. */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { hasPlugin } from './pluginsBeside.ts';
 
 /** libcni 1.1 (containerd 1.6 and 1.7) rejects newer results, and ignores `cniVersions`. Later versions use the newest one listed there. */
 const newestForAllRuntimes = '1.0.0';
@@ -36,7 +36,7 @@ export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
   const network = parse(contents);
   const types = pluginsOf(contents);
   const warnings = types
-    .filter((type) => !existsSync(join(binDir, type)))
+    .filter((type) => !hasPlugin(binDir, type))
     .map((type) => `there is no plugin ${type} in ${binDir}, and the network needs it`);
   const { cniVersion: asked, cniVersions } = network;
   if (typeof asked !== 'string') return { contents, warnings };

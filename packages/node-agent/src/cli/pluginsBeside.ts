@@ -1,7 +1,8 @@
 /** Installs the standard CNI plugins that the image bundles, if they can run on the host. */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { hostPath, linkAt } from './hostPath.ts';
 import { placeFile } from './placeFile.ts';
 
 /** Where the plugins go. */
@@ -27,8 +28,9 @@ const libraryDirs = [`lib/${triplet}`, 'lib64', 'lib'].flatMap((dir) => [`usr/${
  * refuses, before any change, if the network needs one of them. Code: `install`.
  */
 export function placeStandard(own: string, { binDir, root, needed }: Host): Result<Placed> {
-  const lacking = readdirSync(dirname(own))
-    .filter((name) => !name.startsWith('hedgerow') && !existsSync(join(binDir, name)))
+  const bundled = readdirSync(dirname(own)).filter((name) => !name.startsWith('hedgerow'));
+  const lacking = bundled
+    .filter((name) => !hasPlugin(binDir, name))
     .map((name) => {
       const contents = readFileSync(join(dirname(own), name));
       return { name, contents, glibc: newestGlibc(contents) };
@@ -36,7 +38,7 @@ export function placeStandard(own: string, { binDir, root, needed }: Host): Resu
   const most = Math.max(0, ...lacking.map(({ glibc }) => glibc));
   const has = most === 0 || root === undefined ? undefined : glibcIn(root);
   const unfit = lacking.filter(({ glibc }) => glibc > (has ?? most)).map(({ name }) => name);
-  const warnings: string[] = [];
+  const warnings = bundled.flatMap((name) => brokenLink(join(binDir, name), root) ?? []);
   if (unfit.length > 0) {
     const why = `the bundled plugins ${unfit.join(', ')} need glibc 2.${most}, and this host has ${has ? `2.${has}` : 'no glibc'}`;
     const todo =
@@ -59,10 +61,23 @@ export function placeStandard(own: string, { binDir, root, needed }: Host): Resu
   return ok({ files, warnings });
 }
 
+/** A link counts wherever it leads: k3s links its plugins to a directory that a container does not see. */
+export function hasPlugin(binDir: string, name: string): boolean {
+  return lstatSync(join(binDir, name), { throwIfNoEntry: false }) !== undefined;
+}
+
+/** The warning about a link whose target the host lacks. A relative link cannot be checked: its directory has another path there. */
+function brokenLink(path: string, root: string | undefined): string | undefined {
+  const target = linkAt(path);
+  if (root === undefined || !target?.startsWith('/') || existsSync(hostPath(root, target)))
+    return undefined;
+  return `${path} links to ${target}, which was not found on the host. To get the bundled plugin, remove the link and install again`;
+}
+
 /** The minor version of the glibc under `root`: 0 if there is none, undefined if `root` shows no system. */
 function glibcIn(root: string): number | undefined {
-  if (!libraryDirs.some((dir) => existsSync(join(root, dir)))) return undefined;
-  const found = libraryDirs.map((dir) => join(root, dir, 'libc.so.6')).find(existsSync);
+  if (!libraryDirs.some((dir) => existsSync(hostPath(root, dir)))) return undefined;
+  const found = libraryDirs.map((dir) => hostPath(root, `${dir}/libc.so.6`)).find(existsSync);
   return found === undefined ? 0 : newestGlibc(readFileSync(found));
 }
 
