@@ -58,7 +58,8 @@ async function serveFirewall(
   const { preserveSources } = await import('../routes/index.ts');
   const keeper = preserveSources({
     network: running.status().network,
-    pools: () => (mode === 'on' ? running.pools() : []),
+    pools: () => running.pools(),
+    isOn: mode === 'on',
     warn: (message) => log.warn({}, message),
   });
   running.on('pools', keeper.update);

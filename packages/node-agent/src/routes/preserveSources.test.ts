@@ -2,11 +2,12 @@ import { expect, test } from 'vitest';
 import { sourceRules } from './preserveSources.ts';
 
 const routed = (prefix: string) => ({ prefix, routes: 'default' }) as const;
+const network = `sha256:${'0123456789abcdef'.repeat(4)}`;
 const lan = { prefix: '192.0.2.0/24', routes: 'none' } as const;
 
 test('exempts traffic from each routed pool to the others of its family', () => {
   const pools = ['10.244.0.0/16', 'fd00:1::/64', '10.245.0.0/20', 'fd00:2::/64'].map(routed);
-  const rules = sourceRules('0123456789', [...pools, lan]);
+  const rules = sourceRules(network, [...pools, lan]);
   expect(rules.match(/ip6? saddr \S+ ip6? daddr \{.*\}/g)).toEqual([
     'ip saddr 10.244.0.0/16 ip daddr { 10.245.0.0/20 }',
     'ip6 saddr fd00:1::/64 ip6 daddr { fd00:2::/64 }',
@@ -17,13 +18,13 @@ test('exempts traffic from each routed pool to the others of its family', () => 
 
 test('exempts traffic inside a pool that has grown', () => {
   const grown = { ...routed('10.244.0.0/15'), grownFrom: ['10.244.0.0/16'] };
-  expect(sourceRules('0123456789', [grown])).toContain(
+  expect(sourceRules(network, [grown])).toContain(
     'ip saddr 10.244.0.0/15 ip daddr { 10.244.0.0/15 }',
   );
 });
 
 test('leaves no table when no family has two routed pools', () => {
-  expect(sourceRules('0123456789', [routed('10.244.0.0/16'), routed('fd00:1::/64'), lan])).toBe(
-    'add table inet hedgerow_01234567\ndelete table inet hedgerow_01234567\n',
+  expect(sourceRules(network, [routed('10.244.0.0/16'), routed('fd00:1::/64'), lan])).toBe(
+    'add table inet hedgerow_0123456789abcdef\ndelete table inet hedgerow_0123456789abcdef\n',
   );
 });

@@ -14,6 +14,8 @@ interface Options {
   /** The cluster id: each cluster on a host has its own table. */
   readonly network: string;
   readonly pools: () => readonly Routed[];
+  /** False removes the table. */
+  readonly isOn: boolean;
   readonly warn: (message: string) => void;
 }
 
@@ -35,7 +37,7 @@ const masqueradeMarks = '0x6000';
  * their machines may have no route back to a container.
  */
 export function sourceRules(network: string, pools: readonly Routed[]): string {
-  const table = `inet hedgerow_${network.replace(/\W/g, '').slice(0, 8)}`;
+  const table = `inet hedgerow_${digitsOf(network, 16)}`;
   const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
   // Containers from before a pool grew have a masquerading rule that exempts only its earlier prefix.
   const grown = pools
@@ -57,14 +59,34 @@ export function sourceRules(network: string, pools: readonly Routed[]): string {
   return [`add table ${table}`, `delete table ${table}`, ...filled, ''].join('\n');
 }
 
+function digitsOf(network: string, count: number): string {
+  return network.replace(/^sha256:/, '').slice(0, count);
+}
+
+/**
+ * Removes the table of release 43d9bbca, whose name had only two digits of the cluster id. Another cluster's agent may use the same
+ * name, so the table must have a rule for one of these pools.
+ */
+async function removeOldTable(network: string, pools: readonly Routed[]): Promise<void> {
+  const table = `inet hedgerow_sha256${digitsOf(network, 2)}`;
+  const { output } = await runNft(`list table ${table}`);
+  const prefixes = pools.flatMap(({ prefix, grownFrom = [] }) => [prefix, ...grownFrom]);
+  if (prefixes.some((prefix) => output.includes(`saddr ${prefix} `)))
+    await runNft(`delete table ${table}`);
+}
+
 /** Writes the table now and every minute. Reports each new failure once. */
-export function preserveSources({ network, pools, warn }: Options): Keeper {
+export function preserveSources({ network, pools, isOn, warn }: Options): Keeper {
   let writing = Promise.resolve();
   let lastFailure: string | undefined;
   let isClosed = false;
+  let hasWritten = false;
   const write = async (): Promise<void> => {
     if (isClosed) return;
-    const failure = await runNft(sourceRules(network, pools()));
+    const all = pools();
+    const { failure } = await runNft(sourceRules(network, isOn ? all : []));
+    if (failure === undefined && !hasWritten) await removeOldTable(network, all);
+    hasWritten ||= failure === undefined;
     if (failure !== undefined && failure !== lastFailure) {
       warn(
         `cannot write the nftables rules that preserve source addresses, so traffic between pools may be masqueraded: ${failure}. ` +
@@ -88,11 +110,14 @@ export function preserveSources({ network, pools, warn }: Options): Keeper {
   };
 }
 
-/** The first line of the error, or undefined. The rules are an argument, because nft cannot open Node's input socket as a file. */
-function runNft(rules: string): Promise<string | undefined> {
+/** `failure` is the first line of the error. The rules are an argument, because nft cannot open Node's input socket as a file. */
+function runNft(rules: string): Promise<{ output: string; failure: string | undefined }> {
   return new Promise((resolve) => {
-    execFile('nft', [rules], { timeout: 30_000 }, (error, _output, errors) =>
-      resolve(error === null ? undefined : (errors || error.message).split('\n')[0]),
+    execFile('nft', [rules], { timeout: 30_000 }, (error, output, errors) =>
+      resolve({
+        output,
+        failure: error === null ? undefined : (errors || error.message).split('\n')[0],
+      }),
     );
   });
 }

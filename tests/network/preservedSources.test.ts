@@ -1,0 +1,37 @@
+// The nftables tables of `--preserve-source`, for clusters whose ids begin alike.
+
+import { describe, expect, it } from 'vitest';
+import { requires } from '../support/requires.ts';
+import { mustRun } from '../support/run.ts';
+
+const source = new URL('../../packages/node-agent/src/routes/preserveSources.ts', import.meta.url);
+
+/** The table that release 43d9bbca wrote for the first cluster, and then the agents of the given clusters, in a new namespace. */
+async function tablesAfter(clusters: readonly number[]): Promise<readonly string[]> {
+  const agents = `
+    const { preserveSources } = await import('${source}');
+    for (const at of ${JSON.stringify(clusters)}) {
+      const network = 'sha256:ab' + String(at).repeat(62);
+      await new Promise((done) => {
+        const pools = () => {
+          queueMicrotask(() => done(keeper.close()));
+          return [0, 1].map((pool) => ({ prefix: '10.' + at + '.' + pool + '.0/24' }));
+        };
+        const keeper = preserveSources({ network, pools, isOn: true, warn: console.log });
+      });
+    }`;
+  const old = 'table inet hedgerow_sha256ab { chain sources { ip saddr 10.1.0.0/24 accept; }; }';
+  const script = `nft '${old}' && "$0" --input-type=module --eval "$1" && nft list tables`;
+  const ran = await mustRun('unshare', ['--net', 'sh', '-c', script, process.execPath, agents]);
+  return ran.stdout.trim().replaceAll('table inet hedgerow_', '').split('\n');
+}
+
+describe.skipIf(requires({ root: true, netns: true, binaries: ['nft', 'unshare'] }))('nft', () => {
+  it('has a table for each cluster, which replaces that of the last release', async () => {
+    expect(await tablesAfter([1, 2])).toEqual(['ab11111111111111', 'ab22222222222222']);
+  });
+
+  it("keeps another cluster's table of the last release", async () => {
+    expect(await tablesAfter([2])).toEqual(['sha256ab', 'ab22222222222222']);
+  });
+});
