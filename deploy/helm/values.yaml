@@ -32,13 +32,19 @@ network:
 # More options of the agents, by their keys in docs/reference/cli.md, such as `routes: none` or `hold-down: 12h`.
 config: {}
 
-# Directories on the nodes. The defaults fit kubeadm, RKE2, Talos, and k3s with --flannel-backend=none.
+# Paths on the nodes. The defaults fit kubeadm, RKE2, and k3s with --flannel-backend=none.
 # With its own flannel, k3s uses /var/lib/rancher/k3s/data/cni and /var/lib/rancher/k3s/agent/etc/cni/net.d.
 paths:
   cniBin: /opt/cni/bin
   cniConf: /etc/cni/net.d
   state: /var/lib/hedgerow
+  # Where the runtime mounts the network namespaces of pods.
   netns: /run/netns
+  # Created empty where it is missing. Use "" if it is missing and /etc is read-only.
+  machineId: /etc/machine-id
+
+# A quota that admits the pods' critical priority classes. GKE requires it.
+resourceQuota: true
 
 # Skips the checks that no pod or container already has an address of the pools.
 ignoreLiveAddresses: false
@@ -70,6 +76,7 @@ controller:
   tolerations: []
 
 # Both need the Prometheus Operator. With the PodMonitor, agents serve their metrics on all addresses of their nodes.
+# `labels` must match the selectors of your Prometheus: kube-prometheus-stack wants {release: ITS_RELEASE_NAME}.
 podMonitor:
   enabled: false
   interval: 30s

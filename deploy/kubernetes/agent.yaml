@@ -130,8 +130,9 @@ spec:
           hostPath: { path: /run/hedgerow, type: DirectoryOrCreate }
         - name: netns
           hostPath: { path: /run/netns, type: DirectoryOrCreate }
+        # If the host has none, the file is empty, and the agent uses the id of the hardware.
         - name: machine-id
-          hostPath: { path: /etc/machine-id, type: File }
+          hostPath: { path: /etc/machine-id, type: FileOrCreate }
         - name: cache
           emptyDir: {}
         - name: cni-bin

@@ -1,4 +1,15 @@
 # Generated from deploy/helm. To update: npx vitest run tests/kubernetes/chart.test.ts -u
+# GKE admits pods of these priority classes outside kube-system only under a quota. This one limits nothing.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: hedgerow-critical-pods
+spec:
+  hard: { pods: 1G }
+  scopeSelector:
+    matchExpressions:
+      - { scopeName: PriorityClass, operator: In, values: [system-node-critical, system-cluster-critical] }
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -10,15 +21,28 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: hedgerow-join
+  labels: { hedgerow.dev/keep: "true" }
+  annotations:
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    kustomize.toolkit.fluxcd.io/ssa: IfNotPresent
+    argocd.argoproj.io/hook: Skip
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 ---
 # The authority key, which admits and revokes members and changes pools. The manager creates it. Keep a copy elsewhere.
 apiVersion: v1
 kind: Secret
 metadata:
   name: hedgerow-authority
-  annotations: { helm.sh/resource-policy: keep }
+  labels: { hedgerow.dev/keep: "true" }
+  annotations:
+    helm.sh/resource-policy: keep
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    kustomize.toolkit.fluxcd.io/ssa: IfNotPresent
+    argocd.argoproj.io/hook: Skip
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 ---
-# Before it creates a pool, the manager checks that no pod has an address in it.
+# Before it creates a pool, the manager checks that no pod has an address in it, and before a cluster, that no agent runs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -48,8 +72,9 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [hedgerow-join, hedgerow-authority]
-    verbs: [get, update]
+    # The manager restores the first two from the third, which must be in no manifest. It creates a missing one by a patch.
+    resourceNames: [hedgerow-join, hedgerow-authority, hedgerow-authority-backup]
+    verbs: [get, update, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

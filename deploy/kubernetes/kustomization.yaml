@@ -1,7 +1,13 @@
 # kubectl apply -k deploy/kubernetes: see docs/how-to/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-namespace: hedgerow
+# Unlike `namespace:`, this leaves the controller's Role for Events in `default`.
+transformers:
+  - |
+    apiVersion: builtin
+    kind: NamespaceTransformer
+    metadata: { name: namespace, namespace: hedgerow }
+    unsetOnly: true
 resources:
   - namespace.yaml
   - bootstrap.yaml

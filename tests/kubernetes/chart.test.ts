@@ -38,7 +38,13 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
         tag: 'next',
         pullSecrets: [{ name: 'login' }],
       },
-      paths: { cniBin: '/x/bin', cniConf: '/x/conf', state: '/x/state', netns: '/x/netns' },
+      paths: {
+        cniBin: '/x/bin',
+        cniConf: '/x/conf',
+        state: '/x/state',
+        netns: '/x/netns',
+        machineId: '/x/id',
+      },
       agent: { resources },
       manager: { resources, tolerations: [{ key: 'gpu' }] },
       controller: { resources, tolerations: [{ key: 'gpu' }], enabled: true },
@@ -47,13 +53,26 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
     expect(running).toMatchObject(Array(3).fill({ containers: [{ resources }] }));
     expect(JSON.stringify(running).match(/"gpu"/g)).toHaveLength(2);
     const removal = await renderChart({ ...values, mode: 'removal' });
-    expect(removal.map(({ metadata }) => metadata.name)).toEqual(['hedgerow-removal']);
+    expect(removal.filter(podOf).map(({ metadata }) => metadata.name)).toEqual([
+      'hedgerow-removal',
+    ]);
     for (const pod of [...running, ...removal.flatMap((each) => podOf(each) ?? [])]) {
       expect(pod).toMatchObject({ imagePullSecrets: [{ name: 'login' }] });
       for (const { image } of containersOf(pod)) expect(image).toBe('images.example/hedgerow:next');
       for (const path of pod.volumes.flatMap(({ hostPath }) => hostPath?.path ?? []))
-        expect(path).toMatch(/^\/x\/|^\/run\/hedgerow$|^\/etc\/machine-id$/);
+        expect(path).toMatch(/^\/x\/|^\/run\/hedgerow$/);
     }
+    const mounts = running.flatMap(containersOf).flatMap(({ volumeMounts = [] }) => volumeMounts);
+    const netns = mounts.filter(({ name }) => name === 'netns').map(({ mountPath }) => mountPath);
+    expect(netns).toEqual(Array(3).fill('/x/netns'));
+  });
+
+  it('leaves out the machine id and the quota on request', async () => {
+    expect(await template({})).toMatch(
+      /machine-id.*kind: ResourceQuota|ResourceQuota.*machine-id/s,
+    );
+    const without = await template({ paths: { machineId: '' }, resourceQuota: false });
+    expect(without).not.toMatch(/machine-id|ResourceQuota/);
   });
 
   it('writes the network and the configuration, with specific namespaces before patterns', async () => {
@@ -82,7 +101,7 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
     expect(fileOf(all, 'hedgerow-config', 'config.yaml').http).toBe('0.0.0.0:9470');
     const [agent] = podOf(find(all, 'DaemonSet', 'hedgerow'))?.containers ?? [];
     expect(agent).toMatchObject({ ports: [{ name: 'metrics', containerPort: 9470 }] });
-    const podMetricsEndpoints = [{ port: 'metrics' }];
+    const podMetricsEndpoints = [{ port: 'metrics', honorLabels: true }];
     expect(find(all, 'PodMonitor', 'hedgerow').spec).toMatchObject({ podMetricsEndpoints });
     const rules = readFileSync(join(deploy, '../../docs/monitoring/alerts.yaml'), 'utf8');
     expect(find(all, 'PrometheusRule', 'hedgerow').spec).toEqual(parse(rules));

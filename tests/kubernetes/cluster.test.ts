@@ -90,6 +90,18 @@ describe.skipIf(requires(labNeeds))('Kubernetes', { timeout }, () => {
       expect(secondaryPage.untyped()).toEqual([]);
     });
 
+    it('gets its key and its token back when both Secrets are replaced', async () => {
+      const read = `${kubectlHedgerow} get secret hedgerow-authority --output 'jsonpath={.data}'`;
+      const before = await lab().sh(read);
+      expect(before).toContain('authority.key');
+      await lab().sh(`${kubectlHedgerow} rollout status deployment/hedgerow-manager
+        for name in join authority; do
+          ${kubectlHedgerow} create secret generic hedgerow-$name --dry-run=client --output yaml | kubectl replace -f -
+        done`);
+      expect(await lab().eventually(`${read} | grep authority.key`)).toBe(before);
+      await lab().eventually(`${read.replace('authority', 'join')} | grep token`);
+    });
+
     it('leaves no state on the nodes when Helm uninstalls it', async () => {
       await lab().sh('kubectl delete pods -l app=multi');
       await lab().sh(page.after('as the installation:'));

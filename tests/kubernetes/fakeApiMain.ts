@@ -71,9 +71,13 @@ function answer({ method, url = '', headers }: IncomingMessage, to: ServerRespon
   }
   const name = /^\/api\/v1\/namespaces\/hedgerow\/secrets\/([\w-]+)$/.exec(url)?.[1] ?? '';
   const secret = secrets.get(name);
-  const verb = method === 'PUT' ? 'update' : 'get';
+  const verb = { PUT: 'update', PATCH: 'patch' }[method ?? ''] ?? 'get';
   if (!mayDo(account, verb, 'secrets', name))
     return say(403, { message: `${account} may not ${verb} secret ${name}` });
+  if (verb === 'patch') {
+    secrets.set(name, secret ?? { ...JSON.parse(text), metadata: { name, resourceVersion: '1' } });
+    return say(200, secrets.get(name));
+  }
   if (secret === undefined) return say(404, { message: `${url} not found` });
   if (verb === 'get') return say(200, secret);
   const wish: Secret = JSON.parse(text);

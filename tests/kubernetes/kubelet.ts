@@ -172,7 +172,7 @@ function layVolume(
   { name, configMap, secret, hostPath }: Volume,
   { path, work, api, manifests }: Sources,
 ): string {
-  if (hostPath?.type === 'File') return path(hostPath.path);
+  if (hostPath?.type === 'FileOrCreate') return path(hostPath.path);
   const folder = hostPath === undefined ? join(work, name) : path(hostPath.path);
   mkdirSync(folder, { recursive: true, mode: 0o755 });
   const files = configMap ? (find(manifests, 'ConfigMap', configMap.name).data ?? {}) : {};

@@ -147,9 +147,9 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     await lab().sh('kubectl delete node worker-2');
   });
 
-  it('leaves no object behind, and asks for the key after a reinstallation', async () => {
+  it('leaves no object behind, and asks for the key if the namespace was deleted', async () => {
     const before = await clusterId();
-    await lab().sh(commands.delete);
+    await lab().sh(`${commands.delete}kubectl delete namespace hedgerow`);
     const all = 'kubectl get namespaces,clusterroles,clusterrolebindings --output name';
     expect(await lab().sh(all)).not.toContain('hedgerow');
     await lab().sh(commands.apply);
@@ -162,7 +162,7 @@ describe.skipIf(requires({ ...labNeeds, release }))('a Kubernetes cluster', { ti
     await lab().sh(
       `${kubectlHedgerow} wait --for condition=Ready=false pods -l app.kubernetes.io/component=manager --timeout 9m`,
     );
-    await lab().sh(page.after('until you restore the key:'));
+    await lab().sh(page.after('until you restore yours:'));
     await lab().sh(commands.wait);
     expect(await clusterId()).toBe(before);
   });

@@ -74,6 +74,19 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/kubernetes', () 
     }
   });
 
+  it("puts everything into its namespace, except the controller's right to write Events", () => {
+    const elsewhere = manifests
+      .filter(
+        ({ kind, metadata }) =>
+          !/^(Cluster|Namespace)/.test(kind) && metadata.namespace !== 'hedgerow',
+      )
+      .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+    expect(elsewhere).toEqual(Array(2).fill('default/hedgerow-controller-events'));
+    expect(find(manifests, 'ClusterRole', 'hedgerow-controller').rules).toMatchObject([
+      { resources: ['nodes'], verbs: ['list', 'watch'] },
+    ]);
+  });
+
   it('has no command that Kubernetes would rewrite', () => {
     const containers = [...manifests, ...removal]
       .flatMap((each) => podOf(each) ?? [])

@@ -71,7 +71,10 @@ export interface Volume {
   readonly name: string;
   readonly configMap?: { readonly name: string };
   readonly secret?: { readonly secretName: string; readonly defaultMode: number };
-  readonly hostPath?: { readonly path: string; readonly type: 'DirectoryOrCreate' | 'File' };
+  readonly hostPath?: {
+    readonly path: string;
+    readonly type: 'DirectoryOrCreate' | 'FileOrCreate';
+  };
   readonly emptyDir?: object;
 }
 

@@ -20,6 +20,25 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{/*
+For the Secrets that the manager fills. Helm and Flux keep them, Flux only creates them, and Argo CD leaves them to the manager.
+They must stay in the manifests: a tool that prunes would delete those of an earlier release.
+*/}}
+{{- define "hedgerow.kept" -}}
+labels: { hedgerow.dev/keep: "true" }
+annotations:
+  helm.sh/resource-policy: keep
+  kustomize.toolkit.fluxcd.io/prune: disabled
+  kustomize.toolkit.fluxcd.io/ssa: IfNotPresent
+  argocd.argoproj.io/hook: Skip
+  argocd.argoproj.io/sync-options: Prune=false,Delete=false
+{{- end }}
+
+{{/* The runtime tells the plugin the host's path of a namespace, so the pods must see it at that path. */}}
+{{- define "hedgerow.netns" -}}
+{ name: netns, mountPath: {{ .Values.paths.netns }}, mountPropagation: HostToContainer }
+{{- end }}
+
 {{/* A container's rights. The argument is the list of its capabilities. */}}
 {{- define "hedgerow.rights" -}}
 securityContext:

@@ -1,5 +1,6 @@
 {{- if ne .Values.mode "removal" }}
 {{- $primary := eq .Values.mode "primary" }}
+{{- $machineId := dig "machineId" "/etc/machine-id" .Values.paths }}
 # An agent on each node. It has no access to the Kubernetes API, so pods get addresses while that API is down.
 apiVersion: apps/v1
 kind: DaemonSet
@@ -40,7 +41,7 @@ spec:
             - { name: join, mountPath: /etc/hedgerow-join, readOnly: true }
             - { name: state, mountPath: /var/lib/hedgerow }
             - { name: run, mountPath: /run/hedgerow }
-            - { name: netns, mountPath: /run/netns, mountPropagation: HostToContainer }
+            - {{ include "hedgerow.netns" . }}
         - name: install
           {{- include "hedgerow.image" . | nindent 10 }}
           args:
@@ -107,8 +108,10 @@ spec:
             - { name: join, mountPath: /etc/hedgerow-join, readOnly: true }
             - { name: state, mountPath: /var/lib/hedgerow }
             - { name: run, mountPath: /run/hedgerow }
-            - { name: netns, mountPath: /run/netns, mountPropagation: HostToContainer }
+            - {{ include "hedgerow.netns" . }}
+            {{- if $machineId }}
             - { name: machine-id, mountPath: /etc/machine-id, readOnly: true }
+            {{- end }}
             # The code cache, for restarts. The agent creates its own directory there, because any user can write to an emptyDir.
             - { name: cache, mountPath: /var/cache }
       volumes:
@@ -126,8 +129,11 @@ spec:
           hostPath: { path: /run/hedgerow, type: DirectoryOrCreate }
         - name: netns
           hostPath: { path: {{ .Values.paths.netns }}, type: DirectoryOrCreate }
+        {{- if $machineId }}
+        # If the host has none, the file is empty, and the agent uses the id of the hardware.
         - name: machine-id
-          hostPath: { path: /etc/machine-id, type: File }
+          hostPath: { path: {{ $machineId }}, type: FileOrCreate }
+        {{- end }}
         - name: cache
           emptyDir: {}
         - name: cni-bin

@@ -4,13 +4,14 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: hedgerow-join
+  {{- include "hedgerow.kept" . | nindent 2 }}
 ---
 # The authority key, which admits and revokes members and changes pools. The manager creates it. Keep a copy elsewhere.
 apiVersion: v1
 kind: Secret
 metadata:
   name: hedgerow-authority
-  annotations: { helm.sh/resource-policy: keep }
+  {{- include "hedgerow.kept" . | nindent 2 }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -25,8 +26,9 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [secrets]
-    resourceNames: [hedgerow-join, hedgerow-authority]
-    verbs: [get, update]
+    # The manager restores the first two from the third, which must be in no manifest. It creates a missing one by a patch.
+    resourceNames: [hedgerow-join, hedgerow-authority, hedgerow-authority-backup]
+    verbs: [get, update, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -40,7 +42,7 @@ subjects:
   - kind: ServiceAccount
     name: hedgerow-bootstrap
 ---
-# Before it creates a pool, the manager checks that no pod has an address in it.
+# Before it creates a pool, the manager checks that no pod has an address in it, and before a cluster, that no agent runs.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -62,6 +64,19 @@ subjects:
   - kind: ServiceAccount
     name: hedgerow-bootstrap
     namespace: {{ .Release.Namespace }}
+{{- if dig "resourceQuota" true .Values.AsMap }}
+---
+# GKE admits pods of these priority classes outside kube-system only under a quota. This one limits nothing.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: hedgerow-critical-pods
+spec:
+  hard: { pods: 1G }
+  scopeSelector:
+    matchExpressions:
+      - { scopeName: PriorityClass, operator: In, values: [system-node-critical, system-cluster-critical] }
+{{- end }}
 ---
 # Creates the cluster of agents, then keeps the join token, the operators and the pools up to date. Allocation never waits for it.
 # It is no Job, because a Job cannot be updated, and a CronJob would leave new nodes waiting for their role.
@@ -120,7 +135,7 @@ spec:
             - { name: authority, mountPath: /etc/hedgerow-authority, readOnly: true }
             - { name: state, mountPath: /var/lib/hedgerow }
             - { name: run, mountPath: /run/hedgerow }
-            - { name: netns, mountPath: /run/netns, mountPropagation: HostToContainer }
+            - {{ include "hedgerow.netns" . }}
             - { name: memory, mountPath: /tmp }
       volumes:
         - name: config

@@ -12,6 +12,8 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       interval: {{ .Values.podMonitor.interval }}
+      # The labels `namespace` and `pod` of a metric name a workload. The Operator would give them the agent's own.
+      honorLabels: true
       relabelings:
         - { sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: instance, action: replace }
 {{- end }}

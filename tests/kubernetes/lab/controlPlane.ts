@@ -26,11 +26,12 @@ export function flags(values: Readonly<Record<string, string | number | boolean>
   return Object.entries(values).map(([name, value]) => `--${name}=${value}`);
 }
 
-/** Starts it, with credentials in `home` for these nodes. */
+/** Starts it, with credentials in `home` for these nodes. With `needsQuota` it admits critical pods only under a quota, as GKE does. */
 export async function startControlPlane(
   control: Machine,
   home: string,
   nodes: readonly string[],
+  { needsQuota = false } = {},
 ): Promise<ControlPlane> {
   const [certificate, key] = [join(home, 'api.crt'), join(home, 'api.key')];
   await control.sh(
@@ -57,7 +58,7 @@ export async function startControlPlane(
       'service-account-signing-key-file': key,
       'token-auth-file': writeUsers(home, certificate, nodes),
       'authorization-mode': 'Node,RBAC',
-      'admission-control-config-file': writeAdmission(home),
+      'admission-control-config-file': writeAdmission(home, needsQuota),
       'allow-privileged': true,
     }),
   );
@@ -106,7 +107,7 @@ function writeUsers(home: string, certificate: string, nodes: readonly string[])
   return path;
 }
 
-function writeAdmission(home: string): string {
+function writeAdmission(home: string, needsQuota: boolean): string {
   const configuration = {
     apiVersion: 'pod-security.admission.config.k8s.io/v1',
     kind: 'PodSecurityConfiguration',
@@ -114,7 +115,17 @@ function writeAdmission(home: string): string {
     exemptions: { namespaces: ['kube-system'] },
   };
   const path = join(home, 'admission.json');
-  const plugins = [{ name: 'PodSecurity', configuration }];
+  const values = ['system-node-critical', 'system-cluster-critical'];
+  const matchScopes = [{ scopeName: 'PriorityClass', operator: 'In', values }];
+  const quota = {
+    apiVersion: 'apiserver.config.k8s.io/v1',
+    kind: 'ResourceQuotaConfiguration',
+    limitedResources: needsQuota ? [{ resource: 'pods', matchScopes }] : [],
+  };
+  const plugins = [
+    { name: 'PodSecurity', configuration },
+    { name: 'ResourceQuota', configuration: quota },
+  ];
   const head = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'AdmissionConfiguration' };
   writeFileSync(path, JSON.stringify({ ...head, plugins }));
   return path;

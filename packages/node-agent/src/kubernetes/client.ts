@@ -29,6 +29,7 @@ const defaultTiming = {
 const maxRetryAfterMs = 600_000;
 
 const codes: Readonly<Record<number, string>> = {
+  403: 'forbidden',
   404: 'not-found',
   409: 'conflict',
   410: 'expired',
@@ -41,9 +42,13 @@ export interface KubernetesClient {
   readonly namespace: string;
   /**
    * Repeats a request that got 429, and a GET that got 5xx or no answer, for up to a minute. Codes: `kubernetes-down` (no answer),
-   * `kubernetes-busy` (429), `not-found`, `conflict`, `expired` (410), `no-pod`, and `kubernetes` for all other refusals.
+   * `kubernetes-busy` (429), `forbidden`, `not-found`, `conflict`, `expired` (410), `no-pod`, and `kubernetes` for all other refusals.
    */
-  ask<T>(method: 'GET' | 'PUT' | 'POST', path: string, body?: unknown): Promise<Result<T>>;
+  ask<T>(
+    method: 'GET' | 'PUT' | 'POST' | 'PATCH',
+    path: string,
+    body?: unknown,
+  ): Promise<Result<T>>;
   /** Passes each event to `read` until the server ends the watch. `path` must have a query. It makes one attempt; codes as `ask`. */
   watch<T>(path: string, read: (event: T) => void, onOpen: () => void): Promise<Result<void>>;
 }

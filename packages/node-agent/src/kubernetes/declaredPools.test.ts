@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec, parseProperties, withProperties } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { planPools } from './declaredPools.ts';
+import { planPools, unrevertedPools } from './declaredPools.ts';
 
 const lan = 'lan=192.0.2.0/24';
 const existing = (spec: string) => ({ exclude: [], ...must(parsePoolSpec(spec)) });
@@ -49,7 +49,25 @@ test('grows a pool whose declared prefix is wider, and accepts one that was grow
   const grown = { ...existing(wide), grownFrom: ['192.0.2.0/24'] };
   expect(must(planPools([lan], applied(lan), [grown]))).toEqual([]);
   expect(must(planPools([wide], applied(lan), [grown]))[0]).not.toHaveProperty('isWider');
-  expect(planPools([lan], applied(wide), [grown])).toMatchObject({ error: { code: 'pool-fixed' } });
+});
+
+test('a rollback leaves a new pool in place, with a warning', () => {
+  const green = 'green=10.8.0.0/16';
+  const now = [lan, green, 'byhand=10.9.0.0/16'].map(existing);
+  const before = new Map([...applied(lan), ['green', green]]);
+  expect(must(planPools([lan], before, now))).toEqual([]);
+  expect(unrevertedPools([lan], before, now)).toEqual([expect.stringMatching(/green .* stays/)]);
+});
+
+test('a rollback of growth reverts properties, but not the limits among the added addresses', () => {
+  const limits = 'lan=192.0.2.0/23,range=192.0.2.9-192.0.3.99,exclude=192.0.3.7';
+  const wide = `${limits},exclude=192.0.2.20,sticky=1m`;
+  const grown = { ...existing(wide), grownFrom: ['192.0.2.0/24'] };
+  const [step] = must(planPools([lan], applied(wide), [grown]));
+  const pool = must(parsePoolSpec(wide));
+  const properties = must(parseProperties(pool, step?.changes ?? []));
+  expect(withProperties(pool, properties)).toEqual(must(parsePoolSpec(limits)));
+  expect(unrevertedPools([lan], applied(lan), [grown]).join()).toContain('stays 192.0.2.0/23');
 });
 
 test.each([
@@ -57,8 +75,7 @@ test.each([
   [['lan=192.0.2.0/23,exclude=192.0.3.7'], /prefix 192.0.2.0\/24 and disabled=true first/],
   [[`${lan},block=28`], /block size of pool lan cannot change from \/32 to \/28/],
   [[`${lan},subnet=block`], /subnet of pool lan cannot change from pool to block/],
-  [['wan=192.0.2.0/24'], /cannot be removed or renamed. List it again as "lan=192.0.2.0\/24"/],
-  [[], /Pool lan is no longer listed/],
+  [['wan=192.0.2.0/24'], /overlap/],
   [[lan, 'green=192.0.2.128/25'], /overlap/],
   [[lan, 'green=10.9.1.0/24'], /overlap/],
   [[`${lan},stiky=1m`], /unknown setting "stiky"/],

@@ -1,6 +1,7 @@
 /**
  * Compares the pools that a configuration declares with those of the cluster. Like `kubectl apply`, it also knows the previous
  * declaration, so it resets only what was declared before. A property that was only ever set by `hedgerow pool set` stays.
+ * A pool can neither be removed nor shrink, but an earlier declaration must still be accepted, because tools roll back to it.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
@@ -40,7 +41,7 @@ export function planPools(
     declared.push({ spec, pool: pool.value });
   }
   const problem = existing
-    .map((now) => fixedProblem(now, declared, applied.get(now.name)))
+    .map((now) => fixedProblem(now, declared))
     .find((text) => text !== undefined);
   if (problem !== undefined) return refuse('pool-fixed', `${problem} No pool was changed.`);
   const undeclared = existing
@@ -58,7 +59,7 @@ export function planPools(
       // `disabled=false` leaves no field in the pool, and must still undo `hedgerow pool disable`.
       const isEnabled = now.disabled === true && /,\s*disabled\s*=/i.test(step.spec);
       const former = {
-        ...(before.ok && before.value),
+        ...(before.ok && revertible(before.value, step.pool)),
         ...(isEnabled && { disabled: now.disabled }),
       };
       const changes = changesOf(step.pool, former, now);
@@ -67,36 +68,53 @@ export function planPools(
   );
 }
 
-function fixedProblem(
-  now: Existing,
-  declared: readonly PoolStep[],
-  last: string | undefined,
-): string | undefined {
+/** A warning for each pool that stays although it is no longer declared, or stays wider than declared. */
+export function unrevertedPools(
+  specs: readonly string[],
+  applied: ReadonlyMap<string, string>,
+  existing: readonly Existing[],
+): readonly string[] {
+  const declared = specs
+    .map((spec) => parsePoolSpec(spec))
+    .flatMap((pool) => (pool.ok ? pool.value : []));
+  return existing.flatMap(({ name, prefix, grownFrom, disabled }) => {
+    const pool = declared.find((each) => each.name === name);
+    if (pool === undefined && applied.has(name) && !disabled)
+      return `Pool ${name} is no longer listed, but stays: a pool cannot be removed. To stop its use, list it with disabled=true.`;
+    if (pool !== undefined && grownFrom?.includes(pool.prefix))
+      return `Pool ${name} is listed as ${pool.prefix}, but stays ${prefix}: a pool cannot shrink. To limit it, list a range.`;
+    return [];
+  });
+}
+
+/** The last declaration without what must stay when growth is rolled back: the limits that protect hosts among the added addresses. */
+function revertible(last: Pool, pool: Pool): Partial<Pool> {
+  if (!isWider(last, pool)) return last;
+  const { range: _, exclude = [], ...rest } = last;
+  const inside = exclude.filter((each) => covers(prefixOf(pool.prefix), prefixOf(each)));
+  return { ...rest, ...(inside.length > 0 && { exclude: inside }) };
+}
+
+function fixedProblem(now: Existing, declared: readonly PoolStep[]): string | undefined {
   const { pool, spec = '' } = declared.find((step) => step.pool.name === now.name) ?? {};
-  if (pool === undefined) {
-    if (last === undefined) return undefined;
-    return (
-      `Pool ${now.name} is no longer listed, but a pool cannot be removed or renamed. List it again as "${last}". ` +
-      'To stop using it, add disabled=true.'
-    );
-  }
+  if (pool === undefined) return undefined;
   const fixed = [
     ['block size', `/${now.blockLength}`, `/${(namesBlock(spec) ? pool : now).blockLength}`],
     ['subnet', now.subnet, pool.subnet],
   ];
   const [what, from, to] = fixed.find(([, one, other]) => one !== other) ?? [];
-  if (what === undefined) return prefixProblem(now, pool, last);
+  if (what === undefined) return prefixProblem(now, pool);
   return (
     `The ${what} of pool ${now.name} cannot change from ${from} to ${to}, because allocated blocks and running pods depend on it. ` +
     'Restore it, and add a pool with another name instead.'
   );
 }
 
-function isWider({ prefix }: Pool, now: Existing): boolean {
+function isWider({ prefix }: Pool, now: Pick<Existing, 'prefix'>): boolean {
   return prefix !== now.prefix && covers(prefixOf(prefix), prefixOf(now.prefix));
 }
 
-function prefixProblem(now: Existing, pool: Pool, last: string | undefined): string | undefined {
+function prefixProblem(now: Existing, pool: Pool): string | undefined {
   const { name, prefix } = now;
   if (pool.prefix === prefix) return undefined;
   if (isWider(pool, now)) {
@@ -109,10 +127,8 @@ function prefixProblem(now: Existing, pool: Pool, last: string | undefined): str
       `Apply it with the prefix ${prefix} and disabled=true first, and then as it is now.`
     );
   }
-  // After `hedgerow pool grow`, a declaration may go on naming the prefix that it had.
-  const before = parsePoolSpec(last ?? '');
-  const isEdited = before.ok && before.value.prefix !== pool.prefix;
-  if (now.grownFrom?.includes(pool.prefix) && !isEdited) return undefined;
+  // After `hedgerow pool grow` or a rollback, a declaration names a prefix that the pool had.
+  if (now.grownFrom?.includes(pool.prefix)) return undefined;
   return (
     `The prefix of pool ${name} cannot change from ${prefix} to ${pool.prefix}: a pool can only grow to a prefix that contains it. ` +
     'Restore it, and add a pool with another name instead.'

@@ -40,7 +40,9 @@ export function exchange(
 ): Promise<Result<Reply>> {
   // Not an import: loading TLS would slow the start of every command.
   const { request } = process.getBuiltinModule('node:https');
-  const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+  // The only patches are server-side applies, and JSON is YAML.
+  const type = method === 'PATCH' ? 'application/apply-patch+yaml' : 'application/json';
+  const headers = { authorization: `Bearer ${token}`, 'content-type': type };
   return new Promise((resolve) => {
     const call = request({ host, port, ca, method, path, headers, signal, agent: false });
     const finish = (result: Result<Reply>): void => {

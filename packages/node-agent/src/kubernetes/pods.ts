@@ -1,4 +1,4 @@
-/** The addresses that the pods of a Kubernetes cluster have now. */
+/** What the pods of a Kubernetes cluster show: their addresses, and where agents run. */
 import { ok, type Result } from '@hedgerow/core';
 import { type Address, parseAddress } from '@hedgerow/core/address';
 import type { KubernetesClient } from './client.ts';
@@ -7,9 +7,10 @@ interface Pod {
   readonly metadata: {
     readonly name: string;
     readonly namespace: string;
+    readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
   };
-  readonly spec?: { readonly hostNetwork?: boolean };
+  readonly spec?: { readonly hostNetwork?: boolean; readonly nodeName?: string };
   readonly status?: {
     readonly phase?: string;
     readonly podIPs?: readonly { readonly ip: string }[];
@@ -46,6 +47,18 @@ export async function readPodAddresses(
     next = page.value.metadata?.continue ?? '';
   } while (next !== '');
   return ok(found);
+}
+
+/** The nodes whose agent pod is past its init containers, which it passes only as a member. Codes: those of `KubernetesClient.ask`. */
+export async function readAgentNodes(client: KubernetesClient): Promise<Result<readonly string[]>> {
+  const selector = encodeURIComponent('app.kubernetes.io/name=hedgerow');
+  const list = await client.ask<PodList>('GET', `/api/v1/pods?labelSelector=${selector}`);
+  if (!list.ok) return list;
+  const agents = list.value.items.filter(
+    ({ metadata, status }) =>
+      metadata.labels?.['app.kubernetes.io/component'] === 'agent' && status?.phase === 'Running',
+  );
+  return ok(agents.map(({ metadata, spec }) => spec?.nodeName ?? metadata.name));
 }
 
 function addressesOf({ metadata, spec, status }: Pod): readonly PodAddress[] {

@@ -24,6 +24,14 @@ export function valueIn({ data }: Secret, key: string): Buffer | undefined {
   return value ? Buffer.from(value, 'base64') : undefined;
 }
 
+/** Reads it, and creates it empty if it is missing. RBAC can limit an apply to one name, which it cannot do for a POST. */
+export async function openSecret(client: KubernetesClient, name: string): Promise<Result<Secret>> {
+  const read = await readSecret(client, name);
+  if (read.ok || read.error.code !== 'not-found') return read;
+  const empty = { apiVersion: 'v1', kind: 'Secret', metadata: { name } };
+  return client.ask('PATCH', `${pathOf(client, name)}?fieldManager=hedgerow`, empty);
+}
+
 /** Sets one key. Refused as `conflict` where somebody changed the Secret since it was read. */
 export async function writeValue(
   client: KubernetesClient,
@@ -31,23 +39,29 @@ export async function writeValue(
   key: string,
   value: Uint8Array | string,
 ): Promise<Result<void>> {
-  const data = { ...secret.data, [key]: Buffer.from(value).toString('base64') };
-  const path = pathOf(client, secret.metadata.name);
-  const written = await client.ask('PUT', path, { ...secret, data });
+  const data = { [key]: Buffer.from(value).toString('base64') };
+  const written = await updateSecret(client, secret, { data });
   return written.ok ? ok(undefined) : written;
 }
 
-/** Sets one annotation. Refused as `conflict` if the Secret changed since it was read. */
-export function annotate(
+/** New values by key. Undefined removes the key. */
+type Edits = Readonly<Record<string, string | undefined>>;
+
+/** Edits data (base64) and annotations, and writes only if one differs. Refused as `conflict` if the Secret changed since it was read. */
+export async function updateSecret(
   client: KubernetesClient,
   secret: Secret,
-  key: string,
-  value: string,
+  { data, annotations }: { readonly data?: Edits; readonly annotations?: Edits },
 ): Promise<Result<Secret>> {
   const { metadata } = secret;
-  const annotations = { ...metadata.annotations, [key]: value };
-  const next = { ...secret, metadata: { ...metadata, annotations } };
-  return client.ask('PUT', pathOf(client, metadata.name), next);
+  const holds = (edits: Edits = {}, now: Edits = {}): boolean =>
+    Object.entries(edits).every(([key, value]) => now[key] === value);
+  if (holds(data, secret.data) && holds(annotations, metadata.annotations)) return ok(secret);
+  return client.ask('PUT', pathOf(client, metadata.name), {
+    ...secret,
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...annotations } },
+    data: { ...secret.data, ...data },
+  });
 }
 
 function pathOf({ namespace }: KubernetesClient, name: string): string {

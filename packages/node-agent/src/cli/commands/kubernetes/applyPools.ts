@@ -6,23 +6,23 @@ import { rangeWarnings } from '@hedgerow/core/internal/pool';
 import { poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../../api/index.ts';
 import {
-  annotate,
   type PoolStep,
   planPools,
   readPodAddresses,
   readSecret,
   type Secret,
+  unrevertedPools,
+  updateSecret,
 } from '../../../kubernetes/index.ts';
 import { publish } from '../../authority.ts';
 import { ignoresLive } from '../../earlierCluster.ts';
 import { hostWarnings } from '../../hostWarnings.ts';
 import { waitFor } from '../../waitFor.ts';
 import { grow, newParts } from '../poolGrow.ts';
+import { syncSecrets } from './backup.ts';
 import { checkUnused } from './founding.ts';
-import type { Manager } from './setting.ts';
+import { appliedKey, type Manager } from './setting.ts';
 
-/** On the join Secret: the last applied declaration of each pool, one per line. */
-const appliedKey = 'hedgerow.dev/applied-pools';
 /** An addition takes milliseconds, unless the node that adds pools is unreachable. */
 const additionMs = 5_000;
 
@@ -37,15 +37,20 @@ export async function applyPools(
   const existing = await callAgent(context.config.run, 'GET /v1/pools');
   if (!existing.ok) return existing;
   const applied = appliedIn(secret.value);
-  const steps = planPools(context.config.newCluster.pools, applied, existing.value);
+  const specs = context.config.newCluster.pools;
+  const steps = planPools(specs, applied, existing.value);
   if (!steps.ok) return steps;
+  for (const warning of unrevertedPools(specs, applied, existing.value)) manager.warnOnce(warning);
   for (const step of steps.value) {
     const grown = step.isWider ? await widen(manager, step, signer) : ok(undefined);
     if (!grown.ok && grown.error.code !== 'same') return grown;
     const done = await (step.changes === undefined ? add : change)(manager, step, signer);
     if (!done.ok && done.error.code !== 'same') return done;
     applied.set(step.pool.name, step.spec);
-    secret = await annotate(client, secret.value, appliedKey, [...applied.values()].join('\n'));
+    const annotations = { [appliedKey]: [...applied.values()].join('\n') };
+    secret = await updateSecret(client, secret.value, { annotations });
+    // Into the backup at once: a rollback that replaces the Secret may follow at any moment.
+    if (secret.ok) secret = await syncSecrets(manager);
     if (!secret.ok) return secret;
   }
   return ok(undefined);

@@ -8,8 +8,8 @@ import type { Pool } from '@hedgerow/core/pool';
 import {
   type KubernetesClient,
   type PodAddress,
+  readAgentNodes,
   readPodAddresses,
-  readSecret,
   valueIn,
   writeValue,
 } from '../../../kubernetes/index.ts';
@@ -17,6 +17,7 @@ import { ensureKey, withKey } from '../../keySecret.ts';
 import { parsePools } from '../init.ts';
 import { memberHere } from '../join.ts';
 import type { CommandContext } from '../types.ts';
+import { syncSecrets } from './backup.ts';
 import { type Setting, tokenKey } from './setting.ts';
 
 /** The cluster that the Secret's token belongs to. */
@@ -27,16 +28,17 @@ interface Settled {
 }
 
 /**
- * Creates a cluster unless the Secret has a token. Undefined after a reinstallation: the Secret is empty, but this node is still a
+ * Creates a cluster unless the Secret or its backup has a token. Undefined if both were lost, but this node is still a
  * member, so the caller stores a token of that cluster.
  */
 export async function ensureCluster(
   context: CommandContext,
   setting: Setting,
 ): Promise<Result<Settled | undefined>> {
-  const { client, joinSecret } = setting;
-  const secret = await readSecret(client, joinSecret);
-  if (!secret.ok) return secret;
+  const { client } = setting;
+  const secret = await syncSecrets(setting);
+  if (!secret.ok)
+    return secret.error.code === 'conflict' ? ensureCluster(context, setting) : secret;
   const token = valueIn(secret.value, tokenKey);
   if (token !== undefined) return settle(context, `${token}`);
   const pools = parsePools(context.config.newCluster.pools);
@@ -44,13 +46,31 @@ export async function ensureCluster(
   const here = await memberHere(context);
   if (!here.ok) return here;
   if (here.value !== undefined) return ok(undefined);
+  const alone = await checkNoAgents(setting);
+  if (!alone.ok) return alone;
   const clear = await checkNoPods(context, client, pools.value);
   if (!clear.ok) return clear;
   const made = await found(context, setting, pools.value);
   if (!made.ok) return made;
   const written = await writeValue(client, secret.value, tokenKey, made.value);
-  if (written.ok) return settle(context, made.value);
-  return written.error.code === 'conflict' ? ensureCluster(context, setting) : written;
+  // Again, so that the token is in the backup before its cluster has a member.
+  return written.ok || written.error.code === 'conflict'
+    ? ensureCluster(context, setting)
+    : written;
+}
+
+/** Refuses while agents run: their cluster exists, although its token is lost. Code: `cluster-exists`. */
+async function checkNoAgents({ client, joinSecret }: Setting): Promise<Result<void>> {
+  const nodes = await readAgentNodes(client);
+  // `checkNoPods` reports manifests that do not grant this right.
+  if (!nodes.ok) return nodes.error.code === 'forbidden' ? ok(undefined) : nodes;
+  const [node] = nodes.value;
+  if (node === undefined) return ok(undefined);
+  return refuse(
+    'cluster-exists',
+    `The Secret ${joinSecret} has no token, but the agent on ${node} is a member of a cluster, so no second one is created. ` +
+      "Cordon this node and delete the manager's pod: on a member, the manager stores a new token.",
+  );
 }
 
 /**

@@ -1,5 +1,5 @@
 /**
- * The loop of `hedgerow kubernetes manage`. Each round is idempotent, and all state is in the cluster or in the two Secrets, so
+ * The loop of `hedgerow kubernetes manage`. Each round is idempotent, and all state is in the cluster or in its Secrets, so
  * Kubernetes may restart the manager on any node at any time.
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -59,7 +59,10 @@ async function round(manager: Manager): Promise<Result<unknown>> {
   const status = await callAgent(context.config.run, 'GET /v1/status');
   if (!status.ok) {
     if (status.error.code !== 'agent-down') return status;
-    return refuse('agent-down', 'Waiting for the agent of this node, in the DaemonSet hedgerow.');
+    return refuse(
+      'agent-down',
+      'Waiting for the agent of this node, in the DaemonSet hedgerow. If it cannot join a cluster that was removed, see "Uninstall" in docs/how-to/kubernetes.md.',
+    );
   }
   const { network, member } = status.value;
   if (network !== (cluster.value?.network ?? network)) {

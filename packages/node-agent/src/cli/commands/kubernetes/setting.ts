@@ -8,6 +8,10 @@ import type { CommandContext } from '../types.ts';
 
 /** The key of the join token in its Secret, and the name of the file that pods see. */
 export const tokenKey = 'token';
+/** On the join Secret: the last applied declaration of each pool, one per line. */
+export const appliedKey = 'hedgerow.dev/applied-pools';
+/** On the authority Secret: `offline` says that the key is kept elsewhere. */
+export const offlineKey = 'hedgerow.dev/key';
 
 interface Flags {
   readonly joinSecret: string;
@@ -19,6 +23,8 @@ interface Flags {
 export interface Setting extends Flags {
   readonly client: KubernetesClient;
   readonly ttlMs: number;
+  /** Prints a warning, unless this process has printed it before. */
+  readonly warnOnce: (message: string) => void;
 }
 
 /** What the manager's duties work with. */
@@ -51,5 +57,10 @@ export function settingOf({ command, io }: CommandContext): Result<Setting> {
     return refuse('usage', `--ttl must be a duration, such as 24h or 1h30m, not "${flags.ttl}".`);
   }
   const client = openKubernetes(io.env);
-  return client.ok ? ok({ ...flags, ttlMs, client: client.value }) : client;
+  const warned = new Set<string>();
+  const warnOnce = (message: string): void => {
+    if (!warned.has(message)) io.err(`warning: ${message}`);
+    warned.add(message);
+  };
+  return client.ok ? ok({ ...flags, ttlMs, warnOnce, client: client.value }) : client;
 }
