@@ -62,11 +62,17 @@ export function stockOf(
     );
   const offered = mayGrant ? count(spare, 'reserve') : 0n;
   const waiting = count(estate, 'resting') + count(usable, 'reserve') - offered;
+  // Guardians decide that a grant is accepted before this node has stored its record, and only then can it be offered.
+  const unstored = estate.holdings.filter(
+    ({ record }) => env.replica.view.status(record) === undefined,
+  );
+  const arriving = count({ ...estate, holdings: unstored }, 'reserve');
   const owned = estate.holdings
     .filter((holding) => holding.pool === pool.name)
     .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
   return {
     ...counts,
+    moving: bounded(arriving + BigInt(counts.moving)),
     reserve: mayGrant ? blocksFor(spare, pool, excluded, maxOffers) : [],
     idle: idle.slice(0, maxOffers),
     held: bounded(waiting + BigInt(counts.held)),

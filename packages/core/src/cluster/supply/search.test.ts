@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { waiting } from '../../diagnostics/index.ts';
 import type { Message, Stock } from '../contract/index.ts';
+import { stockOf } from '../exchange/index.ts';
 import { founder, pool, root } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 
@@ -42,6 +43,21 @@ describe('a donor whose last block is requested for a waiting container', () => 
     expect(node.does({ type: 'published', ...block })).toContain('b: refusal no-reserve');
     expect(node.holds).toEqual([`${block.prefix} committed`]);
   });
+});
+
+it('an owner does not deny reserve whose record it has not stored yet', () => {
+  const holdings = [
+    {
+      ...block,
+      prefix: '10.0.0.0/25',
+      version: 2,
+      record: 'f'.repeat(64),
+      use: 'reserve',
+    } as const,
+  ];
+  const turn = running({ past: { holdings } }).turn();
+  // It has begun to open the first block.
+  expect(stockOf(turn, pool, [])).toMatchObject({ reserve: [], moving: 62 + 64 });
 });
 
 const none = { reserve: [], idle: [], moving: 0, cooling: 0, cooldownMs: 0, stranded: 0, held: 0 };
