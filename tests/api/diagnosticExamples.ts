@@ -195,7 +195,19 @@ export const refusalExamples: Examples<RefusalArguments> = {
 };
 
 export const grantRefusalExamples: Examples<GrantRefusalArguments> = {
-  'no-reserve': { empty: [{}], kept: [{}], 'not-a-block': [{}], 'in-use': [{}], fragmented: [{}] },
+  'no-reserve': {
+    empty: [{}],
+    kept: [{}],
+    'not-a-block': [{}],
+    'in-use': [{}],
+    cooldown: [{ seconds: 12 }],
+    'hold-down': [{}],
+    offline: [{}],
+    withheld: [{}],
+    moving: [{}],
+    'owner-open': [{}],
+    fragmented: [{}],
+  },
   quota: { pool: [{}], partners: [{ limit: 4096 }], published: [{}] },
   'too-fast': { 'rate-limit': [{}] },
   'not-ready': {
@@ -203,6 +215,9 @@ export const grantRefusalExamples: Examples<GrantRefusalArguments> = {
     'requester-removed': [{}],
     'fence-unconfirmed': [{}],
     rereading: [{}],
+    'owner-reachable': [{}],
+    'no-quorum': [{}],
+    outdated: [{}],
   },
   'unknown-pool': { name: [{ pool }] },
   'rolled-back': {

@@ -17,6 +17,7 @@ import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
 import { recovering } from './recovering.ts';
 import { registers } from './registers.ts';
+import { requests } from './requests.ts';
 import { restricting } from './restricting.ts';
 import { starvation } from './starvation.ts';
 import type { Mutant } from './types.ts';
@@ -41,6 +42,7 @@ export const mutants: readonly Mutant[] = [
   ...advising,
   ...offline,
   ...starvation,
+  ...requests,
   ...growing,
   ...coalescing,
   ...checkpoints,

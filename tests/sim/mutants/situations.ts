@@ -21,6 +21,7 @@ import { outdated } from './outdated.ts';
 import { owedToRetired } from './owedToRetired.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
 import { replacing } from './replacing.ts';
+import { requesting } from './requesting.ts';
 import { endedStart, openedUnnoted, selfKeptWentBack, unknownStart } from './returning.ts';
 import { gaveWay } from './ruled.ts';
 import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
@@ -162,6 +163,7 @@ function oneIsNotReady(all: Testing): string | undefined {
 /** By name. Where the original plays, nothing is wrong: a test sees to that. */
 export const situations = {
   ...starving,
+  ...requesting,
   ...bursting,
   wronglyForgotten,
   cutFromOperator,

@@ -16,6 +16,7 @@ import { namesFrom } from './namesMix.ts';
 import { migrationFrom, nightlyRun, seedInTurn } from './nightlyMix.ts';
 import { offlineFrom } from './offlineMix.ts';
 import { outageFrom } from './outageMix.ts';
+import { requestsFrom } from './requestMix.ts';
 import { scarceFrom } from './scarceMix.ts';
 import { smallFrom } from './smallMix.ts';
 
@@ -53,6 +54,7 @@ const turns = [
   coalesceFrom,
   offlineFrom,
   scarceFrom,
+  requestsFrom,
   lanFrom,
   namesFrom,
   checkpointFrom,

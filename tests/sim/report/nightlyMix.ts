@@ -20,6 +20,7 @@ import { meshFrom, meshRun } from './meshMix.ts';
 import { namesFrom, namesRun } from './namesMix.ts';
 import { offlineFrom, withOffline } from './offlineMix.ts';
 import { outageFrom, outageRun } from './outageMix.ts';
+import { requestsFrom, withRequests } from './requestMix.ts';
 import { scarceFrom, scarceRun } from './scarceMix.ts';
 import { smallFrom, smallRun } from './smallMix.ts';
 
@@ -144,6 +145,13 @@ export function nightlyRun(seed: number): {
     const at = seed - coalesceFrom;
     const from = [smallFrom, 0, outageFrom, growthFrom, 0, 0, scarceFrom][at % 7] as number;
     return withCoalescing(seed, nightlyRun(from + at));
+  }
+  if (seed >= requestsFrom) {
+    const at = seed - requestsFrom;
+    const from = [scarceFrom, smallFrom, 0, outageFrom, scarceFrom, growthFrom, lanFrom][
+      at % 7
+    ] as number;
+    return withRequests(seed, nightlyRun(from + at));
   }
   if (seed >= checkpointFrom && seed < checkpointFrom + 10_000_000)
     return withCheckpoints(

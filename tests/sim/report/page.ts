@@ -16,6 +16,7 @@ import { offlineFrom } from './offlineMix.ts';
 import { outageFrom } from './outageMix.ts';
 import { conditionNames, timeText } from './picture.ts';
 import { type MutantResult, mutantsSection } from './protocolMutants.ts';
+import { requestsFrom } from './requestMix.ts';
 import { scarceFrom } from './scarceMix.ts';
 import { withSection } from './section.ts';
 import { smallFrom } from './smallMix.ts';
@@ -100,6 +101,11 @@ const mixes = [
     'checkpoints',
     checkpointFrom,
     'a run of any other mix for at most 10 min, with a checkpoint every 20 entries; in a third of the runs a member lies about them',
+  ],
+  [
+    'requests',
+    requestsFrom,
+    'a run of another mix for at most 10 min, in which containers request addresses while their owners are cut off or down',
   ],
   [
     'coalescing',

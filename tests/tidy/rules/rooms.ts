@@ -30,7 +30,7 @@ export const houses: readonly House[] = [
       ['register'],
       ['exchange', 'peering'],
       ['supply', 'recovery'],
-      ['census', 'leaving', 'commit', 'names', 'handover', 'checkpoints'],
+      ['census', 'leaving', 'commit', 'names', 'requests', 'handover', 'checkpoints'],
       ['reducer'],
     ],
   },

@@ -16,13 +16,10 @@ import { type AttachRefusal, ioRefused, refusalOf, refuseFor, type Shortage } fr
 import { endRest, restLeft } from './resting.ts';
 import { restrictedRefusal } from './restricted.ts';
 import { search, writeCursor } from './search.ts';
-import { mayOpen, whyNotHere, whyTaken } from './whyNot.ts';
+import { isClosing, mayOpen, whyNotHere, whyTaken } from './whyNot.ts';
 
 /** How long an ADD waits for a new block where nothing else is said, milliseconds. */
 export const defaultWaitMs: number = 5_000;
-
-/** A block of another node that is not here by then does not come: it mostly takes some ten milliseconds. */
-const giveMs = 1_000;
 
 /** What is wanted of one pool. */
 export interface PoolWish {
@@ -195,7 +192,6 @@ export function claimThis(
   const { files, place } = context;
   const { requested } = first;
   const block = blockOf(first.pool, requested);
-  const givenUntilMs = context.wallMs() + giveMs;
   for (let wish = first; ; wish = afterWait(context, wish)) {
     const { pool } = wish;
     const closed = restrictedRefusal(pool, true);
@@ -216,7 +212,7 @@ export function claimThis(
         return refuseFor(pool, 'taken', whyTaken(files, place, pool, requested));
     }
     const whose = isOpen ? undefined : mayOpen(files, place, pool, requested);
-    const mayCome = whose === 'own' || (whose !== undefined && context.wallMs() < givenUntilMs);
+    const mayCome = whose !== undefined || (!isOpen && isClosing(files, place, pool, requested));
     if (mayCome && context.waitForSpace(wish, noneRests)) continue;
     // What may be opened a moment later can be asked for again.
     const code = whose === 'own' ? 'no-space' : 'not-here';

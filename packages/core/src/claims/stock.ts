@@ -21,17 +21,18 @@ export interface BlockStock {
   readonly cooldownMs: number;
 }
 
-/** All blocks of a pool, for a network that excludes `excluded`. Blocks that cannot be read are left out. */
+/** All blocks of a pool or `only` that one, for a network that excludes `excluded`. Blocks that cannot be read are left out. */
 export function blockStock(
   files: Files,
   place: RunPlace,
   name: string,
   excluded: readonly Prefix[],
   wallMs: number,
+  only?: Prefix,
 ): readonly BlockStock[] {
   const read = readPools(files, place, [name], undefined);
   const pool = read.ok ? read.value[0] : undefined;
-  const blocks = blockUsage(files, place, name);
+  const blocks = blockUsage(files, place, name, only);
   if (pool === undefined || typeof blocks === 'string') return [];
   const area = { files, place, pool, excluded };
   const cooldowns = cooldownsOf(area, blocks, wallMs);

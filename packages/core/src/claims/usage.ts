@@ -1,7 +1,7 @@
 /** How full the published blocks are. Cheap: one `lstat` a block where directories count their links, and one look at the marks. */
 import type { Prefix } from '../address/types.ts';
 import { areas } from './entry.ts';
-import { type Area, areaPath, parseBlockName, type RunPlace } from './layout.ts';
+import { type Area, areaPath, blockName, parseBlockName, type RunPlace } from './layout.ts';
 import { markedBlocks } from './marks.ts';
 import type { FileErrorCode, Files } from './types.ts';
 
@@ -15,15 +15,16 @@ export interface PublishedBlock {
   readonly isMarked: boolean;
 }
 
-/** All blocks of a pool, open and draining. */
+/** All blocks of a pool, open and draining, or `only` that one. */
 export function blockUsage(
   files: Files,
   place: RunPlace,
   pool: string,
+  only?: Prefix,
 ): readonly PublishedBlock[] | FileErrorCode {
   const found = new Map<string, Omit<PublishedBlock, 'isMarked'>>();
   for (const area of areas) {
-    const names = files.readdir(areaPath(place, pool, area));
+    const names = only ? [blockName(only)] : files.readdir(areaPath(place, pool, area));
     if (typeof names === 'string') return names;
     for (const name of names) {
       const block = parseBlockName(name);

@@ -49,15 +49,19 @@ test.each([
   ['in-use', 'containers there use that block'],
   ['idle', 'only after its cooldown of 30 s'],
   ['hold-down', 'it is in hold-down'],
-  ['unreachable', 'that node is unreachable'],
+  ['unreachable', 'that node is unreachable, and a?detail. Restore'],
+  ['pending', 'while the transfer was under way'],
+  ['refused', 'that node refuses, because a?detail'],
+  ['requester', 'was not transferred: a?detail'],
+  ['own', 'this node owns and has not opened: a?detail'],
 ] as const)('not here: the obstacle %s is named', (obstacle, text) => {
   const bed = bedOfTwo();
   writeOwners(bed.files, bed.place, 'default', [
-    { prefix: prefixOf('10.244.9.0/30'), name: 'node-b', obstacle },
+    { prefix: prefixOf('10.244.9.0/30'), name: 'node-b', obstacle, detail: 'a\ndetail' },
     { prefix: prefixOf('10.244.8.0/23'), name: 'node-b' },
   ]);
   expect(request(bed, '10.244.9.1')).toContain(text);
-  expect(request(bed, '10.244.9.5')).toContain('does not know why');
+  expect(request(bed, '10.244.9.5')).toContain('did not take up the request');
 });
 
 test('not here: a block that is handed over gives nothing new', () => {

@@ -4,8 +4,8 @@ import type { Address } from '../address/types.ts';
 import { blockOf } from '../book/index.ts';
 import type { RunPlace } from './layout.ts';
 import { holderAt } from './list.ts';
-import { unmarkedBlocks, unmarkedText } from './marks.ts';
-import { ownerHint, ownerLine } from './owners.ts';
+import { isMarked, unmarkedBlocks, unmarkedText } from './marks.ts';
+import { type OwnerLine, ownerHint, ownerLine } from './owners.ts';
 import { calledText, podOf } from './podName.ts';
 import type { OpenPool } from './poolFile.ts';
 import { blockState } from './publish.ts';
@@ -59,6 +59,20 @@ export function mayOpen(
   return ownerHint(files, place, pool.name, address) === undefined ? 'own' : 'from another';
 }
 
+/** True for a free address in a block that is on its way out of the run directory. The agent can open that block again once it has left. */
+export function isClosing(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+): boolean {
+  const block = blockOf(pool, address);
+  if (blockState(files, place, pool.name, block) !== 'draining') return false;
+  return (
+    isMarked(files, place, pool.name, block) && takenBy(files, place, pool, address) === undefined
+  );
+}
+
 /** The node that has the block of this address and may give it; undefined where the block is here, or nobody's. */
 export function giverOf(
   files: Files,
@@ -83,12 +97,14 @@ export function whyNotHere(
     ({ value }) => value === block.value,
   );
   if (isUnmarked) return `${text} is closed: ${unmarkedText(block)}`;
+  const owner = ownerLine(files, place, pool.name, address);
+  const holder = takenBy(files, place, pool, address);
+  if (owner?.obstacle === 'own' && holder === undefined)
+    return `${text} this node owns and has not opened: ${owner.detail}. See \`hedgerow status\``;
   if (blockState(files, place, pool.name, block) === 'draining') {
-    const owner = takenBy(files, place, pool, address);
-    const taken = owner === undefined ? '' : `, and in use by ${owner}`;
+    const taken = holder === undefined ? '' : `, and in use by ${holder}`;
     return `${text} is being transferred, so this node no longer allocates from it${taken}`;
   }
-  const owner = ownerLine(files, place, pool.name, address);
   return owner === undefined
     ? `${text} is not open on this node, and its agent has not opened it: see \`hedgerow status\``
     : `${text} belongs to node ${owner.name} and was not transferred: ${obstacleText(pool, address, owner)}`;
@@ -97,7 +113,7 @@ export function whyNotHere(
 function obstacleText(
   pool: OpenPool,
   address: Address,
-  { name, obstacle }: { readonly name: string; readonly obstacle: string },
+  { name, obstacle, detail }: OwnerLine,
 ): string {
   const show = `\`hedgerow addr show ${formatAddress(address)}\` on ${name}`;
   const isSingle = sizeOf(blockOf(pool, address)) === 1n;
@@ -107,13 +123,19 @@ function obstacleText(
         ? `a container there uses the address. Stop it first; ${show} names it`
         : `containers there use that block. Stop them, or start this container on ${name}`;
     case 'idle':
-      return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s. Try again then, or start the container on ${name}; ${show} gives the time left`;
+      return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then, raise \`waitMs\`, or start the container on ${name}`;
     case 'hold-down':
       return `it is in hold-down, because its previous owner was forgotten. ${show} says for how long`;
     case 'unreachable':
-      return `that node is unreachable. Restore the connection, or run \`hedgerow forget ${name}\` if it is permanently off`;
+      return `that node is unreachable${detail && `, and ${detail}`}. Restore the connection, or run \`hedgerow forget ${name}\` if it is permanently off`;
+    case 'requester':
+      return `${detail}. See \`hedgerow status\` on this node`;
+    case 'pending':
+      return 'the wait ended while the transfer was under way. Try again, or raise `waitMs`';
+    case '':
+      return `this node's agent did not take up the request within the wait. Check with \`hedgerow status\` that it runs, or raise \`waitMs\`. For the state of the address, run ${show}`;
     default:
-      return `this node does not know why. Run ${show}`;
+      return `that node refuses, because ${detail}. See \`hedgerow status\` on ${name}`;
   }
 }
 

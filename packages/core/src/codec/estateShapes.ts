@@ -106,7 +106,11 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('acknowledged'), to: member, counter }),
   z.strictObject({ kind: z.literal('addPool'), record }),
   z.strictObject({ kind: z.literal('coalesce'), record }),
-  z.strictObject({ kind: z.literal('reclaim'), ...heir }),
+  z.strictObject({
+    kind: z.literal('reclaim'),
+    ...heir,
+    isPartial: z.exactOptional(z.literal(true)),
+  }),
   z.strictObject({
     kind: z.literal('seal'),
     ...heir,

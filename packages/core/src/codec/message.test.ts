@@ -230,6 +230,7 @@ const messages: Record<Others, fc.Arbitrary<Message>> = {
     owner: `12D3KooW${'A'.repeat(44)}`,
     blocks: [{ record: '0123456789abcdef', leftMs: 86_400_000 }],
   } as const),
+  handOut: fc.constant({ type: 'handOut', pool: 'default', block: '10.0.0.0/26' } as const),
   stillUsed: fc.constant({ type: 'stillUsed', pool: 'default', prefix: '10.0.0.0/26' } as const),
 };
 const message = fc.oneof(...Object.values(messages));

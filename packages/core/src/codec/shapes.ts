@@ -141,8 +141,10 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     denies: z.exactOptional(counter),
     block: z.exactOptional(prefix),
     isWaiting: z.exactOptional(z.literal(true)),
+    isRequested: z.exactOptional(z.literal(true)),
     floor: generation,
   }),
+  z.strictObject({ type: z.literal('handOut'), pool, block: prefix }),
   z.strictObject({
     type: z.literal('survey'),
     pool,
@@ -177,6 +179,7 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     message: z.string().max(maxTextLength),
     hint,
     acknowledged: z.exactOptional(counter),
+    cause: z.exactOptional(z.string().max(64)),
     block: z.exactOptional(prefix),
   }),
   z.strictObject({

@@ -3,7 +3,19 @@ import type { Catalogue, None } from './types.ts';
 
 /** The arguments of each cause of each reason. */
 export interface GrantRefusalArguments {
-  'no-reserve': { empty: None; kept: None; 'not-a-block': None; 'in-use': None; fragmented: None };
+  'no-reserve': {
+    empty: None;
+    kept: None;
+    'not-a-block': None;
+    'in-use': None;
+    cooldown: { readonly seconds: number };
+    'hold-down': None;
+    offline: None;
+    withheld: None;
+    moving: None;
+    'owner-open': None;
+    fragmented: None;
+  };
   quota: { pool: None; partners: { readonly limit: number }; published: None };
   'too-fast': { 'rate-limit': None };
   'not-ready': {
@@ -11,6 +23,9 @@ export interface GrantRefusalArguments {
     'requester-removed': None;
     'fence-unconfirmed': None;
     rereading: None;
+    'owner-reachable': None;
+    'no-quorum': None;
+    outdated: None;
   };
   'unknown-pool': { name: { readonly pool: string } };
   'rolled-back': {
@@ -37,6 +52,13 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       kept: () => 'the donor needs its remaining reserve',
       'not-a-block': () => 'the requested prefix is not a block of this pool',
       'in-use': () => 'the requested block is in use on the donor, or was until now',
+      cooldown: ({ seconds }) => `the block's cooldown ends in ${seconds} s`,
+      'hold-down': () => 'the requested block is in hold-down',
+      offline: () => 'the donor keeps the requested block as an offline block',
+      withheld: () =>
+        'the requested block is disputed or excluded, or has an address that is live without an allocation',
+      moving: () => 'the requested block is being opened, closed or transferred',
+      'owner-open': () => 'the requested block is open on its owner, so a container may use it',
       fragmented: () => "the donor's space is too fragmented",
     },
   },
@@ -75,6 +97,10 @@ export const grantRefusals: Catalogue<GrantRefusalArguments> = {
       'fence-unconfirmed': () =>
         'the pool is being migrated, and this node has not confirmed the fence; if that lasts, upgrade its agent',
       rereading: () => 'the donor is reading its register again',
+      'owner-reachable': () => "the owner's guardians can reach it, so they do not take its block",
+      'no-quorum': () => "too few of the owner's guardians are reachable to take its block",
+      outdated: () =>
+        'the owner or one of its guardians must be upgraded before guardians can take its block',
     },
   },
   'unknown-pool': {

@@ -94,6 +94,8 @@ export type Recovery =
   /** All reserve goes to an heir: one record for each holding, as `reclaimBodies` makes them. */
   | {
       readonly kind: 'reclaim';
+      /** Only the parts of the reserve that the records name. */
+      readonly isPartial?: true;
       readonly to: MemberId;
       readonly counter: number;
       readonly records: readonly SignedRecord[];

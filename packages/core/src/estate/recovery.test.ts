@@ -5,7 +5,14 @@ import { fakeSigner } from '../crypto/index.ts';
 import { recordId, signRecord } from '../entries/names.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { must } from '../result.ts';
-import { applyChange, type Change, type Estate, firstEstate, reclaimBodies } from './index.ts';
+import {
+  applyChange,
+  type Change,
+  type Estate,
+  firstEstate,
+  partialReclaimBody,
+  reclaimBodies,
+} from './index.ts';
 
 const network = 'sha256:test';
 
@@ -224,4 +231,36 @@ it('what was taken on the votes of guardians stays beside the estate until the s
   const proven = { ...entry.record, certificate: votes };
   expect(accept(proven).unpublished).toEqual([proven]);
   expect('unpublished' in accept(entry.record)).toBe(false);
+});
+
+describe('a partial reclaim', () => {
+  const body = partialReclaimBody(dead(), network, 'h', {
+    pool: 'p',
+    prefix: '10.0.0.144/28',
+  }) as RecordBody;
+  const taking = (...bodies: readonly RecordBody[]) =>
+    applyChange(dead(), {
+      kind: 'reclaim',
+      isPartial: true,
+      to: 'h',
+      counter: 1,
+      records: bodies.map(sign),
+    });
+
+  it('moves the named block to the outbox, and nothing else', () => {
+    const after = must(taking(body));
+    expect(after.outbox).toMatchObject([{ to: 'h', counter: 1, record: { body } }]);
+    expect([addresses(after), after.out]).toEqual([256, { h: 1 }]);
+  });
+
+  it.each<[string, readonly RecordBody[]]>([
+    ['an open block', [{ ...body, prefix: '10.0.0.16/28' }]],
+    ['a prefix with an open block in it', [{ ...body, prefix: '10.0.0.0/25' }]],
+    ['one block twice', [body, body]],
+    ['another predecessor', [{ ...body, predecessors: ['other'] }]],
+    ['another heir', [{ ...body, owner: 'other' }]],
+    ['nothing', []],
+  ])('is refused for %s', (_, bodies) => {
+    expect(taking(...bodies).ok).toBe(false);
+  });
 });

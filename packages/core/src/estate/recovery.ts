@@ -6,6 +6,7 @@
  * no holdings, and what comes back to it goes straight on to an heir.
  */
 import { prefixOf } from '../address/index.ts';
+import type { Cidr } from '../address/types.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { recordId } from '../entries/names.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
@@ -13,7 +14,7 @@ import { ok, refuse } from '../result.ts';
 import { isShut } from './census.ts';
 import type { Changed, Numbered, Recovery } from './changes.ts';
 import { stamp } from './floor.ts';
-import { normalise, overlapping } from './holdings.ts';
+import { containing, heldPrefixes, normalise, overlapping, without } from './holdings.ts';
 import type { Estate, Holding, OutboxEntry, Stamped } from './types.ts';
 
 /** Bodies of the records that hand holdings to an heir: all of them for a seal, else the reserve. */
@@ -23,15 +24,64 @@ export function reclaimBodies(
   heir: MemberId,
   kind: 'reclaim' | 'seal',
 ): readonly RecordBody[] {
-  return leaving(estate, kind).map(({ pool, prefix, version, record }) => ({
-    network,
-    pool,
-    prefix,
-    version: version + 1,
-    owner: heir,
-    predecessors: [record],
-    kind: 'reclaim',
+  return leaving(estate, kind).map((holding) => reclaimBody(network, heir, holding));
+}
+
+/** The body of the record that hands one part of the reserve to an heir. Undefined if that part is not in reserve. */
+export function partialReclaimBody(
+  { holdings }: Estate,
+  network: NetworkId,
+  heir: MemberId,
+  part: Part,
+): RecordBody | undefined {
+  const holding = reservePart(holdings, part);
+  return holding && reclaimBody(network, heir, holding);
+}
+
+interface Part {
+  readonly pool: string;
+  readonly prefix: Cidr;
+}
+
+function reservePart(holdings: readonly Holding[], { pool, prefix }: Part): Holding | undefined {
+  const holding = containing(holdings, pool, prefixOf(prefix));
+  return holding?.use === 'reserve' ? { ...holding, prefix } : undefined;
+}
+
+function reclaimBody(network: NetworkId, owner: MemberId, holding: Holding): RecordBody {
+  const { pool, prefix, version, record } = holding;
+  const head = { network, pool, prefix, version: version + 1, owner };
+  return { ...head, predecessors: [record], kind: 'reclaim' };
+}
+
+/** Half of what one answer to a census can list. */
+const mostPrefixes = 1024;
+
+/** True for an estate that takes no more partial reclaims. Each leaves a fragment at every prefix length around its block. */
+export function isTooSplit(estate: Estate): boolean {
+  return estate.holdings.length > mostPrefixes && heldPrefixes(estate).length > mostPrefixes;
+}
+
+/** Hands the parts of the reserve that the records name to an heir. */
+function applyPartialReclaim(estate: Estate, change: Recovery & { kind: 'reclaim' }): Changed {
+  const { to, counter, records, generation } = change;
+  if (records.length === 0) return refuse('nothing', 'a partial reclaim names no prefix');
+  if (isTooSplit(estate)) return refuse('nothing', `${estate.member} has too many fragments`);
+  let { holdings } = estate;
+  for (const record of records) {
+    const part = reservePart(holdings, record.body);
+    if (part === undefined || !isFor(part, to, record))
+      return refuse('record', `the record does not reclaim ${record.body.prefix} from the reserve`);
+    holdings = without(holdings, part.pool, prefixOf(part.prefix));
+  }
+  const entries = records.map((record, index) => ({
+    to,
+    counter: counter + index,
+    record,
+    ...stamp(generation),
   }));
+  const out = { ...estate.out, [to]: counter + records.length - 1 };
+  return ok({ ...estate, holdings, out, outbox: [...estate.outbox, ...entries] });
 }
 
 function leaving(estate: Estate, kind: 'reclaim' | 'seal'): readonly Holding[] {
@@ -56,6 +106,7 @@ export function applyReclaim(
   if (counter !== last + 1) {
     return refuse('counter', `reclaim ${counter} for ${to} does not follow ${last}`);
   }
+  if (change.kind === 'reclaim' && change.isPartial) return applyPartialReclaim(estate, change);
   if (kind === 'reclaim' && given.length === 0) {
     return refuse('nothing', `${estate.member} has no reserve to reclaim`);
   }

@@ -26,6 +26,9 @@ export const handoverLevel = 3;
 /** The level that can take a checkpoint. */
 export const checkpointLevel = 2;
 
+/** The level at which a guardian can read a partial reclaim. Its records are readable at level 0. */
+export const partialReclaimLevel = 3;
+
 /** The level that can read a request to grow a pool. */
 export const growthLevel = 1;
 

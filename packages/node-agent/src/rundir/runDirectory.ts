@@ -86,8 +86,8 @@ export interface RunDirectory extends RunAddresses {
   close(block: BlockRef): void;
   /** Takes a block out once it is empty and rested; answered by `withdrawn`, or `published` when it is in use. */
   withdraw(block: BlockRef): void;
-  /** The free addresses in a pool's blocks right now, for a network that excludes these prefixes. */
-  stock(pool: string, excluded: readonly Cidr[]): readonly BlockStock[];
+  /** The free addresses in a pool's blocks, or in `only` that one, right now, for a network that excludes these prefixes. */
+  stock(pool: string, excluded: readonly Cidr[], only?: Cidr): readonly BlockStock[];
   /** For agent.json: what a plugin that found nothing tells. */
   setReadiness(readiness: Readiness): void;
   /** True once plugins allocate no more, because the blocks have been unconfirmed for too long. */
@@ -204,7 +204,15 @@ function waitersOf(
 }
 
 function stockIn({ files, place, wallMs }: BlockContext): RunDirectory['stock'] {
-  return (pool, excluded) => blockStock(files, place, pool, excluded.map(prefixOf), wallMs());
+  return (pool, excluded, only) =>
+    blockStock(
+      files,
+      place,
+      pool,
+      excluded.map(prefixOf),
+      wallMs(),
+      only === undefined ? only : prefixOf(only),
+    );
 }
 
 function lossOf(

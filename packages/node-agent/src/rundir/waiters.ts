@@ -71,7 +71,7 @@ export class Waiters {
       if (queue.length === 0) this.#wishes.delete(name);
       const isShort = queue.length > 0 && this.#serve(wish, queue, hasOpened);
       const isCounted = wish.requested === undefined && queue.length > 0;
-      if (freshNames.has(name) || (isShort && isCounted))
+      if (freshNames.has(name) || isShort)
         tell(isCounted ? { ...wish, count: queue.length } : wish);
     }
     if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), lookMs).unref();

@@ -37,6 +37,20 @@ it('sends a released agent no survey, and a request without the field that it wo
   expect(version9.encode({ type: 'survey', pool: 'p', id: 1, excluded: [] })).toBeUndefined();
 });
 
+it('sends released agents nothing that version 11 adds for requested addresses', () => {
+  const request = { type: 'request', pool: 'p', length: 32, needed: true, inCounter: 0 } as const;
+  const hint = { left: 0, better: [] };
+  const refusal = { type: 'refusal', pool: 'p', reason: 'quota', message: '', hint } as const;
+  const step = { changes: [{ kind: 'reclaim', isPartial: true }] };
+  const write = { type: 'register', ask: { type: 'accept', body: { kind: 'step', step } } };
+  for (const { encode } of [version9, version10]) {
+    expect(encode({ ...request, isRequested: true })).toEqual(encodeMessage(request));
+    expect(encode({ ...refusal, cause: 'pool' })).toEqual(encodeMessage(refusal));
+    expect(encode({ type: 'handOut', pool: 'p', block: '10.0.0.1/32' })).toBeUndefined();
+    expect(encode(write as unknown as Message)).toBeUndefined();
+  }
+});
+
 it('sends a released agent no register write that coalesces', () => {
   const write = (kind: string) =>
     ({

@@ -2,6 +2,7 @@
 // written and read by that version. A cluster upgrades node by node, so the last released version stays beside a new one.
 import type { Message } from '@hedgerow/core/cluster';
 import { decodeMessage, encodeMessage } from '@hedgerow/core/codec';
+import type { Change } from '@hedgerow/core/estate';
 
 /** How one version puts the reducer's messages on the wire. */
 export interface DirectVersion {
@@ -44,14 +45,27 @@ function inVersion9(message: Message): Message {
   return request;
 }
 
-/** True for a register write with the change `coalesce`. */
-function coalesces(message: Message): boolean {
+function inVersion10(message: Message): Message {
+  if (message.type === 'refusal') {
+    const { cause: _, ...refusal } = message;
+    return refusal;
+  }
+  if (message.type !== 'request') return message;
+  const { isRequested: _, ...request } = message;
+  return request;
+}
+
+/** True for a register write with such a change. */
+function writes(message: Message, matches: (change: Change) => boolean): boolean {
   if (message.type !== 'register' || message.ask.type !== 'accept') return false;
   const { body } = message.ask;
-  return (
-    body.kind !== 'keep' && body.step?.changes.some(({ kind }) => kind === 'coalesce') === true
-  );
+  return body.kind !== 'keep' && body.step?.changes.some(matches) === true;
 }
+
+const isPartial = (change: Change): boolean =>
+  change.kind === 'reclaim' && change.isPartial === true;
+const isAfterVersion9 = (change: Change): boolean =>
+  change.kind === 'coalesce' || isPartial(change);
 
 /** Such a message is not sent without the field either: the peer would take it for one from a node with the same history. */
 function namesCheckpoint(message: Message): boolean {
@@ -62,8 +76,10 @@ function namesCheckpoint(message: Message): boolean {
 export const version9: DirectVersion = {
   version: 9,
   encode: (message) =>
-    typesOfVersion9.has(message.type) && !coalesces(message) && !namesCheckpoint(message)
-      ? encodeMessage(inVersion9(message))
+    typesOfVersion9.has(message.type) &&
+    !writes(message, isAfterVersion9) &&
+    !namesCheckpoint(message)
+      ? encodeMessage(inVersion9(inVersion10(message)))
       : undefined,
   decode: decodeMessage,
 };
@@ -82,7 +98,10 @@ const typesOfVersion10: ReadonlySet<string> = new Set([
 /** Released with 43d9bbca. It also adds `request.isWaiting`, the change `coalesce`, and the fields of checkpoints. */
 export const version10: DirectVersion = {
   version: 10,
-  encode: (message) => (typesOfVersion10.has(message.type) ? encodeMessage(message) : undefined),
+  encode: (message) =>
+    typesOfVersion10.has(message.type) && !writes(message, isPartial)
+      ? encodeMessage(inVersion10(message))
+      : undefined,
   decode: decodeMessage,
 };
 

@@ -99,9 +99,13 @@ export type Message =
       readonly block?: Cidr;
       /** With `block`: a container waits for it. If it is open and unused, A closes it and grants it without another request. */
       readonly isWaiting?: true;
+      /** With `isWaiting`: the container requests an address of this block, so no other block would do. */
+      readonly isRequested?: true;
       /** B can accept no grant of an earlier generation from A. */
       readonly floor?: number;
     }
+  /** To the guardians of this block's owner, which does not answer: a container requests an address of it. Answered only by a `refusal`. */
+  | { readonly type: 'handOut'; readonly pool: string; readonly block: Cidr }
   /** A container waits on B for an address outside `excluded`: what could A spare? Changes nothing. */
   | {
       readonly type: 'survey';
@@ -132,6 +136,8 @@ export type Message =
       readonly acknowledged?: number;
       /** That of the request: it says nothing of what else the sender has. */
       readonly block?: Cidr;
+      /** With `block`: which of the reason's causes applies. */
+      readonly cause?: string;
     }
   /**
    * B accepted everything up to `counter`; `update` is B's published entry of it, for A to pass on. `isLeaving`: B hands over all that it has, so A

@@ -126,7 +126,7 @@ export type Input =
       readonly type: 'message';
       readonly from: MemberId;
       readonly message: Message;
-      /** With a `survey`: the pool's blocks as the run directory has them now. Default: the last `usage` counts, and no cooldown is known. */
+      /** With a `survey`, or a `request` for a requested address: the blocks as the run directory has them now. Default: the last `usage` counts, and no cooldown is known. */
       readonly blocks?: readonly BlockStock[];
     }
   | { readonly type: 'gossip'; readonly update: Update; readonly from: MemberId }

@@ -2,24 +2,39 @@
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
-import { heldPrefixes, reserveBlocks, reservedBlock } from '../../estate/index.ts';
+import { containing, heldPrefixes, reserveBlocks, reservedBlock } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   grantable,
+  isClosable,
   shutEmpty,
   withoutExcluded,
   withoutForbidden,
   yieldKept,
 } from '../blocks/index.ts';
-import { maxCounted } from '../contract/index.ts';
+import { type BlockStock, maxCounted } from '../contract/index.ts';
 import { isInReach } from '../members/index.ts';
-import { estateOf, send, type Turn } from '../state/index.ts';
+import {
+  blockKey,
+  estateOf,
+  isAwaitedHere,
+  isKept,
+  isMarkedOffline,
+  send,
+  type Turn,
+} from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
 import { floorField } from './generations.ts';
 import { graceMs } from './scarce.ts';
 
-/** Asks the owner of this block for it. `isWaiting`: the owner offered it for a container that waits. */
-export function askForThis(turn: Turn, pool: Pool, block: Cidr, isWaiting = false): void {
+/** Asks the owner of this block for it. `isWaiting`: a container waits for it. `isRequested`: no other block would do. */
+export function askForThis(
+  turn: Turn,
+  pool: Pool,
+  block: Cidr,
+  isWaiting = false,
+  isRequested = false,
+): void {
   const { state, env } = turn;
   const owned = env.replica.view.lookup(pool.name, block);
   if (owned === undefined || owned.disputed || owned.owner === state.member) return;
@@ -35,7 +50,11 @@ export function askForThis(turn: Turn, pool: Pool, block: Cidr, isWaiting = fals
     block,
     ...counters,
   } as const;
-  send(turn, owned.owner, isWaiting ? { ...request, isWaiting } : request);
+  send(turn, owned.owner, {
+    ...request,
+    ...(isWaiting && { isWaiting }),
+    ...(isRequested && { isRequested }),
+  });
 }
 
 /** Why this very block is not given, if anything speaks against it. An open one that nobody uses is closed, and given when it is asked for again. */
@@ -58,7 +77,59 @@ export function whyNotThis(
     shutEmpty(turn, { pool: pool.name, prefix: block }, graceMs, hasReserve);
     return grantRefusal('no-reserve', 'in-use', {});
   }
-  // What is left around it are pieces, and each of these is counted in a census.
+  return whyNoFragment(turn, pool);
+}
+
+/** What the owner does about the block of a requested address. With neither field, it grants the block from its reserve. */
+interface Verdict {
+  readonly why?: Diagnostic<'no-reserve'> | undefined;
+  /** The block closes, or is closing, and goes to the requester when it has. */
+  readonly closes?: boolean;
+}
+
+/** Judges a request for a container that needs this very block. `seen`: the block as the run directory has it now. */
+export function judgeRequested(turn: Turn, pool: Pool, block: Cidr, seen?: BlockStock): Verdict {
+  const { state, env } = turn;
+  const estate = estateOf(state);
+  const prefix = prefixOf(block);
+  const stays = (cause: 'not-a-block' | 'moving' | 'hold-down' | 'withheld'): Verdict => ({
+    why: grantRefusal('no-reserve', cause, {}),
+  });
+  if (prefix.length !== pool.blockLength) return stays('not-a-block');
+  const use = containing(estate.holdings, pool.name, prefix)?.use;
+  if (use === undefined || isAwaitedHere(state, pool.name, block)) return stays('moving');
+  if (use === 'resting') return stays('hold-down');
+  const usable = withoutForbidden(state, grantable(state, env.replica.view, estate));
+  const verdict = use === 'committed' ? judgeOpen(turn, pool, block, seen) : {};
+  if (verdict.why?.cause === 'in-use') return verdict;
+  if (containing(usable.holdings, pool.name, prefix) === undefined) return stays('withheld');
+  const why = whyNoFragment(turn, pool);
+  return why === undefined ? verdict : { why };
+}
+
+function judgeOpen(turn: Turn, { name }: Pool, prefix: Cidr, seen?: BlockStock): Verdict {
+  const { state } = turn;
+  const block = state.blocks.get(blockKey(name, prefix));
+  const { used = 0, cooldownMs = 0 } = seen ?? { used: block?.used };
+  if (used > 0) return { why: grantRefusal('no-reserve', 'in-use', {}) };
+  if (isMarkedOffline(state, name, prefix))
+    return { why: grantRefusal('no-reserve', 'offline', {}) };
+  const moving = grantRefusal('no-reserve', 'moving', {});
+  if (isKept(state, name, prefix)) {
+    yieldKept(turn, { pool: name, prefix });
+    return { why: moving };
+  }
+  const isClosing = block?.phase === 'withdrawing';
+  const closes = isClosing || isClosable(turn, name, prefix);
+  if (cooldownMs === 0) return closes ? { closes } : { why: moving };
+  // The owner can use the block again during its cooldown, unless automatic allocations would then keep it in use without end.
+  const why = grantRefusal('no-reserve', 'cooldown', { seconds: Math.ceil(cooldownMs / 1000) });
+  return { why, closes: isClosing || (closes && (block?.usable ?? 0) > 1) };
+}
+
+/** What is left around a block are pieces, and each of these is counted in a census. */
+function whyNoFragment({ state }: Turn, pool: Pool): Diagnostic<'no-reserve'> | undefined {
+  const estate = estateOf(state);
   const depth = pool.blockLength - prefixOf(pool.prefix).length;
   const most = (maxCounted * 3) / 4 - depth;
   const isCrumbled = estate.holdings.length > most && heldPrefixes(estate).length > most;

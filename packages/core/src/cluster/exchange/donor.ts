@@ -26,18 +26,18 @@ import { mayReceive } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { isHalfFull } from '../../replica/limits.ts';
 import { isClosable, shut } from '../blocks/index.ts';
-import type { Message, Piece, RefusalReason } from '../contract/index.ts';
+import type { BlockStock, Message, Piece, RefusalReason } from '../contract/index.ts';
 import { isGivenUp } from '../guarding/index.ts';
 import { readOwn } from '../register/index.ts';
 import type { Intent } from '../state/index.ts';
 import { blockKey, estateOf, raise, send, type Turn, watermarksOf } from '../state/index.ts';
-import { intend, isOutstanding } from '../writes/index.ts';
-import { whyNotThis } from './certain.ts';
+import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
+import { judgeRequested, whyNotThis } from './certain.ts';
 import { ownStamp } from './generations.ts';
 import { hintFor } from './hint.ts';
 import { onAck, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
-import { withinQuota } from './quota.ts';
+import { mayHaveRequested, withinQuota } from './quota.ts';
 import { isHungry, isScarce, makeRoom, noteScarce } from './scarce.ts';
 import { writable } from './writable.ts';
 
@@ -45,15 +45,15 @@ type Request = Extract<Message, { type: 'request' }>;
 type Why = Diagnostic<RefusalReason>;
 
 /** Answers a request with nothing. */
-function refuseRequest(
+export function refuseRequest(
   turn: Turn,
   to: MemberId,
   { pool, block }: Pick<Request, 'pool' | 'block'>,
-  { code: reason, message }: Why,
+  { code: reason, cause, message }: Why,
   acknowledged?: number,
 ): void {
   const hint = hintFor(turn, pool, to);
-  const about = block === undefined ? {} : { block };
+  const about = block === undefined ? {} : { block, cause };
   const refusal = { type: 'refusal' as const, pool, reason, message, hint, ...about };
   send(turn, to, acknowledged === undefined ? refusal : { ...refusal, acknowledged });
 }
@@ -64,12 +64,13 @@ export function refuseGrant(
   { to, pool, prefix: block }: Extract<Intent, { kind: 'grant' }>,
 ): void {
   const { left } = hintFor(turn, pool, to);
-  const why = grantRefusal('no-reserve', left > 0 ? 'kept' : 'empty', {});
+  const cause = left > 0 ? 'kept' : 'empty';
+  const why = grantRefusal('no-reserve', block === undefined ? cause : 'moving', {});
   refuseRequest(turn, to, block === undefined ? { pool } : { pool, block }, why);
 }
 
-/** A member asks for space. */
-export function onRequest(turn: Turn, from: MemberId, message: Request): void {
+/** A member asks for space. `seen`: the requested block as the run directory has it now. */
+export function onRequest(turn: Turn, from: MemberId, message: Request, seen?: BlockStock): void {
   const { state } = turn;
   const refuse = (why: Why, acknowledged?: number): void =>
     refuseRequest(turn, from, message, why, acknowledged);
@@ -101,6 +102,55 @@ export function onRequest(turn: Turn, from: MemberId, message: Request): void {
     return refuse(grantRefusal('quota', 'published', {}));
   }
   const { block } = message;
+  if (block === undefined || message.isRequested !== true)
+    return grantSpace(turn, from, pool, message);
+  const why = grantRequested(turn, from, pool, block, seen);
+  if (why !== undefined) refuse(why);
+}
+
+/** Case 6 for a requested address. The requester repeats its request while the container waits. */
+function grantRequested(
+  turn: Turn,
+  to: MemberId,
+  pool: Pool,
+  block: Cidr,
+  seen: BlockStock | undefined,
+): Why | undefined {
+  const { state } = turn;
+  const isQueued = (intent: Intent): boolean =>
+    intent.kind === 'grant' &&
+    intent.to === to &&
+    intent.pool === pool.name &&
+    intent.prefix === block;
+  if (isOnItsWay(state, isQueued)) return undefined;
+  if (!mayHaveRequested(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
+  const { why, closes } = judgeRequested(turn, pool, block, seen);
+  if (why !== undefined && !closes) return why;
+  const isRenewal = closes && state.promised?.get(blockKey(pool.name, block))?.to === to;
+  if (!isRenewal && !takeToken(turn, to, waitingCost))
+    return grantRefusal('too-fast', 'rate-limit', {});
+  const grant = { kind: 'grant' as const, to, pool: pool.name, length: pool.blockLength };
+  if (closes) promise(turn, to, pool, block);
+  else intend(turn, { ...grant, minLeft: 0, prefix: block });
+  return why;
+}
+
+/** The limits of a grant also apply to a block that this node reclaims for `to`, which may be itself. */
+export function whyNoHandOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr): Why | undefined {
+  const { state, env } = turn;
+  const unready = whyNotReady(turn, to, pool.name);
+  if (unready !== undefined) return unready;
+  if (isHalfFull(env.replica.published(state.member)))
+    return grantRefusal('quota', 'published', {});
+  if (!mayHaveRequested(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
+  const isPaced = to === state.member || takeToken(turn, to, waitingCost);
+  return isPaced ? undefined : grantRefusal('too-fast', 'rate-limit', {});
+}
+
+/** Cases 6 and 7 for space that any container may use. */
+function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): void {
+  const refuse = (why: Why): void => refuseRequest(turn, from, message, why);
+  const { block } = message;
   const isWaiting = block !== undefined && message.isWaiting === true;
   const asked = block === undefined ? message.length : pool.blockLength;
   const length = withinQuota(turn, from, pool, asked, isWaiting);
@@ -110,7 +160,10 @@ export function onRequest(turn: Turn, from: MemberId, message: Request): void {
   if (kept !== undefined) return refuse(kept);
   if (!takeToken(turn, from, isWaiting ? waitingCost : 1))
     return refuse(grantRefusal('too-fast', 'rate-limit', {}));
-  if (closes) return promise(turn, from, pool, block);
+  if (closes) {
+    noteScarce(turn, pool.name);
+    return promise(turn, from, pool, block);
+  }
   const grant = { kind: 'grant' as const, to: from, pool: pool.name, length };
   if (block !== undefined) return intend(turn, { ...grant, minLeft: 0, prefix: block });
   if (isHungry(pool, message.length) && hintFor(turn, pool.name, from).left === 0)
@@ -134,7 +187,6 @@ const promiseMs = 5_000;
 /** Closes an open block for a container that waits on another node. The run directory keeps it open if it is in use. */
 function promise(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
   writable(turn.state).promised?.set(blockKey(name, block), { to, atMs: turn.env.nowMs });
-  noteScarce(turn, name);
   shut(turn, 'spare', name, block);
 }
 

@@ -17,7 +17,7 @@ export {
 } from './asker.ts';
 export { askForThis } from './certain.ts';
 export { coalesceDue, mayCoalesce } from './coalesce.ts';
-export { keepPromise, onRequest, refuseGrant } from './donor.ts';
+export { keepPromise, onRequest, refuseGrant, refuseRequest, whyNoHandOut } from './donor.ts';
 export { isPremature, lowerTooOld, ownStamp, refuseTooOld } from './generations.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
 export { dropPastPartners } from './partners.ts';

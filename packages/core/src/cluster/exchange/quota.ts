@@ -1,8 +1,9 @@
 /** How much of a pool one member may own: a stolen one that asks for ever leaves something for the others. */
 import { bitsOf, prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, usableShares } from '../blocks/index.ts';
+import { capacityOf, sizeIn, usableShares } from '../blocks/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
 
 /** One node can run containers on all addresses of a pool up to this size. */
@@ -10,8 +11,18 @@ const oneNodePool = 1024;
 
 /** True if the quota does not stop a waiting container: it is the default, and one node could fill the pool. */
 export function isQuotaWaived(state: NodeState, pool: Pool): boolean {
-  const isDefault = pool.quota === undefined && state.said.quota === undefined;
-  return isDefault && capacityOf(pool).addresses <= oneNodePool;
+  return hasDefaultQuota(state, pool) && capacityOf(pool).addresses <= oneNodePool;
+}
+
+function hasDefaultQuota(state: NodeState, pool: Pool): boolean {
+  return pool.quota === undefined && state.said.quota === undefined;
+}
+
+/** True if a member may have the block of a requested address. Only a quota that was set applies, and only to blocks that count towards it. */
+export function mayHaveRequested(turn: Turn, member: MemberId, pool: Pool, block: Cidr): boolean {
+  if (hasDefaultQuota(turn.state, pool)) return true;
+  if (sizeIn(prefixOf(block), capacityOf(pool).usable) === 0n) return true;
+  return withinQuota(turn, member, pool, pool.blockLength) !== undefined;
 }
 
 /**

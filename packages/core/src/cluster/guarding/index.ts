@@ -24,6 +24,7 @@ export {
   ownHoldDown,
   passOnHoldDown,
 } from './holdDowns.ts';
+export { maxPartialReclaim, readsPartialReclaims } from './othersChanges.ts';
 export { dropOver } from './over.ts';
 export { isPublishing, publishProof, publishSeed, seedsDue } from './proofs.ts';
 export { rulesOf } from './rules.ts';

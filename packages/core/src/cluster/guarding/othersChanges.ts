@@ -6,10 +6,12 @@
  * it knew.
  */
 
+import { prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { isOrdered } from '../../entries/order.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
+import { partialReclaimLevel } from '../../membership/levels.ts';
 import { smallSet } from '../../register/guardians.ts';
 import {
   type AcceptorState,
@@ -18,10 +20,13 @@ import {
   quorumOf,
   silentHeartbeats,
 } from '../../register/index.ts';
-import { isMissedFor, isSilent, missedMs } from '../members/index.ts';
+import { contactWith, isMissedFor, isSilent, missedMs } from '../members/index.ts';
 import { isSigned } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
 import { changesOf } from './endsHeard.ts';
+
+/** The most blocks that one partial reclaim takes. */
+export const maxPartialReclaim = 32;
 
 /** True for what nobody but the owner may propose now. */
 export function isOutOfPlace(
@@ -36,7 +41,7 @@ export function isOutOfPlace(
   // A record that no set takes would be lost, and with it what it hands on.
   const isLost = (record: SignedRecord): boolean => !isSigned(turn, record);
   return changesOf(ask.body).some(
-    (change) => !isInPlace(turn, ask.owner, change) || recordsOf(change).some(isLost),
+    (change) => !isInPlace(turn, kept.record, change) || recordsOf(change).some(isLost),
   );
 }
 
@@ -47,10 +52,33 @@ function recordsOf(change: Change): readonly SignedRecord[] {
   return change.onward === undefined ? [change.record] : [change.record, change.onward.record];
 }
 
-function isInPlace(turn: Turn, owner: MemberId, change: Change): boolean {
+/** True if the owner and all its guardians can read a partial reclaim. Any of them may have to complete that write. */
+export function readsPartialReclaims({ env }: Turn, owner: MemberId, set: GuardianSet): boolean {
+  return [owner, ...set.members.map(({ member }) => member)].every(
+    (member) => (env.replica.levels?.of(member) ?? 0) >= partialReclaimLevel,
+  );
+}
+
+/** Single blocks may be reclaimed at once from an owner that does not answer this node either. */
+function mayTakeBlocks(
+  turn: Turn,
+  { owner, set }: Guarded,
+  records: readonly SignedRecord[],
+): boolean {
+  const isBlock = ({ body }: SignedRecord): boolean =>
+    prefixOf(body.prefix).length === turn.state.pools.get(body.pool)?.blockLength;
+  if (records.length > maxPartialReclaim || !records.every(isBlock)) return false;
+  return readsPartialReclaims(turn, owner, set) && contactWith(turn, owner) === 'absent';
+}
+
+type Guarded = Pick<AcceptorState<Estate, Change>['record'], 'owner' | 'set'>;
+
+function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
+  const { owner } = guarded;
   const { state, env } = turn;
   switch (change.kind) {
     case 'reclaim':
+      if (change.isPartial) return mayTakeBlocks(turn, guarded, change.records);
       // This bounds haste: the owner was not heard here either within the reclaim delay.
       return isSilent(turn, owner);
     case 'seal':

@@ -5,6 +5,7 @@
  * Never: conclude from silence that an address is free.
  */
 export { announce, onAnnounce } from './announce.ts';
+export { contactWith } from './contact.ts';
 export {
   isInReach,
   isMissedFor,

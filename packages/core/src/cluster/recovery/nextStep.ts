@@ -3,7 +3,8 @@
  * are tried; each leads to one write or one wait, after which the register is read again:
  *
  *  1. It was read only to learn how far its owner had accepted: done.
- *  2. An operator gives the owner up: everything comes to this node. The owner is silent: its reserve does.
+ *  2. An operator gives the owner up: everything comes to this node. The owner is silent: its reserve does. It is
+ *     unreachable: the blocks of its reserve that containers request do.
  *  3. Records that the owner put in force are published, as it may not have got to that.
  *  4. What waits in it for this node is accepted here, and then dropped there.
  *  5. What was on its way from the owner to other silent members is delivered or taken back.
@@ -23,6 +24,7 @@ import type { RecoveryCase, Turn } from '../state/index.ts';
 import { longestPauseMs, type NextStep } from './cases.ts';
 import { endGrants } from './endGrants.ts';
 import { hasValidOrder, sealProblem, unanswered, unordered } from './forgetProblems.ts';
+import { reclaimRequested } from './handOut.ts';
 import { certified, fetchOurs, isBack, noteAccepted } from './ours.ts';
 import { publishUnpublished } from './unpublished.ts';
 
@@ -36,7 +38,8 @@ export function nextStep(
   noteAccepted(turn, read);
   if (recovery.kind === 'lookUp') return { kind: 'done' };
   const { value } = decided.cell;
-  const before = takeOver(turn, recovery, value) ?? publishFirst(turn, value);
+  const taken = takeOver(turn, recovery, value) ?? reclaimRequested(turn, recovery, value);
+  const before = taken ?? publishFirst(turn, value);
   if (before !== undefined) return before;
   const own = fetchOurs(turn, read);
   if (own?.kind === 'write') return own;

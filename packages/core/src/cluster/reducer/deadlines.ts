@@ -6,6 +6,7 @@ import { mayResend } from '../exchange/index.ts';
 import { handoversWakeMs } from '../handover/index.ts';
 import { namesWakeMs } from '../names/index.ts';
 import { firstLookEndsMs, tellAllMs } from '../replication/index.ts';
+import { requestsWakeMs } from '../requests/index.ts';
 import { estateOf, type NodeState } from '../state/index.ts';
 import { searchesWakeMs } from '../supply/index.ts';
 import { registersWakeMs } from './timetable.ts';
@@ -20,6 +21,7 @@ export function nextWakeMs(state: NodeState, env: Env): number {
   }
   let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
   atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
+  atMs = Math.min(atMs, requestsWakeMs(state));
   atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   const firstLookMs = firstLookEndsMs(state) ?? 0;

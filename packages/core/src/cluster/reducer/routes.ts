@@ -42,6 +42,7 @@ import {
   onErrand,
   onErrandDone,
   onForget,
+  onHandOut,
   onRecoveryAnswer,
 } from '../recovery/index.ts';
 import {
@@ -62,6 +63,7 @@ import {
   tellAllDue,
   tellOnDue,
 } from '../replication/index.ts';
+import { onRequested, onRequestRefused } from '../requests/index.ts';
 import type { Local, Turn } from '../state/index.ts';
 import {
   onOfferRefused,
@@ -147,7 +149,9 @@ function onHostInput(turn: Turn, input: HostInput): void {
     case 'withheld':
       return onWithheld(turn, input);
     case 'wanted':
-      return onWanted(turn, input);
+      return input.requested === undefined
+        ? onWanted(turn, input)
+        : onRequested(turn, input.pool, input.requested);
     case 'published':
       return onPublished(turn, input);
     case 'withdrawn':
@@ -214,6 +218,7 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
     case 'stock':
     case 'ack':
     case 'resend':
+    case 'handOut':
       return onExchange(turn, input, message);
     case 'syncHash':
       return compareWith(turn, from, message.hash);
@@ -255,7 +260,15 @@ function onMemberMessage(turn: Turn, input: MessageInput, message: MemberMessage
   }
 }
 
-type ExchangeType = 'request' | 'grant' | 'refusal' | 'survey' | 'stock' | 'ack' | 'resend';
+type ExchangeType =
+  | 'request'
+  | 'grant'
+  | 'refusal'
+  | 'survey'
+  | 'stock'
+  | 'ack'
+  | 'resend'
+  | 'handOut';
 
 function onExchange(
   turn: Turn,
@@ -264,11 +277,17 @@ function onExchange(
 ): void {
   switch (message.type) {
     case 'request':
-      return onRequest(turn, from, message);
+      return onRequest(
+        turn,
+        from,
+        message,
+        blocks?.find(({ prefix }) => prefix === message.block),
+      );
     case 'grant':
       return onGrant(turn, from, message);
     case 'refusal':
       onRefusal(turn, from, message);
+      onRequestRefused(turn, from, message);
       return onOfferRefused(turn, from, message);
     case 'survey':
       return onSurvey(turn, from, message, blocks);
@@ -278,6 +297,8 @@ function onExchange(
       return onAck(turn, from, message);
     case 'resend':
       return resendTo(turn, from, message.after);
+    case 'handOut':
+      return onHandOut(turn, from, message);
   }
 }
 

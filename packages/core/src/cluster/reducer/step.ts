@@ -31,6 +31,7 @@ import {
   isLookDue,
   takeBackGiven,
 } from '../register/index.ts';
+import { requestsDue } from '../requests/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
 import { ensureAll, offlineMarksDue, offlineUseDue, smallPoolsDue } from '../supply/index.ts';
 import { nextWakeMs } from './deadlines.ts';
@@ -186,5 +187,6 @@ function upkeep(turn: Turn): void {
   announce(turn, !turn.state.booted && !canTake(turn.state));
   if (turn.state.booted) ensureAll(turn);
   else smallPoolsDue(turn);
+  requestsDue(turn);
   leaveDue(turn);
 }

@@ -37,6 +37,7 @@ export {
   type Survey,
   type Wish,
 } from './parts.ts';
+export type { AddressRequest } from './requests.ts';
 export { sliceOf } from './sliceOf.ts';
 export type { ReadOnly, Slices } from './slices.ts';
 export {

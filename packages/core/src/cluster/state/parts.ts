@@ -204,6 +204,8 @@ export interface Peer {
   lastHeardMs: number | undefined;
   /** When its last connection ended: it may have lived until then. Nobody is declared dead by this, but called in vain only since then. */
   lostAtMs?: number;
+  /** When this node last asked it for a sign that it runs. */
+  probedAtMs?: number;
   /** Its last connection did not end: nothing came over it any more. */
   isSilent?: boolean;
   /** It said that it leaves. */

@@ -34,6 +34,7 @@ import type {
   Search,
   Wish,
 } from './parts.ts';
+import type { AddressRequest, HandOut } from './requests.ts';
 
 /** The slices by their rooms, as those may write them. */
 export interface Slices {
@@ -216,6 +217,8 @@ export interface Slices {
     readonly recoveries: Map<MemberId, RecoveryCase>;
     /** What guardians of others are asked to do for this node, by owner. */
     readonly errands: Map<MemberId, ErrandCase>;
+    /** By `blockKey`. Absent until the first. */
+    handOuts?: Map<string, HandOut>;
     nextRecovery: number;
     /** How the registers of members that are gone ended, as far as it was needed. */
     readonly endedRegisters: Map<MemberId, EndedRegister>;
@@ -225,6 +228,10 @@ export interface Slices {
     readonly seen: Map<MemberId, { readonly epoch: number; readonly seen: Seen<Estate> }>;
     /** Members whose last try to be forgotten failed, though a quorum of their guardians may seem to be in reach. */
     readonly failedForgets: Set<MemberId>;
+  };
+  readonly requests: {
+    /** By `blockKey`. Absent until the first. */
+    requests?: Map<string, AddressRequest>;
   };
   readonly names: {
     /** Absent unless a pool's addresses follow names. */

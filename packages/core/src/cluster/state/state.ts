@@ -45,6 +45,7 @@ export interface NodeState
     ReadOnly<Slices['exchange']>,
     ReadOnly<Slices['supply']>,
     ReadOnly<Slices['recovery']>,
+    ReadOnly<Slices['requests']>,
     ReadOnly<Slices['names']>,
     ReadOnly<Slices['handover']>,
     ReadOnly<Slices['checkpoints']>,

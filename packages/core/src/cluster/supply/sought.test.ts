@@ -45,7 +45,7 @@ it('a block that another node uses stays there, and is not sought for long', () 
   expect(cluster.of('b').turn().state.sought.size).toBe(0);
 });
 
-it('an open block that no container uses closes when somebody wants an address of it, and comes at the next try', () => {
+it('an open block that no container uses closes when somebody wants an address of it, and comes without another request', () => {
   const { cluster, block } = clusterWith('committed');
   cluster.pass(60_000);
   const about = { pool: pool.name, prefix: block };
@@ -53,10 +53,11 @@ it('an open block that no container uses closes when somebody wants an address o
   wants(cluster, block);
   expect(cluster.of(founder).blocks).toContain(`${block} open`);
   cluster.does(founder, { type: 'usage', blocks: [] });
+  cluster.pass(200);
   wants(cluster, block);
   expect(cluster.of(founder).blocks).toContain(`${block} withdrawing`);
   cluster.does(founder, { type: 'withdrawn', ...about });
-  expect(wants(cluster, block)).toContain(`publishBlock ${block}`);
+  expect(cluster.of('b').holds).toContain(`${block} committed`);
   expect(cluster.of(founder).blocks).toHaveLength(1);
 });
 

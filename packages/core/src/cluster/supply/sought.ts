@@ -28,15 +28,15 @@ export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boole
   return estate.holdings.length + blockLength - prefixOf(prefix).length > mostPieces;
 }
 
-/** Somebody wants this address, and its block is not open here. */
-export function seek(turn: Turn, pool: Pool, requested: Cidr): void {
+/** Gets the block of this address. `isRequested`: a container waits for that very address. */
+export function seek(turn: Turn, pool: Pool, requested: Cidr, isRequested = false): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving || isCrumbled(estateOf(state), pool)) return;
   if (pool.disabled === true) return;
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
   if (openThis(turn, pool, block) || state.quarantined) return;
   writable(state).sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
-  askForThis(turn, pool, block);
+  askForThis(turn, pool, block, isRequested, isRequested);
 }
 
 /** Opens those that have come. Called in every step. */

@@ -48,7 +48,7 @@ import { lacksOffline, release } from './offlineMarks.ts';
 import { leadMs, lowMark, quicken } from './pace.ts';
 import { beginSearch, isSearching, searchesDue } from './search.ts';
 import { onDemandDue, smallPoolsDue } from './small.ts';
-import { seek, soughtDue } from './sought.ts';
+import { soughtDue } from './sought.ts';
 import { seekConfined, seekUnfenced } from './unfenced.ts';
 import {
   batchOf,
@@ -178,7 +178,6 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   const { state, env } = turn;
   const pool = state.pools.get(input.pool);
   if (pool === undefined) return;
-  if (input.requested !== undefined) return seek(turn, pool, input.requested);
   const { excluded = [], count = 1 } = input;
   if (capacityOf(pool).blocks === 0) return;
   const prefixes = excluded.map(prefixOf);

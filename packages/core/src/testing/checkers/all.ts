@@ -23,6 +23,7 @@ import { offlineServed } from './offlineServed.ts';
 import { ownedOnce } from './ownedOnce.ts';
 import { quiet } from './quiet.ts';
 import { reclaimed } from './reclaimed.ts';
+import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
 import { sameViews } from './sameViews.ts';
 import { served } from './served.ts';
@@ -55,6 +56,7 @@ export function allCheckers(): readonly Checker[] {
     convergence(),
     served(),
     notStarved(),
+    requestServed(),
     offlineServed(),
     namesKnown(),
     reclaimed(),

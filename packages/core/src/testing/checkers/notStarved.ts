@@ -11,11 +11,11 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
 
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */
-const calmMs = 120_000;
+export const calmMs = 120_000;
 /** The plugin's wait, less the time between two of its tries. */
-const patienceMs = 4_500;
+export const patienceMs = 4_500;
 /** Wishes at most this far apart are one wait. */
-const gapMs = 1_100;
+export const gapMs = 1_100;
 
 /** Wishes of one node without a success, and the blocks that were available at each of them. */
 interface Wait {
@@ -70,7 +70,8 @@ function availableTo(node: Machine, name: string, excluded: readonly Cidr[]): re
     .flatMap((other) => [...reserveOf(other, pool, excluded), ...idleOf(other, pool, excluded)]);
 }
 
-function isHealthy({ cluster, member, state }: Machine): boolean {
+/** True for a running, honest member that can write to its register. */
+export function isHealthy({ cluster, member, state }: Machine): boolean {
   if (state?.booted !== true || state.quarantined || state.isLeaving) return false;
   if (cluster.liars.has(member) || cluster.nodesOf(member).length > 1) return false;
   return !hasNoQuorum(cluster, member);

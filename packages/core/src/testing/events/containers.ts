@@ -1,7 +1,9 @@
 /** What container runtimes do: start, stop, repeat, give up. */
 import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
+import { partialReclaimLevel } from '../../membership/levels.ts';
 import type { FaultEvent } from '../contract/index.ts';
 import { nodeAt, rateOf } from './pick.ts';
+import { waitForAddress } from './request.ts';
 
 const draw = (random: { below(n: number): number }): readonly number[] => [
   random.below(1024),
@@ -110,7 +112,10 @@ export const seek: FaultEvent = {
     if (!node.isUp || there === undefined) return undefined;
     const { family, value } = prefixOf(there.prefix);
     const requested = formatPrefix({ family, value, length: bitsOf(family) });
-    node.take({ type: 'wanted', pool: there.pool, requested });
+    // Earlier releases ask only when the plugin does, which gives up after a second.
+    if ((node.featureLevel ?? 0) >= partialReclaimLevel)
+      waitForAddress(node, there.pool, requested);
+    else node.take({ type: 'wanted', pool: there.pool, requested });
     return `${node.name} needs ${requested}`;
   },
 };

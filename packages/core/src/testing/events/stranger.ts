@@ -89,6 +89,7 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
     collect: { type: 'collect', owner: member },
     stillHeard: { type: 'stillHeard', owner: member },
     holdDown: { type: 'holdDown', owner: member, blocks: [] },
+    handOut: { type: 'handOut', pool: 'default', block: '10.32.0.0/26' },
     stillUsed: { type: 'stillUsed', pool: 'default', prefix: '10.32.0.0/26' },
     census: { type: 'census', owners: [member], stuck: [], orders: [] },
     censusAnswer: knowsNothing(member),

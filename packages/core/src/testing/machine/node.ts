@@ -223,8 +223,12 @@ export class SimNode implements Machine {
 
   /** The agent looks into its run directory before it answers a survey. */
   private withStock(input: Input): Input {
-    if (input.type !== 'message' || input.message.type !== 'survey') return input;
-    const { pool, excluded } = input.message;
+    if (input.type !== 'message') return input;
+    const { message } = input;
+    if (message.type !== 'survey' && !(message.type === 'request' && message.isRequested))
+      return input;
+    const { pool } = message;
+    const excluded = message.type === 'survey' ? message.excluded : [];
     const blocks =
       this.state?.pools.has(pool) && this.run.stock?.(pool, excluded, this.cluster.nowMs);
     return blocks ? { ...input, blocks } : input;

@@ -1,5 +1,5 @@
 /** What an agent has of the network: its transport, and the routes of its host. */
-import { type Env, isLargeCluster } from '@hedgerow/core/cluster';
+import { type Env, isLargeCluster, type Message } from '@hedgerow/core/cluster';
 import {
   createNextHops,
   createRoutes,
@@ -52,7 +52,7 @@ export async function openTransport(
   preSharedKeys: PreSharedKeys,
   { onConnected, onAsked, onAskedAlarms, onOrdered }: Callers,
 ): Promise<Transport> {
-  const { state, env, shell, log, stock, guests } = entrance;
+  const { state, env, shell, log, guests } = entrance;
   const { network, bootstrap } = state.store.identity;
   const advertise = options.advertise ?? [];
   const mayPublish = createAllowance(env, log);
@@ -99,10 +99,8 @@ export async function openTransport(
         if (('update' in message || message.type === 'grant') && !mayPublish(from)) return;
         const input = { type: 'message', from, message } as const;
         // The last count may be a second old, and a pool must not be called full if a container has just stopped.
-        const isSurvey = message.type === 'survey' && shell.state.pools.has(message.pool);
-        shell.dispatch(
-          isSurvey ? { ...input, blocks: stock(message.pool, message.excluded) } : input,
-        );
+        const blocks = blocksAskedBy(message, entrance);
+        shell.dispatch(blocks === undefined ? input : { ...input, blocks });
       },
       checkGossip: (from, update) => (mayPublish(from) ? shell.offer(update, from) : 'ignore'),
     },
@@ -146,4 +144,15 @@ export function openRoutes(
     },
     onProblems,
   });
+}
+
+/** The blocks that a survey, or a request for a requested address, is about. */
+function blocksAskedBy(
+  message: Message,
+  { shell, stock }: Pick<RunDirectory, 'stock'> & { readonly shell: Shell },
+): ReturnType<RunDirectory['stock']> | undefined {
+  if (!('pool' in message) || !shell.state.pools.has(message.pool)) return undefined;
+  if (message.type === 'survey') return stock(message.pool, message.excluded);
+  const isRequested = message.type === 'request' && message.isRequested === true;
+  return isRequested && message.block ? stock(message.pool, [], message.block) : undefined;
 }

@@ -32,7 +32,7 @@ export function createOwnerHints(parts: Parts): OwnerHints {
   let timer: NodeJS.Timeout | undefined;
   let pauseMs = 0;
   // A plugin waits for a new finding, so it is written at once.
-  const obstacles = watchObstacles(parts, (isNew) => (isNew ? write() : changed()));
+  const obstacles = watchObstacles(parts, write);
   function changed(): void {
     timer ??= setTimeout(write, pauseMs);
   }

@@ -1,0 +1,150 @@
+/**
+ * A container requests an address in the reserve of an unreachable owner. A guardian reclaims that one block without the reclaim delay.
+ * If the container is on another node, that node then requests the block from the guardian.
+ *
+ * Guarantee: only reserve moves, by a write to the owner's register, so the owner has no container there and can start none.
+ */
+import { prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
+import { signRecord } from '../../entries/names.ts';
+import {
+  containing,
+  type Estate,
+  type GuardianSet,
+  isTooSplit,
+  partialReclaimBody,
+} from '../../estate/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import { quorumOf } from '../../register/index.ts';
+import type { Message, RefusalReason } from '../contract/index.ts';
+import { ownStamp, refuseRequest, whyNoHandOut } from '../exchange/index.ts';
+import { isGivenUp, keptNow, maxPartialReclaim, readsPartialReclaims } from '../guarding/index.ts';
+import { contactWith, isOwnSealed, seemsAlive } from '../members/index.ts';
+import { canTake } from '../register/index.ts';
+import { blockKey, estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
+import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
+import { writable } from './writable.ts';
+
+/** A request that was not repeated for this long is over. Milliseconds, as is the next. */
+const liveMs = 2_000;
+/** All guardians are asked. Each waits this much longer than the one before it, so that their writes seldom compete. */
+const staggerMs = 600;
+/** Blocks that one guardian is asked for at a time. */
+const maxWanted = 256;
+
+type Why = Diagnostic<RefusalReason>;
+
+/** A member asks this node, as a guardian, for a block of an owner that does not answer it. */
+export function onHandOut(
+  turn: Turn,
+  from: MemberId,
+  message: Extract<Message, { type: 'handOut' }>,
+): void {
+  const pool = turn.state.pools.get(message.pool);
+  const why = pool && handOut(turn, from, pool, message.block);
+  if (why !== undefined) refuseRequest(turn, from, message, why);
+}
+
+/** Reclaims the block for `to`, which repeats its request. Returns the obstacle, or undefined if there is none or this node has no say. */
+export function handOut(turn: Turn, to: MemberId, pool: Pool, block: Cidr): Why | undefined {
+  const { state, env } = turn;
+  const prefix = prefixOf(block);
+  if (prefix.length !== pool.blockLength || !mayInherit(turn)) return undefined;
+  const { owner, disputed } = env.replica.view.lookup(pool.name, block) ?? {};
+  if (owner === undefined || disputed || owner === state.member) return undefined;
+  const { set, accepted } = keptNow(turn, owner)?.record ?? {};
+  const estate = accepted?.cell.value;
+  if (!set || !estate || !isKeptHere(state, set) || isGivenUp(state, owner)) return undefined;
+  const contact = contactWith(turn, owner);
+  if (contact === 'present') return grantRefusal('not-ready', 'owner-reachable', {});
+  const use = containing(estate.holdings, pool.name, prefix)?.use;
+  if (use === 'committed') return grantRefusal('no-reserve', 'owner-open', {});
+  if (use === 'resting') return grantRefusal('no-reserve', 'hold-down', {});
+  if (contact === 'probing') return undefined;
+  if (use === undefined) {
+    // An earlier case may have ended between the reclaim and its acceptance.
+    if (estate.outbox.some((entry) => entry.to === state.member))
+      startRecovery(turn, owner, 'collect');
+    return grantRefusal('no-reserve', 'moving', {});
+  }
+  return whyNoReclaim(turn, estate, set) ?? want(turn, to, { owner, set }, pool, block);
+}
+
+function mayInherit(turn: Turn): boolean {
+  const { booted, quarantined, isLeaving } = turn.state;
+  return booted && !quarantined && !isLeaving && canTake(turn.state) && !isOwnSealed(turn);
+}
+
+function whyNoReclaim(turn: Turn, estate: Estate, set: GuardianSet): Why | undefined {
+  if (votersOf(turn, estate.member, set).length < quorumOf(set))
+    return grantRefusal('not-ready', 'no-quorum', {});
+  if (!readsPartialReclaims(turn, estate.member, set))
+    return grantRefusal('not-ready', 'outdated', {});
+  const isSplit = isTooSplit(estate) || isTooSplit(estateOf(turn.state));
+  return isSplit ? grantRefusal('no-reserve', 'fragmented', {}) : undefined;
+}
+
+function votersOf(turn: Turn, owner: MemberId, { members }: GuardianSet): readonly MemberId[] {
+  return members.flatMap(({ member }) =>
+    member !== owner && seemsAlive(turn, member) ? [member] : [],
+  );
+}
+
+/** Notes the request, and opens a case once it is this guardian's turn. A requester that is a guardian goes first. */
+function want(
+  turn: Turn,
+  to: MemberId,
+  { owner, set }: { readonly owner: MemberId; readonly set: GuardianSet },
+  pool: Pool,
+  block: Cidr,
+): Why | undefined {
+  const { state, env } = turn;
+  const own = writable(state);
+  own.handOuts ??= new Map();
+  const { handOuts } = own;
+  for (const [key, { atMs }] of handOuts) if (env.nowMs - atMs >= liveMs) handOuts.delete(key);
+  const key = blockKey(pool.name, block);
+  const known = handOuts.get(key);
+  if (known === undefined) {
+    if (handOuts.size >= maxWanted) return grantRefusal('too-fast', 'rate-limit', {});
+    const why = whyNoHandOut(turn, to, pool, block);
+    if (why !== undefined) return why;
+  }
+  const voters = votersOf(turn, owner, set).toSorted((a, b) => Number(b === to) - Number(a === to));
+  const { dueMs = env.nowMs + voters.indexOf(state.member) * staggerMs } = known ?? {};
+  const isDue = env.nowMs >= dueMs;
+  handOuts.set(key, { pool: pool.name, prefix: block, dueMs, atMs: env.nowMs });
+  if (!isDue) return undefined;
+  startRecovery(turn, owner, 'settle');
+  const recovery = own.recoveries.get(owner);
+  const isFirstDue = known === undefined || known.atMs < dueMs;
+  if (isFirstDue && recovery?.nextAtMs !== undefined) recovery.nextAtMs = env.nowMs;
+  return undefined;
+}
+
+/** The write that takes the requested blocks out of this estate's reserve, if it has any. */
+export function reclaimRequested(
+  turn: Turn,
+  { owner, proposing }: RecoveryCase,
+  estate: Estate,
+): NextStep | undefined {
+  const { state, env } = turn;
+  const bodies = [...(state.handOuts?.values() ?? [])]
+    .filter(({ dueMs, atMs }) => dueMs <= atMs && env.nowMs - atMs < liveMs)
+    .flatMap((block) => partialReclaimBody(estate, state.network, state.member, block) ?? [])
+    .slice(0, maxPartialReclaim);
+  if (bodies.length === 0 || !mayInherit(turn) || contactWith(turn, owner) !== 'absent')
+    return undefined;
+  if (whyNoReclaim(turn, estate, proposing.proposer.set) !== undefined) return undefined;
+  const change = {
+    kind: 'reclaim',
+    isPartial: true,
+    to: state.member,
+    counter: (estate.out[state.member] ?? 0) + 1,
+    records: bodies.map((body) => signRecord(env.signer, body)),
+    ...ownStamp(turn),
+  } as const;
+  return { kind: 'write', changes: [change] };
+}

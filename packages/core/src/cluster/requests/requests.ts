@@ -1,0 +1,109 @@
+/**
+ * A container waits for one address whose block is not open here. The node opens the block from its reserve, or requests it from its
+ * owner. If the owner does not answer, it also asks the owner's guardians.
+ *
+ * Guarantee: while the container waits, the request has an obstacle that says why.
+ */
+import { formatPrefix, prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { blockOf, bookPool } from '../../book/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import type { Pool } from '../../pool/types.ts';
+import type { Message } from '../contract/index.ts';
+import { seemsAlive, silentMs } from '../members/index.ts';
+import { guardiansKnown, handOut } from '../recovery/index.ts';
+import { type AddressRequest, blockKey, type NodeState, send, type Turn } from '../state/index.ts';
+import { seek } from '../supply/index.ts';
+import { obstacleOf, whyNotHere } from './obstacle.ts';
+import { writable } from './writable.ts';
+
+/** A plugin repeats its request at least once a second. Milliseconds, as are the next two. */
+const liveMs = 2_000;
+/** The least time between two messages about one block. */
+const askAgainMs = 190;
+/** The guardians are asked once a connected owner has left a request unanswered for this long. */
+const unansweredMs = 350;
+
+/** A plugin or program waits for this address. */
+export function onRequested(turn: Turn, name: string, address: Cidr): void {
+  const { state, env } = turn;
+  const pool = state.pools.get(name);
+  if (pool === undefined) return;
+  const own = writable(state);
+  own.requests ??= new Map();
+  const block = formatPrefix(blockOf(bookPool(pool), prefixOf(address)));
+  const key = blockKey(name, block);
+  const owner = env.replica.view.lookup(name, block)?.owner;
+  const known = own.requests.get(key);
+  const isSame = known !== undefined && known.owner === owner && env.nowMs - known.atMs < liveMs;
+  if (isSame && env.nowMs - known.atMs < askAgainMs) return;
+  const request: AddressRequest = isSame
+    ? known
+    : { pool: name, block, owner, sinceMs: env.nowMs, atMs: env.nowMs };
+  request.atMs = env.nowMs;
+  own.requests.set(key, request);
+  seek(turn, pool, block, true);
+  if (whyNotHere(turn, pool) === undefined) askGuardians(turn, pool, request);
+  request.obstacle = obstacleOf(turn, pool, request);
+}
+
+function askGuardians(turn: Turn, pool: Pool, request: AddressRequest): void {
+  const { state, env } = turn;
+  const { owner, block } = request;
+  if (owner === undefined || owner === state.member) return;
+  const waitedMs = Math.min(env.nowMs - request.sinceMs, silentMs(turn, owner));
+  request.isUnanswered = waitedMs >= unansweredMs || !seemsAlive(turn, owner);
+  if (!request.isUnanswered) return;
+  for (const { member } of guardiansKnown(turn, owner)?.members ?? []) {
+    if (member === owner) continue;
+    if (member !== state.member) send(turn, member, { type: 'handOut', pool: pool.name, block });
+    else {
+      const why = handOut(turn, member, pool, block);
+      if (why !== undefined) noteGuardian(request, { ...why, atMs: env.nowMs });
+    }
+  }
+}
+
+/** A guardian whose own proposal found no quorum takes the block for moving. Another guardian's answer says why it found none. */
+function noteGuardian(
+  request: AddressRequest,
+  answer: NonNullable<AddressRequest['ofGuardian']>,
+): void {
+  const { cause = 'moving', atMs = 0 } = request.ofGuardian ?? {};
+  const isWeaker =
+    answer.cause === 'moving' && cause !== 'moving' && answer.atMs - atMs < liveMs / 2;
+  if (!isWeaker) request.ofGuardian = answer;
+}
+
+/** The owner, or a guardian of it, has refused a block. */
+export function onRequestRefused(
+  turn: Turn,
+  from: MemberId,
+  { pool: name, block = '', cause, message }: Extract<Message, { type: 'refusal' }>,
+): void {
+  const { state, env } = turn;
+  const request = writable(state).requests?.get(blockKey(name, block));
+  const pool = state.pools.get(name);
+  if (request?.owner === undefined || pool === undefined) return;
+  const answer = { cause, message, atMs: env.nowMs };
+  if (from === request.owner) Object.assign(request, { ofOwner: answer, isUnanswered: false });
+  else if (guardiansKnown(turn, request.owner)?.members.some(({ member }) => member === from))
+    noteGuardian(request, answer);
+  request.obstacle = obstacleOf(turn, pool, request);
+}
+
+/** Drops the requests that are served or were not repeated. */
+export function requestsDue({ state, env }: Turn): void {
+  const { requests } = writable(state);
+  for (const [key, { atMs }] of requests ?? []) {
+    const isServed = state.blocks.get(key)?.phase === 'open';
+    if (isServed || env.nowMs - atMs >= liveMs) requests?.delete(key);
+  }
+}
+
+/** When the next request expires. */
+export function requestsWakeMs({ requests }: NodeState): number {
+  let wakeMs = Number.POSITIVE_INFINITY;
+  for (const { atMs } of requests?.values() ?? []) wakeMs = Math.min(wakeMs, atMs + liveMs);
+  return wakeMs;
+}

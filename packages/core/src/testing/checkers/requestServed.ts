@@ -1,0 +1,87 @@
+/** L8 for requested addresses: the block of a free one arrives on any node within the plugin's wait. */
+import { formatPrefix, prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { blockOf, bookPool } from '../../book/index.ts';
+import { withoutForbidden } from '../../cluster/blocks/index.ts';
+import { blockKey, estateOf, isMarkedOffline } from '../../cluster/state/index.ts';
+import { containing, type Estate } from '../../estate/index.ts';
+import { partialReclaimLevel } from '../../membership/levels.ts';
+import type { Pool } from '../../pool/types.ts';
+import { quorumOf } from '../../register/quorum.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
+import { calmMs, gapMs, isHealthy, patienceMs } from './notStarved.ts';
+
+/** Applies once the faults have ended. A block that is in use, in cooldown, in hold-down or offline is not available. */
+export function requestServed(): Checker {
+  const waits = new Map<string, { readonly sinceMs: number; readonly lastMs: number }>();
+  return {
+    invariant: 'L8',
+    says: 'a container gets a free address that it requests, on any node',
+    stepped(node, input) {
+      if (input.type !== 'wanted' || input.requested === undefined) return undefined;
+      const { nowMs, healedAtMs = Number.POSITIVE_INFINITY } = node.cluster;
+      const pool = node.state?.pools.get(input.pool);
+      if (nowMs - healedAtMs < calmMs || pool === undefined) return undefined;
+      const block = formatPrefix(blockOf(bookPool(pool), prefixOf(input.requested)));
+      const key = `${node.name} ${blockKey(pool.name, block)}`;
+      const before = waits.get(key);
+      waits.delete(key);
+      const where = mayReceive(node, pool, block) ? whereFree(node, pool, block) : undefined;
+      if (where === undefined) return undefined;
+      const sinceMs = before && nowMs - before.lastMs <= gapMs ? before.sinceMs : nowMs;
+      waits.set(key, { sinceMs, lastMs: nowMs });
+      if (nowMs - sinceMs < patienceMs) return undefined;
+      return `a container on ${node.name} waits without success for ${input.requested}, and ${where}`;
+    },
+  };
+}
+
+function mayReceive(node: Machine, pool: Pool, block: Cidr): boolean {
+  const { cluster, state, member } = node;
+  if (state === undefined || !isHealthy(node) || hasNoGuardians(cluster, member)) return false;
+  if (state.blocks.get(blockKey(pool.name, block))?.phase === 'open') return false;
+  if (pool.quota !== undefined || state.said.quota !== undefined) return false;
+  const isRestricted = pool.disabled === true || state.fences?.get(pool.name) !== undefined;
+  return !isRestricted && !cluster.isTainted(pool.name, block);
+}
+
+/** Where the block is, if it could move from there. */
+function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
+  const { cluster } = node;
+  const useIn = (estate: Estate): string | undefined =>
+    containing(estate.holdings, pool.name, prefixOf(block))?.use;
+  for (const owner of cluster.nodes) {
+    const { name, member, state } = owner;
+    if (state === undefined) {
+      const [estate] = cluster.registers.of(member);
+      if (estate && useIn(estate) === 'reserve' && hasGuardiansUp(owner))
+        return `${name} is down and has it in reserve`;
+    } else if (isHealthy(owner) && !givesWhatIsThere(cluster, member, node.member)) {
+      const use = useIn(withoutForbidden(state, estateOf(state)));
+      if (use === 'reserve') return `${name} has it in reserve`;
+      if (use === 'committed' && isIdle(owner, pool, block))
+        return `${name} has it open and unused`;
+    }
+  }
+  return undefined;
+}
+
+function isIdle({ run, state, cluster }: Machine, { name }: Pool, block: Cidr): boolean {
+  const stock = run.stock?.(name, [], cluster.nowMs).find(({ prefix }) => prefix === block);
+  if (state === undefined || isMarkedOffline(state, name, block)) return false;
+  return stock?.used === 0 && stock.cooldownMs === 0;
+}
+
+/** True if a quorum of the owner's guardians runs, and all of them can read a partial reclaim. */
+function hasGuardiansUp(owner: Machine): boolean {
+  const { cluster, member } = owner;
+  if (cluster.liars.has(member) || cluster.nodesOf(member).length > 1) return false;
+  return cluster.registers.setsOf(member).every((set) => {
+    const guardians = set.members.flatMap((each) => cluster.nodesOf(each.member));
+    const isUpgraded = [owner, ...guardians].every(
+      ({ featureLevel = 0 }) => featureLevel >= partialReclaimLevel,
+    );
+    return isUpgraded && guardians.filter(isHealthy).length >= quorumOf(set);
+  });
+}
