@@ -3,9 +3,10 @@ import { ok } from '@hedgerow/core';
 import { about } from './contract/about.ts';
 import { errorAnswer, versionAnswer } from './contract/answer.ts';
 import { chainedResult } from './contract/chain.ts';
-import { type CniError, type CniResult, cniError } from './contract/errors.ts';
+import { type CniError, type CniResult, cniError, errorCode } from './contract/errors.ts';
 import { type JsonObject, readText } from './contract/fields.ts';
 import { readConfig } from './contract/input.ts';
+import { sourceOf } from './contract/source.ts';
 import {
   atLeast,
   type CniVersion,
@@ -101,7 +102,10 @@ function runVerb(port: Port, call: Call): CniResult<JsonObject | undefined> {
   const ifUnheard = (undo: () => void): void => {
     call.undo = undo;
   };
-  return verb.run({ port, version, config: config.value, beganMs, ifUnheard });
+  const result = verb.run({ port, version, config: config.value, beganMs, ifUnheard });
+  if (result.ok || result.error.code !== errorCode.config) return result;
+  const { msg, details } = result.error;
+  return cniError('config', msg, details + sourceOf(port.files, config.value));
 }
 
 /** CNI specification: a configuration without a version is one of 0.1.0. */

@@ -4,6 +4,7 @@ import { ipEntry } from '@hedgerow/core/book';
 import type { HeldAddress, OpenPool } from '@hedgerow/core/claims';
 import { shorten } from '@hedgerow/core/internal/noSpace';
 import { type CniError, errorCode } from './errors.ts';
+import { type Chain, gatewayIn, routesIn } from './fallbacks.ts';
 import type { JsonObject } from './fields.ts';
 import type { IpamConfig, Route } from './ipam.ts';
 import { linkEntry } from './subnets.ts';
@@ -13,6 +14,8 @@ import { atLeast, type CniVersion, supportedVersions } from './versions.ts';
 export interface Given {
   readonly held: HeldAddress;
   readonly pool: OpenPool;
+  /** That pool and those that could have stood in for it, if there are any. */
+  readonly chain?: Chain | undefined;
 }
 
 /** The result of ADD: `ips`, `routes` and `dns`, no interfaces. */
@@ -21,10 +24,13 @@ export function addAnswer(
   given: readonly Given[],
   ipam: IpamConfig,
 ): JsonObject {
+  let { routes: all } = ipam;
   const entries = [
-    ...given.map(({ held: { address }, pool }) => {
+    ...given.map(({ held: { address }, pool, chain }) => {
       const link = ipam.subnets?.find(({ prefix }) => contains(prefix, address));
-      const entry = link ? linkEntry(link, address) : ipEntry(pool, address, ipam.gateway);
+      const gateway = chain ? gatewayIn(pool, chain, ipam) : ipam.gateway;
+      const entry = link ? linkEntry(link, address) : ipEntry(pool, address, gateway);
+      if (chain) all = routesIn(pool, chain, all, entry.gateway);
       return { family: address.family, entry };
     }),
     ...(ipam.staticAddresses ?? []).map((link) => ({
@@ -36,7 +42,7 @@ export function addAnswer(
     atLeast(version, '1.0.0') ? entry : { version: String(family), ...entry },
   );
   const families = new Set(entries.map(({ family }) => family));
-  const routes = ipam.routes.filter(({ family }) => families.has(family));
+  const routes = all.filter(({ family }) => families.has(family));
   return {
     cniVersion: version,
     ips,

@@ -13,6 +13,16 @@ export function badField(field: string, must: string): ReturnType<typeof cniErro
   return cniError('config', `${field} must be ${must}`, 'correct the network configuration');
 }
 
+/** Templates often quote numbers. Returns any other value unchanged. */
+export function numberOf(value: unknown): unknown {
+  return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
+}
+
+/** Like `numberOf`, for `"true"` and `"false"`. */
+export function booleanOf(value: unknown): unknown {
+  return value === 'true' || value === 'false' ? value === 'true' : value;
+}
+
 /** An object; a missing one and null read as empty. */
 export function readObject(value: unknown, field: string): CniResult<JsonObject> {
   if (value === undefined || value === null) return ok({});

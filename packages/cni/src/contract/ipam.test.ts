@@ -47,7 +47,7 @@ describe('each key of ipam', () => {
     [{ waitMs: -1 }, '7: ipam.waitMs must be a whole number of milliseconds from 0 to 120000'],
     [{ waitMs: 120_001 }, '7: ipam.waitMs must be a whole number of milliseconds from 0 to 120000'],
     [{ waitMs: 0.5 }, '7: ipam.waitMs must be a whole number of milliseconds from 0 to 120000'],
-    [{ waitMs: '5' }, '7: ipam.waitMs must be a whole number of milliseconds from 0 to 120000'],
+    [{ waitMs: '5s' }, '7: ipam.waitMs must be a whole number of milliseconds from 0 to 120000'],
     [{ exclude: ['x'] }, '7: ipam.exclude is not valid'],
   ])('is refused by its name: %o', (ipam, expected) => {
     expect(read(ipam)).toBe(expected);

@@ -7,7 +7,15 @@ import { defaultWaitMs } from '@hedgerow/core/claims';
 import type { Port } from '../port.ts';
 import { readCniArgs } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
-import { badField, isObject, type JsonObject, readObject, readText, readTexts } from './fields.ts';
+import {
+  badField,
+  isObject,
+  type JsonObject,
+  numberOf,
+  readObject,
+  readText,
+  readTexts,
+} from './fields.ts';
 import { checkIpamKeys } from './ipamKeys.ts';
 import { isPoolList, poolList } from './podPools.ts';
 import { withRouting } from './routing.ts';
@@ -61,7 +69,7 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
   if (!dns.ok) return dns;
   const gateway = readGateway(ipam.value.gateway);
   if (!gateway.ok) return gateway;
-  const waitMs = ipam.value.waitMs ?? defaultWaitMs;
+  const waitMs = numberOf(ipam.value.waitMs ?? defaultWaitMs);
   if (!Number.isInteger(waitMs) || Number(waitMs) < 0 || Number(waitMs) > maxWaitMs)
     return badField('ipam.waitMs', `a whole number of milliseconds from 0 to ${maxWaitMs}`);
   const excluded = readExcluded(ipam.value.exclude);
@@ -77,7 +85,7 @@ export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> 
     dns: dns.value,
     gateway: gateway.value,
     waitMs: Number(waitMs),
-    isDefaultWait: waitMs !== ipam.value.waitMs,
+    isDefaultWait: (ipam.value.waitMs ?? null) === null,
     excluded: excluded.value,
     requested: requested.value,
   });

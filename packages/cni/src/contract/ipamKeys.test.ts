@@ -62,5 +62,5 @@ test.each(['IPAM', 'Ipam'])('%s is read by main plugins, and by nobody here', (k
   const node = createTestNode('10.244.0.4/30');
   const ipam = { type: 'hedgerow-ipam', pools: ['lan'] };
   const { answer } = node.call(envOf('ADD'), { cniVersion: '1.1.0', name: 'pods', [key]: ipam });
-  expect(answer).toMatchObject({ code: 7, details: 'write `ipam`' });
+  expect(answer).toMatchObject({ code: 7, details: 'write `ipam` (network pods)' });
 });

@@ -7,7 +7,7 @@ import { isPoolName } from '@hedgerow/core/claims';
 import type { Port } from '../port.ts';
 import { podIn } from './cniArgs.ts';
 import { type CniResult, cniError } from './errors.ts';
-import { badField, type JsonObject, readObject, readText, readTexts } from './fields.ts';
+import { badField, isObject, type JsonObject, readObject, readText, readTexts } from './fields.ts';
 
 /** containerd's name for the capability, and for what comes of it in `runtimeConfig`. */
 const annotationsKey = 'io.kubernetes.cri.pod-annotations';
@@ -42,6 +42,14 @@ export function allChoices(
   const groups = readGroups(config);
   if (!groups.ok) return groups;
   return ok([...groups.value.map(choiceOf), { pools: usual, by: 'ipam.pools' }]);
+}
+
+/** Every pool that some container of the network may be given, without fallbacks. */
+export function allPoolNames(config: JsonObject, usual: readonly string[]): readonly string[] {
+  const choices = allChoices(config, usual);
+  const allowed = readTexts(isObject(config.ipam) ? config.ipam.allowedPools : undefined, '');
+  const named = choices.ok ? choices.value.flatMap(({ pools }) => pools) : usual;
+  return [...new Set([...named, ...((allowed.ok && allowed.value) || [])])];
 }
 
 /** The pools of this container. Refuses what a pod may not have, by its name. */

@@ -6,7 +6,7 @@
 import { ok } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { type CniResult, cniError } from './errors.ts';
-import { badField, isObject, type JsonObject } from './fields.ts';
+import { badField, isObject, type JsonObject, numberOf } from './fields.ts';
 import { isSlip, plain } from './spelling.ts';
 
 /** Main plugins that are known to have no `gateway` or `routes` key of their own. */
@@ -126,11 +126,9 @@ function readRoute(fields: unknown, field: string, ifname: string): CniResult<Js
       return cniError('config', `${field}.${key} is not supported by CNI routes`, 'remove it');
   }
   if (gw.value !== undefined) route.gw = gw.value;
-  if (priority.value !== undefined) route.priority = numberOf(priority.value);
+  if (priority.value !== undefined) route.priority = priority.value;
+  // The main plugin rejects a result in which a number is a string.
+  for (const key of ['priority', 'mtu', 'advmss', 'table', 'scope'])
+    if (key in route) route[key] = numberOf(route[key]);
   return ok(route);
-}
-
-/** The main plugin rejects a result in which a number is a string. */
-function numberOf(value: unknown): unknown {
-  return /^\d+$/.test(String(value)) ? Number(value) : value;
 }

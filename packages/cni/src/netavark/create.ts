@@ -21,7 +21,7 @@ export function create(port: DriverPort, said: unknown): Result<JsonObject> {
   }
   const main = mainPlugin(network.value);
   if (!main.ok) return main;
-  const pools = checkPools(port, main.value['ipam']);
+  const pools = checkPools(port, network.value.name, main.value['ipam']);
   if (!pools.ok) return pools;
   const { subnets: _, ...kept } = all;
   // With these Podman keeps no addresses itself, and starts no server of names.
@@ -32,9 +32,9 @@ export function create(port: DriverPort, said: unknown): Result<JsonObject> {
 const wrong: ReadonlySet<string> = new Set(['no-plugin', 'cni-7']);
 
 /** Asks the IPAM plugin. That this node has no addresses just now, or no agent, is no reason to refuse a network. */
-function checkPools(port: DriverPort, ipam: unknown): Result<void> {
+function checkPools(port: DriverPort, name: string, ipam: unknown): Result<void> {
   const type = 'hedgerow-ipam';
-  const config = { cniVersion: '1.1.0', name: 'new', type, ipam };
+  const config = { cniVersion: '1.1.0', name, type, ipam };
   const asked = callPlugin(port, 'STATUS', config);
   return !asked.ok && wrong.has(asked.error.code) ? asked : ok(undefined);
 }

@@ -17,6 +17,7 @@ import {
 import { addAnswer } from '../contract/answer.ts';
 import { readNames } from '../contract/containerName.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
+import { chainsOf, checkFallbacks, withFallbackNames } from '../contract/fallbacks.ts';
 import { badField } from '../contract/fields.ts';
 import { readAttachment } from '../contract/input.ts';
 import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
@@ -80,9 +81,10 @@ export const add: Verb = (request) => {
   noteAdd(request, place, held.ok);
   if (!held.ok) return refused(waiting, held.error, wishes.value);
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
-  const given = held.value.flatMap((one) => {
+  const given = held.value.flatMap((one, at) => {
     const pool = now.get(one.pool);
-    return pool === undefined ? [] : [{ held: one, pool }];
+    const chain = ipam.value.fallbackPools && wishes.value[at]?.map((wish) => wish.pool);
+    return pool === undefined ? [] : [{ held: one, pool, chain }];
   });
   announce(port, context, agent, given);
   return ok(addAnswer(version, given, ipam.value));
@@ -106,16 +108,18 @@ function makeWishes(
   choice: PoolChoice,
   ipam: IpamConfig,
 ): CniResult<Chains> {
-  const chains = choice.pools.map((name) => [name, ...(ipam.fallbackPools?.get(name) ?? [])]);
-  const names = chains.flat();
+  const names = withFallbackNames(choice.pools, ipam);
   if (!isPoolList(names))
     return badField('ipam.fallbackPools', 'without a pool that is in use already');
   const way = names.flatMap((name) => wayToBlocks(place, name));
   const plain = inCni(checkPlain(port, way));
   if (!plain.ok) return plain;
-  const by = names.length > chains.length ? `${choice.by} or ipam.fallbackPools` : choice.by;
+  const by = names.length > choice.pools.length ? `${choice.by} or ipam.fallbackPools` : choice.by;
   const pools = readPools(port, place, { ...choice, pools: names, by }, agent);
   if (!pools.ok) return pools;
+  const chains = chainsOf(choice.pools, pools.value);
+  const fitting = checkFallbacks(config, chains, ipam);
+  if (!fitting.ok) return fitting;
   const isPooled = ({ address }: Link): boolean =>
     pools.value.some(({ prefix }) => contains(prefix, address));
   if (ipam.staticAddresses?.some(isPooled))
@@ -127,7 +131,11 @@ function makeWishes(
     ? wishesOf(pools.value, ipam, bridgeAddresses(config, pools.value, ipam))
     : router;
   if (!wishes.ok) return wishes;
-  return ok(chains.map((chain) => wishes.value.filter(({ pool }) => chain.includes(pool.name))));
+  return ok(
+    chains.map((chain) =>
+      chain.flatMap((pool) => wishes.value.filter((wish) => wish.pool === pool)),
+    ),
+  );
 }
 
 function withFallbacks(chain: readonly PoolWish[]): PoolWish {

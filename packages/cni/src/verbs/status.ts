@@ -20,7 +20,8 @@ import {
 } from '@hedgerow/core/claims';
 import { allocatesNothing, withoutFence } from '@hedgerow/core/internal/fencedPool';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
-import { badField, type JsonObject, readObject } from '../contract/fields.ts';
+import { chainsOf, withFallbackNames } from '../contract/fallbacks.ts';
+import { badField, booleanOf, type JsonObject, readObject } from '../contract/fields.ts';
 import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
 import { allChoices, type PoolChoice } from '../contract/podPools.ts';
 import { outsideSubnets } from '../contract/subnets.ts';
@@ -76,19 +77,17 @@ function checkChoice(
   choice: PoolChoice,
   options: IpamConfig & CheckOptions,
 ): CniResult<undefined> {
-  const { excluded, subnets, fallbackPools, notReadyWhenFull } = options;
-  const chains = choice.pools.map((name) => [name, ...(fallbackPools?.get(name) ?? [])]);
-  const pools = readPools(port, place, { ...choice, pools: chains.flat() }, agent, 'notAvailable');
+  const { excluded, subnets, notReadyWhenFull } = options;
+  const names = withFallbackNames(choice.pools, options);
+  const pools = readPools(port, place, { ...choice, pools: names }, agent, 'notAvailable');
   if (!pools.ok) return pools;
-  for (const chain of chains) {
-    const checked = pools.value
-      .filter(({ name }) => chain.includes(name))
-      .map((pool) =>
-        checkPool(port, place, pool, agent, {
-          notReadyWhenFull,
-          excluded: [...excluded, ...outsideSubnets(pool.prefix, subnets)],
-        }),
-      );
+  for (const chain of chainsOf(choice.pools, pools.value)) {
+    const checked = chain.map((pool) =>
+      checkPool(port, place, pool, agent, {
+        notReadyWhenFull,
+        excluded: [...excluded, ...outsideSubnets(pool.prefix, subnets)],
+      }),
+    );
     const fine = checked.find((each) => each.ok) ?? checked[0];
     if (fine?.ok === false) return fine;
   }
@@ -101,7 +100,8 @@ type CheckOptions = Pick<IpamConfig, 'excluded'> & { readonly notReadyWhenFull: 
 function readWhenFull(port: Port, config: JsonObject): CniResult<boolean> {
   const ipam = readObject(config.ipam, 'ipam');
   if (!ipam.ok) return ipam;
-  const { notReadyWhenFull = false, reportFull } = ipam.value;
+  const { reportFull } = ipam.value;
+  const notReadyWhenFull = booleanOf(ipam.value.notReadyWhenFull ?? false);
   if (reportFull !== undefined)
     port.log('hedgerow-ipam: ipam.reportFull no longer has an effect; see notReadyWhenFull');
   if (typeof notReadyWhenFull === 'boolean') return ok(notReadyWhenFull);

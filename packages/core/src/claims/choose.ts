@@ -11,7 +11,7 @@ import { ok, type Result } from '../result.ts';
 import { claimAny, claimThis, type PoolWish, type WishContext } from './claimWish.ts';
 import type { HeldAddress } from './entry.ts';
 import { claimOwn, runsWithAnother } from './follow.ts';
-import type { AttachRefusal } from './refused.ts';
+import { type AttachRefusal, refuseFor } from './refused.ts';
 
 /** A claimed address. */
 export interface Chosen {
@@ -28,9 +28,17 @@ export function chainOf(wish: PoolWish): readonly PoolWish[] {
 /** Claims one address for the wish. A refusal names the pool that was tried last. */
 export function choose(context: WishContext, first: PoolWish): Result<Chosen, AttachRefusal> {
   const chain = chainOf(first);
-  for (const wish of chain) {
-    const { requested } = wish;
-    if (requested === undefined) continue;
+  const [wish, other] = chain.filter(({ requested }) => requested !== undefined);
+  if (wish?.requested !== undefined) {
+    const { requested, pool } = wish;
+    if (other !== undefined) {
+      const why = 'a pool and its fallbacks supply only one';
+      return refuseFor(
+        pool,
+        'taken',
+        `addresses of both ${pool.name} and ${other.pool.name} are requested, but ${why}`,
+      );
+    }
     const isSecond = runsWithAnother(context, chain, requested);
     return chosen(claimThis(context, { ...wish, requested }), isSecond);
   }
@@ -38,7 +46,7 @@ export function choose(context: WishContext, first: PoolWish): Result<Chosen, At
   if (typeof own === 'object') return chosen(own, false);
   if (chain.length === 1) return chosen(claimAny(context, first), own === 'second');
   // `claimAny` takes a free address before a kept one, so only a chain needs a round in which it takes no kept one.
-  const freeOnly = chain.map((wish) => ({ ...wish, isFreeOnly: true }));
+  const freeOnly = chain.map((each) => ({ ...each, isFreeOnly: true }));
   const enabled = chain.filter(({ pool }) => pool.isDisabled !== true);
   return chosen(claimFirst(context, [...freeOnly, ...enabled]), own === 'second');
 }

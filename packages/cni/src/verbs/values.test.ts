@@ -1,0 +1,39 @@
+// Values as templates write them, and where a wrong one comes from.
+import { expect, test } from 'vitest';
+import { createTestNode } from '../testPort.ts';
+import { add, config, ipv4Block } from './testVerbs.ts';
+
+test('a quoted waitMs counts as its number', () => {
+  const node = createTestNode();
+  const beforeMs = node.clock.passedMs;
+  expect(add(node, 'c', { waitMs: '2000' }).answer?.code).toBe(11);
+  expect(node.clock.passedMs - beforeMs).toBe(2000);
+});
+
+test('quoted numbers of a route reach the main plugin as numbers', () => {
+  const routes = [{ dst: '0.0.0.0/0', mtu: '1400', table: '7', metric: '5' }];
+  const { answer } = add(createTestNode(ipv4Block), 'c', { routes }, { cniVersion: '1.1.0' });
+  expect(answer?.routes).toEqual([{ dst: '0.0.0.0/0', mtu: 1400, table: 7, priority: 5 }]);
+});
+
+test.each([
+  ['true', 50],
+  ['false', undefined],
+  ['yes', 7],
+])('notReadyWhenFull: "%s"', (notReadyWhenFull, code) => {
+  const node = createTestNode(ipv4Block);
+  for (const id of ['1', '2', '3', '4']) add(node, id);
+  const input = config({ notReadyWhenFull }, { cniVersion: '1.1.0' });
+  expect(node.call({ CNI_COMMAND: 'STATUS' }, input).answer?.code).toBe(code);
+});
+
+test('a wrong value is reported with its network, and with its file where that can be found', () => {
+  const node = createTestNode(ipv4Block);
+  const details = () => add(node, 'c', { waitMs: '2s' }).answer?.details;
+  expect(details()).toMatch(/\(network pods\)$/);
+  for (const path of ['/etc', '/etc/cni', '/etc/cni/net.d']) node.files.mkdir(path);
+  node.files.writeText('/etc/cni/net.d/05-broken.conf', '{');
+  node.files.writeText('/etc/cni/net.d/10-other.conflist', '{"name":"other"}');
+  node.files.writeText('/etc/cni/net.d/20-pods.conflist', '{"name":"pods"}');
+  expect(details()).toMatch(/\(network pods, in \/etc\/cni\/net.d\/20-pods.conflist\)$/);
+});
