@@ -1,4 +1,4 @@
-/** What an operator should know about the ranges and the static area of a valid pool. */
+/** What an operator should know about the ranges, the static area and the sticky names of a valid pool. */
 import { bitsOf, formatAddress } from '../address/index.ts';
 import { countSpans } from '../address/spans.ts';
 import type { Pool } from '../pool/types.ts';
@@ -27,6 +27,12 @@ export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[]
     warnings.push(
       `its ${countSpans(book.statics)} static addresses lie in blocks of /${pool.blockLength}, and while a container uses a block, other nodes cannot allocate from it; ` +
         `to request any static address on any node, use a pool with block=${bits}`,
+    );
+  }
+  if (pool.stickyMs && pool.blockLength < bits) {
+    warnings.push(
+      `in blocks of /${pool.blockLength}, a name keeps its address only on its own node; ` +
+        `for addresses that follow names to other nodes, create a pool with block=${bits}`,
     );
   }
   return warnings.map((warning) => `pool ${pool.name}: ${warning}`);

@@ -42,6 +42,35 @@ export function parsePoolSpec(text: string): Result<Pool, PoolRefusal> {
   return fitted.ok || !checkPool(large).ok ? fitted : ok(large);
 }
 
+/**
+ * Parses pools that are created together, or beside `existing` ones. A sticky IPv6 pool without `block=` gets single-address blocks if a
+ * sticky IPv4 pool has them, so that both addresses of a dual-stack name follow it from node to node. A `Pool` is taken as it is.
+ */
+export function parseNewPools(
+  specs: readonly (string | Pool)[],
+  existing: readonly Pool[] = [],
+): Result<readonly Pool[], PoolRefusal> {
+  const pools: Pool[] = [];
+  for (const spec of specs) {
+    const pool = typeof spec === 'string' ? parsePoolSpec(spec) : ok(spec);
+    if (!pool.ok) return pool;
+    pools.push(pool.value);
+  }
+  const isSix = ({ prefix }: Pool): boolean => String(prefix).includes(':');
+  const follows = (pool: Pool): boolean =>
+    !!pool?.stickyMs && pool.blockLength === 32 && !isSix(pool);
+  if (![...existing, ...pools].some(follows)) return ok(pools);
+  return ok(
+    pools.map((pool, at) => {
+      const spec = specs[at];
+      if (typeof spec !== 'string' || namesBlock(spec) || !pool.stickyMs || !isSix(pool))
+        return pool;
+      const single = checkPool({ ...pool, blockLength: 128 });
+      return single.ok && pool.subnet === 'pool' ? single.value : pool;
+    }),
+  );
+}
+
 /** True if the text has `block=LEN`. A text without it also describes an existing pool of any block size. */
 export function namesBlock(text: string): boolean {
   const written = readSpec(text);

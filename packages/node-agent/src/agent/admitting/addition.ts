@@ -3,9 +3,10 @@ import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { type Cidr, covers, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import { largeBlockLength, namesBlock, withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { keystoneOf } from '@hedgerow/core/membership';
-import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import { checkPools, type Pool } from '@hedgerow/core/pool';
 import type { AdditionPlan } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { checkAuthority } from './authorities.ts';
@@ -13,10 +14,11 @@ import { checkSettings } from './pools.ts';
 
 /** See `Agent.planAddition`. */
 export function planAddition(parts: Parts, text: string, writer: MemberId): Result<AdditionPlan> {
-  const read = parsePoolSpec(text);
+  const read = parseNewPools([text], parts.pools);
   if (!read.ok) return unchanged(read.error);
   const isSized = namesBlock(text);
-  const pool = isSized ? read.value : withExclusionsKept(parts, read.value);
+  const [written] = read.value as readonly [Pool];
+  const pool = isSized ? written : withExclusionsKept(parts, written);
   const { admissions, pools } = parts.env.replica;
   const allowed = checkAuthority(admissions.authorities.current, writer);
   if (!allowed.ok) return allowed;

@@ -6,9 +6,10 @@ import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core'
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { fencesAtBirth } from '@hedgerow/core/internal/fence';
+import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import { withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/membership';
-import { checkPools, ownable, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import { checkPools, ownable, type Pool } from '@hedgerow/core/pool';
 import { checkAbsolute } from '../../config/absolute.ts';
 import {
   type AgentKey,
@@ -113,13 +114,8 @@ export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Resu
 }
 
 function readPools(pools: InitOptions['pools']): Result<readonly Pool[]> {
-  const read: Pool[] = [];
-  for (const pool of pools) {
-    const parsed = typeof pool === 'string' ? parsePoolSpec(pool) : ok(pool);
-    if (!parsed.ok) return parsed;
-    read.push(parsed.value);
-  }
-  return checkPools(read);
+  const read = parseNewPools(pools);
+  return read.ok ? checkPools(read.value) : read;
 }
 
 /** Before the cluster is there: without its authority it could never take anybody out. */

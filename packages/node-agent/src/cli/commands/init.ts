@@ -1,8 +1,9 @@
 /** `hedgerow init`: a new cluster. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import { rangeWarnings } from '@hedgerow/core/internal/pool';
 import type { Founder } from '@hedgerow/core/membership';
-import { checkPools, type Pool, parsePoolSpec, poolWarnings } from '@hedgerow/core/pool';
+import { checkPools, type Pool, poolWarnings } from '@hedgerow/core/pool';
 import type { Command } from 'commander';
 import { parse as parseYaml, YAMLParseError } from 'yaml';
 import type { Founded } from '../../agent/index.ts';
@@ -126,13 +127,8 @@ export function parsePools(specs: readonly string[]): Result<readonly Pool[]> {
       'A cluster needs an address pool. Add one with --pool NAME=CIDR, as in --pool default=10.244.0.0/16.',
     );
   }
-  const pools: Pool[] = [];
-  for (const spec of specs) {
-    const pool = parsePoolSpec(spec);
-    if (!pool.ok) return pool;
-    pools.push(pool.value);
-  }
-  return checkPools(pools);
+  const pools = parseNewPools(specs);
+  return pools.ok ? checkPools(pools.value) : pools;
 }
 
 function readFounders(file: string | undefined): Result<readonly Founder[]> {
