@@ -49,6 +49,18 @@ describe('beside an agent', () => {
     expect(await docker.allocate(wish)).toEqual(ok(given));
   });
 
+  it.each([
+    [{ lan: ['default'] }, 'must map pools of `pools`'],
+    [{ default: 'lan' }, 'lists of pool names'],
+    [{ default: ['default'] }, 'only once'],
+    [{ default: ['six'] }, 'must be IPv4 pools'],
+  ])('refuses the fallbacks %j', async (fallbackPools, why) => {
+    const wish = { attachment: 'f', pools: ['default'], fallbackPools: fallbackPools as never };
+    expect(await docker.allocate(wish)).toMatchObject({
+      error: { code: 'bad-option', message: expect.stringContaining(why) },
+    });
+  });
+
   it('gives the address that was requested, of a block that was not open, and keeps off what is excluded', async () => {
     const requested = ['10.244.1.77/22'];
     const given = await docker.allocate({ attachment: 'b', pools: ['default'], requested });

@@ -264,6 +264,16 @@ describe('a sticky pool', () => {
     expect(await run(id, after[0], after[1])).toBe(first);
   });
 
+  it('starts a new task beside the old one, whose address the slot keeps', async () => {
+    const id = await network();
+    const slot = (digit: string): string => `api.1.${digit.repeat(25)}`;
+    const old = await call('RequestAddress', bodies.named(id, newMac(), slot('a')));
+    const [own = ''] = old.Address?.split('/') ?? [];
+    expect(await run(id, newMac(), slot('b'))).not.toBe(own);
+    await call('ReleaseAddress', bodies.release(id, own));
+    expect(await run(id, newMac(), slot('c'))).toBe(own);
+  });
+
   it('keeps nothing for a generated MAC address', async () => {
     const [id, mac] = [await network(), newMac()];
     expect(await run(id, mac)).not.toBe(await run(id, mac));

@@ -1,0 +1,86 @@
+// The order of docs/reference/cni.md across two real agents, for the plugin and the library.
+import { must } from '@hedgerow/core';
+import { openAllocator } from '@hedgerow/node-agent/allocator';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { addressOf } from '../support/cni.ts';
+import { callPod } from '../support/namedPods.ts';
+import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterAll(() => cleanup.run());
+
+const waitMs = 30_000;
+let alder: TestNode;
+let birch: TestNode;
+
+/** Each caller has its own first pool of two addresses, and a fallback of one. */
+beforeAll(async () => {
+  const home = createHome(cleanup);
+  alder = await createNode(cleanup, home, 'alder');
+  birch = await createNode(cleanup, home, 'birch');
+  const specs = ['plugin', 'library'].flatMap((name, at) => [
+    `${name}=10.${at}.0.0/24,range=10.${at}.0.10-10.${at}.0.11,sticky=1d,cooldown=0s`,
+    `${name}-spare=10.${at}.1.0/24,range=10.${at}.1.10,sticky=1d,cooldown=0s`,
+  ]);
+  const token = await alder.init(...specs);
+  await alder.start().untilReady();
+  await birch.join(token);
+  await birch.start().untilReady();
+}, 120_000);
+
+interface Caller {
+  add(node: TestNode, name: string, network: object): Promise<string>;
+  del(node: TestNode, name: string, network: object): Promise<unknown>;
+}
+
+const allocatorOf = ({ place }: TestNode) =>
+  must(openAllocator({ runDir: place.runDir, network: 'jobs' }));
+
+const callers: Readonly<Record<string, Caller>> = {
+  plugin: {
+    add: async (node, name, network) => addressOf(await callPod(node, 'ADD', name, network)),
+    del: (node, name, network) => callPod(node, 'DEL', name, network),
+  },
+  library: {
+    async add(node, name, network) {
+      const wish = { pools: [], ...network, attachment: name, stickyName: name };
+      return must(await allocatorOf(node).allocate(wish))[0]?.address ?? '';
+    },
+    del: async (node, name) => allocatorOf(node).release({ attachment: name }),
+  },
+};
+
+it.each(Object.entries(callers))('the %s follows the order on any node', async (pool, caller) => {
+  const network = { pools: [pool], fallbackPools: { [pool]: [`${pool}-spare`] }, waitMs };
+  const del = (node: TestNode, name: string) => caller.del(node, name, network);
+  const keptFor = async (node: TestNode, address: string) =>
+    (await node.json<{ keptFor?: string }>('addr', 'show', address)).keptFor;
+  async function add(node: TestNode, name: string): Promise<string> {
+    const address = await caller.add(node, name, network);
+    const other = node === alder ? birch : alder;
+    await until(`both know ${name}`, async () => (await keptFor(other, address)) !== undefined);
+    return address;
+  }
+
+  // The founder owns the first pool, and its free addresses go before the fallback.
+  const own = await add(birch, 'db-0');
+  const second = await caller.add(alder, 'db-0', network);
+  expect([own, second].map((address) => address.split('.')[2])).toEqual(['0', '0']);
+  expect(await keptFor(alder, second)).toBeUndefined();
+
+  // The fallback goes before the address that is kept for db-0.
+  await del(birch, 'db-0');
+  const spare = await add(birch, 'db-1');
+  expect(spare).toMatch(/\.1\.10$/);
+
+  // A name's address in the fallback goes before a free one of the first pool.
+  await del(alder, 'db-0');
+  await del(birch, 'db-1');
+  expect(await add(alder, 'db-1')).toBe(spare);
+  expect(await add(birch, 'db-2')).toBe(second);
+
+  // Only the kept address is left.
+  expect(await add(alder, 'db-3')).toBe(own);
+});
