@@ -285,6 +285,9 @@ export interface Agent {
   /**
    * Allocates one address from a pool. Repeating the call for an attachment returns the same address. Waits for a new block if no
    * address is free.
+   *
+   * **Allocations end when this machine reboots**, and other callers may then get their addresses. Do not use them for anything that
+   * outlives the boot, such as a WireGuard peer or a VM on another host.
    */
   allocate(
     wish: AddressWish & { readonly pool: string; readonly attachment: AttachmentName },
