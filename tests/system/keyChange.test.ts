@@ -4,7 +4,7 @@ import { joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { renewMember } from '../../packages/node-agent/src/agent/admitting/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
-import { enter, found, quickOptions, start } from '../support/embedded.ts';
+import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -45,6 +45,17 @@ it('a key is changed while members talk, and the old one opens nothing in the en
   expect(await joinCluster({ stateDir: at('f').stateDir, token: old })).toMatchObject({
     error: { code: 'wrong-key' },
   });
+  // The members answer c, so its plan removes none of them, however long it has missed them.
+  const stale = await start(cleanup, {
+    ...at('c'),
+    tuning: { ...quick, heartbeatMs: 100, reclaimMs: 500 },
+  });
+  const plan = await until('c is told to renew its key', () => {
+    const { recovery = [], upMs } = stale.status();
+    return upMs > 500 && recovery[0]?.summary.includes('hedgerow key renew') === true && recovery;
+  });
+  expect(plan.map(({ action }) => action)).not.toContain('force-forget');
+  await stale.stop();
   must(renewMember(at('c').stateDir, fresh));
   const back = await start(cleanup, at('c'));
   await until('c is back', () => back.status().peers.some(({ connected }) => connected));

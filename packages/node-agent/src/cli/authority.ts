@@ -17,7 +17,10 @@ export function withAuthorityKey(
   command: Command,
   help = 'authority key (default: authority.key in the state directory)',
 ): void {
-  command.option('--authority-key <file>', `${help}; - reads the key from standard input`);
+  command.option(
+    '--authority-key <file>',
+    help.replace(/( \(default.*)?$/, '; - reads the key from standard input$1'),
+  );
   passphraseOption(command);
 }
 

@@ -3,8 +3,10 @@
 import { describe, expect, it } from 'vitest';
 import { checkpointQuorum } from '../../checkpoint/index.ts';
 import { fakeSigner } from '../../crypto/index.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import { signGiveUp } from '../../entries/index.ts';
 import { entriesAfterCut } from '../../replica/checkpoints.ts';
+import { quarantine } from '../blocks/index.ts';
 import { alarmsOf, remediesOf, waitingOf } from '../reducer/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { network } from '../reducer/testEntries.ts';
@@ -87,6 +89,16 @@ describe('a checkpoint', () => {
     announce(cluster, 'e');
     cluster.pass(130_000);
     expect(statusOf(cluster, 'a')).toMatchObject({ generation: 1, waitsFor: [], isOverdue: false });
+  });
+
+  it('is not overdue on a node that was forgotten', () => {
+    const cluster = upgraded([...'abcd'], ['e']);
+    age(cluster);
+    cluster.pass(700_000);
+    expect(statusOf(cluster, 'd').isOverdue).toBe(true);
+    quarantine(cluster.of('d').turn(), '', alarm('forgotten', 'force-forgotten', {}));
+    cluster.pass(130_000);
+    expect(alarmsOf(cluster.of('d').turn().state).map(({ code }) => code)).toEqual(['forgotten']);
   });
 
   it('is not made by two members, or without a quorum', () => {
