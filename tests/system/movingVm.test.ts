@@ -51,8 +51,7 @@ it('keeps the address of a VM on every node, and says why it cannot', async () =
     const { keptFor } = await birch.json<{ keptFor?: string }>('addr', 'show', address);
     return keptFor !== undefined;
   });
-  expect(await refusal(birch, second, 'node alder still uses it')).toContain(`11 ${address}`);
-  await refusal(alder, second, 'on this node still uses it');
+  expect(await refusal(alder, second, 'on this node still uses it')).toContain(`11 ${address}`);
   const moving = add(birch, second);
   await del(alder, first);
   expect(addressOf(await moving)).toBe(address);

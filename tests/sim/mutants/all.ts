@@ -11,6 +11,7 @@ import { floors } from './floors.ts';
 import { giving } from './giving.ts';
 import { growing } from './growing.ts';
 import { guardians } from './guardians.ts';
+import { handover } from './handover.ts';
 import { inheriting } from './inheriting.ts';
 import { names } from './names.ts';
 import { offline } from './offline.ts';
@@ -48,4 +49,5 @@ export const mutants: readonly Mutant[] = [
   ...checkpoints,
   ...bursts,
   ...names,
+  ...handover,
 ];

@@ -12,6 +12,7 @@ import { forgottenStop } from './forgottenStop.ts';
 import { fragments } from './fragments.ts';
 import { fencedFirst, givenBackAfterReclaim } from './givenBack.ts';
 import { gossipBurst } from './gossipBurst.ts';
+import { handingOver } from './handingOver.ts';
 import { holdDowns } from './holdDowns.ts';
 import { keptByBase } from './keptByBase.ts';
 import { lateGrants } from './lateGrants.ts';
@@ -193,6 +194,7 @@ export const situations = {
   ...edgeSites,
   ...holdDowns,
   ...following,
+  ...handingOver,
   ...replacing,
   ...lateGrants,
   ...owedToRetired,

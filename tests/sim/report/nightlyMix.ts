@@ -15,6 +15,7 @@ import { migrationRun } from '../migrationMix.ts';
 import { checkpointFrom, withCheckpoints } from './checkpointMix.ts';
 import { coalesceFrom, withCoalescing } from './coalesceMix.ts';
 import { growthFrom, growthRun } from './growthMix.ts';
+import { handoverFrom, handoverRun } from './handoverMix.ts';
 import { lanFrom, lanRun } from './lanMix.ts';
 import { meshFrom, meshRun } from './meshMix.ts';
 import { namesFrom, namesRun } from './namesMix.ts';
@@ -133,6 +134,7 @@ export function nightlyRun(seed: number): {
   readonly options: ClusterOptions;
 } {
   if (seed >= growthFrom) return growthRun(seed);
+  if (seed >= handoverFrom) return handoverRun(seed);
   if (seed >= namesFrom) return namesRun(seed);
   if (seed >= lanFrom) return lanRun(seed);
   if (seed >= scarceFrom) return scarceRun(seed);

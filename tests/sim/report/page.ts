@@ -6,6 +6,7 @@ import { type CodeScore, codeMutantsSection } from './codeMutants.ts';
 import type { Convergence } from './convergence.ts';
 import { crashSection } from './crashes.ts';
 import { growthFrom } from './growthMix.ts';
+import { handoverFrom } from './handoverMix.ts';
 import { lanFrom } from './lanMix.ts';
 import { type Lies, liesSection } from './liesSection.ts';
 import { missingFaults, type Swarm } from './measure.ts';
@@ -131,6 +132,11 @@ const mixes = [
     'names',
     namesFrom,
     '3 to 5 nodes for 10 min, with the real run directory and sticky names that move',
+  ],
+  [
+    'handover',
+    handoverFrom,
+    '3 to 5 nodes for 10 min, with the real run directory and VMs that migrate live',
   ],
   [
     'growth',

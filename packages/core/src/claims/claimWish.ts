@@ -8,6 +8,7 @@ import { blockOf, explainReserved, reservedReason } from '../book/index.ts';
 import { ok, type Result } from '../result.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
 import type { HeldAddress } from './entry.ts';
+import { claimBorrowed } from './handover.ts';
 import { followedLeft, keptLeft } from './kept.ts';
 import { blockPath } from './layout.ts';
 import { type NameLookup, readNames } from './namesFile.ts';
@@ -211,6 +212,8 @@ export function claimThis(
       if (outcome.kind === 'taken')
         return refuseFor(pool, 'taken', whyTaken(files, place, pool, requested));
     }
+    const borrowed = isOpen ? undefined : claimBorrowed(context, pool, requested);
+    if (borrowed !== undefined) return borrowed;
     const whose = isOpen ? undefined : mayOpen(files, place, pool, requested);
     const mayCome = whose !== undefined || (!isOpen && isClosing(files, place, pool, requested));
     if (mayCome && context.waitForSpace(wish, noneRests)) continue;

@@ -15,6 +15,7 @@ import { isShut } from './census.ts';
 import type { Changed, Numbered, Recovery } from './changes.ts';
 import { stamp } from './floor.ts';
 import { containing, heldPrefixes, normalise, overlapping, without } from './holdings.ts';
+import { promiseOf } from './promises.ts';
 import type { Estate, Holding, OutboxEntry, Stamped } from './types.ts';
 
 /** Bodies of the records that hand holdings to an heir: all of them for a seal, else the reserve. */
@@ -113,9 +114,16 @@ export function applyReclaim(
   if (given.length !== records.length || !given.every((each, i) => isFor(each, to, records[i]))) {
     return refuse('record', 'the records are not those of the holdings that are reclaimed');
   }
-  const entries = given.map(({ use }, index): OutboxEntry => {
+  const entries = given.map((holding, index): OutboxEntry => {
+    const { use } = holding;
     const record = records[index] as SignedRecord;
-    const entry = { to, counter: counter + index, record, ...stamp(change.generation) };
+    const entry = {
+      to,
+      counter: counter + index,
+      record,
+      ...stamp(change.generation),
+      ...promiseOf(holding),
+    };
     return use === 'resting' || (use === 'committed' && rests) ? { ...entry, rest: true } : entry;
   });
   const after: Estate = {
@@ -164,14 +172,22 @@ export function applyTakeBack(
   if (overlapping(estate.holdings, body.pool, prefixOf(body.prefix)).length > 0) {
     return refuse('overlap', `${body.prefix} overlaps what this member holds already`);
   }
+  const { rest, ...promised } = returned(entry);
   const holding: Holding = {
     pool: body.pool,
     prefix: body.prefix,
     version: body.version,
     record: recordId(body),
-    use: entry.rest ? 'resting' : 'reserve',
+    use: rest ? 'resting' : 'reserve',
+    ...promised,
   };
   return ok({ ...estate, outbox, holdings: normalise([...estate.holdings, holding]) });
+}
+
+/** A promised address comes back in hold-down, because a pod on its target may use it. The promise stays unless that is the sealed member. */
+function returned({ to, rest, promisedTo }: OutboxEntry): Pick<OutboxEntry, 'rest' | 'promisedTo'> {
+  if (promisedTo === undefined) return rest ? { rest } : {};
+  return promisedTo.member === to ? { rest: true } : { rest: true, promisedTo };
 }
 
 function isSamePlace(body: RecordBody, before: RecordBody, record: string): boolean {
@@ -197,7 +213,7 @@ function giveOn(
   if (!isReclaim || !isSamePlace(record.body, takeBack, recordId(takeBack))) {
     return refuse('record', 'the record does not hand on what was taken back');
   }
-  const entry: OutboxEntry = { ...onward, ...(taken.rest ? { rest: true } : {}) };
+  const entry: OutboxEntry = { ...onward, ...returned(taken) };
   return ok({
     ...estate,
     out: { ...estate.out, [to]: counter },

@@ -13,6 +13,7 @@ import {
   ticketsPath,
   wishId,
 } from '@hedgerow/core/internal/noSpace';
+import { vmWaiting } from './handover.ts';
 
 /** What `Waiters` needs. */
 export interface WaitersContext {
@@ -72,7 +73,11 @@ export class Waiters {
       const isShort = queue.length > 0 && this.#serve(wish, queue, hasOpened);
       const isCounted = wish.requested === undefined && queue.length > 0;
       if (freshNames.has(name) || isShort)
-        tell(isCounted ? { ...wish, count: queue.length } : wish);
+        tell(
+          isCounted
+            ? { ...wish, count: queue.length }
+            : { ...wish, ...vmWaiting(this.#context, wish) },
+        );
     }
     if (this.#wishes.size > 0) this.#timer = setTimeout(() => this.look(), lookMs).unref();
   }

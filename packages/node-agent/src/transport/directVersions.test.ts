@@ -61,6 +61,21 @@ it('sends a released agent no register write that coalesces', () => {
   expect(version9.encode(write('coalesce'))).toBeUndefined();
 });
 
+it('sends a released agent nothing with a promised address', () => {
+  const write = (more: object) =>
+    ({
+      type: 'register',
+      ask: {
+        type: 'accept',
+        body: { kind: 'step', step: { changes: [{ kind: 'accept', ...more }] } },
+      },
+    }) as unknown as Message;
+  for (const version of [version9, version10]) {
+    expect(version.encode(write({}))).toBeDefined();
+    expect(version.encode(write({ promisedTo: { member: 'birch', id: '1' } }))).toBeUndefined();
+  }
+});
+
 it.each(['upgraded', 'released'])(
   'an upgraded and a released agent use the released version when the %s one dials',
   async (dialler) => {

@@ -72,6 +72,16 @@ function namesCheckpoint(message: Message): boolean {
   return 'checkpoint' in message && message.checkpoint !== undefined;
 }
 
+/** The key `promisedTo` in CBOR. It may stand in a grant, and in every estate and change that a message carries. */
+const promiseKey = Buffer.from('\x6apromisedTo');
+
+/** Without the field, an older agent would take a promised address for free space. */
+function unlessPromised(bytes: Uint8Array): Uint8Array | undefined {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(promiseKey)
+    ? undefined
+    : bytes;
+}
+
 /** Released with 45f18412. */
 export const version9: DirectVersion = {
   version: 9,
@@ -79,7 +89,7 @@ export const version9: DirectVersion = {
     typesOfVersion9.has(message.type) &&
     !writes(message, isAfterVersion9) &&
     !namesCheckpoint(message)
-      ? encodeMessage(inVersion9(inVersion10(message)))
+      ? unlessPromised(encodeMessage(inVersion9(inVersion10(message))))
       : undefined,
   decode: decodeMessage,
 };
@@ -100,7 +110,7 @@ export const version10: DirectVersion = {
   version: 10,
   encode: (message) =>
     typesOfVersion10.has(message.type) && !writes(message, isPartial)
-      ? encodeMessage(inVersion10(message))
+      ? unlessPromised(encodeMessage(inVersion10(message)))
       : undefined,
   decode: decodeMessage,
 };

@@ -8,6 +8,7 @@ import { convergence } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
 import { grownSafely } from './grownSafely.ts';
 import { guarded } from './guarded.ts';
+import { handedOver } from './handedOver.ts';
 import { keptAnswers } from './keptAnswers.ts';
 import { liveCommitted } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
@@ -39,6 +40,7 @@ export function allCheckers(): readonly Checker[] {
     ownedOnce(),
     givenByOwner(),
     liveCommitted(),
+    handedOver(),
     offlineKept(),
     offlineBounded(),
     keptAnswers(),

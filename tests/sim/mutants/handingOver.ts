@@ -1,0 +1,350 @@
+// Situations for the handover of a VM's address, with the files and the code of the plugin. Each says what is wrong, or nothing.
+import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
+import { claimsRunDir } from '../claimsRunDir.ts';
+import { start } from './following.ts';
+import { at, forget, minute, separate, type Testing, wait } from './stage.ts';
+
+const vm = 'virt-launcher-db';
+const lan = {
+  name: 'default',
+  prefix: '10.32.0.0/29',
+  blockLength: 32,
+  subnet: 'pool',
+  stickyMs: 20_000,
+} as const;
+const lan6 = { ...lan, name: 'six', prefix: 'fd00::/125', blockLength: 128 };
+/** Names expire, reserve is reclaimed and hold-downs end within `longMs`. */
+const tuning = {
+  heartbeatMs: 5_000,
+  reclaimMs: 30_000,
+  forgetRestMs: minute,
+  reserveBlocks: 0,
+  lowFree: 1,
+  highFree: 1,
+};
+const longMs = 90_000;
+
+interface Stage {
+  readonly all: Testing;
+  readonly cluster: Cluster;
+  readonly holder: SimNode;
+  readonly target: SimNode;
+  readonly other: SimNode;
+  /** Of the VM, as `start` returns them. */
+  readonly addresses: string;
+  /** Its IPv4 address. */
+  readonly prefix: string;
+  /** Called after each step of each node. */
+  onStep?: (() => void) | undefined;
+}
+
+/** The VM runs on `holder`. */
+function stage(all: Testing, more: object = {}, name = vm): Stage {
+  let made: Stage | undefined;
+  const watcher: Checker = { invariant: 'own', says: '', stepped: () => void made?.onStep?.() };
+  const checkers = () => [...all.allCheckers(), watcher];
+  const options = {
+    checkers,
+    tolerated: ['L1'],
+    tuning,
+    pools: [lan],
+    featureLevels: [3],
+    runDir: claimsRunDir,
+  };
+  const cluster = new all.Cluster(7, 5, { ...options, ...more });
+  wait(cluster, minute);
+  const [target, holder, other] = [at(cluster, 1), at(cluster, 2), at(cluster, 3)];
+  const addresses = start(holder, name);
+  const prefix = cluster.space.prefixOf(Number.parseInt(addresses, 10) >> 8);
+  made = { all, cluster, holder, target, other, addresses, prefix };
+  return made;
+}
+
+function endPod({ containers }: SimNode): void {
+  const index = containers.running.findIndex(({ name }) => name === vm);
+  if (index >= 0) containers.del(index);
+}
+
+function runs({ containers }: SimNode): boolean {
+  return containers.running.some(({ name }) => name === vm);
+}
+
+function holdingOn({ state }: SimNode, prefix: string) {
+  return state?.register.value.estate.holdings.find((each) => each.prefix === prefix);
+}
+
+function phaseOn({ state }: SimNode, prefix: string): string | undefined {
+  return state?.blocks.get(`${lan.name} ${prefix}`)?.phase;
+}
+
+function isolate(node: SimNode): void {
+  for (const other of node.cluster.nodes) if (other !== node) separate(node.cluster, node, other);
+}
+
+/** Drops the VM's name, lets every timeout pass, and asks for all addresses on all nodes. True if a container got the VM's. */
+function isTakenFrom({ cluster, prefix, addresses }: Stage, afterMs = longMs): boolean {
+  at(cluster, 0).take({ type: 'dropName', pool: lan.name, prefix });
+  wait(cluster, afterMs);
+  for (const node of cluster.nodes) {
+    node.take({ type: 'wanted', pool: lan.name, requested: prefix });
+    for (let count = 0; count < 5; count++) node.containers.add();
+  }
+  wait(cluster, 7_000);
+  let isTaken = false;
+  for (const { containers } of cluster.nodes) {
+    for (const each of containers.running.filter(({ name }) => name === undefined)) {
+      isTaken ||= each.addresses.join() === addresses;
+      containers.del(containers.running.indexOf(each));
+    }
+  }
+  return isTaken;
+}
+
+/** The handover is over: this node has the address in an open block, and no promise is left. */
+function whyNotSettled({ cluster, prefix }: Stage, owner: SimNode): string | undefined {
+  wait(cluster, 30_000);
+  if (cluster.violation !== undefined) return cluster.violation.message;
+  const holding = holdingOn(owner, prefix);
+  if (holding?.use !== 'committed' || holding.promisedTo)
+    return `${owner.name} does not have ${prefix} to itself`;
+  const stuck = cluster.nodes.find((node) => node !== owner && phaseOn(node, prefix) !== undefined);
+  return stuck && `${prefix} is still ${phaseOn(stuck, prefix)} on ${stuck.name}`;
+}
+
+/** Both pods run. */
+function midway(all: Testing, more: object = {}): Stage & { readonly problem: string | undefined } {
+  const made = stage(all, more);
+  const got = start(made.target, vm);
+  const problem =
+    got === made.addresses && got !== ''
+      ? undefined
+      : `the second pod has [${got}], not [${made.addresses}]`;
+  return Object.assign(made, { problem });
+}
+
+function vmMovesAround(all: Testing): string | undefined {
+  const made = stage(all, { pools: [lan, lan6] });
+  const { cluster, holder, target, other, addresses } = made;
+  let from = holder;
+  for (const to of [target, other, target, holder]) {
+    const got = start(to, vm, 4_000);
+    if (got !== addresses || got === '')
+      return `the second pod on ${to.name} has [${got}], not [${addresses}]`;
+    endPod(from);
+    wait(cluster, 3_000);
+    if (phaseOn(to, made.prefix) !== 'open') return `the block is not open on ${to.name}`;
+    from = to;
+  }
+  return whyNotSettled(made, holder);
+}
+
+function vmStays(all: Testing): string | undefined {
+  const made = midway(all);
+  endPod(made.target);
+  const problem = made.problem ?? whyNotSettled(made, made.holder);
+  if (problem !== undefined) return problem;
+  if (phaseOn(made.holder, made.prefix) !== 'open') return 'the block did not open again';
+  return start(made.other, vm) === made.addresses ? undefined : 'the VM cannot migrate again';
+}
+
+/** Onward, back, and on a node that has a pod already. */
+function noThirdPod(all: Testing): string | undefined {
+  const made = midway(all);
+  const { cluster, holder, target, other } = made;
+  for (const node of [other, other, holder, target])
+    if (start(node, vm) !== '') return `a third pod started on ${node.name}`;
+  isolate(target);
+  endPod(holder);
+  if (start(holder, vm) !== '') return 'the VM went back before the handover had ended';
+  cluster.links.mendAll();
+  return made.problem ?? whyNotSettled(made, target);
+}
+
+/** These two names have one 32-bit hash. */
+const [namesake, itsTwin] = ['virt-launcher-4akfgm', 'virt-launcher-cni914'];
+
+function namesakeRefused(all: Testing): string | undefined {
+  const made = stage(all, {}, namesake);
+  if (start(made.target, itsTwin) !== '') return 'another VM with the same hash got an address';
+  return whyNotSettled(made, made.holder);
+}
+
+function oldAgentRefuses(all: Testing): string | undefined {
+  const made = stage(all, { featureLevels: [3, 3, 3, 3, 2] });
+  if (start(made.target, vm) !== '') return 'a handover began beside an older agent';
+  return whyNotSettled(made, made.holder);
+}
+
+/** The heir keeps the promise, also without a hold-down, and while the target cannot claim it. */
+function heirKeepsPromise(now: boolean): (all: Testing) => string | undefined {
+  return (all) => {
+    const made = midway(all);
+    const { cluster, holder, target } = made;
+    all.bury(holder, 'die');
+    wait(cluster, 20_000);
+    forget(cluster, holder, now);
+    const isSealed = () => at(cluster, 0).replica?.registers.isGone(holder.member) === true;
+    made.onStep = () => {
+      if (isSealed() && target.isUp) cluster.after(0, () => target.crash('crash', false));
+    };
+    wait(cluster, 20_000);
+    made.onStep = undefined;
+    if (!isSealed()) return 'the situation does not come about: the holder is not forgotten';
+    if (isTakenFrom(made)) return 'the heir gave the address to another container';
+    target.start();
+    return made.problem ?? whyNotSettled(made, target);
+  };
+}
+
+/** The target is forgotten while its pod runs: before the first pod ends, or with the grant on its way. */
+function targetForgotten(isGranted: boolean): (all: Testing) => string | undefined {
+  return (all) => {
+    const made = midway(all, { tuning: { ...tuning, forgetRestMs: 3 * minute } });
+    const { cluster, holder, target } = made;
+    isolate(target);
+    if (isGranted) endPod(holder);
+    wait(cluster, 20_000);
+    cluster.wronglyForgotten.add(target.member);
+    forget(cluster, target, false);
+    wait(cluster, 20_000);
+    endPod(holder);
+    if (isTakenFrom(made, 40_000)) return 'the address of a forgotten target had no hold-down';
+    all.bury(target, 'die');
+    if (!isTakenFrom(made, 4 * minute)) return 'the address never came back into use';
+    return made.problem ?? cluster.violation?.message;
+  };
+}
+
+/** The target dies. The VM goes on where it was, and migrates elsewhere. */
+function targetReplaced(all: Testing): string | undefined {
+  const made = midway(all);
+  const { cluster, holder, target, other } = made;
+  all.bury(target, 'die');
+  wait(cluster, 20_000);
+  if (start(other, vm) !== '') return 'a promise ended although its target was only silent';
+  forget(cluster, target, false);
+  wait(cluster, 20_000);
+  if (start(other, vm) !== made.addresses)
+    return 'the VM cannot migrate after its target was forgotten';
+  endPod(holder);
+  return made.problem ?? whyNotSettled(made, other);
+}
+
+/** The target's run directory is deleted under the second pod, while its agent is down. */
+function targetWiped(all: Testing): string | undefined {
+  const made = midway(all);
+  const { cluster, holder, target, prefix } = made;
+  target.crash('crash', false);
+  cluster.tried.add('wipeRun');
+  target.run.wipe();
+  target.containers.isWiped = true;
+  target.start();
+  wait(cluster, 30_000);
+  if (holdingOn(holder, prefix)?.promisedTo === undefined)
+    return 'a wiped target released the promise';
+  return made.problem ?? cluster.violation?.message;
+}
+
+/** A release of an earlier migration arrives again. */
+function staleRelease(all: Testing): string | undefined {
+  const made = midway(all);
+  const { cluster, holder, target, prefix } = made;
+  const { id = '' } = holdingOn(holder, prefix)?.promisedTo ?? {};
+  endPod(target);
+  wait(cluster, 20_000);
+  if (start(target, vm) !== made.addresses) return 'the VM cannot migrate again';
+  const message = {
+    type: 'handover',
+    pool: lan.name,
+    prefix,
+    id,
+    step: { kind: 'released' },
+  } as const;
+  holder.take({ type: 'message', from: target.member, message });
+  wait(cluster, 5_000);
+  return made.problem ?? cluster.violation?.message;
+}
+
+/** The steps of a handover that succeeds, then those of one that is cancelled. */
+const steps = {
+  requested: ({ target }) => target.state?.handovers?.requests.size === 1,
+  closing: ({ holder, prefix }) => phaseOn(holder, prefix) === 'lent',
+  writing: ({ holder }) =>
+    holder.state?.handovers?.lendings.size === 1 && holder.state.register.writing !== undefined,
+  promised: ({ holder, prefix }) => holdingOn(holder, prefix)?.promisedTo !== undefined,
+  borrowed: ({ target, prefix }) => phaseOn(target, prefix) === 'borrowed',
+  bothRun: ({ target }) => runs(target),
+  withdrawing: ({ holder, prefix }) => phaseOn(holder, prefix) === 'withdrawing',
+  withdrawn: ({ holder, prefix }) => phaseOn(holder, prefix) === 'withdrawn',
+  granted: ({ holder }) =>
+    holder.state?.register.value.estate.outbox.some(({ promisedTo }) => promisedTo) === true,
+  accepting: ({ target }) =>
+    target.state?.register.writing?.some(({ change }) => change?.kind === 'accept') === true,
+  accepted: ({ target, prefix }) => holdingOn(target, prefix) !== undefined,
+  cancelReturning: ({ target, prefix }) => phaseOn(target, prefix) === 'lost',
+  cancelWriting: ({ holder }) =>
+    holder.state?.register.writing?.some(({ change }) => change?.kind === 'cancelPromise') === true,
+} satisfies Record<string, (made: Stage) => boolean>;
+
+const strikes = {
+  crash: (node) => node.crash('crash', true),
+  reboot(node) {
+    node.crash('reboot', true);
+    node.containers.reboot();
+  },
+  partition: isolate,
+} satisfies Record<string, (node: SimNode) => void>;
+
+/** A step, a fault, and the node that it strikes. */
+export type Interruption = readonly [keyof typeof steps, keyof typeof strikes, 'holder' | 'target'];
+
+/** Every combination. */
+export const interruptions: readonly Interruption[] = Object.keys(steps).flatMap((step) =>
+  Object.keys(strikes).flatMap((strike) =>
+    ['holder', 'target'].map((side) => [step, strike, side] as unknown as Interruption),
+  ),
+);
+
+/** The fault lasts until every timeout has passed, while other containers want the address. Then the handover must end. */
+export function interrupted([step, strike, side]: Interruption): (
+  all: Testing,
+) => string | undefined {
+  return (all) => {
+    const made = stage(all);
+    const { cluster, holder, target } = made;
+    made.onStep = () => {
+      if (!steps[step](made)) return;
+      made.onStep = undefined;
+      cluster.after(0, () => strikes[strike](made[side]));
+    };
+    if (start(target, vm) !== '') endPod(step.startsWith('cancel') ? target : holder);
+    wait(cluster, 15_000);
+    if (made.onStep !== undefined) return `the situation does not come about: no step ${step}`;
+    if (isTakenFrom(made) && (runs(holder) || runs(target)))
+      return 'another container got the address';
+    cluster.links.mendAll();
+    made[side].start();
+    const owner = [holder, target].find(runs);
+    if (owner !== undefined) return whyNotSettled(made, owner);
+    return isTakenFrom(made) ? cluster.violation?.message : 'the address never came back into use';
+  };
+}
+
+export const handingOver = {
+  vmMovesAround,
+  vmStays,
+  noThirdPod,
+  namesakeRefused,
+  oldAgentRefuses,
+  heirHoldsDown: heirKeepsPromise(false),
+  heirAtOnce: heirKeepsPromise(true),
+  targetForgottenFirst: targetForgotten(false),
+  targetForgottenLater: targetForgotten(true),
+  targetReplaced,
+  targetWiped,
+  staleRelease,
+  holderRebootsMidway: interrupted(['bothRun', 'reboot', 'holder']),
+  targetRebootsMidway: interrupted(['borrowed', 'reboot', 'target']),
+  targetCrashesMidway: interrupted(['bothRun', 'crash', 'target']),
+  targetCrashesAccepted: interrupted(['accepted', 'crash', 'target']),
+};
