@@ -152,6 +152,20 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'old-boot': [{ path: '/run/hedgerow/old-5c1e', detail }],
   },
   migration: { 'cannot-observe': [{ detail }] },
+  held: {
+    'no-claim': [
+      {
+        pool,
+        addresses: [{ address: '10.42.0.7', where: 'the network namespace /run/netns/web' }],
+      },
+    ],
+  },
+  blind: {
+    containers: [{ detail }],
+    'too-many': [{ detail: '1500, of which it holds 1024' }],
+    neighbours: [{ detail }],
+    networks: [{ detail }],
+  },
   route: routes,
   'route-refused': { ...routes, all: [{ detail }] },
   forwarding: { off: [{ setting: 'net.ipv4.ip_forward' }] },

@@ -12,6 +12,7 @@ import { createLan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import type { Ran } from '../support/run.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
+import { unitRights } from '../support/unitRights.ts';
 import { needed } from './setting.ts';
 
 /** Programs that these machines need. */
@@ -86,7 +87,13 @@ export async function createOldCluster(cleanup: Cleanup, count: number): Promise
       const plugins = [`${debianPluginDir}/*`, `${dirname(hedgerow)}/hedgerow-ipam`];
       await host.must('sh', ['-c', `ln -s ${plugins.join(' ')} /opt/cni/bin/`]);
       writeFileSync(host.outside('/opt/cni/bin/whereabouts'), whereabouts(store), { mode: 0o755 });
-      const node = await createNode(cleanup, home, name, host.enter, `/ip4/${on.address}/tcp/4710`);
+      const node = await createNode(
+        cleanup,
+        home,
+        name,
+        [...host.enter, ...unitRights()],
+        `/ip4/${on.address}/tcp/4710`,
+      );
       return machineOf(name, host, node);
     }),
   );

@@ -9,6 +9,7 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import { createHome, createNode, type TestNode } from '../support/testNode.ts';
+import { unitRights } from '../support/unitRights.ts';
 import { pagePools } from './page.ts';
 
 /** Where the tests install plugins, and where runtimes look for them unless told otherwise. */
@@ -39,7 +40,7 @@ export async function createSetting(cleanup: Cleanup): Promise<Setting> {
   mkdirSync(runDir, { recursive: true });
   const host = await createPrivateHost(cleanup, runDir);
   await installPlugins(host);
-  const node = await createNode(cleanup, home, 'a', host.enter);
+  const node = await createNode(cleanup, home, 'a', [...host.enter, ...unitRights()]);
   await node.init(...pagePools());
   const agent = node.start();
   const rootfs = await layRootfs(host);

@@ -7,6 +7,7 @@ import { addressOf, callCni } from '../support/cni.ts';
 import { createLan, type Host, ip, pings } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { createHome, createNode, hedgerowIpam } from '../support/testNode.ts';
+import { unitRights } from '../support/unitRights.ts';
 import { until } from '../support/until.ts';
 
 const blocked = requires({
@@ -42,7 +43,7 @@ describe.skipIf(blocked)('foreign machines on the LAN', () => {
       cleanup,
       createHome(cleanup),
       'a',
-      host.enter,
+      [...host.enter, ...unitRights()],
       '/ip4/203.0.113.200/tcp/4710',
     );
     await node.init(

@@ -103,6 +103,13 @@ export interface WaitingArguments {
     'old-boot': Detail & { readonly path: string };
   };
   migration: { 'cannot-observe': Detail };
+  held: {
+    'no-claim': {
+      readonly pool: string;
+      readonly addresses: readonly { readonly address: string; readonly where: string }[];
+    };
+  };
+  blind: { containers: Detail; 'too-many': Detail; neighbours: Detail; networks: Detail };
   route: RouteArguments;
   'route-refused': RouteArguments & { all: Detail };
   forwarding: { off: { readonly setting: string } };
@@ -448,6 +455,44 @@ export const waits: Catalogue<WaitingArguments> = {
     messages: {
       'cannot-observe': ({ detail }) =>
         `this node cannot see whether old containers still use their fenced addresses. ${detail} Release those of stopped containers with \`hedgerow migration release ADDRESS\``,
+    },
+  },
+  held: {
+    title: 'Addresses are live on this node without an allocation',
+    severity: 'warning',
+    impact:
+      'No container gets these addresses, and their blocks stay on this node, which cannot finish leaving.',
+    steps: [
+      'If another allocator assigned them, run `hedgerow import`.',
+      'Otherwise restart the containers. The agent releases each address when it is gone.',
+    ],
+    runbook: 'docs/runbooks/held-addresses.md',
+    messages: {
+      'no-claim': ({ pool, addresses }) => {
+        const named = addresses.slice(0, 8).map(({ address, where }) => `${address} (in ${where})`);
+        const more = addresses.length > 8 ? ` and ${addresses.length - 8} more` : '';
+        return `addresses of pool ${pool} are live on this node without an allocation, and are held until they are gone: ${named.join(', ')}${more}. Restart those containers, or run \`hedgerow import\` if another allocator started them`;
+      },
+    },
+  },
+  blind: {
+    title: 'A safety check cannot run',
+    severity: 'warning',
+    impact: 'This node may allocate an address that is in use where it cannot see it.',
+    steps: [
+      "Run the agent as root in the host's PID namespace, with CAP_NET_ADMIN, CAP_SYS_PTRACE and iproute2.",
+      'Run `hedgerow addr gc` to check the containers again.',
+    ],
+    runbook: 'docs/runbooks/held-addresses.md#the-agent-is-blind',
+    messages: {
+      containers: ({ detail }) =>
+        `this node cannot inspect all its containers, so it may miss addresses that are in use: ${detail}. It releases no held address, and \`hedgerow migration end\` is refused`,
+      'too-many': ({ detail }) =>
+        `too many addresses are live on this node without an allocation (${detail}). The others can be allocated twice: stop those containers, or run \`hedgerow import\``,
+      neighbours: ({ detail }) =>
+        `this node cannot check the neighbour table, so it may allocate addresses of other machines: ${detail}`,
+      networks: ({ detail }) =>
+        `this node cannot list its networks and routers, so it may allocate addresses of other machines: ${detail}. Install iproute2`,
     },
   },
   route: {

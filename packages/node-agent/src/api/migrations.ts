@@ -26,7 +26,7 @@ const stepSchema: z.ZodType<MigrationStep> = z.discriminatedUnion('step', [
   }),
   z.strictObject({ pool, step: z.enum(['hold', 'release']), held: list }),
   z.strictObject({ pool, step: z.literal('undo'), range: list, force: flag }),
-  z.strictObject({ pool, step: z.literal('end'), force: flag, abandon: flag }),
+  z.strictObject({ pool, step: z.literal('end'), force: flag, abandon: flag, ignoreBlind: flag }),
 ]);
 
 /** The routes for migrations. */

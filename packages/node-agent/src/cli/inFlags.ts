@@ -19,6 +19,7 @@ const flags: Readonly<Record<string, string>> = {
   member: '--for',
   force: '--force',
   abandon: '--abandon',
+  ignoreBlind: '--ignore-blind',
   isEnd: '--end',
   unsafe: '--unsafe',
   against: '--against',

@@ -41,8 +41,10 @@ export type MigrationStep = { readonly pool: string } & (
       readonly step: 'end';
       /** Go on although some members never began to import, as nodes that never had the old allocator. */
       readonly force?: boolean;
-      /** Go on also where an import is unfinished or was undone. */
+      /** Go on also where an import is unfinished or was undone. Implies `ignoreBlind`. */
       readonly abandon?: boolean;
+      /** Go on although some members cannot inspect all their containers, or do not answer. */
+      readonly ignoreBlind?: boolean;
     }
 );
 

@@ -61,6 +61,8 @@ export interface RunDirectoryOptions
   readonly forgetRestMs?: number;
   /** Frees what attachments without a namespace hold. Default true. */
   readonly collectsLeaks?: boolean;
+  /** Awaited at each leak scan, also where leaks are not collected. */
+  readonly onScan?: () => Promise<void>;
   /** Default: this machine's. */
   readonly namespaces?: Namespaces;
   /** Default: of this machine's processes. */
@@ -251,9 +253,9 @@ function followed<T>(does: (value: T) => void, next: (value: T) => void): (value
 }
 
 function upkeepContext(
-  { nowMs = () => performance.now(), collectsLeaks = true }: RunDirectoryOptions,
+  { nowMs = () => performance.now(), collectsLeaks = true, onScan }: RunDirectoryOptions,
   { files, place, wallMs }: BlockContext,
   namespaces: Namespaces,
 ): UpkeepContext {
-  return { files, place, namespaces, wallMs, nowMs, collectsLeaks };
+  return { files, place, namespaces, wallMs, nowMs, collectsLeaks, onScan };
 }

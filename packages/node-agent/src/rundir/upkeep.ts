@@ -20,6 +20,8 @@ export interface UpkeepContext {
   readonly nowMs: () => number;
   /** False: leaks are looked for only when somebody asks. */
   readonly collectsLeaks: boolean;
+  /** Awaited at each scan, before anything is released. */
+  readonly onScan?: (() => Promise<void>) | undefined;
 }
 
 /**
@@ -75,6 +77,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
       if (isLooking) return;
       isLooking = true;
       await repaired;
+      await context.onScan?.();
       if (collectsLeaks && !isStopped) await leaks.release();
       minutesToSweep -= 1;
       if (minutesToSweep <= 0) await inTurns(sweep());
@@ -83,6 +86,7 @@ export function createUpkeep(context: UpkeepContext): Upkeep {
     sweep: () => void inTurns(sweep()),
     async collect(dryRun) {
       await repaired;
+      await context.onScan?.();
       const found = await leaks.look(dryRun);
       return { dryRun, leaks: found, swept: dryRun ? nothing : await inTurns(sweepAll()) };
     },

@@ -17,7 +17,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, ForeignStatus, ReleaseReport } from '../../report/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
 import type { Parts } from '../parts/index.ts';
-import { placeOf, restMsOf } from '../parts/index.ts';
+import { type Held, heldInForce, placeOf, restMsOf } from '../parts/index.ts';
 
 interface Located {
   readonly address: Address;
@@ -43,12 +43,16 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   const heldMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
   const owner = ownerIn(parts, pool, address);
   const foreign = parts.foreign.reports.find((each) => each.address === written);
+  const held = heldOf(parts, address);
   return ok({
     address: written,
     pool: pool.name,
     block: formatPrefix(place.block),
     ...(typeof state === 'string' ? { blockState: state } : {}),
     ...(foreign && { reserved: `another machine uses it (${foreign.mac} on ${foreign.device})` }),
+    ...(held && {
+      reserved: `it is held, because it is live in ${held.where} without an allocation`,
+    }),
     ...(reason === undefined ? {} : { reserved: explainReserved(open, place.block, reason) }),
     ...(holder === undefined ? {} : { holder }),
     ...(holder === undefined && restLeftMs > 0 ? { restLeftMs: Math.round(restLeftMs) } : {}),
@@ -78,7 +82,11 @@ export function releaseAddress(
   const { address, pool } = located.value;
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
+    // If its container runs after all, the address is held.
+    if (released.ok) void parts.kernel.look();
     if (released.ok || released.error.code !== 'free') return released;
+    const held = heldOf(parts, address);
+    if (held !== undefined) return releaseUnclaimed(parts, held, isForced);
     const foreign = parts.foreign.reports.find((each) => each.address === formatAddress(address));
     if (foreign !== undefined) return releaseForeign(parts, foreign, isForced);
     const owner = ownerIn(parts, pool, address);
@@ -115,6 +123,32 @@ function ownerIn({ env, state }: Parts, pool: Pool, address: Address): AddressDe
   return { member, name: members.get(member)?.name ?? '', prefix, version, disputed, isSelf };
 }
 
+function heldOf({ env, held }: Parts, address: Address): Held | undefined {
+  return heldInForce(env, held).find(({ text }) => text === formatAddress(address));
+}
+
+/** Ends a hold that the agent cannot end by itself, because it does not see all namespaces. */
+function releaseUnclaimed(
+  { kernel, blind }: Parts,
+  { pool, text, where }: Held,
+  isForced: boolean,
+): Result<ReleaseReport> {
+  const used = `${text} is held, because it is live in ${where} without an allocation.`;
+  if (!blind.has('containers'))
+    return refuse('in-use', `${used} Stop that container; the agent then releases the address.`);
+  if (!isForced) return refuse('in-use', `${used} Add \`force\` if you are sure that it is gone.`);
+  kernel.release(text);
+  return ok({ address: text, pool, holder: noHolder });
+}
+
+const noHolder = {
+  network: '',
+  container: '',
+  interface: '',
+  claim: '',
+  netnsState: 'unknown',
+} as const;
+
 /** Ends the withholding of an address whose machine is gone. */
 function releaseForeign(
   { lan }: Parts,
@@ -131,6 +165,5 @@ function releaseForeign(
     return refuse('in-use', `${used}, last seen at ${lastSeen}. ${advice}`);
   }
   lan.forget(address);
-  const holder = { network: '', container: '', interface: '', claim: '' };
-  return ok({ address, pool, foreignMac: mac, holder: { ...holder, netnsState: 'unknown' } });
+  return ok({ address, pool, foreignMac: mac, holder: noHolder });
 }

@@ -13,9 +13,9 @@ import {
 import type { MigratingMember, MigrationReport, MigrationStep } from '../../report/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { migrationOf, withNames } from '../status/index.ts';
+import { checkEnd } from './checkEnd.ts';
 import { checkMembers, checkUnused, tooOld, unconfirmed, unreachable } from './members.ts';
 import { readStep } from './readStep.ts';
-import { holdStrays } from './watchStrays.ts';
 
 /** Commands wait 10 s for an answer of the local API, and the last check may take one more. Milliseconds. */
 const patienceMs = 8_000;
@@ -47,7 +47,8 @@ export async function migrate(
     return !stopped.aborted && condition();
   };
   const { pool } = asked;
-  if (asked.step === 'end') await holdStrays(parts, pool);
+  const checked = asked.step === 'end' ? await checkEnd(parts, asked) : ok(undefined);
+  if (!checked.ok) return refuse(checked.error.code, withNames(parts, checked.error.message));
   const done =
     step.value.step === 'begin' || step.value.step === 'undo'
       ? await fence(parts, asked, step.value, until)

@@ -29,7 +29,7 @@ const fieldsOf: Readonly<Record<MigrationStep['step'], Kinds>> = {
   hold: { held: 'a list of texts' },
   release: { held: 'a list of texts' },
   undo: { range: 'a list of texts', force: 'true or false?' },
-  end: { force: 'true or false?', abandon: 'true or false?' },
+  end: { force: 'true or false?', abandon: 'true or false?', ignoreBlind: 'true or false?' },
 };
 
 /** `isOperator`: an operator may fence a range of a pool before adding the pool. Codes: `bad-option`, `unknown-pool`. */

@@ -48,20 +48,22 @@ export function watchStrays(parts: Parts): () => void {
   return () => clearInterval(timer);
 }
 
-/** Looks once, if this node has imported in an open migration of the pool. */
-export async function holdStrays(parts: Parts, pool: string): Promise<void> {
+/** Looks once, if this node has imported in an open migration of the pool. True if it found one. */
+export async function holdStrays(parts: Parts, pool: string): Promise<boolean> {
   const first = await straysIn(parts, pool, oldRangeOf(parts, pool));
-  if (first.length === 0) return;
+  if (first.length === 0) return false;
   // An undo, an import or the end may come in between.
   const isImported = (): boolean => oldRangeOf(parts, pool).length > 0;
   const againMs = performance.now() + lookAgainMs;
   while (isImported() && performance.now() < againMs) await sleep(tickMs);
   const held = await straysIn(parts, pool, first);
-  if (held.length === 0 || !isImported()) return;
+  if (held.length === 0) return false;
+  if (!isImported()) return true;
   await take(parts, pool, () => ({ step: 'hold', held }));
   await take(parts, pool, () =>
     isImported() ? { step: 'begin', range: held, isImport: true } : undefined,
   );
+  return true;
 }
 
 /** Where this node's old allocator allocated. Empty unless the node has imported in an open migration. */

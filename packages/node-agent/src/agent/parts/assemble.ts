@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
 import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
-import { createNode, type Effect, type Env } from '@hedgerow/core/cluster';
+import { createNode, type Effect, type Env, type Input } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica, Update } from '@hedgerow/core/replica';
 import { Journal } from '../../journal/index.ts';
@@ -23,10 +23,13 @@ import { nodeName } from '../machine/index.ts';
 import { createLateStore, Shell } from '../shell/index.ts';
 import { CheckedVotes } from './checkedVotes.ts';
 import { loadForeign } from './foreign.ts';
+import { loadHeld } from './held.ts';
 import { openRoutes, openTransport, type RouteEvents } from './network.ts';
 import { nothingYet, type Parts } from './parts.ts';
 import { poolsHere } from './poolsHere.ts';
 import { openSet } from './storedSet.ts';
+
+type Look = Parts['kernel']['look'];
 
 /** All parts over an open state. The shell is not connected yet: nothing happens. */
 export async function assemble(options: AgentOptions, state: State): Promise<Result<Parts>> {
@@ -43,21 +46,19 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   const shell = createShell(options, state, env, { genesis, register: register.value });
   const bootId = options.bootId ?? readBootId();
   // Before any plugin may ask: a pool that is the LAN would give away this host's own address.
-  const host = await lookAround(state, log);
+  const host = await lookAround(state, log, bootId);
   const known = { pools: [...replica.pools.current.values()], ...host, env };
   const pools = poolsHere(known, register.value.estate.holdings);
-  const runDirectory = openRunDirectory({ options, log, name, pools, state, shell, bootId });
+  const look: Look = (mayReuse) => parts.kernel.look(mayReuse);
+  const site = { options, log, name, pools, state, shell, bootId };
+  const runDirectory = openRunDirectory(site, look);
   if (!runDirectory.ok) return runDirectory;
   const guests = new Guests(env, shell.state);
   const entrance = { state, env, shell, log, guests, stock: runDirectory.value.stock };
   const preSharedKeys = PreSharedKeys.open(entrance);
   if (!preSharedKeys.ok) return preSharedKeys;
-  const transport = await openTransport(options, entrance, preSharedKeys.value, {
-    onConnected: () => parts.routes?.update(),
-    onAsked: () => parts.about(),
-    onAskedAlarms: () => parts.alarms(),
-    onOrdered: (order) => parts.obey(order),
-  });
+  const callers = callersOf(() => parts);
+  const transport = await openTransport(options, entrance, preSharedKeys.value, callers);
   const heard = eventsFor(() => parts);
   const parts: Parts = {
     ...{ options, log, name, genesis },
@@ -85,9 +86,13 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   return ok(parts);
 }
 
-async function lookAround(state: State, log: Log): Promise<Pick<Parts, 'near' | 'foreign'>> {
+async function lookAround(
+  state: State,
+  log: Log,
+  bootId: string,
+): Promise<Pick<Parts, 'near' | 'foreign' | 'held'>> {
   const near = await neighbourhood().catch(() => ({ networks: [], addresses: [], routers: [] }));
-  return { near, foreign: loadForeign(state, log) };
+  return { near, foreign: loadForeign(state, log), held: loadHeld(state, log, bootId) };
 }
 
 /** The name that the node had in the cluster from which it was imported. */
@@ -105,6 +110,17 @@ function createShell(
   const pools = env.replica.pools.current;
   const node = createNode({ ...known, member: key.member, pools, store: store.storeId, tuning });
   return new Shell(node, env);
+}
+
+function callersOf(parts: () => Parts): Parameters<typeof openTransport>[3] {
+  return {
+    onConnected: () => parts().routes?.update(),
+    onAsked: () => parts().about(),
+    onAskedAlarms: () => parts().alarms(),
+    onAskedToLook: () => parts().answerLook(),
+    onOrdered: (order) => parts().obey(order),
+    look: (mayReuse) => parts().kernel.look(mayReuse),
+  };
 }
 
 /** What routes tell becomes known in the parts, which are whole before the first round has looked around. */
@@ -130,17 +146,20 @@ function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
   return { events, journal };
 }
 
-function openRunDirectory({
-  options,
-  log,
-  name,
-  pools,
-  state,
-  shell,
-  bootId,
-}: Pick<Parts, 'options' | 'log' | 'name' | 'state' | 'shell' | 'bootId'> & {
-  readonly pools: readonly Pool[];
-}): Result<RunDirectory> {
+function openRunDirectory(
+  {
+    options,
+    log,
+    name,
+    pools,
+    state,
+    shell,
+    bootId,
+  }: Pick<Parts, 'options' | 'log' | 'name' | 'state' | 'shell' | 'bootId'> & {
+    readonly pools: readonly Pool[];
+  },
+  look: Look,
+): Result<RunDirectory> {
   return createRunDirectory({
     runDir: options.runDir ?? defaultRunDir,
     files: nodeFiles,
@@ -153,7 +172,8 @@ function openRunDirectory({
     forgetRestMs: shell.state.tuning.forgetRestMs,
     bootId,
     collectsLeaks: options.leakCollection !== 'off',
-    onEvent: (event) => shell.dispatch(event),
+    onScan: look,
+    onEvent: inOrder(shell, look),
     onStoodStill: () => {
       log.warn(
         {},
@@ -163,6 +183,15 @@ function openRunDirectory({
     },
     onTrouble: (problem) => logTrouble(log, problem),
   });
+}
+
+/** A withdrawn block returns to the reserve only after a look at this host's containers. Later events wait behind it. */
+function inOrder(shell: Shell, look: Look): (event: Input) => void {
+  let last: Promise<unknown> = Promise.resolve();
+  return (event) => {
+    const looked = event.type === 'withdrawn' ? look(true) : undefined;
+    last = Promise.all([last, looked]).then(() => shell.dispatch(event));
+  };
 }
 
 /** Whoever starts containers sees it as an error of the plugin; this says since when. */

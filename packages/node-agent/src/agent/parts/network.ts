@@ -41,6 +41,9 @@ interface Callers {
   readonly onConnected: () => void;
   readonly onAsked: () => Uint8Array | undefined;
   readonly onAskedAlarms: () => Uint8Array | undefined;
+  readonly onAskedToLook: () => Promise<Uint8Array | undefined>;
+  /** Looks at this host's containers: see `Parts.kernel`. */
+  readonly look: (mayReuse: boolean) => Promise<void>;
   readonly onOrdered: (order: Uint8Array) => void;
 }
 
@@ -50,7 +53,7 @@ export async function openTransport(
   entrance: Entrance &
     Pick<RunDirectory, 'stock'> & { readonly shell: Shell; readonly guests: Guests },
   preSharedKeys: PreSharedKeys,
-  { onConnected, onAsked, onAskedAlarms, onOrdered }: Callers,
+  { onConnected, onAsked, onAskedAlarms, onAskedToLook, onOrdered, look }: Callers,
 ): Promise<Transport> {
   const { state, env, shell, log, guests } = entrance;
   const { network, bootstrap } = state.store.identity;
@@ -91,6 +94,7 @@ export async function openTransport(
       },
       onAsked,
       onAskedAlarms,
+      onAskedToLook,
       onOrdered,
       onJoin: (peer, question, seenAt) => answerJoin(entrance, peer, question, seenAt),
       onMessage: (from, message) => {
@@ -98,9 +102,14 @@ export async function openTransport(
         // Of a grant this node publishes the record.
         if (('update' in message || message.type === 'grant') && !mayPublish(from)) return;
         const input = { type: 'message', from, message } as const;
-        // The last count may be a second old, and a pool must not be called full if a container has just stopped.
-        const blocks = blocksAskedBy(message, entrance);
-        shell.dispatch(blocks === undefined ? input : { ...input, blocks });
+        const dispatch = (): void => {
+          // The last count may be a second old, and a pool must not be called full if a container has just stopped.
+          const blocks = blocksAskedBy(message, entrance);
+          shell.dispatch(blocks === undefined ? input : { ...input, blocks });
+        };
+        // No block is granted while one of its addresses is live here.
+        if (message.type === 'request') void look(true).then(dispatch);
+        else dispatch();
       },
       checkGossip: (from, update) => (mayPublish(from) ? shell.offer(update, from) : 'ignore'),
     },

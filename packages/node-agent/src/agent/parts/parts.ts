@@ -1,6 +1,6 @@
 /** What a running agent is made of: all that its rooms share. */
 import type { EventEmitter } from 'node:events';
-import type { ClusterEvent, Env } from '@hedgerow/core/cluster';
+import type { ClusterEvent, Env, Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Genesis } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
@@ -16,6 +16,7 @@ import type { Guests, PreSharedKeys, RollCall } from '../entrance/index.ts';
 import type { LateStore, Shell } from '../shell/index.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
 import type { Foreign } from './foreign.ts';
+import type { Held } from './held.ts';
 import type { StoredSet } from './storedSet.ts';
 
 /** The parts of an agent. */
@@ -53,6 +54,8 @@ export interface Parts {
   about: () => Uint8Array | undefined;
   /** The same for its alarms. */
   alarms: () => Uint8Array | undefined;
+  /** The same for a new look at its containers. */
+  answerLook: () => Promise<Uint8Array | undefined>;
   /** What an order to leave does that another member passed on; nothing before it has started. */
   obey: (order: Uint8Array) => void;
   /** Says at once what follows for pools when this host is on other networks; nothing before the agent has started. */
@@ -69,6 +72,16 @@ export interface Parts {
   foreign: Foreign;
   /** The survey that finds them. `refresh`: the networks of this host may have changed. */
   lan: { readonly refresh: () => void; readonly forget: (address: string) => void };
+  /** Addresses that are live on this host without a claim; replaced after each look. */
+  held: readonly Held[];
+  /** The watch that finds them. `mayReuse`: a reading of the last moment will do. `release`: on an operator's confirmation. */
+  kernel: {
+    readonly look: (mayReuse?: boolean) => Promise<void>;
+    readonly release: (address: string) => void;
+    readonly stop: () => void;
+  };
+  /** The safety checks that could not run, by name. */
+  readonly blind: Map<string, Waiting>;
   /** What the reducer was last told to be withheld, by pool. */
   readonly withheld: Map<string, string>;
   /** False where more hosts lie in a pool than plugins are told of: which ones they need then depends on the blocks. */
@@ -106,6 +119,9 @@ export function nothingYet(): Pick<
   | 'routeProblems'
   | 'hostWarnings'
   | 'lan'
+  | 'kernel'
+  | 'blind'
+  | 'answerLook'
   | 'withheld'
   | 'areAllHostsTold'
   | 'isFencePublished'
@@ -122,6 +138,9 @@ export function nothingYet(): Pick<
     routeProblems: [],
     hostWarnings: [],
     lan: { refresh: () => undefined, forget: () => undefined },
+    kernel: { look: async () => undefined, release: () => undefined, stop: () => undefined },
+    blind: new Map(),
+    answerLook: async () => undefined,
     withheld: new Map(),
     areAllHostsTold: false,
     isFencePublished: true,

@@ -40,6 +40,7 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     transport: { addresses: () => [] },
     events: new EventEmitter(),
     pools: [],
+    held: [],
     near: { networks: [], addresses: [], routers: [] },
     runDirectory: { setPools: () => undefined },
     routes: { update: () => world.rounds++ },

@@ -1,7 +1,5 @@
-import { afterEach, expect, it, vi } from 'vitest';
-import { createBlockGate, maxDelayMs } from './blockGate.ts';
-
-afterEach(() => vi.useRealTimers());
+import { expect, it } from 'vitest';
+import { createBlockGate } from './blockGate.ts';
 
 it('never opens a block after the effect that closes it', async () => {
   const [gate, ran, look] = [createBlockGate(), [] as string[], Promise.resolve()];
@@ -12,17 +10,13 @@ it('never opens a block after the effect that closes it', async () => {
   expect(ran).toEqual(['open a', 'close a', 'open b']);
 });
 
-it('opens a block whose look hangs, unless the agent has stopped', () => {
-  vi.useFakeTimers();
-  const [gate, ran, never] = [
-    createBlockGate(),
-    [] as string[],
-    new Promise<void>(() => undefined),
-  ];
-  gate.pass('a', () => ran.push('a'), never);
-  vi.advanceTimersByTime(maxDelayMs);
-  gate.pass('b', () => ran.push('b'), never);
+it('opens no block before its latest look has ended, or after the agent has stopped', async () => {
+  const [gate, ran, done] = [createBlockGate(), [] as string[], Promise.resolve()];
+  gate.pass('a', () => ran.push('a'), done);
+  gate.pass('a', () => ran.push('a again'), new Promise(() => undefined));
+  await done;
+  gate.pass('b', () => ran.push('b'), done);
   gate.stop();
-  vi.advanceTimersByTime(maxDelayMs);
-  expect(ran).toEqual(['a']);
+  await done;
+  expect(ran).toEqual([]);
 });

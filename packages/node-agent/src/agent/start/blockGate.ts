@@ -1,35 +1,27 @@
 /** Delays the opening of blocks. Guarantee: the effects on one block run in their order, and none runs after `stop`. */
 
-/** The reducer stops counting on a block that is not open after 2 s. Milliseconds. */
-export const maxDelayMs = 1_000;
-
 /** The gate. */
 export interface BlockGate {
-  /** Runs now, or once `after` has resolved or `maxDelayMs` has passed. An earlier effect on the block that still waits runs first. */
-  pass(block: string, run: () => void, after?: Promise<void>): void;
+  /** Runs once `after` has resolved, or without it now. Earlier effects on the block that still wait run just before it. */
+  pass(block: string, run: () => void, after?: Promise<unknown>): void;
   stop(): void;
 }
 
 /** A gate at which nothing waits yet. */
 export function createBlockGate(): BlockGate {
-  const waiting = new Map<string, { readonly open: () => void; readonly timer: NodeJS.Timeout }>();
+  const waiting = new Map<string, readonly (() => void)[]>();
   return {
     pass(block, run, after) {
-      waiting.get(block)?.open();
-      if (after === undefined) return run();
+      const runs = [...(waiting.get(block) ?? []), run];
+      waiting.set(block, runs);
       const open = (): void => {
-        if (waiting.get(block)?.open !== open) return;
-        clearTimeout(timer);
+        if (waiting.get(block) !== runs) return;
         waiting.delete(block);
-        run();
+        for (const each of runs) each();
       };
-      const timer = setTimeout(open, maxDelayMs);
-      waiting.set(block, { open, timer });
-      void after.then(open);
+      if (after === undefined) open();
+      else void after.then(open);
     },
-    stop() {
-      for (const { timer } of waiting.values()) clearTimeout(timer);
-      waiting.clear();
-    },
+    stop: () => waiting.clear(),
   };
 }

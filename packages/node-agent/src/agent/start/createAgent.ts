@@ -21,7 +21,7 @@ import {
   onLeft,
   watchUnreachable,
 } from '../departures/index.ts';
-import { watchHeld, watchStrays } from '../migrations/index.ts';
+import { answerLook, watchHeld, watchStrays } from '../migrations/index.ts';
 import type { Parts } from '../parts/index.ts';
 import { assemble, bytesOf, placeOf, runBlock } from '../parts/index.ts';
 import type { ShellPorts } from '../shell/index.ts';
@@ -34,6 +34,7 @@ import { createOwnerHints } from './ownerHints.ts';
 import { createPruning } from './pruning.ts';
 import { createTelling, type Telling } from './telling.ts';
 import { tellPools, watchHost } from './watchHost.ts';
+import { watchKernel } from './watchKernel.ts';
 import { type LanWatch, watchLan } from './watchLan.ts';
 
 const optionKinds: OptionKinds<AgentOptions> = {
@@ -82,6 +83,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
     await stopParts(parts, start.error.message);
     return start;
   }
+  await watchKernel(parts);
   const listening = await parts.transport.start();
   const found = listening.ok ? parts.runDirectory.found() : listening;
   if (!found.ok) {
@@ -94,6 +96,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   for (const event of ['ownership', 'members'] as const) parts.events.on(event, hints.changed);
   parts.about = () => aboutOf(parts);
   parts.alarms = () => alarmsToTell(parts);
+  parts.answerLook = () => answerLook(parts);
   parts.obey = (told) => void (hearRevocation(parts, told) || obeyLeave(parts, told));
   const lan = watchLan(parts);
   const names = watchNames(parts);
@@ -229,6 +232,9 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
     case 'ownership':
       journal.records(event.records.filter(isInForce(parts)), (member) => withNames(parts, member));
       events.emit('ownership', event.records);
+      // Containers of an earlier member of this machine may run in space that has just arrived.
+      if (event.records.some(({ body }) => body.owner === parts.state.key.member))
+        void parts.kernel.look(true);
       routes?.update();
       return;
     case 'members':
@@ -266,6 +272,7 @@ async function stopParts(parts: Parts, why?: string): Promise<void> {
   // Guardians that are told need not wait until they believe the next start.
   shell.dispatch({ type: 'stopping' });
   shell.stop();
+  parts.kernel.stop();
   runDirectory.stop(why);
   endAddNotes(placeOf(parts));
   await routes?.stop();

@@ -1,5 +1,6 @@
 /** What the agent sees to on its host: old routes go, pools that meet other networks are told, and plugins know pools as they are. */
 import { existsSync } from 'node:fs';
+import { bitsOf } from '@hedgerow/core/address';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
 import { type FencedPool, isInForce } from '@hedgerow/core/internal/fence';
@@ -15,7 +16,7 @@ import {
   toldIn,
 } from '../../routes/index.ts';
 import { databasePath } from '../../store/index.ts';
-import { type Parts, poolsHere } from '../parts/index.ts';
+import { heldInForce, noteBlind, type Parts, poolsHere } from '../parts/index.ts';
 import { sharedWithHosts } from './sharedWithHosts.ts';
 
 /** Networks come and go while an agent runs, and so do agents of other clusters. */
@@ -24,15 +25,16 @@ const lookEveryMs = 60_000;
 /** After members changed, what they tell of their hosts is looked at once for all that changes within this time. */
 const soonMs = 100;
 
-/** Plugins of this host know pools as they are from now on. */
-export function tellPools(parts: Parts): void {
+/** Plugins of this host know pools as they are from now on. False where their files could not be written. */
+export function tellPools(parts: Parts): boolean {
   const pools = poolsHere(parts, parts.shell.state.register.value.estate.holdings);
-  parts.areAllHostsTold = pools.every(
-    ({ exclude = [], fenced }) => exclude.length < maxHeldBack && fenced === undefined,
-  );
+  parts.areAllHostsTold =
+    parts.held.length === 0 &&
+    pools.every(({ exclude = [], fenced }) => exclude.length < maxHeldBack && fenced === undefined);
   const isWritten = parts.runDirectory.setPools(pools);
   parts.isFencePublished = isWritten || pools.every(({ fenced }) => fenced === undefined);
   tellWithheld(parts, pools);
+  return isWritten;
 }
 
 /** The reducer must not count as free what plugins may not allocate. That follows the pool's own exclusions, and precedes the fence. */
@@ -40,9 +42,13 @@ function tellWithheld(parts: Parts, published: readonly FencedPool[]): void {
   for (const { name, exclude = [], fenced = 0 } of published) {
     const own = parts.env.replica.pools.current.get(name)?.exclude?.length ?? 0;
     const prefixes = exclude.slice(own, exclude.length - fenced);
-    if (prefixes.join() === (parts.withheld.get(name) ?? '')) continue;
-    parts.withheld.set(name, prefixes.join());
-    parts.shell.dispatch({ type: 'withheld', pool: name, prefixes });
+    const held = heldInForce(parts.env, parts.held)
+      .filter(({ pool }) => pool === name)
+      .map(({ address, text }) => `${text}/${bitsOf(address.family)}`);
+    const told = [...prefixes, ...held].join();
+    if (told === (parts.withheld.get(name) ?? '')) continue;
+    parts.withheld.set(name, told);
+    parts.shell.dispatch({ type: 'withheld', pool: name, prefixes, held });
   }
 }
 
@@ -125,6 +131,7 @@ async function look(parts: Parts): Promise<readonly string[] | undefined> {
     const near = await neighbourhood();
     const routes = await hostRoutes();
     parts.near = near;
+    noteBlind(parts, 'networks', undefined);
     const { pools } = parts;
     const networks = near.networks.filter(
       (network) => !pools.some((pool) => isPodBridge(network, pool)),
@@ -137,7 +144,7 @@ async function look(parts: Parts): Promise<readonly string[] | undefined> {
       ...(await strayWarnings(pools)),
     ];
   } catch (error) {
-    parts.log.debug({ problem: String(error) }, 'cannot list the networks of this host');
+    noteBlind(parts, 'networks', (error as Error).message);
     return undefined;
   }
 }

@@ -19,17 +19,26 @@ import {
 } from '../../lan/index.ts';
 import type { AddressHolder, ForeignStatus } from '../../report/index.ts';
 import { isGiven } from '../../routes/index.ts';
-import { isMigrating, type Parts, storeForeign, withoutHostsHere } from '../parts/index.ts';
+import {
+  isMigrating,
+  noteBlind,
+  type Parts,
+  storeForeign,
+  withoutHostsHere,
+} from '../parts/index.ts';
 import { createBlockGate } from './blockGate.ts';
+import { inSequence } from './inSequence.ts';
 import { tellPools } from './watchHost.ts';
 
 const lookEveryMs = 1_000;
+/** The reducer stops counting on a block that is not open after 2 s. Milliseconds. */
+const maxDelayMs = 1_000;
 
 type BlockEffect = Extract<Effect, { pool: string }>;
 
 /** The running survey. */
 export interface LanWatch {
-  /** Runs an effect on a block. A block on a shared network is published after a look. */
+  /** Runs an effect on a block. A block opens after a look at this host's containers, and at its network if that is shared. */
   readonly block: (effect: BlockEffect, run: () => void) => void;
   readonly stop: () => void;
 }
@@ -44,7 +53,10 @@ export function watchLan(parts: Parts): LanWatch {
     () => links,
     (findings) => isStopped || publish(parts, findings),
   );
-  const look = oneAtATime(parts, (isFull) => (isStopped ? undefined : survey.look(isFull)));
+  const look = inSequence(async (isFull) => {
+    if (!isStopped)
+      noteBlind(parts, 'neighbours', await survey.look(isFull).then(() => undefined, String));
+  });
   const gate = createBlockGate();
   const refresh = (): void => {
     links = linksOf(parts.pools, parts.near);
@@ -54,6 +66,7 @@ export function watchLan(parts: Parts): LanWatch {
     else {
       clearInterval(timer);
       timer = undefined;
+      parts.blind.delete('neighbours');
     }
   };
   parts.lan = { refresh, forget: (text) => survey.forget(text) };
@@ -65,7 +78,10 @@ export function watchLan(parts: Parts): LanWatch {
       const { type, pool, prefix } = effect;
       const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
       if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
-      gate.pass(`${pool} ${prefix}`, run, waits ? look(true) : undefined);
+      const opens = type === 'publishBlock' || type === 'reopenBlock';
+      const looks =
+        opens && Promise.all([parts.kernel.look(true), waits && inTime(parts, look(true))]);
+      gate.pass(`${pool} ${prefix}`, run, looks || undefined);
     },
     stop() {
       isStopped = true;
@@ -76,30 +92,11 @@ export function watchLan(parts: Parts): LanWatch {
   };
 }
 
-/** The promise is that of a look which begins after the call. All calls during one look share the next. */
-function oneAtATime(
-  { log }: Parts,
-  look: (isFull: boolean) => Promise<void> | undefined,
-): (isFull: boolean) => Promise<void> {
-  let last = Promise.resolve();
-  let next: { isFull: boolean } | undefined;
-  let problem = '';
-  const run = async (): Promise<void> => {
-    const isFull = next?.isFull ?? false;
-    next = undefined;
-    try {
-      await look(isFull);
-    } catch (error) {
-      if (String(error) !== problem)
-        log.warn({}, `cannot check the neighbour table for foreign machines: ${error}`);
-      problem = String(error);
-    }
-  };
-  return (isFull) => {
-    if (next === undefined) last = last.then(run);
-    next = { isFull: isFull || next?.isFull === true };
-    return last;
-  };
+/** Resolves with the look, or after `maxDelayMs`, which is reported. */
+async function inTime(parts: Parts, look: Promise<void>): Promise<void> {
+  const isLate = await Promise.race([look, sleep(maxDelayMs, true, { ref: false })]);
+  if (isLate)
+    noteBlind(parts, 'neighbours', `a block opened after ${maxDelayMs} ms without the result`);
 }
 
 function surveyOf(

@@ -59,6 +59,8 @@ function node({
     runDirectory: { problems: () => [] },
     routeProblems: [],
     hostWarnings: [],
+    held: [],
+    blind: new Map(),
     foreign: { machines: [], reports: [], warnings: [] },
     departures: {},
   } as unknown as Parts;

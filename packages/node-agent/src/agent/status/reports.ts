@@ -36,7 +36,7 @@ import {
 } from '../../report/index.ts';
 import type { Readiness } from '../../rundir/index.ts';
 import { forwardingProblems } from '../machine/index.ts';
-import { listenOf, type Parts } from '../parts/index.ts';
+import { heldInForce, listenOf, type Parts } from '../parts/index.ts';
 import { isApart } from './apart.ts';
 import { withCounts } from './counted.ts';
 import { dialsOf, whileDialling } from './dials.ts';
@@ -62,6 +62,8 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     ...routeProblems.map(routeWaiting),
     ...forwarding(parts),
     ...waitingForHeld(parts),
+    ...waitingForUnclaimed(parts),
+    ...parts.blind.values(),
   ];
   return {
     member: node.member,
@@ -210,6 +212,16 @@ function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStat
 function waitingForHeld({ heldProblem }: Parts): Status['waiting'] {
   if (heldProblem === undefined) return [];
   return [waiting('migration', 'cannot-observe', { detail: heldProblem })];
+}
+
+function waitingForUnclaimed({ env, held, pools }: Parts): Status['waiting'] {
+  const all = heldInForce(env, held);
+  return pools.flatMap(({ name: pool }) => {
+    const addresses = all
+      .filter((each) => each.pool === pool)
+      .map(({ text, where }) => ({ address: text, where }));
+    return addresses.length === 0 ? [] : [waiting('held', 'no-claim', { pool, addresses })];
+  });
 }
 
 function forwarding({ options, pools }: Parts): Status['waiting'] {

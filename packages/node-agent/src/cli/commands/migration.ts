@@ -58,16 +58,26 @@ const migrationEnd: CommandSpec = {
       .option(
         '--abandon',
         'proceed even if an import is unfinished or undone: duplicates addresses if the old allocator still runs',
+      )
+      .option(
+        '--ignore-blind',
+        'proceed even if some members cannot inspect all their containers, or do not answer',
       );
   },
   async run(context) {
-    const { force = false, abandon = false } = context.command.opts<{
+    const {
+      force = false,
+      abandon = false,
+      ...more
+    } = context.command.opts<{
       force?: boolean;
       abandon?: boolean;
+      ignoreBlind?: boolean;
     }>();
     const [named] = context.command.args;
     const pool = named === undefined ? await onlyPool(context) : ok(named);
-    return pool.ok ? take(context, { pool: pool.value, step: 'end', force, abandon }) : pool;
+    const flags = { force, abandon, ...(more.ignoreBlind && { ignoreBlind: true }) };
+    return pool.ok ? take(context, { pool: pool.value, step: 'end', ...flags }) : pool;
   },
 };
 

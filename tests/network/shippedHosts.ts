@@ -1,0 +1,114 @@
+// Hosts that see only their own containers, each with an agent in the sandbox that it ships with.
+
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import type { AgentProcess } from '../support/agentProcess.ts';
+import type { Cleanup } from '../support/cleanup.ts';
+import { addressOf, type CniAnswer, callCni } from '../support/cni.ts';
+import { createLan } from '../support/namespaces.ts';
+import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
+import { podSandbox, unitSandbox } from '../support/shippedSandbox.ts';
+import {
+  createHome,
+  createNode,
+  hedgerowIpam,
+  networkOf,
+  type TestNode,
+} from '../support/testNode.ts';
+
+/** A member on a host of its own. */
+export interface ShippedHost {
+  readonly host: PrivateHost;
+  readonly node: TestNode;
+  /** Of its last start. */
+  agent: AgentProcess;
+  start(): Promise<void>;
+  /** Runs a shell script on the host. */
+  sh(script: string): Promise<unknown>;
+  /** Makes a network namespace without a process, which has these addresses. */
+  container(name: string, ...addresses: readonly string[]): Promise<unknown>;
+  /** An ADD that requests this address. */
+  request(address: string, waitMs?: number): Promise<CniAnswer>;
+  /** Allocates until the pool is full. */
+  fill(pool?: string): Promise<readonly string[]>;
+  /** The messages of a waiting code. */
+  waits(code: string): Promise<string>;
+}
+
+/** The first host founds a cluster with these words of `init`, and the others join. */
+export async function createShippedHosts(
+  cleanup: Cleanup,
+  sandboxes: readonly ('unit' | 'pod')[],
+  ...words: readonly string[]
+): Promise<readonly ShippedHost[]> {
+  const [home, lan] = [createHome(cleanup), await createLan(cleanup)];
+  const hosts: ShippedHost[] = [];
+  let token: string | undefined;
+  for (const [at, sandbox] of sandboxes.entries()) {
+    const name = `n${at + 1}`;
+    const on = await lan.addHost(name, `192.0.2.${at + 1}`);
+    mkdirSync(join(home, name, 'run'), { recursive: true });
+    const host = await createPrivateHost(cleanup, join(home, name, 'run'), { on });
+    await host.must('sh', ['-c', 'mount --make-rshared /run && ip netns add spare']);
+    const inside = sandbox === 'unit' ? await unitSandbox(home) : podSandbox(home);
+    const node = await createNode(
+      cleanup,
+      home,
+      name,
+      [...host.enter, ...inside],
+      `/ip4/${on.address}/tcp/4710`,
+    );
+    if (token === undefined) token = await node.init(...words);
+    else await node.join(token);
+    const made = shipped(host, node);
+    await made.start();
+    hosts.push(made);
+  }
+  return hosts;
+}
+
+function shipped(host: PrivateHost, node: TestNode): ShippedHost {
+  let containers = 0;
+  const sh = (script: string): Promise<unknown> => host.must('sh', ['-ec', script]);
+  const add = (config: Readonly<Record<string, unknown>>): Promise<CniAnswer> =>
+    callCni({
+      plugin: hedgerowIpam,
+      verb: 'ADD',
+      containerId: `c${++containers}`,
+      config,
+      prefix: host.enter,
+    });
+  const made: ShippedHost = {
+    host,
+    node,
+    agent: undefined as never,
+    async start() {
+      made.agent = node.start();
+      await made.agent.untilReady();
+    },
+    sh,
+    container: (name, ...addresses) =>
+      sh(`ip netns add ${name}; ip -n ${name} link add eth0 type veth peer name other
+        for each in ${addresses.join(' ')}; do ip -n ${name} address add $each dev eth0; done`),
+    request(address, waitMs = 20_000) {
+      const config = {
+        ...networkOf(node.place.runDir, { waitMs }),
+        runtimeConfig: { ips: [address] },
+      };
+      return add(config);
+    },
+    async fill(pool = 'default') {
+      const addresses: string[] = [];
+      for (;;) {
+        const added = await add(networkOf(node.place.runDir, { pool, waitMs: 20_000 }));
+        if (!added.ok) return addresses;
+        addresses.push(addressOf(added).replace(/\/.*/, ''));
+      }
+    },
+    async waits(code) {
+      const { waiting } = await made.agent.status();
+      return waiting.flatMap((each) => (each.code === code ? [each.message] : [])).join('\n');
+    },
+  };
+  return made;
+}
