@@ -1,0 +1,167 @@
+// Plays a scenario on a real cluster, and compares each answer with what the reference allocator allows.
+
+import type { AddressDetail } from '@hedgerow/node-agent';
+import { until } from '../../support/until.ts';
+import { callerOf, type Network, type Outcome } from './callers.ts';
+import { type Cluster, changePool, createNetwork } from './cluster.ts';
+import type { TestPool } from './pools.ts';
+import { type Allowed, addressesOf, Reference, type Request } from './reference.ts';
+import type { Event, Scenario } from './scenario.ts';
+
+type Start = Extract<Event, { kind: 'start' }>;
+type Container = Exclude<Outcome, string>;
+type Chains = readonly (readonly TestPool[])[];
+
+/** An ADD waits this long for another node's address, and then takes the next choice. */
+const otherNodeMs = 2_000;
+
+/** Each attempt needs pools of its own. */
+export const attempts = 3;
+
+/**
+ * Rejects at the first answer that the rule does not allow. Resolves to the steps of the rule that decided an answer. A busy machine
+ * can make an address arrive too late, so a wrong answer that came after the wait counts only if every attempt has one.
+ */
+export async function play(
+  cluster: Cluster,
+  scenario: Scenario,
+  firstSlot: number,
+  attempt = 0,
+): Promise<readonly Allowed['step'][]> {
+  const run = new Run(cluster, await createNetwork(cluster, scenario, firstSlot + attempt));
+  try {
+    for (const [at, event] of scenario.events.entries()) await run.apply(event, `c${at}`);
+  } catch (error) {
+    const heading = `seed ${scenario.seed} (${[...scenario.has].join(', ')})`;
+    const report = [`${heading}: ${(error as Error).message}`, ...run.history].join('\n');
+    if (!run.isLate || attempt + 1 === attempts) throw new Error(report);
+    console.warn(`Repeating ${report}`);
+    return play(cluster, scenario, firstSlot, attempt + 1);
+  }
+  return run.steps;
+}
+
+class Run {
+  readonly history: string[] = [];
+  readonly steps: Allowed['step'][] = [];
+  /** True while an answer is judged that came after the wait for another node. */
+  isLate = false;
+  readonly #cluster: Cluster;
+  readonly #network: Network;
+  /** What each pool had before it grew. */
+  readonly #original: ReadonlySet<string>;
+  readonly #reference = new Reference();
+  readonly #running: Container[] = [];
+
+  constructor(cluster: Cluster, network: Network) {
+    this.#cluster = cluster;
+    this.#network = network;
+    this.#original = new Set(network.chains.flat().flatMap(addressesOf));
+  }
+
+  async apply(event: Event, id: string): Promise<void> {
+    if (event.kind === 'start') return this.#start(event, id);
+    if (event.kind === 'end') return this.#end(event.pick);
+    this.history.push(event.kind);
+    for (const pool of this.#network.chains.flatMap((chain) => chain.slice(0, 1))) {
+      const { name, growth } = pool;
+      if (event.kind !== 'grow') {
+        await changePool(this.#cluster, name, event.kind, name);
+        pool.isDisabled = event.kind === 'disable';
+        continue;
+      }
+      await changePool(this.#cluster, name, 'grow', name, growth.prefix, '--yes');
+      if (growth.setting) await changePool(this.#cluster, name, 'set', name, growth.setting);
+      pool.automatic = [...pool.automatic, ...growth.added];
+    }
+  }
+
+  /** A Docker network has no fallback, and keeps its subnet when the pool grows. */
+  #chainsFor({ caller }: Start): Chains {
+    const { chains } = this.#network;
+    if (caller !== 'docker') return chains;
+    const inSubnet = (pool: TestPool) => pool.automatic.filter((each) => this.#original.has(each));
+    return chains.map((chain) =>
+      chain.slice(0, 1).map((pool) => ({ ...pool, automatic: inSubnet(pool) })),
+    );
+  }
+
+  async #start(event: Start, id: string): Promise<void> {
+    const { caller, node, name, pick } = event;
+    const chains = this.#chainsFor(event);
+    const requestable = (chains[0] ?? []).flatMap(addressesOf);
+    const requested = pick === undefined ? undefined : picked(requestable, pick);
+    // A container with a requested address needs no name.
+    const request: Request = { id, node, name: requested ? undefined : name, requested };
+    const allowed = chains.map((chain, at) =>
+      this.#reference.allowed(chain, at === 0 ? request : { ...request, requested: undefined }),
+    );
+    const beganMs = performance.now();
+    const host = this.#cluster[node]?.node;
+    const outcome = host ? await callerOf[caller](host, this.#network, request) : 'no such node';
+    const got = typeof outcome === 'string' ? outcome : outcome.given.map((each) => each.address);
+    const tookMs = Math.round(performance.now() - beganMs);
+    this.isLate = tookMs >= otherNodeMs;
+    this.history.push(
+      `${caller} on n${node}, ${requested ?? name ?? 'no name'}: ${got} (${tookMs} ms)`,
+    );
+    if (typeof outcome === 'string') {
+      const isRight = ({ mayRefuse }: Allowed) =>
+        mayRefuse === 'quota' ? outcome.includes('quota') : mayRefuse;
+      if (!allowed.some(isRight))
+        throw new Error(`a refusal, where the rule says ${JSON.stringify(allowed)}`);
+      this.isLate = false;
+      this.steps.push('full');
+      return;
+    }
+    for (const [at, chain] of chains.entries()) {
+      const { address = '', gateway } = outcome.given[at] ?? {};
+      const { addresses, step } = allowed[at] as Allowed;
+      if (!addresses.includes(address))
+        throw new Error(`${address}, where the rule says ${step}: ${addresses}`);
+      const pool = chain.find((each) => addressesOf(each).includes(address));
+      // Docker has its own gateway. The imported network had one for IPv4 only.
+      const isExempt = caller === 'docker' || (this.#network.isImported && at > 0 && !gateway);
+      if (!isExempt && gateway !== pool?.gateway)
+        throw new Error(`${address} has the gateway ${gateway}`);
+      this.#reference.start(chain, request, address);
+      this.steps.push(step);
+    }
+    this.isLate = false;
+    this.#running.push(outcome);
+    await this.#untilNamesAreKnown(outcome, false);
+  }
+
+  async #end(pick: number): Promise<void> {
+    const container = picked(this.#running, pick);
+    if (container === undefined) return;
+    this.#running.splice(this.#running.indexOf(container), 1);
+    await container.end();
+    for (const { address } of container.given) this.#reference.end(address);
+    this.history.push(`end of ${container.given.map(({ address }) => address)}`);
+    await this.#untilNamesAreKnown(container, true);
+  }
+
+  /** Names travel by gossip, and the rule holds for the names that a node knows. */
+  async #untilNamesAreKnown({ given }: Container, hasEnded: boolean): Promise<void> {
+    for (const { address } of given) {
+      const isNamed = this.#reference.nameOf(address) !== undefined;
+      for (const { agent } of this.#cluster) {
+        const what = `${agent.place.name} knows that ${address} has ${isNamed ? 'a' : 'no'} name`;
+        await until(what, async () => {
+          const { keptFor, keptLeftMs } = await agent.ask<AddressDetail>(
+            `/v1/address?address=${address}`,
+          );
+          return (
+            (keptFor !== undefined) === isNamed &&
+            (keptLeftMs !== undefined) === (isNamed && hasEnded)
+          );
+        });
+      }
+    }
+  }
+}
+
+function picked<T>(items: readonly T[], pick: number): T | undefined {
+  return items[Math.floor(pick * items.length)];
+}

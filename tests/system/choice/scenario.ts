@@ -1,0 +1,66 @@
+// What a seed draws: each property of the pools and each caller on its own, and the order of the events.
+
+import { Random } from '../../../packages/core/src/testing/chance/index.ts';
+
+export const properties = [
+  'range',
+  'static',
+  'sticky',
+  'fallback',
+  'quota',
+  'disabled',
+  'grown',
+  'dualStack',
+  'imported',
+] as const;
+export type Property = (typeof properties)[number];
+
+export const callers = ['plugin', 'library', 'docker'] as const;
+export type CallerName = (typeof callers)[number];
+
+export const nodeCount = 3;
+
+/** `pick` is a fraction that selects among the containers or addresses that there are by then. */
+export type Event =
+  | {
+      readonly kind: 'start';
+      readonly caller: CallerName;
+      readonly node: number;
+      readonly name?: string;
+      /** Requests an address. */
+      readonly pick?: number;
+    }
+  | { readonly kind: 'end'; readonly pick: number }
+  | { readonly kind: 'disable' | 'enable' | 'grow' };
+
+export interface Scenario {
+  readonly seed: number;
+  readonly has: ReadonlySet<Property>;
+  readonly events: readonly Event[];
+}
+
+const length = 30;
+
+export function scenarioOf(seed: number): Scenario {
+  const random = new Random(seed);
+  const below = (count: number) => random.below(count);
+  const has = new Set(properties.filter(() => below(2) === 0));
+  const events = Array.from({ length }, (): Event => {
+    if (below(5) < 2) return { kind: 'end', pick: random.next() };
+    const caller = callers[below(callers.length)] as CallerName;
+    return {
+      kind: 'start',
+      caller,
+      node: below(nodeCount),
+      ...(below(3) > 0 && { name: `${caller}-${below(2)}` }),
+      ...(below(5) === 0 && { pick: random.next() }),
+    };
+  });
+  if (has.has('grown')) events.splice(below(length - 5), 0, { kind: 'grow' });
+  if (has.has('disabled')) {
+    const at = below(length - 10);
+    events.splice(at + 6, 0, { kind: 'enable' });
+    events.splice(at, 0, { kind: 'disable' });
+  }
+  return { seed, has, events };
+}
