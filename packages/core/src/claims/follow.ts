@@ -17,11 +17,12 @@ import { isNewer, keptFor, keyOf, leftOf } from './kept.ts';
 import { keptPath, type RunPlace, restingPath, wantedPath } from './layout.ts';
 import { holderAt } from './list.ts';
 import { type NameLine, type NameLookup, readNames } from './namesFile.ts';
+import { ownerLine } from './owners.ts';
 import type { OpenPool } from './poolFile.ts';
 import { blockState } from './publish.ts';
 import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
 import type { Files } from './types.ts';
-import { takenBy } from './whyNot.ts';
+import { obstacleText, takenBy } from './whyNot.ts';
 
 /** The address that a name has in one pool. */
 interface Own {
@@ -177,12 +178,15 @@ function whyNotFollowed(
         'its owner was forgotten, and the hold-down has not ended',
         `wait for the hold-down, or run ${drop} to start now with another address`,
       );
-    default:
-      return refused(
-        'not-here',
-        `it did not arrive from node ${node} in time`,
-        `try again, and check \`hedgerow status\` on both nodes; an offline block never moves; to start with another address, run ${drop}`,
-      );
+    default: {
+      const owner = ownerLine(files, place, pool.name, line.address);
+      const isRefused = owner?.obstacle === 'refused' || owner?.obstacle === 'requester';
+      const next = isRefused
+        ? obstacleText(pool, line.address, owner)
+        : 'try again, and check `hedgerow status` on both nodes; an offline block never moves';
+      const why = `it did not arrive from node ${node} in time`;
+      return refused('not-here', why, `${next}; to start with another address, run ${drop}`);
+    }
   }
 }
 

@@ -110,7 +110,8 @@ export function whyNotHere(
     : `${text} belongs to node ${owner.name} and was not transferred: ${obstacleText(pool, address, owner)}`;
 }
 
-function obstacleText(
+/** Why the owner has not transferred the block of a requested address, and what to do. */
+export function obstacleText(
   pool: OpenPool,
   address: Address,
   { name, obstacle, detail }: OwnerLine,
