@@ -12,7 +12,7 @@ import { callers, properties, scenarioOf } from './choice/scenario.ts';
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
-/** The first four are the sample of `npm test`. */
+/** The first four are the sample of `npm test`. In seed 12 the library needs a kept address of another node in both families. */
 const seeds = Array.from({ length: 40 }, (_, at) => at + 12);
 const chosen = process.env['CHOICE_SEEDS']?.split(',').map(Number);
 

@@ -15,6 +15,7 @@ import {
   checkPlain,
   defaultWaitMs,
   isRunning,
+  listAttachment,
   type OpenPool,
   type PoolWish,
   type RunPlace,
@@ -33,6 +34,7 @@ import {
   type Pause,
 } from '@hedgerow/core/internal/noSpace';
 import { answers } from '../rundir/answers.ts';
+import { type EarlierChoices, withEarlierChoice } from './earlier.ts';
 import {
   allocationOf,
   attachmentOf,
@@ -133,9 +135,10 @@ async function keepTrying(
   patience: Patience<WatchedTicket>,
   signal: AbortSignal | undefined,
 ): Promise<Result<readonly Allocation[], AllocationRefusal>> {
+  const earlier: EarlierChoices = new Map();
   for (let waitedMs = 0; ; waitedMs = patience.woke()) {
     if (signal?.aborted) return aborted();
-    const tried = attempt(ground, asked, patience);
+    const tried = attempt(ground, asked, patience, earlier);
     if (tried.ok) {
       patience.asker.end();
       return untilListed(tried.isListed).then(() => ok(tried.value));
@@ -158,7 +161,12 @@ function aborted(): Refused {
   return refuse('aborted', 'The caller stopped waiting for an address; nothing was allocated.');
 }
 
-function attempt(ground: Ground, asked: Asked, patience: Patience<WatchedTicket>): Tried {
+function attempt(
+  ground: Ground,
+  asked: Asked,
+  patience: Patience<WatchedTicket>,
+  earlier: EarlierChoices,
+): Tried {
   const { host } = ground;
   const found = lookUp(ground, asked);
   if (!found.ok) {
@@ -184,14 +192,19 @@ function attempt(ground: Ground, asked: Asked, patience: Patience<WatchedTicket>
       isAgentRunning: () => isRunning(host, agent),
       isPausing: () => pause !== undefined,
       waitForSpace: (wish, lack) => {
+        if (earlier.has(wish.pool.name)) return false;
+        for (const { held } of listAttachment(host.files, place, asked.attachment)?.claims ?? [])
+          if (held !== undefined) earlier.set(held.pool, held.address);
         lacking = wish.requested === undefined ? wish : undefined;
         pause = patience.pause(place, agent, wish, lack);
         return false;
       },
     },
-    wishes.value,
+    wishes.value.map((wish) => withEarlierChoice(wish, earlier)),
   );
   if (!held.ok) {
+    // Another caller or node has taken an earlier choice.
+    if (earlier.delete(held.error.pool ?? '')) return attempt(ground, asked, patience, earlier);
     const shortage = () => lacking && patience.shortageOf(place, lacking);
     const refusal = () => whyNot(ground, place, held.error, asked.excluded, shortage());
     return { ok: false, pause, refusal };
