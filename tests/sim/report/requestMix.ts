@@ -24,7 +24,7 @@ export function withRequests(seed: number, { script, options }: Run): Run {
   if (!('faults' in script.events)) throw new Error('a mix has rates of faults');
   const isMixed = new Random(seed, 23).chance(0.25);
   const featureLevels = isMixed ? [featureLevel, featureLevel, featureLevel, 2] : [featureLevel];
-  const faults = { ...absences, ...script.events.faults, seek: 400 };
+  const faults = { ...script.events.faults, ...absences, seek: 400 };
   const lastsMs = Math.min(script.lastsMs, 600_000);
   return {
     script: { ...script, seed, lastsMs, events: { ...script.events, faults } },

@@ -1,5 +1,6 @@
 /** L2: a request for space succeeds if any reachable member has reserve. */
-import { prefixOf, sizeOf } from '../../address/index.ts';
+import { covers, prefixOf, sizeOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
 import { withoutExcluded } from '../../cluster/blocks/index.ts';
 import { blockKey, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
@@ -65,10 +66,18 @@ function reserveSomewhere(cluster: World, pool: string, asker: string): string |
     const reserve = cluster.registers
       .of(member)
       .flatMap((estate) => ofUse(withoutExcluded(state, estate).holdings, pool, 'reserve'))
-      .find(({ prefix }) => !cluster.isTainted(pool, prefix));
+      .find(({ prefix }) => !cluster.isTainted(pool, prefix) && !hasStrays(state, prefix));
     if (reserve === undefined || hasNoQuorum(cluster, member)) continue;
     if (!givesWhatIsThere(cluster, member, asker))
       return `${name} has ${reserve.prefix} in reserve`;
   }
   return undefined;
+}
+
+/** True if containers of an earlier membership on this machine hold the whole prefix: see the alarm `strays`. */
+function hasStrays({ blocks }: NodeState, prefix: Cidr): boolean {
+  return [...blocks.values()].some(
+    (block) =>
+      block.phase === 'lost' && block.used > 0 && covers(prefixOf(block.prefix), prefixOf(prefix)),
+  );
 }

@@ -105,16 +105,21 @@ export const seek: FaultEvent = {
   name: 'seek',
   hourly: rateOf('seek'),
   draw: (random) => [random.below(1024), random.below(1024), random.below(1024)],
-  play(cluster, [pick, other, which = 0]) {
+  play(cluster, [pick, other = 0, which = 0]) {
     const node = nodeAt(cluster, pick);
-    const { holdings } = nodeAt(cluster, other).disk.register.estate;
+    const isUpgraded = (node.featureLevel ?? 0) >= partialReclaimLevel;
+    // Half of the requests go to an absent owner, if there is one, so that its guardians reclaim the block.
+    const absent = cluster.nodes.filter(
+      (each) => each !== node && !cluster.links.areLinked(node, each),
+    );
+    const aimed = isUpgraded && other % 2 === 0 ? absent[(other / 2) % absent.length] : undefined;
+    const { holdings } = (aimed ?? nodeAt(cluster, other)).disk.register.estate;
     const there = holdings[which % Math.max(1, holdings.length)];
     if (!node.isUp || there === undefined) return undefined;
     const { family, value } = prefixOf(there.prefix);
     const requested = formatPrefix({ family, value, length: bitsOf(family) });
     // Earlier releases ask only when the plugin does, which gives up after a second.
-    if ((node.featureLevel ?? 0) >= partialReclaimLevel)
-      waitForAddress(node, there.pool, requested);
+    if (isUpgraded) waitForAddress(node, there.pool, requested);
     else node.take({ type: 'wanted', pool: there.pool, requested });
     return `${node.name} needs ${requested}`;
   },
