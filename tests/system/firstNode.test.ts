@@ -47,7 +47,7 @@ async function warningsOf(node: TestNode): Promise<string> {
 }
 
 describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of two', () => {
-  it('warns of its only operator and its only key until there are two of each', async () => {
+  it('warns of its only operator and its only key until there are two operators and three keys', async () => {
     const { home, key, alder, birch, follow } = await twoNodes();
     const warned = await until('birch warns', async () => (await warningsOf(birch)) || false);
     expect(warned).toMatch(/^alder is the only operator.*\n.*only one authority key/);
@@ -55,9 +55,11 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     const doctor = await birch.cli('doctor', '--bin-dir', home, '--conf-dir', home);
     expect(doctor.stdout.match(/\w+ +\w+(?= +alder is the only)/g)).toEqual(['warning  operators']);
     await follow(birch, warned);
-    const spare = await birch.json<{ key: string }>('authority', 'create', join(home, 'spare.key'));
+    const create = (file: string) =>
+      birch.json<{ key: string }>('authority', 'create', join(home, file));
+    const spares = [await create('second.key'), await create('third.key')];
     const { authorities } = await birch.json<{ authorities: { key: string }[] }>('authority', 'ls');
-    const keys = [...authorities, spare].map((each) => each.key);
+    const keys = [...authorities, ...spares].map((each) => each.key);
     await birch.json('authority', 'set', ...keys, '--authority-key', key);
     await until('alder has no warning', async () => (await warningsOf(alder)) === '');
     expect((await alder.cli('leave')).stderr).not.toContain('the only member');

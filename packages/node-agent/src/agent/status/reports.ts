@@ -150,7 +150,8 @@ function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
       const { used = 0, usable, phase } = blocks.get(`${name} ${prefix}`) ?? {};
       const size = reportedSize(prefix);
       // Of a block that was only found it is not known yet.
-      const some = use === 'reserve' || !usable ? {} : { usable };
+      const some =
+        use === 'reserve' || !(usable || phase === 'open') ? {} : { usable: usable ?? 0 };
       const isClosed =
         phase === 'closed' || (phase === 'withdrawing' && (isLeaving || quarantined));
       return { prefix, version, use, used, size, ...some, ...(isClosed ? { closed: true } : {}) };
