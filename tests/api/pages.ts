@@ -1,11 +1,12 @@
-// The API documentation of all packages, out of the comments in their code: one page for each module that can be
-// imported. What is exported without a comment, or mentions a type that has no page, is a warning.
+// The API documentation of all packages, out of the comments in their code: a page for each main entry point, and
+// a line for each protocol module. What is exported without a comment, or mentions a type that is not exported, is a warning.
 import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import {
   Application,
+  Comment,
   type DeclarationReflection,
   Logger,
   LogLevel,
@@ -32,7 +33,7 @@ const entries = [...publicEntries()]
   .filter(([name]) => !/\/testing\/(?!arbitraries$)/.test(name))
   .map(([, file]) => file);
 
-/** The modules that most programs use, in the order of the index. */
+/** The modules that get a page, in the order of the index. */
 const MAIN = [
   'node-agent',
   'node-agent/allocator',
@@ -107,8 +108,9 @@ export async function apiPages(): Promise<Documented> {
       throw new Error(`TypeDoc cannot read the code: ${[...warnings].join('\n')}`);
     tidy(project);
     validate(app, project);
+    const protocolRows = takeProtocolModules(project);
     await app.generateOutputs(project);
-    return { pages: readPages(out), warnings: [...warnings] };
+    return { pages: readPages(out, protocolRows), warnings: [...warnings] };
   } finally {
     rmSync(out, { recursive: true });
   }
@@ -131,18 +133,32 @@ function validate(app: Application, project: ProjectReflection): void {
   }
 }
 
-function readPages(out: string): ReadonlyMap<string, string> {
+/** Removes the protocol modules from the project, and returns a row of the index for each. */
+function takeProtocolModules(project: ProjectReflection): readonly string[] {
+  const sources = publicEntries();
+  const modules = (project.children ?? []).filter(({ name }) => !MAIN.includes(name));
+  for (const group of project.groups ?? [])
+    group.children = group.children.filter(({ name }) => MAIN.includes(name));
+  return modules.map((module) => {
+    const source = relative(folder, sources.get(`@hedgerow/${module.name}`) ?? '');
+    const summary = Comment.combineDisplayParts(module.comment?.getShortSummary(true));
+    project.removeReflection(module);
+    return `| [${module.name}](${source}) | ${summary.replaceAll('\n', ' ')} |`;
+  });
+}
+
+function readPages(out: string, protocolRows: readonly string[]): ReadonlyMap<string, string> {
   const paths = globSync('**/*.md', { cwd: out }).sort();
   return new Map(
     paths.map((path) => {
       const page = readFileSync(join(out, path), 'utf8');
-      return [path, `${NOTE}\n${path === 'README.md' ? indexPage(page) : page}`];
+      return [path, `${NOTE}\n${path === 'README.md' ? indexPage(page, protocolRows) : page}`];
     }),
   );
 }
 
-/** Splits TypeDoc's alphabetical table of modules, so that the main entry points come first. */
-function indexPage(generated: string): string {
+/** Orders TypeDoc's alphabetical table of modules, and adds the protocol modules. */
+function indexPage(generated: string, protocolRows: readonly string[]): string {
   const rows = generated.split('\n').filter((line) => line.startsWith('| ['));
   const main = MAIN.flatMap((name) => rows.filter((row) => row.startsWith(`| [${name}](`)));
   const table = (lines: readonly string[]): string =>
@@ -152,8 +168,8 @@ function indexPage(generated: string): string {
     '## Main entry points',
     table(main),
     '## Protocol modules',
-    'The agent, the plugin and the simulator are built from these. Most programs do not need them.',
-    table(rows.filter((row) => !main.includes(row))),
+    'The agent, the plugin and the simulator are built from these. Most programs do not need them. Their exports are documented in the source and in the type declarations.',
+    table(protocolRows),
   ].join('\n\n')}\n`;
 }
 
