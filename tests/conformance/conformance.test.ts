@@ -35,7 +35,7 @@ describe.skipIf(requires({ binaries: needed }))('the published page', () => {
   test('says what a run yields; `npm run conformance` writes it anew', async () => {
     const written: Report[] = [];
     for (const subject of subjects) written.push(await reportOf(subject));
-    const page = new URL('../../docs/reference/conformance.md', import.meta.url);
+    const page = new URL('README.md', import.meta.url);
     expect(formatPage(written, ruleGroups)).toBe(readFileSync(page, 'utf8'));
   });
 });

@@ -13,11 +13,11 @@ import { formatCounts, formatTable } from './table.ts';
 const HELP = `Checks a CNI IPAM plugin against the specification.
 
   conformance --plugin PATH --config FILE [--only GROUP,RULE...] [--json]
-  conformance                   all plugins of docs/reference/conformance.md, and writes it
+  conformance                   all plugins of tests/conformance/README.md, and writes it
 
   --plugin PATH   the executable
   --config FILE   a network configuration with "ipam", or an object with "network", "claims",
-                  "prepare", "remove" and "age": see docs/reference/conformance.md. {state} stands for a
+                  "prepare", "remove" and "age": see tests/conformance/README.md. {state} stands for a
                   fresh directory
   --only LIST     groups ("del") or rules ("del-3"), separated by commas
   --json          the outcomes as JSON
@@ -99,7 +99,7 @@ async function writePage(): Promise<number> {
     process.stdout.write(`${subject.name}: ${formatCounts([...report.outcomes.values()])}\n`);
     reports.push(report);
   }
-  const page = new URL('../../docs/reference/conformance.md', import.meta.url);
+  const page = new URL('README.md', import.meta.url);
   writeFileSync(page, formatPage(reports, ruleGroups));
   return 0;
 }

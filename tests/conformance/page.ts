@@ -10,7 +10,7 @@ const HEAD = `# Conformance of CNI IPAM plugins
 
 \`npm run conformance\` writes this page, and a test checks that it is current.
 
-The suite in [tests/conformance](../../tests/conformance) treats an IPAM plugin as a black box. It runs the executable as a container
+The suite in this folder treats an IPAM plugin as a black box. It runs the executable as a container
 runtime would, and checks it against the [CNI specification](https://github.com/containernetworking/cni/blob/spec-v1.1.0/SPEC.md).
 Each rule has a level:
 
@@ -38,13 +38,13 @@ To check more, use an object with these keys:
 | key | value |
 | --- | --- |
 | \`network\` | the network configuration. Released addresses must be reusable at once, so turn off any cooldown |
-| \`claims\` | the features that the plugin supports; see [claims.ts](../../tests/conformance/claims.ts) |
+| \`claims\` | the features that the plugin supports; see [claims.ts](claims.ts) |
 | \`prepare\`, \`remove\` | commands with arguments that run before and after each rule |
 | \`netns\` | the network namespace to pass, if the plugin needs one that exists |
 | \`age\` | a command that makes allocations look old, for a GC that spares recent ones |
 
-\`{state}\` anywhere in the file stands for a fresh directory. [hostLocal.json](../../tests/conformance/subjects/hostLocal.json) and
-[static.json](../../tests/conformance/subjects/static.json) are examples.
+\`{state}\` anywhere in the file stands for a fresh directory. [hostLocal.json](subjects/hostLocal.json) and
+[static.json](subjects/static.json) are examples.
 
 \`--only del,gc\` selects groups or single rules, and \`--json\` prints the results as JSON. The exit code is 1 if a **must** rule is broken.
 `;

@@ -1,5 +1,5 @@
 // `npm run redteam [-- SECONDS]`: each attack alone, for ten seconds or so many, on three real agents. Writes what was
-// measured into docs/explanation/security.md, and fails when a bound is broken. Other work on the machine shows in the latencies.
+// measured into tests/redteam/README.md, and fails when a bound is broken. Other work on the machine shows in the latencies.
 // With `--check` it leaves the page unchanged.
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -16,12 +16,12 @@ const isCheck = process.argv.includes('--check');
 const [asked = '10'] = process.argv.slice(2).filter((word) => word !== '--check');
 if (!/^[1-9]\d*$/.test(asked)) {
   process.stderr.write(
-    'Usage: npm run redteam [-- SECONDS] [--check]   seconds for each attack; without --check it writes docs/explanation/security.md\n',
+    'Usage: npm run redteam [-- SECONDS] [--check]   seconds for each attack; without --check it writes tests/redteam/README.md\n',
   );
   process.exit(asked === '--help' ? 0 : 2);
 }
 const seconds = Number(asked);
-const page = new URL('../../docs/explanation/security.md', import.meta.url);
+const page = new URL('README.md', import.meta.url);
 const rows: Row[] = [];
 const trials = [
   ...Object.keys(fromOutside).map((name) => ['stranger', name] as const),

@@ -1,4 +1,4 @@
-// What the long form measured, as the table of docs/explanation/security.md, and what it holds against it.
+// What the long form measured, as the table of tests/redteam/README.md, and what it holds against it.
 
 import type { Outcome } from './trial.ts';
 

@@ -1,5 +1,5 @@
 // The short form: every attack for a moment, on real agents. What depends on the speed of the machine is measured
-// by `npm run redteam`, for docs/explanation/security.md.
+// by `npm run redteam`, for tests/redteam/README.md.
 
 import { spawnSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';

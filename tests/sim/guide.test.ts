@@ -8,6 +8,7 @@ import { mustRun } from '../support/run.ts';
 
 const path = fileURLToPath(new URL('../../docs/how-to/simulator.md', import.meta.url));
 const guide = readFileSync(path, 'utf8');
+const eventsPath = fileURLToPath(new URL('events.md', import.meta.url));
 /** Many times what one takes alone. */
 const timeoutMs = 240_000;
 const isUpdate = process.env['UPDATE_GUIDE'] !== undefined;
@@ -27,10 +28,10 @@ function essence(text: string): string {
     .replaceAll(/\d+(\.\d+)*/g, '0');
 }
 
-function replaceInGuide(old: string, next: string): void {
-  const text = readFileSync(path, 'utf8');
+function replaceIn(file: string, old: string, next: string): void {
+  const text = readFileSync(file, 'utf8');
   writeFileSync(
-    path,
+    file,
     text.replace(old, () => next),
   );
 }
@@ -45,7 +46,8 @@ it.each(programs)('$name', { timeout: timeoutMs }, async ({ program, output }) =
   const flags = ['--conditions=hedgerow-source', '--input-type=module-typescript', '--no-warnings'];
   const { stdout } = await mustRun(process.execPath, [...flags, '-e', program], { timeoutMs });
   if (isUpdate)
-    replaceInGuide(
+    replaceIn(
+      path,
       `${program}\`\`\`\n\n\`\`\`text\n${output}`,
       `${program}\`\`\`\n\n\`\`\`text\n${stdout}`,
     );
@@ -60,8 +62,9 @@ it('lists every event with its arguments', () => {
     return `| \`${name}\` | ${says} | ${words} |`;
   });
   const table = `| event | what happens | arguments |\n|---|---|---|\n${rows.join('\n')}\n`;
-  const [written = ''] = /^\| event \| what happens.*?\n(?=\n|$(?![\s\S]))/ms.exec(guide) ?? [];
-  if (isUpdate) replaceInGuide(written, table);
+  const page = readFileSync(eventsPath, 'utf8');
+  const [written = ''] = /^\| event \| what happens.*?\n(?=\n|$(?![\s\S]))/ms.exec(page) ?? [];
+  if (isUpdate) replaceIn(eventsPath, written, table);
   else expect(written).toBe(table);
 });
 

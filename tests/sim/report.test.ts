@@ -14,7 +14,7 @@ it('enables every fault within its first 200 seeds, and repeats no seed', () => 
 });
 
 it('publishes no fault that never occurred', () => {
-  const page = readFileSync(new URL('../../docs/reference/simulation.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('report/README.md', import.meta.url), 'utf8');
   const rows = [...page.matchAll(/^\| (\w+) \| (\d+) \| (?:share|hourly) \|/gm)];
   expect(rows.length).toBeGreaterThan(60);
   expect(rows.filter(([, , count]) => count === '0').map(([, name]) => name)).toEqual([]);

@@ -1,5 +1,5 @@
 // `npm run mutants`: changes core's code in small ways and looks whether the tests beside it notice. Writes
-// the counts to docs/simulation/mutationScore.json and its table into docs/reference/simulation.md.
+// the counts to tests/sim/report/mutationScore.json and its table into tests/sim/report/README.md.
 //
 //   npm run mutants                           all folders
 //   npm run mutants -- ownership --fresh      one folder, forgetting earlier runs
@@ -14,8 +14,8 @@ import { optionsFor, reportOf, reports } from './options.mjs';
 import { countsOf, least, scoreOf, survivors } from './score.mjs';
 
 const FOLDERS = ['entries', 'ownership', 'estate', 'register'];
-const SCORES = 'docs/simulation/mutationScore.json';
-const PAGE = 'docs/reference/simulation.md';
+const SCORES = 'tests/sim/report/mutationScore.json';
+const PAGE = 'tests/sim/report/README.md';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,

@@ -27,7 +27,7 @@ const dns = { nameservers: ['10.1.0.53'], search: ['example.com'] };
 export const hedgerow: Subject = {
   name: 'hedgerow-ipam',
   plugin: fileURLToPath(new URL('../../../dist/bin/hedgerow-ipam', import.meta.url)),
-  documentation: '[CNI reference](cni.md)',
+  documentation: '[CNI reference](../../docs/reference/cni.md)',
   notes:
     'its GC spares allocations younger than a minute, so the suite ages them; ' +
     'its STATUS fails on a full node only when `notReadyWhenFull` is set, which the suite does for that rule; ' +

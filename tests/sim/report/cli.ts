@@ -1,4 +1,4 @@
-// Writes docs/reference/simulation.md: `npm run sim:report -- --minutes 10`, in minutes of CPU time. The mutants' results come
+// Writes tests/sim/report/README.md: `npm run sim:report -- --minutes 10`, in minutes of CPU time. The mutants' results come
 // from docs/simulation/mutants.json, which `npm run sim:mutants -- --record` writes.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -23,7 +23,7 @@ const { values } = parseArgs({
     partials: { type: 'string', multiple: true, default: [] },
   },
 });
-const docs = join(dirname(fileURLToPath(import.meta.url)), '../../../docs');
+const here = dirname(fileURLToPath(import.meta.url));
 const partials = values.partials.map((path) => JSON.parse(readFileSync(path, 'utf8')) as Partial);
 const minutes = Number(values.minutes ?? (partials.length > 0 ? 0 : 10));
 const swarm = runSwarm(Number(values.seed), minutes * 60_000, addUp(partials));
@@ -36,11 +36,11 @@ const problems = [
 ];
 for (const problem of problems) process.stderr.write(`${problem}\n`);
 if (problems.length > 0) process.exitCode = 1;
-writeFileSync(join(docs, 'simulation/neverHit.csv'), neverHitFile(swarm.coverage));
-const lies = JSON.parse(readFileSync(join(docs, 'simulation/lies.json'), 'utf8')) as Lies;
+writeFileSync(join(here, 'neverHit.csv'), neverHitFile(swarm.coverage));
+const lies = JSON.parse(readFileSync(join(here, 'lies.json'), 'utf8')) as Lies;
 // With `--keep` the run alone is written anew: speeds and convergence stay as they were measured.
 if (values.keep) {
-  const path = join(docs, 'reference/simulation.md');
+  const path = join(here, 'README.md');
   writeFileSync(path, withSwarm(readFileSync(path, 'utf8'), swarm, lies));
   process.exit();
 }
@@ -51,11 +51,9 @@ const convergence = [3, 5, 10, 20, 50, 100, 200].flatMap((nodes) =>
   conditions.map((condition) => convergenceOf(nodes, condition, 11)),
 );
 const mutants = JSON.parse(
-  readFileSync(join(docs, 'simulation/mutants.json'), 'utf8'),
+  readFileSync(join(here, '../../../docs/simulation/mutants.json'), 'utf8'),
 ) as readonly MutantResult[];
-const codeMutants = JSON.parse(
-  readFileSync(join(docs, 'simulation/mutationScore.json'), 'utf8'),
-) as CodeScore;
+const codeMutants = JSON.parse(readFileSync(join(here, 'mutationScore.json'), 'utf8')) as CodeScore;
 const page = pageOf({ swarm, lies, speeds, costs, convergence, mutants, codeMutants });
-writeFileSync(join(docs, 'reference/simulation.md'), page);
-writeFileSync(join(docs, 'simulation/convergence.svg'), pictureOf(convergence));
+writeFileSync(join(here, 'README.md'), page);
+writeFileSync(join(here, 'convergence.svg'), pictureOf(convergence));

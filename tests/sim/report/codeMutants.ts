@@ -1,4 +1,4 @@
-// The part of docs/reference/simulation.md about mutants of core's code, out of what `npm run mutants` counted.
+// The part of tests/sim/report/README.md about mutants of core's code, out of what `npm run mutants` counted.
 
 /** What became of the mutants of one folder of core. */
 interface FolderScore {
@@ -14,7 +14,7 @@ interface FolderScore {
   readonly invalid: number;
 }
 
-/** By folder, as docs/simulation/mutationScore.json has it. */
+/** By folder, as tests/sim/report/mutationScore.json has it. */
 export type CodeScore = Readonly<Record<string, FolderScore>>;
 
 const TITLE = '## Code mutants';

@@ -36,7 +36,7 @@ function neverHit(coverage: Coverage): readonly (readonly [string, string, reado
   );
 }
 
-/** The contents of docs/simulation/neverHit.csv. */
+/** The contents of tests/sim/report/neverHit.csv. */
 export function neverHitFile(coverage: Coverage): string {
   const rows = neverHit(coverage).map(
     ([cause, point, faults]) => `${cause},${point},${faults.join(' ')}\n`,
@@ -61,7 +61,7 @@ export function crashSection(coverage: Coverage): readonly string[] {
     ),
     '',
     `The simulator also records the other faults in the minute before each crash. Of ${all} combinations of cause, crash point and other`,
-    `fault, ${never} never occurred. [neverHit.csv](../simulation/neverHit.csv) lists them.`,
+    `fault, ${never} never occurred. [neverHit.csv](neverHit.csv) lists them.`,
     '',
   ];
 }

@@ -1,5 +1,5 @@
 // Counts how often each kind of lie was told to honest members, all checkers looking on: `node -C hedgerow-source
-// tests/sim/report/lies.ts --each 100000`, and writes docs/simulation/lies.json and its section of docs/reference/simulation.md. What is said may be wrong in every message
+// tests/sim/report/lies.ts --each 100000`, and writes tests/sim/report/lies.json and its section of tests/sim/report/README.md. What is said may be wrong in every message
 // that a member can send. What it signs is well signed.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -41,8 +41,8 @@ function record(): void {
     violations,
     told: Object.fromEntries([...told].sort(([one], [other]) => (one < other ? -1 : 1))),
   };
-  const docs = join(dirname(fileURLToPath(import.meta.url)), '../../../docs');
-  writeFileSync(join(docs, 'simulation/lies.json'), `${JSON.stringify(lies, undefined, 2)}\n`);
-  const page = join(docs, 'reference/simulation.md');
+  const here = dirname(fileURLToPath(import.meta.url));
+  writeFileSync(join(here, 'lies.json'), `${JSON.stringify(lies, undefined, 2)}\n`);
+  const page = join(here, 'README.md');
   writeFileSync(page, withSection(readFileSync(page, 'utf8'), liesSection(lies)));
 }

@@ -1,4 +1,4 @@
-// What docs/reference/simulation.md says of lies.
+// What tests/sim/report/README.md says of lies.
 import { table } from './table.ts';
 
 /** What `lies.ts` counted. */

@@ -1,4 +1,4 @@
-// docs/reference/simulation.md out of what was measured. No number here is written by hand.
+// tests/sim/report/README.md out of what was measured. No number here is written by hand.
 import { faultNames, faultTable, isSpecial } from '@hedgerow/core/testing';
 import { checkpointFrom } from './checkpointMix.ts';
 import { coalesceFrom } from './coalesceMix.ts';
@@ -41,9 +41,9 @@ export function pageOf(measured: Measured): string {
   return [
     '# Simulation results',
     '',
-    'The [simulator](../how-to/simulator.md) runs the real protocol code in virtual time and checks the',
-    '[invariants](../explanation/guarantees.md#invariants). `npm run sim:report` writes this page; see',
-    '[Contributing](../../CONTRIBUTING.md#the-simulator) for its options.',
+    'The [simulator](../../../docs/how-to/simulator.md) runs the real protocol code in virtual time and checks the',
+    '[invariants](../../../docs/explanation/guarantees.md#invariants). `npm run sim:report` writes this page; see',
+    '[Contributing](../../../CONTRIBUTING.md#the-simulator) for its options.',
     '',
     ...runSection(swarm),
     ...faultSection(swarm),
@@ -148,7 +148,7 @@ const mixes = [
 function limitLines({ excused }: Swarm): readonly string[] {
   if (excused.size === 0) return [];
   return [
-    'Some faults provoke [known limits](../explanation/guarantees.md#known-limits) on purpose. The checkers then exempt only what that limit',
+    'Some faults provoke [known limits](../../../docs/explanation/guarantees.md#known-limits) on purpose. The checkers then exempt only what that limit',
     'affects. S1 and S4 are exempted for two machines that run with one key, and for a running node that an operator forgot, until it can',
     'learn of that. S1 is also exempted for a Byzantine member that uses space that it granted.',
     '',
@@ -227,7 +227,7 @@ function convergenceSection({ convergence }: Measured): readonly string[] {
     'partition into halves, during which a tenth of the nodes plus two requested a block. The nodes form a full mesh with 0.5 to 2.5 ms',
     'latency, so the times exclude gossip hops. A node repairs lost messages by comparing hashes with one peer about every 30 s.',
     '',
-    '![convergence time against cluster size](../simulation/convergence.svg)',
+    '![convergence time against cluster size](convergence.svg)',
     '',
     table(
       ['nodes', 'measured', 'records', 'median', 'worst'],

@@ -1,4 +1,4 @@
-// The part of docs/reference/simulation.md about deliberate breakages of the protocol, out of what `npm run sim:mutants` found.
+// The part of tests/sim/report/README.md about deliberate breakages of the protocol, out of what `npm run sim:mutants` found.
 import { table } from './table.ts';
 
 /** One line of the mutants' results, as `sim:mutants --record` writes it. */
