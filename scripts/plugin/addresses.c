@@ -1,4 +1,4 @@
-// `hedgerow-ipam --addresses PATH...` prints one line for each network namespace: "ok" and its addresses, or "error" and a reason.
+// `hedgerow-ipam list-addresses PATH...` prints one line for each network namespace: "ok" and its addresses, or "error" and a reason.
 //
 // The agent runs this for namespaces without a process, which /proc does not show. Entering one takes CAP_SYS_ADMIN. A netlink dump
 // can instead name it by an id (IFA_TARGET_NETNSID, Linux 4.20), which takes only CAP_NET_ADMIN. Node has no netlink sockets.

@@ -69,7 +69,7 @@ int load(int count, char **words);
 /** See addresses.c. */
 int print_addresses(int count, char **paths);
 
-static int lists_addresses(int count, char **words) { return count > 1 && strcmp(words[1], "--addresses") == 0; }
+static int lists_addresses(int count, char **words) { return count > 1 && strcmp(words[1], "list-addresses") == 0; }
 
 #ifdef __GLIBC__
 

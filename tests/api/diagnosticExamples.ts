@@ -165,6 +165,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'too-many': [{ detail: '1500, of which it holds 1024' }],
     neighbours: [{ detail }],
     networks: [{ detail }],
+    machine: [{ detail }],
   },
   route: routes,
   'route-refused': { ...routes, all: [{ detail }] },

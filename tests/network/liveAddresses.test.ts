@@ -7,10 +7,10 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { copyState } from '../support/hostCluster.ts';
 import { requires } from '../support/requires.ts';
-import { sandboxPrograms } from '../support/shippedSandbox.ts';
 import { hedgerowIpam } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 import { createShippedHosts, type ShippedHost } from './shippedHosts.ts';
+import { sandboxPrograms } from './shippedSandbox.ts';
 
 const blocked = requires({
   root: true,

@@ -7,7 +7,6 @@ import type { Cleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer, callCni } from '../support/cni.ts';
 import { createLan } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
-import { podSandbox, unitSandbox } from '../support/shippedSandbox.ts';
 import {
   createHome,
   createNode,
@@ -15,6 +14,7 @@ import {
   networkOf,
   type TestNode,
 } from '../support/testNode.ts';
+import { podSandbox, unitSandbox } from './shippedSandbox.ts';
 
 /** A member on a host of its own. */
 export interface ShippedHost {

@@ -109,7 +109,13 @@ export interface WaitingArguments {
       readonly addresses: readonly { readonly address: string; readonly where: string }[];
     };
   };
-  blind: { containers: Detail; 'too-many': Detail; neighbours: Detail; networks: Detail };
+  blind: {
+    containers: Detail;
+    'too-many': Detail;
+    neighbours: Detail;
+    networks: Detail;
+    machine: Detail;
+  };
   route: RouteArguments;
   'route-refused': RouteArguments & { all: Detail };
   forwarding: { off: { readonly setting: string } };
@@ -493,6 +499,8 @@ export const waits: Catalogue<WaitingArguments> = {
         `this node cannot check the neighbour table, so it may allocate addresses of other machines: ${detail}`,
       networks: ({ detail }) =>
         `this node cannot list its networks and routers, so it may allocate addresses of other machines: ${detail}. Install iproute2`,
+      machine: ({ detail }) =>
+        `this node cannot check whether it is a copy, because it can read no machine id: ${detail}. Provide /etc/machine-id, and restart the agent`,
     },
   },
   route: {

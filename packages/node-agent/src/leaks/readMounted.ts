@@ -13,8 +13,12 @@ const limits = { timeout: 5_000, killSignal: 'SIGKILL', maxBuffer: 64 * 1024 * 1
 /** Keeps a command line well below the kernel's limit. */
 const pathsPerCall = 1_000;
 
-/** The plugin that came with this program: in a checkout, and in packages. */
-const plugin: string | undefined = ['../bin/hedgerow-ipam', '../cni/hedgerow-ipam']
+/** The plugin that came with this program: beside its bundle in a checkout or a package, or from this file in a checkout. */
+const plugin: string | undefined = [
+  '../bin/hedgerow-ipam',
+  '../cni/hedgerow-ipam',
+  '../../../../dist/bin/hedgerow-ipam',
+]
   .map((path) => fileURLToPath(new URL(path, import.meta.url)))
   .find((path) => existsSync(path));
 
@@ -46,7 +50,7 @@ async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> 
 
 async function netlinkLines(paths: readonly string[]): Promise<readonly string[]> {
   if (plugin === undefined) return [];
-  const call = promisify(execFile)(plugin, ['--addresses', ...paths], { ...limits, env: {} });
+  const call = promisify(execFile)(plugin, ['list-addresses', ...paths], { ...limits, env: {} });
   call.child.stdin?.end();
   return (await call.catch(() => ({ stdout: '' }))).stdout.split('\n').slice(0, -1);
 }

@@ -133,7 +133,7 @@ describe('addresses whose records somebody removed', () => {
   test('stay while a namespace cannot be inspected, unless the operator overrides that', async () => {
     removeRecords().stop();
     const { loss } = start({ inUse: async () => ({ addresses: [], unseen: '/run/netns/a' }) });
-    const message = expect.stringMatching(/\/run\/netns\/a.*--ignore-blind/);
+    const message = expect.stringMatching(/\/run\/netns\/a.*ignoreBlind/);
     expect(await loss.accept()).toMatchObject({ ok: false, error: { code: 'blind', message } });
     expect(isTaken()).toBe(true);
     expect(await loss.accept(true)).toMatchObject({ ok: true, value: { unseen: '/run/netns/a' } });

@@ -90,7 +90,7 @@ function inUseText(inUse: string): string {
 function blindText(unseen: string): string {
   return (
     `Cannot check that no container has an address from the lost run directory: ${unseen}. Fix that or reboot. ` +
-    'If you have checked those namespaces yourself, add --ignore-blind. Nothing was changed.'
+    'If you have checked those namespaces yourself, add `ignoreBlind`. Nothing was changed.'
   );
 }
 

@@ -6,8 +6,8 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { resumeLeave } from '../departures/index.ts';
 import { tellRevoked } from '../entrance/index.ts';
 import { readMachine } from '../machine/index.ts';
-import type { Parts } from '../parts/index.ts';
-import { noteStart } from './lastStart.ts';
+import { noteBlind, type Parts } from '../parts/index.ts';
+import { noteStart, whyIdIsNeeded } from './lastStart.ts';
 import { loadNames } from './names.ts';
 import { loadOfflineMarks } from './offline.ts';
 
@@ -47,7 +47,8 @@ export function learnPeers({ env, transport, state, shell, options }: Parts): vo
 type Start = Extract<Input, { type: 'start' }>;
 
 /** What the reducer starts from. From now on this start's boot nonce may be found in the register. */
-export function startOf({ options, register, state }: Parts): Result<Start> {
+export function startOf(parts: Parts): Result<Start> {
+  const { options, register, state } = parts;
   const { adopt = false, alone = false, machine = readMachine() } = options;
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
@@ -57,6 +58,8 @@ export function startOf({ options, register, state }: Parts): Result<Start> {
   const registered = register.estate.bootNonce;
   const noted = noteStart(state.store, { registered, next: bootNonce, machine, adopt });
   if (!noted.ok) return noted;
+  const needed = whyIdIsNeeded(state.store, machine, options.offlineBlocks);
+  if (needed !== undefined) noteBlind(parts, 'machine', needed);
   return ok({
     type: 'start',
     register,

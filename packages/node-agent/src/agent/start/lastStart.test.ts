@@ -1,7 +1,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { describe, expect, it } from 'vitest';
 import type { MachineIds } from '../machine/index.ts';
-import { type LastStart, type Notes, noteStart } from './lastStart.ts';
+import { type LastStart, type Notes, noteStart, whyIdIsNeeded } from './lastStart.ts';
 
 /** Notes in memory. */
 function notesIn(kept: Map<string, string>): Notes {
@@ -102,4 +102,12 @@ it('a start whose nonce could not be noted does not begin', () => {
   };
   const refused = noteStart(full, { registered: '', next: 'n', machine: here, adopt: false });
   expect(refused).toMatchObject({ ok: false, error: { code: 'storage-full' } });
+});
+
+it('a missing machine id is reported if an earlier start had one, or offline blocks depend on it', () => {
+  const [fresh, used] = [notesIn(new Map()), notesIn(new Map([['machine id', 'a1']]))];
+  expect(whyIdIsNeeded(used, {})).toContain('a1');
+  expect(whyIdIsNeeded(fresh, {}, 2)).toContain('offline blocks');
+  expect(whyIdIsNeeded(fresh, {})).toBeUndefined();
+  expect(whyIdIsNeeded(used, here, 2)).toBeUndefined();
 });

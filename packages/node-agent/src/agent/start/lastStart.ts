@@ -59,3 +59,17 @@ export function noteStart(
   const nonces = [registered, ...before.filter((each) => each !== registered)];
   return ok(reasons.length === 0 ? { nonces } : { nonces, suspicion: reasons.join(', and ') });
 }
+
+/**
+ * Why it matters that this machine has no id now, if it does. Guardians detect a copy without one, except while it uses offline blocks.
+ */
+export function whyIdIsNeeded(
+  notes: Notes,
+  { machine }: MachineIds,
+  offlineBlocks = 0,
+): string | undefined {
+  if (machine !== undefined) return undefined;
+  const noted = notes.note(machineNotes.machine);
+  if (noted.ok && noted.value !== undefined) return `an earlier start had the id ${noted.value}`;
+  return offlineBlocks > 0 ? 'a copy would allocate from the same offline blocks' : undefined;
+}

@@ -5,9 +5,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { containersOf, find, parseManifests, podOf } from '../kubernetes/manifests.ts';
-import type { Prefix } from './agentProcess.ts';
-import { mustRun } from './run.ts';
-import { onlyRights, unitRights } from './unitRights.ts';
+import type { Prefix } from '../support/agentProcess.ts';
+import { mustRun } from '../support/run.ts';
+import { onlyRights, unitRights } from '../support/unitRights.ts';
 
 const tree = fileURLToPath(new URL('../..', import.meta.url)).replace(/\/$/, '');
 
