@@ -22,7 +22,12 @@ function lastStepOf({ state, replica, clock, cluster }: testing.SimNode): string
   const env = { replica, nowMs: clock.localMs(cluster.nowMs) };
   const plan = remediesOf(state, env);
   const waitMs = removalInMs({ state, env }, plan);
-  const context = { nameOf: String, isOperator: true, ...(waitMs && { removalInMs: waitMs }) };
+  const context = {
+    nameOf: String,
+    isOperator: true,
+    holdDownMs: 86_400_000,
+    ...(waitMs && { removalInMs: waitMs }),
+  };
   return plan.map((remedy) => recoveryStep(remedy, context).summary).at(-1) ?? '';
 }
 

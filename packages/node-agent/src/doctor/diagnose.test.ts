@@ -218,6 +218,20 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     /^problem .*not installed: ptp .*containernetworking/,
   ],
   [
+    'networks',
+    withNetwork({ missing: ['hedgerow-ipam'] }),
+    /^problem (?!.*standard).*hedgerow install/,
+  ],
+  [
+    'routes',
+    {
+      config: { ...well.config, routes: 'host-gw' },
+      agent: { status: { ...status, routes: 'none' }, nodes },
+      routes: { count: 0 },
+    },
+    /^warning .*restart the agent/,
+  ],
+  [
     'operators',
     { agent: { status: { ...status, membershipWarnings: ['one operator'] } } },
     /^warning one operator/,
@@ -275,7 +289,7 @@ test('a node without a quorum that still has addresses is only a warning', () =>
 });
 
 test('a diagnosis counts the space of dead members, and ends with each command after its risk', () => {
-  const context = { nameOf: (member: string) => member, isOperator: false };
+  const context = { nameOf: (member: string) => member, isOperator: false, holdDownMs: 86_400_000 };
   const recovery = [
     recoveryStep({ action: 'forget', members: ['cedar', 'elm'] }, context),
     recoveryStep({ action: 'force-forget', members: ['fir', 'oak'] }, context),
