@@ -128,6 +128,7 @@ export const waitingExamples: Examples<WaitingArguments> = {
     grant: [{ member, ...block, counter: 7, isConnected: false }],
     several: [{ member, count: 12, isConnected: true }],
   },
+  handover: { promised: [{ member, ...block }], borrowed: [block] },
   forget: {
     'no-quorum': [{ member, ...counts }],
     'no-own-quorum': [{ member, ...counts }],

@@ -79,6 +79,7 @@ export interface WaitingArguments {
     grant: Peer & Block & { readonly counter: number; readonly isConnected: boolean };
     several: Peer & { readonly count: number; readonly isConnected: boolean };
   };
+  handover: { promised: Peer & Block; borrowed: Block };
   forget: {
     'no-quorum': Peer & Quorum;
     'no-own-quorum': Peer & Quorum;
@@ -379,6 +380,22 @@ export const waits: Catalogue<WaitingArguments> = {
         `grant ${counter} of ${prefix} to ${member} is not acknowledged. ${unacknowledged(member, isConnected)}`,
       several: ({ member, count, isConnected }) =>
         `a batch of ${count} grants to ${member} is not acknowledged. ${unacknowledged(member, isConnected)}`,
+    },
+  },
+  handover: {
+    title: "A VM's address is being handed over",
+    severity: 'info',
+    impact: 'No other workload gets the address, and the VM cannot migrate to a third node.',
+    steps: [
+      'It ends with the live migration, a few seconds after one of the two pods.',
+      'If one of the two nodes is down, start it. If it is permanently off, run `hedgerow forget NAME`.',
+    ],
+    runbook: 'docs/runbooks/dead-node.md',
+    messages: {
+      promised: ({ member, pool, prefix }) =>
+        `${prefix} of pool ${pool} is promised to ${member} for a live migration. It moves there when the VM's pod on this node ends, and stays here if ${member} reports that its pod has ended.`,
+      borrowed: ({ pool, prefix }) =>
+        `a migrating VM's pod uses ${prefix} of pool ${pool}, which another node owns. It moves here when the VM's pod on that node ends.`,
     },
   },
   forget: {

@@ -22,6 +22,8 @@ export interface RunAddresses {
   listAddresses(): Promise<readonly AddressReport[]>;
   /** How many addresses pods hold, by pool. */
   podUse(): Promise<readonly PodUse[]>;
+  /** All claims, read in slices. */
+  readonly claims: ClaimList;
   /** Who holds this address here. */
   holder(at: AddressPlace): AddressHolder | undefined;
   /** True if `holder` would find one; cheaper than that. */
@@ -42,6 +44,7 @@ export function createRunAddresses(
     addresses: (accepts) => atOnce(addressSteps(files, place, accepts)),
     listAddresses: () => inTurns(addressSteps(files, place)),
     podUse: () => podUseOf(claims),
+    claims,
     holder: (at) => holderOf(files, place, namespaces, at),
     isAllocated: (at) => holderAt(files, place, at) !== undefined,
     release: (at, isForced) => releaseHeld(files, place, namespaces, at, isForced),

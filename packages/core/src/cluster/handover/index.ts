@@ -5,3 +5,4 @@
  * Never: end a promise because the target is silent.
  */
 export { handoversDue, handoversWakeMs, onHandover } from './due.ts';
+export { waitingForHandovers } from './report.ts';

@@ -12,6 +12,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import { capacityOf, freeCommitted, holdDownLeftMs, isServing } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
+import { waitingForHandovers } from '../handover/index.ts';
 import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
 import { hearers } from '../recovery/index.ts';
 import { canTake, guardiansOf, isConfirmed, missingGuardians } from '../register/index.ts';
@@ -99,6 +100,7 @@ export function waitingOf(
     const many = `grants to ${member} are not acknowledged`;
     all.push({ ...waiting('acknowledgement', 'grant', args), many });
   }
+  all.push(...waitingForHandovers(state));
   for (const pool of state.pools.values()) all.push(...waitingForPieces(state, pool));
   for (const [pool, demand] of state.demands)
     all.push(...waitingForSpace(state, env, pool, demand));

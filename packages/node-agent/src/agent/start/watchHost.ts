@@ -4,6 +4,8 @@ import { bitsOf } from '@hedgerow/core/address';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
 import { type FencedPool, isInForce } from '@hedgerow/core/internal/fence';
+import { isLauncher } from '@hedgerow/core/internal/podNames';
+import type { NamedClaim } from '../../leaks/claimList.ts';
 import {
   createPresence,
   hostRoutes,
@@ -18,6 +20,7 @@ import {
 import { databasePath } from '../../store/index.ts';
 import { heldInForce, noteBlind, type Parts, poolsHere } from '../parts/index.ts';
 import { sharedWithHosts } from './sharedWithHosts.ts';
+import { vmWarnings } from './vmWarnings.ts';
 
 /** Networks come and go while an agent runs, and so do agents of other clusters. */
 const lookEveryMs = 60_000;
@@ -61,17 +64,20 @@ export function watchHost(parts: Parts): { readonly stop: () => void } {
   const presence = createPresence();
   let isLooking = false;
   let ofHost: readonly string[] = [];
+  let claims: readonly NamedClaim[] = [];
   let soon: NodeJS.Timeout | undefined;
   const tellMembers = (): void => {
     soon = undefined;
     tellPools(parts);
-    warn(parts, [...lostState(parts), ...sharedWithHosts(parts), ...ofHost]);
+    const ofVms = vmWarnings(parts.pools, claims);
+    warn(parts, [...lostState(parts), ...sharedWithHosts(parts), ...ofHost, ...ofVms]);
   };
   const lookNow = async (): Promise<void> => {
     presence.show(parts.pools);
     if (isLooking) return;
     isLooking = true;
     ofHost = (await look(parts)) ?? ofHost;
+    claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isLauncher(pod));
     isLooking = false;
     parts.lan.refresh();
     tellMembers();
