@@ -245,6 +245,27 @@ function targetWiped(all: Testing): string | undefined {
   return made.problem ?? cluster.violation?.message;
 }
 
+/** Seed 4285000010: the target's agent stalls before it has counted the second pod, and withdraws the block by its old count. */
+function targetStalls(all: Testing): string | undefined {
+  const made = stage(all);
+  const { cluster, holder, target, prefix } = made;
+  made.onStep = () => {
+    if (phaseOn(target, prefix) !== 'borrowed') return;
+    made.onStep = undefined;
+    cluster.after(0, () => {
+      target.pausedUntilMs = cluster.nowMs + 8_000;
+      target.take({ type: 'tick' });
+    });
+  };
+  if (start(target, vm, 10_000) !== made.addresses)
+    return 'the situation does not come about: no second pod';
+  endPod(holder);
+  wait(cluster, 5_000);
+  return phaseOn(target, prefix) === 'open'
+    ? whyNotSettled(made, target)
+    : 'the block did not open';
+}
+
 /** A release of an earlier migration arrives again. */
 function staleRelease(all: Testing): string | undefined {
   const made = midway(all);
@@ -342,6 +363,7 @@ export const handingOver = {
   targetForgottenLater: targetForgotten(true),
   targetReplaced,
   targetWiped,
+  targetStalls,
   staleRelease,
   holderRebootsMidway: interrupted(['bothRun', 'reboot', 'holder']),
   targetRebootsMidway: interrupted(['borrowed', 'reboot', 'target']),

@@ -110,8 +110,16 @@ export const handover: readonly Mutant[] = [
     'neverReleased',
     'a target keeps a borrowed block after its pod has ended',
     target,
-    'if (block.used === 0) giveBack(turn, loan);',
+    'if (loan.isReturning) giveBack(turn, loan);',
     'if (false) giveBack(turn, loan);',
+  ),
+  one(
+    'targetStalls',
+    'borrowedTakenForStray',
+    'a borrowed block that is in use counts as lost',
+    'cluster/handover/due.ts',
+    "if (input.type === 'published') onStillBorrowed(turn, input);",
+    '',
   ),
   one(
     'targetRebootsMidway',

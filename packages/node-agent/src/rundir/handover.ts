@@ -60,6 +60,17 @@ export function endOffer(context: BlockContext, block: BlockRef): void {
   offerTo(addressOf(context, block), undefined);
 }
 
+/** True for a borrowed block that stays, because a pod has claimed it. The offer ends during the look, so that no claim comes after it. */
+export function staysBorrowed(context: BlockContext, block: BlockRef | undefined): boolean {
+  if (block?.handover?.role !== 'borrow') return false;
+  const at = addressOf(context, block);
+  offerTo(at, undefined);
+  if (holderAt(at.files, at.place, { ...at, block: prefixOf(block.prefix) }) === undefined)
+    return false;
+  offerTo(at, block.handover.vm);
+  return true;
+}
+
 /** What an earlier run of the agent borrowed this block for. */
 export function borrowedFor(context: BlockContext, block: BlockRef): Pick<BlockRef, 'handover'> {
   const vm = offeredTo(addressOf(context, block));

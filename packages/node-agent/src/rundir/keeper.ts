@@ -19,7 +19,14 @@ import {
   publishStep,
   withdrawStep,
 } from './blocks.ts';
-import { borrowedFor, borrowStep, endOffer, isLentBy, isUsedBy } from './handover.ts';
+import {
+  borrowedFor,
+  borrowStep,
+  endOffer,
+  isLentBy,
+  isUsedBy,
+  staysBorrowed,
+} from './handover.ts';
 import { reopenStep } from './reopen.ts';
 
 /** What became of blocks. */
@@ -222,6 +229,7 @@ function problemOf({ pool, prefix, goal, outcome }: Kept): readonly Diagnostic[]
 
 /** The count that led to a withdrawal may be a second old: an open block that is in use stays open. */
 function isInUse(context: BlockContext, kept: Kept | undefined): boolean {
+  if (kept?.outcome.kind !== 'wiped' && staysBorrowed(context, kept)) return true;
   if (kept?.outcome.kind !== 'published') return false;
   const { pool, prefix } = kept;
   return (seenBlocks(context, new Set([pool])).get(`${pool} ${prefix}`)?.used ?? 0) > 0;

@@ -25,7 +25,7 @@ export {
 export { endWiped, quarantine } from './quarantine.ts';
 export { holdDownLeftMs, leastRestMs, postpone, restsDue, valueChanged } from './rests.ts';
 export { rulingsDue } from './rulings.ts';
-export { borrow, giveBack, lend, reopenShared } from './shared.ts';
+export { borrow, giveBack, keepBorrowed, lend, reopenShared } from './shared.ts';
 export { isClosable, isServing, shut, shutAll, shutEmptiest, shutEmpty } from './shut.ts';
 export { capacityOf, sharesIn, sizeIn, usableShares } from './usable.ts';
 export { noteOpened, noteReleased, noteUse, noteWiped, noteWithdrawn } from './usage.ts';

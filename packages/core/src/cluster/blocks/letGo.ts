@@ -49,8 +49,12 @@ export function letGo(turn: Turn, estate: Estate): void {
  * changed.
  */
 export function watchStrays(turn: Turn): void {
-  const blocks = [...turn.state.blocks.values()];
-  if (!blocks.some(({ phase, used }) => phase === 'lost' && used > 0))
+  const { blocks, handovers } = turn.state;
+  if (
+    ![...blocks].some(
+      ([key, { phase, used }]) => phase === 'lost' && used > 0 && !handovers?.loans.has(key),
+    )
+  )
     return lower(turn, 'strays', '');
   raise(turn, '', { ...alarm('strays', 'blocks-not-owned', {}), countsLive: true });
 }

@@ -44,6 +44,15 @@ export function borrow(turn: Turn, { pool, prefix }: Piece, vm: string): void {
   turn.effects.push({ type: 'closeBlock', pool, prefix, handover: { role: 'borrow', vm } });
 }
 
+/** A borrowed block was not withdrawn, because a pod has its address. It may have become this node's in the meantime. */
+export function keepBorrowed(turn: Turn, at: Piece): void {
+  const block = writable(turn.state).blocks.get(blockKey(at.pool, at.prefix));
+  if (block === undefined) return;
+  const isOwn = block.phase === 'open';
+  block.phase = 'borrowed';
+  if (isOwn) reopenShared(turn, at);
+}
+
 /** Withdraws a borrowed block. For one that is not here, `withdrawn` proves that it was not wiped under a running pod either. */
 export function giveBack(turn: Turn, { pool, prefix }: Piece): void {
   enter(turn, { pool, prefix }, 'lost');

@@ -4,7 +4,14 @@ import type { Input } from '../contract/index.ts';
 import { estateOf, type NodeState, type Turn } from '../state/index.ts';
 import { type HandoverMessage, handoversOf, isSound, keyOf, patienceMs } from './common.ts';
 import { holderDue, onLent, onReleased, onRequest, promisedIn, settle } from './holder.ts';
-import { onPromise, onRefused, onReturned, onVmWaiting, targetDue } from './target.ts';
+import {
+  onPromise,
+  onRefused,
+  onReturned,
+  onStillBorrowed,
+  onVmWaiting,
+  targetDue,
+} from './target.ts';
 
 /** A step of a handover arrived. */
 export function onHandover(turn: Turn, from: MemberId, message: HandoverMessage): void {
@@ -26,6 +33,7 @@ export function handoversDue(turn: Turn, input: Input): void {
   }
   if (state.handovers === undefined && promisedIn(estateOf(state)).length === 0) return;
   if (input.type === 'lent') onLent(turn, input);
+  if (input.type === 'published') onStillBorrowed(turn, input);
   if (input.type === 'withdrawn') {
     onReturned(turn, input);
     if (state.handovers?.lendings.has(keyOf(input))) settle(turn, input);

@@ -8,7 +8,7 @@ import { prefixOf } from '../../address/index.ts';
 import type { HandoverRefusal } from '../../claims/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { containing } from '../../estate/index.ts';
-import { borrow, giveBack } from '../blocks/index.ts';
+import { borrow, giveBack, keepBorrowed } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
 import { estateOf, type Turn } from '../state/index.ts';
 import { seek } from '../supply/index.ts';
@@ -96,6 +96,14 @@ export function onReturned(turn: Turn, at: Piece): void {
     tell(turn, promise.holder, at, promise.id, { kind: 'released' });
 }
 
+/** A withdrawal found the block in use: the count that led to it was old. */
+export function onStillBorrowed(turn: Turn, at: Piece): void {
+  const loan = handoversOf(turn.state).loans.get(keyOf(at));
+  if (loan?.isReturning !== true) return;
+  loan.isReturning = false;
+  keepBorrowed(turn, at);
+}
+
 /** Drops requests that no ADD waits for, and withdraws borrowed blocks that no pod uses. */
 export function targetDue(turn: Turn): void {
   const { state, env } = turn;
@@ -104,12 +112,17 @@ export function targetDue(turn: Turn): void {
     if (env.nowMs >= request.untilMs || isOwn(turn, request)) requests.delete(key);
   for (const [key, loan] of loans) {
     const block = state.blocks.get(key);
-    if (block?.phase !== 'borrowed' && block?.phase !== 'lost') loans.delete(key);
+    if (
+      block === undefined ||
+      (block.phase !== 'borrowed' && block.phase !== 'lost' && !loan.isReturning)
+    )
+      loans.delete(key);
     if (block === undefined || env.nowMs < loan.lookAtMs) continue;
     loan.lookAtMs = env.nowMs + patienceMs;
     const pool = state.pools.get(loan.pool);
     if (block.phase !== 'borrowed') continue;
-    if (block.used === 0) giveBack(turn, loan);
+    loan.isReturning = block.used === 0;
+    if (loan.isReturning) giveBack(turn, loan);
     // A force-forget of the holder loses the promise. Its heir then grants the block like that of any requested address.
     else if (
       pool &&

@@ -35,6 +35,8 @@ export interface Loan extends Piece {
   promise?: { readonly holder: MemberId; readonly id: string };
   /** When the block is next withdrawn if it is empty. */
   lookAtMs: number;
+  /** The run directory has not yet answered its withdrawal. */
+  isReturning?: boolean;
 }
 
 /** Both sides. */
