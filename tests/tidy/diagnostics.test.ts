@@ -1,28 +1,16 @@
 // What is generated from the diagnostics catalogue is current, and its advice leads somewhere. The reference page is the one
 // snapshot of the wording: after a change, run this file with `-u` and read the diff.
 import { globSync, readFileSync } from 'node:fs';
-import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { alarms, waits } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import { alertRules } from '../api/alertRules.ts';
 import { diagnosticsPage, sections } from '../api/diagnosticsPage.ts';
+import { sectionAt } from './anchors.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string) => readFileSync(root + path, 'utf8');
 const pages = globSync('docs/runbooks/*.md', { cwd: root });
-
-/** True if the page exists and has the heading that the anchor names. */
-function leadsSomewhere(link: string): boolean {
-  const [page = '', anchor] = link.split('#');
-  const anchors = Array.from(read(page).matchAll(/^#+ (.*)$/gm), ([, heading = '']) =>
-    heading
-      .toLowerCase()
-      .replace(/[^\w -]/g, '')
-      .replaceAll(' ', '-'),
-  );
-  return anchor === undefined || anchors.includes(anchor);
-}
 
 it('the reference page is current', async () => {
   await expect(diagnosticsPage()).toMatchFileSnapshot(`${root}docs/reference/diagnostics.md`);
@@ -36,7 +24,7 @@ it('the alert rules are current', async () => {
 
 it('every code names a runbook that exists', () => {
   const links = sections.flatMap(({ entries }) => entries.map(({ runbook }) => runbook));
-  expect(links.filter((link) => !leadsSomewhere(link))).toEqual([]);
+  expect(links.filter((link) => sectionAt(link) === undefined)).toEqual([]);
 });
 
 it('the runbook of an alarm names its code', () => {
@@ -61,19 +49,6 @@ it('the index of the runbooks lists each under the codes that point to it', () =
 it.each(pages.filter((page) => !page.endsWith('README.md')))('%s has the four parts', (page) => {
   const headings = read(page).match(/(?<=^#+ )(Symptom|Impact|Steps|Verification)$/gm) ?? [];
   expect([...new Set(headings)]).toEqual(['Symptom', 'Impact', 'Steps', 'Verification']);
-});
-
-it('links from and to runbooks lead to headings that exist', () => {
-  const all = globSync(['README.md', 'docs/**/*.md'], { cwd: root, exclude: ['docs/api/**'] });
-  const links = all.flatMap((page) =>
-    Array.from(read(page).matchAll(/\]\(([\w./-]*)#([\w-]+)\)/g), ([, path, anchor]) => {
-      const target = path ? posix.join(posix.dirname(page), path) : page;
-      return { page, link: `${target}#${anchor}` };
-    }),
-  );
-  const ours = links.filter(({ page, link }) => `${page} ${link}`.includes('docs/runbooks/'));
-  expect(ours.length).toBeGreaterThan(20);
-  expect(ours.filter(({ link }) => !leadsSomewhere(link))).toEqual([]);
 });
 
 it('the plugin does not carry the catalogue', () => {
