@@ -13,6 +13,8 @@ import {
 /** As the parser has them. */
 export type Command = ReturnType<typeof createProgram>;
 type Option = Command['options'][number];
+/** An option's line in a table. */
+type Row = readonly [flags: string, description: string, standard: string];
 
 /** Where the page lies. */
 export const commandsFile: string = fileURLToPath(
@@ -60,12 +62,15 @@ export function commandsPage(): string {
     codeOf(defaultOf(option)),
   ]);
   const root = program();
+  const rows = new Map(leaves(root).map((command) => [command, ownRows(command, root)]));
+  const shared = sharedRows([...rows.values()].flat());
   return [
     head,
     `## Exit codes\n\n${markdown(['code', 'meaning'], codes)}`,
     `## Configuration\n\n${configuration}\n${markdown(['key', 'variable', 'default'], keys)}`,
-    `## Options of all commands\n\n${optionsOf(root.options)}`,
-    ...leaves(root).map((command) => section(command, root)),
+    `## Options of all commands\n\n${optionTable(root.options.map(rowOf))}`,
+    `## Shared options\n\nEach command below names those that it accepts.\n\n${optionTable(shared)}`,
+    ...Array.from(rows, ([command, own]) => section(command, own, shared)),
   ].join('\n');
 }
 
@@ -76,27 +81,57 @@ function leaves(command: Command): readonly Command[] {
   return [...own, ...commands.flatMap(leaves)].filter((each) => each.name() !== 'help');
 }
 
-function section(command: Command, root: Command): string {
+function section(command: Command, rows: readonly Row[], shared: readonly Row[]): string {
   const name = nameOf(command);
   const words = command.registeredArguments.map((each) => {
     const dots = each.variadic ? '...' : '';
     return each.required ? `<${each.name()}${dots}>` : `[${each.name()}${dots}]`;
   });
+  const help = withoutPoolKeys(command.description());
+  const isShared = (row: Row): boolean => shared.some((other) => isSame(row, other));
+  const named = rows.filter(isShared).map(([flags]) => flags.replace(/ <.*>/, ''));
+  const own = rows.filter((row) => !isShared(row));
+  return [
+    `## ${name}\n`,
+    ...(words.length > 0 ? [`${code([name, ...words].join(' '))}\n`] : []),
+    `${help.charAt(0).toUpperCase()}${help.slice(1)}.\n`,
+    ...(named.length > 0 ? [`[Shared options](#shared-options): ${named.join(', ')}.\n`] : []),
+    ...(own.length > 0 ? [optionTable(own)] : []),
+  ].join('\n');
+}
+
+function ownRows(command: Command, root: Command): readonly Row[] {
   const common = new Set(root.options.map(({ long }) => long));
-  const own = command.options.filter(({ long }) => !common.has(long));
-  const usage = [name, ...words, ...(own.length > 0 ? ['[options]'] : [])].join(' ');
-  const help = command.description();
-  const text = `## ${name}\n\n\`${usage}\`\n\n${help.charAt(0).toUpperCase()}${help.slice(1)}.\n`;
-  return own.length === 0 ? text : `${text}\n${optionsOf(own)}`;
+  return command.options.filter(({ long }) => !common.has(long)).map(rowOf);
+}
+
+/** Rows that three commands or more have. Of a flag with several meanings, only the first is shared. */
+function sharedRows(rows: readonly Row[]): readonly Row[] {
+  return rows
+    .filter((row) => rows.filter((other) => isSame(row, other)).length >= 3)
+    .filter(([flags], at, frequent) => frequent.findIndex(([other]) => other === flags) === at);
+}
+
+function isSame(row: Row, other: Row): boolean {
+  return row.every((cell, at) => cell === other[at]);
 }
 
 /** The help has the default at its end, in brackets. */
-function optionsOf(options: readonly Option[]): string {
-  const rows = options.map(({ flags, description, defaultValue }) => {
-    const [, what = description, standard = defaultValue] =
-      /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
-    return [code(flags), what, codeOf(standard)];
-  });
+function rowOf({ flags, description, defaultValue }: Option): Row {
+  const [, what = description, standard = defaultValue] =
+    /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
+  return [code(flags), withoutPoolKeys(what), codeOf(standard)];
+}
+
+/** Replaces the help's list of `key=FORM (meaning)` with a link to the table that has them. */
+function withoutPoolKeys(help: string): string {
+  return help.replace(
+    /(?:[\w-]+=\S+(?: or \S+)? \([^)]*\)(?:; )?){5,}/,
+    'see [pool properties](../how-to/pools.md#pool-properties)',
+  );
+}
+
+function optionTable(rows: readonly Row[]): string {
   return markdown(['option', 'description', 'default'], rows);
 }
 
