@@ -57,6 +57,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     return createLibcni(setting, JSON.parse((await setting.host.must('cat', [path])).stdout));
   }
 
+  /** Ends a container without a DEL. */
+  async function end({ id }: Call): Promise<void> {
+    await setting.host.must('sh', ['-c', `kill $(ip netns pids ${id}) && ip netns del ${id}`]);
+  }
+
   /** A namespace with a process in it, which is all that a container is here. */
   async function container(id: string): Promise<Call> {
     const { host } = setting;
@@ -94,6 +99,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     const second = addressOf(await before.add(two));
     const left = addressOf(await before.add(gone));
     await host.must('ip', ['-n', 'gone', 'link', 'del', 'eth0']);
+    await end(gone);
     await pings('one', second);
 
     const dry = await type(page.after('review the plan:'));

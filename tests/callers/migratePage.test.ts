@@ -279,12 +279,14 @@ describe.skipIf(requires({ root: true, netns: true, binaries: dockerNeeds }))('D
     const [host] = (await createDockerHosts(cleanup, 1, [])) as [DockerHost];
     const type = (script: string) =>
       host.type(`export HEDGEROW_STATE=${host.node.place.stateDir}\n${script}`);
+    // The driver must not be what releases the imported address.
     await host.driver.kill();
-    host.startDriver('--look-every', '1s');
+    host.startDriver('--look-every', '1h');
     const addresses =
       '--subnet 10.244.0.0/16 --gateway 10.244.0.3 --aux-address printer=10.244.0.4';
     await type(`docker network create -d macvlan -o parent=eth0 ${addresses} old`);
     await type('docker run -d --network old --ip 10.244.0.9 --name web busybox sleep 100000');
+    await type('docker network create -d macvlan --subnet 10.99.0.0/24 far');
 
     // Without the state directory, import finds no authority key.
     await expect(host.type(scripts.docker)).rejects.toThrow(
@@ -301,12 +303,13 @@ describe.skipIf(requires({ root: true, netns: true, binaries: dockerNeeds }))('D
     expect(await heldOn(host)).toEqual(['10.244.0.9']);
 
     await type('docker rm -f web');
-    await until('its address is released', async () => (await heldOn(host)).length === 0);
     await type(scripts.dockerAgain);
+    expect(await heldOn(host)).toEqual([]);
     await type(scripts.end);
     await type('docker network create --ipam-driver hedgerow --subnet 10.244.0.0/16 pods');
+    await type('docker run -d --network pods --ip 10.244.0.9 --name web busybox sleep 100000');
     for (const name of ['one', 'two']) await start(host, name);
-    expect(await inDocker(host)).toHaveLength(2);
+    expect(await inDocker(host)).toHaveLength(3);
     for (const address of ['10.244.0.3', '10.244.0.4'])
       await expect(claim(host, 'late', { address })).rejects.toThrow(/exclude/);
   });

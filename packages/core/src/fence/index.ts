@@ -9,7 +9,7 @@ export {
 } from './fence.ts';
 export { Fences, type FencesByPool, noFences } from './fences.ts';
 export { type FencedPool, withFence, within } from './published.ts';
-export { isStatement, type Stage, signStatement } from './statement.ts';
+export { isStatement, maxHeld, type Stage, signStatement } from './statement.ts';
 export {
   afterStep,
   awaited,

@@ -1,8 +1,10 @@
 /** What an import asks of the agent: the pools, their migrations, and the steps that change the fence. */
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { callAgent } from '../api/index.ts';
 import type { MigrationReport, MigrationStep, PoolReport } from '../report/index.ts';
+import { readBootId } from '../rundir/index.ts';
 import type { PoolRange, Site } from './types.ts';
 
 /** The cluster as this node's agent knows it. */
@@ -23,6 +25,12 @@ export async function readCluster({ runDir }: Site): Promise<Result<ClusterState
   if (!all.ok) return all;
   const members = all.value.filter(({ isGone }) => !isGone).length;
   return ok({ pools: pools.value, migrations: migrations.value, members });
+}
+
+/** This boot's part of the run directory. Code: `io`. */
+export function placeOf({ runDir }: Site): Result<RunPlace> {
+  const place = runPlace(runDir, readBootId());
+  return place ? ok(place) : refuse('io', 'Cannot read the boot id of this machine: mount /proc.');
 }
 
 /** Takes the steps in order and stops at the first refusal. Each step can be repeated. */

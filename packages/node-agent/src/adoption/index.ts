@@ -1,5 +1,6 @@
 /** Takes over running containers that got their addresses from another allocator. */
 export { dockerSource } from './dockerSource.ts';
+export { withDuplicatesElsewhere } from './duplicates.ts';
 export { planText, refusalsIn } from './planText.ts';
 export { type CniNetwork, cniSource } from './sources.ts';
 export { type Outcome, takeOver } from './takeOver.ts';

@@ -1,6 +1,13 @@
 /** The allocations of whereabouts on all nodes, from a dump of its IPPool objects. */
 import { ok, type Result } from '@hedgerow/core';
-import { contains, covers, formatAddress, overlaps, type Prefix } from '@hedgerow/core/address';
+import {
+  contains,
+  covers,
+  formatAddress,
+  formatPrefix,
+  overlaps,
+  type Prefix,
+} from '@hedgerow/core/address';
 import * as z from 'zod';
 import { readDocuments } from './documents.ts';
 import { badFile, cidr, goObject, isFields, readAs } from './goJson.ts';
@@ -42,14 +49,20 @@ export function readIpPools(path: string, wanted: Wanted): Result<Leases> {
     subnets.some((each) => overlaps(each, spec.range.prefix)),
   );
   const pools = near.filter((pool) => isOfNetwork(pool, naming));
-  const held: Foreign[] = [];
-  for (const pool of pools) {
-    const found = allocationsIn(path, pool, wanted);
-    if (!found.ok) return found;
-    for (const each of found.value) held.push(each);
-  }
   const isPoolOf = (subnet: Prefix, { spec }: IpPool): boolean =>
     covers(subnet, spec.range.prefix) && (naming.isSliced || covers(spec.range.prefix, subnet));
+  const own = pools.filter((pool) => subnets.some((subnet) => isPoolOf(subnet, pool)));
+  const nameOf = ({ metadata, spec }: IpPool): string =>
+    metadata?.name ?? formatPrefix(spec.range.prefix);
+  const [held, ofOthers]: [Foreign[], Foreign[]] = [[], []];
+  for (const pool of near) {
+    const found = allocationsIn(path, pool, wanted);
+    if (!found.ok) return found;
+    for (const each of found.value) {
+      if (pools.includes(pool)) held.push(each);
+      if (!own.includes(pool)) ofOthers.push({ ...each, network: nameOf(pool) });
+    }
+  }
   const isFound = subnets.every((subnet) => pools.some((pool) => isPoolOf(subnet, pool)));
   const notes = near
     .filter((pool) => !pools.includes(pool))
@@ -57,7 +70,7 @@ export function readIpPools(path: string, wanted: Wanted): Result<Leases> {
       ({ metadata }) =>
         `IPPool ${metadata?.name} overlaps this network but has another network_name, and is skipped`,
     );
-  return ok({ held, isFound, where: path, notes });
+  return ok({ held, ofOthers, ipPools: own.map(nameOf), isFound, where: path, notes });
 }
 
 function poolsIn(path: string): Result<readonly IpPool[]> {

@@ -13,6 +13,8 @@ import { badFile, type Fields, isFields, respell, textOf } from './goJson.ts';
 export interface NetworkFile {
   readonly path: string;
   readonly name: string;
+  /** `namespace/name` of a NetworkAttachmentDefinition, otherwise `name`. */
+  readonly label: string;
   /** '' if the file names none. */
   readonly cniVersion: string;
   /** True for a NetworkAttachmentDefinition: runtimes read it from the cluster, not from this file. */
@@ -50,14 +52,51 @@ const keys = [
  */
 function readNetworkFile(path: string, type: string, name?: string): Result<NetworkFile> {
   const config = configIn(path, name);
-  if (!config.ok) return config;
-  const { value, object } = config.value;
+  return config.ok ? networkOf(path, config.value, type) : config;
+}
+
+/** One of the networks of a file. `label` and `name` are '' if it has none. */
+export interface ListedNetwork extends Pick<NetworkFile, 'label' | 'name' | 'isObject'> {
+  /** Its JSON. */
+  readonly config: string;
+  read(type: string): Result<NetworkFile>;
+}
+
+/** Every network of a file, whichever IPAM plugin it has. Code: `input`. */
+export function networksIn(path: string): Result<readonly ListedNetwork[]> {
+  const read = readDocuments(path, 'network file');
+  if (!read.ok) return read;
+  // Multus keeps copies of other networks in its own file.
+  const items = read.value.items.flatMap((item) => {
+    const { delegates } = item.fields;
+    return Array.isArray(delegates)
+      ? delegates.filter(isFields).map((fields) => ({ ...item, fields }))
+      : item;
+  });
+  const networks = items.flatMap((item): ListedNetwork[] => {
+    const { kind, spec } = item.fields;
+    const isObject = kind === 'NetworkAttachmentDefinition';
+    if (kind !== undefined && !isObject) return [];
+    const config = isObject ? textOf(isFields(spec) && spec['config']) : jsonText(item.fields);
+    const parsed = parseJson(path, config);
+    const value = parsed.ok ? parsed.value : undefined;
+    const names = isObject ? namesOf(item) : [];
+    const name = textOf(isFields(value) && value['name']) || (names[0] ?? '');
+    const whole = { value, name: names[0], ...(isObject && { object: item }) };
+    const label = names.at(-1) ?? name;
+    return [{ label, name, isObject, config, read: (type) => networkOf(path, whole, type) }];
+  });
+  return ok(networks);
+}
+
+function networkOf(path: string, config: Config, type: string): Result<NetworkFile> {
+  const { value, object } = config;
   const top = respelled(path, value);
   if (!top.ok) return top;
   const { plugins, cniVersion } = top.value;
   const found = mainIn(path, Array.isArray(plugins) ? plugins : [top.value], type);
   if (!found.ok) return found;
-  const network = nameOf(path, textOf(top.value['name']), config.value);
+  const network = nameOf(path, textOf(top.value['name']), config);
   if (!network.ok) return network;
   const { at, main, ipam } = found.value;
   const rewritten = (by: Fields, version: string): string => {
@@ -71,6 +110,7 @@ function readNetworkFile(path: string, type: string, name?: string): Result<Netw
   return ok({
     path,
     name: network.value,
+    label: (object && namesOf(object).at(-1)) ?? network.value,
     cniVersion: textOf(cniVersion),
     isObject,
     main,

@@ -5,7 +5,7 @@ import { delegated } from './flannel.ts';
 import { badFile, cidrIn } from './goJson.ts';
 import { hostLocalSettings, readHostLocal } from './hostLocal.ts';
 import { readIpPools } from './ipPools.ts';
-import { type NetworkFile, readFormerFile } from './networkFile.ts';
+import { type ListedNetwork, type NetworkFile, readFormerFile } from './networkFile.ts';
 import { type Leases, type Settings, spaceOf } from './ranges.ts';
 import { type PoolNaming, whereaboutsSettings } from './whereabouts.ts';
 
@@ -71,6 +71,17 @@ export function readOldNetwork(
     );
   const space = mergePrefixes(read.value.sets.flat().flatMap(spaceOf));
   return ok({ ...read.value, source, isDone, subnets, space });
+}
+
+/** What host-local or whereabouts can allocate in a network. Undefined if import would refuse it. */
+export function spaceOfNetwork(network: ListedNetwork): readonly Prefix[] | undefined {
+  const [local, shared] = [network.read('host-local'), network.read('whereabouts')];
+  const read = local.ok
+    ? fromHostLocal(local.value, [])
+    : shared.ok
+      ? fromWhereabouts(shared.value)
+      : shared;
+  return read.ok ? read.value.sets.flat().flatMap(spaceOf) : undefined;
 }
 
 /** What the old allocator has allocated in a network. Code: `input`. */

@@ -32,13 +32,32 @@ const switched: Facts = {
   allocator: free,
   cluster: cluster(),
   here: new Map([[address, '/run/netns/web']]),
+  locate: () => ({ sandboxes: [] }),
   onHost: [],
   subnets: [prefixOf('10.244.1.0/24')],
   space: [prefixOf('10.244.1.0/25')],
 };
 const before: Facts = { ...switched, whyUnlisted: '--ippools was not given' };
+const sandboxes = [{ path: '/run/netns/web', inode: '1' }];
+const hidden: Facts = { ...before, here: new Map(), locate: () => ({ sandboxes }) };
+const uncertain: Facts = { ...hidden, locate: () => ({ sandboxes, isUncertain: true }) };
+const { locate: _, ...ofDocker } = hidden;
 
 it.each<[string, Facts, string]>([
+  ['is on no interface of its sandbox', hidden, 'adopt'],
+  ['may be that of an unidentified sandbox', uncertain, 'hold'],
+  [
+    'lost its sandbox after it was adopted',
+    { ...uncertain, allocator: heldBy('old', 'web'), cluster: cluster('importing') },
+    'hold',
+  ],
+  ['is an endpoint of Docker on no interface', ofDocker, 'adopt'],
+  ['is in two namespaces', { ...before, duplicates: new Map([[address, '']]) }, 'refused'],
+  [
+    'was adopted with another network of the range',
+    { ...before, allocator: heldBy('other', 'web') },
+    'adopted',
+  ],
   ['is in use', before, 'adopt'],
   ['is on no interface', { ...before, here: new Map() }, 'gone'],
   ['is on the host', { ...before, here: new Map(), onHost: [address] }, 'hold'],

@@ -7,6 +7,7 @@ import { contains, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/ad
 import type { Allocator, Holder } from '../allocator/index.ts';
 import type { PoolReport } from '../report/index.ts';
 import { type ClusterState, heldHere, stageIn } from './fence.ts';
+import type { Locate } from './machine.ts';
 import type { Foreign, Step } from './types.ts';
 
 /** What is known of this machine and the old network. */
@@ -15,6 +16,12 @@ export interface Facts {
   readonly cluster: ClusterState;
   /** Addresses in the containers' namespaces, each with the path of its namespace. */
   readonly here: ReadonlyMap<string, string>;
+  /** Finds the sandbox of a lease whose address is on no interface. Missing where the old allocator lists running containers only. */
+  readonly locate?: Locate;
+  /** Its keys are the addresses that two containers have. */
+  readonly duplicates?: ReadonlyMap<string, string>;
+  /** Addresses that must not become an allocation of their listed owner, each with the reason. */
+  readonly doubts?: ReadonlyMap<string, string>;
   /** Addresses on the host's own interfaces that new containers could get. */
   readonly onHost: readonly string[];
   /** The subnets of the old network. */
@@ -66,16 +73,46 @@ export function isOwner(each: Foreign, { network, attachment }: Holder): boolean
 }
 
 function listedStep(facts: Facts, each: Foreign): Step {
-  const netns = facts.here.get(each.address);
+  const seen = facts.here.get(each.address);
   const pool = poolOf(facts.cluster, each.address);
-  const inPool = { ...each, netns: netns ?? '', ...(pool && { pool: pool.name }) };
-  if (netns === undefined) {
-    if (!facts.onHost.includes(each.address) || pool === undefined)
-      return { ...inPool, state: 'gone', reason: 'no container of this machine has it' };
-    return { ...inPool, ...hold(facts, each.address, 'an interface of the host has it') };
+  const found = seen === undefined ? facts.locate?.(each) : undefined;
+  const netns = seen ?? (found?.isUncertain ? '' : (found?.sandboxes[0]?.path ?? ''));
+  const isAbsent = found?.sandboxes.length === 0;
+  const step = { ...each, netns, ...(pool && { pool: pool.name }), ...(isAbsent ? {} : found) };
+  const gone = { ...step, state: 'gone', reason: 'no container of this machine has it' } as const;
+  if (pool === undefined)
+    return isAbsent || found?.isUncertain
+      ? gone
+      : { ...step, state: 'refused', reason: 'no pool contains it' };
+  if (seen === undefined && facts.onHost.includes(each.address))
+    return { ...step, ...hold(facts, each.address, 'an interface of the host has it') };
+  if (isAbsent) return gone;
+  if (found?.isUncertain) return { ...step, ...judgeUncertain(facts, step, pool) };
+  const note = found && {
+    reason: `it is on no interface, but its sandbox ${netns || 'still'} exists`,
+  };
+  return { ...step, ...note, ...judge(facts, step, pool) };
+}
+
+/** Nothing would release an allocation whose container may have ended already, so the address is held instead. */
+function judgeUncertain(
+  facts: Facts,
+  each: Foreign & Pick<Step, 'sandboxes'>,
+  pool: PoolReport,
+): Verdict {
+  const holder = facts.allocator.holder(each.address);
+  if (
+    holder.ok &&
+    holder.value !== undefined &&
+    stageIn(facts.cluster, pool.name) !== 'importing'
+  ) {
+    const verdict = judgeAllocated(facts, each, holder.value, pool);
+    if (verdict.state !== 'refused') return verdict;
   }
-  if (pool === undefined) return { ...inPool, state: 'refused', reason: 'no pool contains it' };
-  return { ...inPool, ...judge(facts, inPool, pool) };
+  const [first, ...more] = each.sandboxes ?? [];
+  const where = `${first?.path}${more.length > 0 ? ` or ${more.length} more namespaces` : ''}`;
+  const reason = `it is on no interface, but ${where} may be its sandbox: the runtime's cache does not tell`;
+  return hold(facts, each.address, reason);
 }
 
 function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: PoolReport): Verdict {
@@ -84,6 +121,10 @@ function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: Poo
   if (!holder.ok) return { state: 'refused', reason: holder.error.message };
   if (holder.value !== undefined) return judgeAllocated(facts, each, holder.value, pool);
   if (heldHere(facts.cluster).has(address)) return { state: 'held' };
+  if (facts.duplicates?.has(address))
+    return { state: 'refused', reason: 'two containers have it: stop one of them' };
+  const doubt = facts.doubts?.get(address);
+  if (doubt !== undefined) return hold(facts, address, doubt);
   if (facts.gateways?.includes(address)) {
     const reason = 'new containers would get it as their gateway: remove this container first';
     return { state: 'refused', reason };
@@ -101,7 +142,9 @@ function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: Poo
 /** Hedgerow already has an allocation for the address on this node. */
 function judgeAllocated(facts: Facts, each: Foreign, holder: Holder, pool: PoolReport): Verdict {
   const { network, attachment } = holder;
-  if (isOwner(each, holder)) return { state: 'adopted', interface: attachment.interface };
+  // Networks that share an IPPool list each other's containers.
+  const isSame = attachment.container === each.container && attachment.interface === each.interface;
+  if (isSame || isOwner(each, holder)) return { state: 'adopted', interface: attachment.interface };
   const other = `${network}/${attachment.container}:${attachment.interface}`;
   const stage = stageIn(facts.cluster, pool.name);
   const isComplete = facts.whyUnlisted === undefined && (stage ?? 'imported') === 'imported';

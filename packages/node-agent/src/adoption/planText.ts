@@ -11,7 +11,8 @@ const verbs: Readonly<Record<Step['state'], string>> = {
 };
 
 /** One line for each address, change, note and objection. */
-export function planText({ steps, file, objections, notes, exclusions }: Plan): string {
+export function planText(plan: Plan): string {
+  const { steps, file, objections, notes, exclusions, duplicates = [], otherNetworks = [] } = plan;
   return [
     ...steps.map(stepText),
     ...(steps.length === 0
@@ -20,6 +21,7 @@ export function planText({ steps, file, objections, notes, exclusions }: Plan): 
     ...exclusions.map(({ pool, address }) => `  exclude ${address} from pool ${pool}`),
     ...(file ? [`  write   ${file.path}: "ipam": ${JSON.stringify(file.ipam)}`] : []),
     ...notes.map((note) => `  note    ${note}`),
+    ...[...duplicates, ...otherNetworks].map((each) => `  WARNING ${each}`),
     ...objections.map((objection) => `  REFUSE  ${objection}`),
   ].join('\n');
 }

@@ -41,6 +41,10 @@ export interface Settings {
 export interface Leases {
   /** host-local: on this node. whereabouts: on all nodes. `container` is '' where the record names none. */
   readonly held: readonly Foreign[];
+  /** whereabouts: the names of this network's IPPools. */
+  readonly ipPools?: readonly string[];
+  /** whereabouts: what overlapping IPPools of other networks list. `network` is the name of the IPPool. */
+  readonly ofOthers?: readonly Foreign[];
   /** False if the lease directory, or the IPPool of a range, was not there to be read. */
   readonly isFound: boolean;
   /** The directory or file that was read; '' if none was named. */

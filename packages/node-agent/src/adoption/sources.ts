@@ -2,17 +2,22 @@
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, prefixOf } from '@hedgerow/core/address';
-import { addressesHere, addressesOfHost } from '../leaks/index.ts';
+import { maxHeld } from '@hedgerow/core/internal/fence';
+import type { Allocator } from '../allocator/index.ts';
+import { addressesOfHost } from '../leaks/index.ts';
 import { fileErrorText } from '../report/index.ts';
-import { rangesIn, readCluster } from './fence.ts';
+import { duplicatesHere } from './duplicates.ts';
+import { type ClusterState, rangesIn, readCluster } from './fence.ts';
 import type { Fields } from './goJson.ts';
+import { locator, lookAtMachine, type Machine } from './machine.ts';
 import { keptPath } from './networkFile.ts';
-import { newIpam } from './newIpam.ts';
+import { type NewNetwork, newIpam } from './newIpam.ts';
 import { type OldNetwork, type ReadOptions, readLeases, readOldNetwork } from './oldNetwork.ts';
+import { otherNetworks, signsInFiles, signsInUse } from './otherNetworks.ts';
 import { isIn, planSteps } from './plan.ts';
-import { isUnknownToRuntime, withPodName } from './podNames.ts';
 import type { Leases } from './ranges.ts';
-import type { Plan, Site, Source } from './types.ts';
+import { entryFor, withPodName } from './runtimeCache.ts';
+import type { Plan, Site, Source, Step } from './types.ts';
 
 /** A network's file, and how to read it. */
 export interface CniNetwork {
@@ -24,7 +29,7 @@ export interface CniNetwork {
 /** Codes of its plan: `blind`, those of the readers, of `Allocator` and of `callAgent`. */
 export function cniSource(site: Site, network: CniNetwork): Source {
   return {
-    ranges: network.allocator === 'host-local' ? 'per-node' : 'shared',
+    ranges: sharingOf(network.allocator),
     listsAllNodes: network.options.ippools !== undefined,
     plan: () => planNetwork(site, network),
     remember({ isSwitched, manualStep }) {
@@ -33,6 +38,10 @@ export function cniSource(site: Site, network: CniNetwork): Source {
       return isKept ? ok(undefined) : keepOld(site, network.conf);
     },
   };
+}
+
+function sharingOf(allocator: CniNetwork['allocator']): Source['ranges'] {
+  return allocator === 'host-local' ? 'per-node' : 'shared';
 }
 
 async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan>> {
@@ -47,42 +56,116 @@ async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan
   const made = newIpam(allocator.value, old, cluster.value);
   if (!made.ok) return made;
   // Interfaces first: a container that starts meanwhile has its lease before it has its address.
-  const here = await addressesHere();
-  if (!here.ok) return here;
+  const machine = await lookAtMachine();
+  if (!machine.ok) return machine;
   const leases = readLeases(old, options);
   if (!leases.ok) return leases;
-  const { ipam, text, objections, notes, gateways } = made.value;
+  const known = { allocator: allocator.value, cluster: cluster.value, machine: machine.value };
+  const found = planLeases(site, old, made.value, leases.value, known);
+  const { ipam, text, objections, notes } = made.value;
+  const isCopy = old.file.isObject || options.name !== undefined;
+  const manualStep = `Put the new contents of ${conf} into the NetworkAttachmentDefinition with kubectl`;
+  return ok({
+    ...found,
+    exclusions: [],
+    notes: [...notes, ...dataNotes(old, leases.value, machine.value)],
+    isSwitched: old.isDone,
+    objections: [...(old.isDone ? [] : objections), ...tooManyHeld(found.steps)],
+    ...(old.isDone ? {} : { file: { path: conf, text, ipam }, ...(isCopy && { manualStep }) }),
+  });
+}
+
+/** What one run has read of this node and its cluster. */
+interface Known {
+  readonly allocator: Allocator;
+  readonly cluster: ClusterState;
+  readonly machine: Machine;
+}
+
+function planLeases(
+  site: Site,
+  old: OldNetwork,
+  { ipam, gateways }: NewNetwork,
+  leases: Leases,
+  { allocator, cluster, machine }: Known,
+): Pick<Plan, 'steps' | 'ranges' | 'names' | 'otherNetworks' | 'duplicates'> {
+  const locate = locator(machine, leases.held, allocator);
+  const duplicates = duplicatesHere(machine, leases.held, leases.ofOthers);
+  const { doubts, suspects } = doubtsAbout(old, leases, machine);
   const facts = {
-    allocator: allocator.value,
-    cluster: cluster.value,
-    here: here.value,
+    ...{ allocator, cluster, locate, duplicates, doubts, gateways },
+    here: machine.here,
     onHost: addressesOfHost().filter((address) => isAtRisk(old, ipam, address)),
     subnets: old.subnets,
     space: old.space,
     isInterleaved: old.source === 'whereabouts',
-    gateways,
-    ...(old.isDone ? {} : { whyUnlisted: whyUnlisted(old, leases.value) }),
+    ...(old.isDone ? {} : { whyUnlisted: whyUnlisted(old, leases) }),
   };
-  const named = leases.value.held.map((each) => {
-    if (!here.value.has(each.address)) return each;
-    const isStale = old.source === 'whereabouts' && isUnknownToRuntime(each);
-    return isStale ? { ...each, container: '' } : withPodName(each);
-  });
-  const isCopy = old.file.isObject || options.name !== undefined;
-  const manualStep = `Put the new contents of ${conf} into the NetworkAttachmentDefinition with kubectl`;
-  return ok({
+  const ranges = rangesIn(cluster, old.space);
+  const names = [old.file.label, old.file.name, ...(leases.ipPools ?? [])];
+  const signs = [...signsInFiles(old.file), ...signsInUse(old, leases, machine, facts)];
+  const named = leases.held.map((each) => withPodName(machine.cache, each));
+  return {
     steps: planSteps(facts, named),
-    ranges: rangesIn(cluster.value, old.space),
-    exclusions: [],
-    notes: [
-      ...notes,
-      ...leases.value.notes,
-      ...(leases.value.isFound ? [] : [missingText(old, leases.value)]),
-    ],
-    isSwitched: old.isDone,
-    objections: old.isDone ? [] : objections,
-    ...(old.isDone ? {} : { file: { path: conf, text, ipam }, ...(isCopy && { manualStep }) }),
-  });
+    ranges,
+    names,
+    otherNetworks: otherNetworks(
+      site,
+      cluster,
+      { ranges, names, sharing: sharingOf(old.source) },
+      signs,
+    ),
+    duplicates: [...duplicates.values(), ...suspects],
+  };
+}
+
+/**
+ * Leases of whereabouts that the runtime's cache contradicts. A dump that is out of date names the previous owner of an address, and a
+ * late DEL or a GC for that owner would release the address while its present pod runs.
+ */
+function doubtsAbout(
+  { source, file }: OldNetwork,
+  leases: Leases,
+  { cache, here }: Machine,
+): { doubts: ReadonlyMap<string, string>; suspects: readonly string[] } {
+  const doubts = new Map<string, string>();
+  const suspects: string[] = [];
+  const isCached = cache.entries.some((entry) => entry.file.startsWith(`${file.name}-`));
+  for (const each of source === 'whereabouts' ? leases.held : []) {
+    const { address, name, container } = each;
+    const { network = file.name, file: entry } = entryFor(cache, each) ?? {};
+    if (network !== file.name) doubts.set(address, `its container is on network ${network}`);
+    if (entry !== undefined || !isCached || !here.has(address)) continue;
+    doubts.set(address, 'its container is unknown');
+    suspects.push(
+      `${address} may be a duplicate: it is in use here, but the IPPools list it for ${name || container}, which this node's runtime does not know`,
+    );
+  }
+  return { doubts, suspects };
+}
+
+function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonly string[] {
+  const isUncached =
+    old.source === 'whereabouts' && cache.entries.length === 0 && leases.held.length > 0;
+  return [
+    ...leases.notes,
+    ...(leases.isFound ? [] : [missingText(old, leases)]),
+    ...(isUncached
+      ? [
+          "the runtime's cache in /var/lib/cni is empty, so import cannot tell which network a pod is on: import every network that shares this range",
+        ]
+      : []),
+  ];
+}
+
+/** One sandbox that nothing identifies makes this node hold the addresses of all other nodes. */
+function tooManyHeld(steps: readonly Step[]): readonly string[] {
+  const held = steps.filter(({ state }) => state === 'hold' || state === 'held');
+  const paths = held.find(({ isUncertain }) => isUncertain)?.sandboxes?.map(({ path }) => path);
+  if (held.length <= maxHeld || paths === undefined) return [];
+  return [
+    `${held.length} addresses may be in use here, and a node can fence ${maxHeld}: stop the containers of ${paths.join(', ')}, or remove these namespaces if they are unused`,
+  ];
 }
 
 /** False for an address of the host that the network's new file excludes anyway. Files on other nodes may not exclude this node's gateway. */

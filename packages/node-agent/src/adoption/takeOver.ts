@@ -4,14 +4,24 @@
  * 1. Fence the old allocator's range on every node.
  * 2. Switch the network's file. Neither allocator allocates in the range on this node now.
  * 3. Wait for ADDs that are under way, then adopt or hold every address in use.
- * 4. Report this node as imported, which is the only step that shrinks the fence.
+ * 4. Report this node as imported, unless another network still allocates in the range. Only this step shrinks the fence.
  */
 import { statSync } from 'node:fs';
-import { ok, type Result } from '@hedgerow/core';
-import type { MigrationStep } from '../report/index.ts';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { noteSandboxes } from '../leaks/index.ts';
+import { fileErrorText, type MigrationStep } from '../report/index.ts';
 import { adopt, releaseEnded } from './adopt.ts';
-import { type ClusterState, migrate, migrationOf, readCluster, stageIn } from './fence.ts';
+import {
+  type ClusterState,
+  heldHere,
+  migrate,
+  migrationOf,
+  placeOf,
+  readCluster,
+  stageIn,
+} from './fence.ts';
 import { groupBy } from './groupBy.ts';
+import { recordImport } from './otherNetworks.ts';
 import { untilAddsEnd } from './runningAdds.ts';
 import type { Plan, Site, Source, Step } from './types.ts';
 
@@ -30,7 +40,8 @@ export async function takeOver(site: Site, source: Source, plan: Plan): Promise<
   const before = await readCluster(site);
   if (!before.ok) return before;
   const begun = await migrate(site, beginSteps(source, plan, before.value));
-  const remembered = begun.ok ? source.remember(plan) : begun;
+  const recorded = begun.ok && !plan.isSwitched ? recordImport(site, plan, false) : begun;
+  const remembered = recorded.ok ? source.remember(plan) : recorded;
   if (!remembered.ok) return remembered;
   const fenced = await readCluster(site);
   if (!fenced.ok) return fenced;
@@ -40,14 +51,17 @@ export async function takeOver(site: Site, source: Source, plan: Plan): Promise<
   const secured = await secure(site, source, fenced.value);
   if (!secured.ok) return secured;
   const steps = secured.value;
-  const isComplete = plan.objections.length === 0 && plan.manualStep === undefined;
+  const isStopped = plan.objections.length === 0 && plan.manualStep === undefined;
+  const held = await holdAll(site, steps, fenced.value);
+  const stopped = held.ok && isStopped ? recordImport(site, plan, true) : held;
+  if (!stopped.ok) return stopped;
+  const isComplete = isStopped && (plan.otherNetworks ?? []).length === 0;
   const open = plan.ranges.map(({ pool }) => pool).filter((pool) => stageIn(fenced.value, pool));
   const ended = open.filter((pool) => {
     const isOurs = isComplete && stageIn(before.value, pool) === undefined;
     return isOurs && isOnlyUser(source, steps, fenced.value, pool);
   });
   const reported = await migrate(site, [
-    ...holdSteps(steps),
     ...(isComplete ? importedSteps(source, plan, open) : []),
     ...ended.map((pool) => ({ pool, step: 'end' as const })),
   ]);
@@ -56,11 +70,15 @@ export async function takeOver(site: Site, source: Source, plan: Plan): Promise<
   return ok({ ...plan, steps, isComplete, fenced: left, ended });
 }
 
-/** A repeated run after the switch must not begin a new migration, nor take back a finished import. */
+/** A repeated run after the switch must not begin a new migration, nor take back a finished import without a reason. */
 function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly MigrationStep[] {
+  const hasOthers = (plan.otherNetworks ?? []).length > 0;
   const isPartial = source.ranges !== 'shared';
   return plan.ranges
-    .filter(({ pool }) => !plan.isSwitched || (stageIn(cluster, pool) ?? 'imported') !== 'imported')
+    .filter(({ pool }) => {
+      const stage = stageIn(cluster, pool);
+      return !plan.isSwitched || (stage !== undefined && (stage !== 'imported' || hasOthers));
+    })
     .map(({ pool, range }) => ({ pool, step: 'begin', range, isPartial, isImport: true }));
 }
 
@@ -101,10 +119,13 @@ async function secure(
   if (!last.ok) return last;
   const isNew = (address: string): boolean =>
     wanted.some((step) => step.address === address && step.state === 'adopt');
+  // One that may have ended is held in place of its allocation, which no DEL would release.
+  const isEnded = ({ state, isUncertain }: Step): boolean =>
+    state === 'gone' || (isUncertain === true && state !== 'adopted');
   const seen = new Set(last.value.steps.map(({ address }) => address));
   releaseEnded(site, [
     ...last.value.steps.filter(
-      (step) => step.state === 'gone' && (isImporting(step) || isNew(step.address)),
+      (step) => isEnded(step) && (isImporting(step) || isNew(step.address)),
     ),
     ...wanted.filter(({ address }) => !seen.has(address)),
   ]);
@@ -120,12 +141,44 @@ function finalStep(step: Step, isNew: boolean): Step {
   return { ...step, state: 'hold', reason };
 }
 
-function holdSteps(steps: readonly Step[]): readonly MigrationStep[] {
-  const holds = steps.filter(({ state }) => state === 'hold');
-  return Array.from(
-    groupBy(holds, ({ pool = '' }) => pool),
-    ([pool, group]) => ({ pool, step: 'hold', held: group.map(({ address }) => address) }),
+/** Holds what is in use without an allocation, and releases what was held for Docker containers that have ended. */
+async function holdAll(
+  site: Site,
+  steps: readonly Step[],
+  cluster: ClusterState,
+): Promise<Result<void>> {
+  const place = placeOf(site);
+  if (!place.ok) return place;
+  const hidden = steps.filter(
+    ({ state, sandboxes }) => sandboxes && ['hold', 'held'].includes(state),
   );
+  try {
+    for (const [address, group] of groupBy(hidden, (step) => step.address))
+      noteSandboxes(
+        place.value,
+        address,
+        group.flatMap(({ sandboxes = [] }) => sandboxes),
+      );
+  } catch (error) {
+    const why = `Cannot write to ${site.runDir}: ${fileErrorText(error)}`;
+    return refuse('io', `${why}. The range stays fenced. Run this command again.`);
+  }
+  const byPool = (step: 'hold' | 'release', chosen: readonly Step[]): readonly MigrationStep[] =>
+    Array.from(
+      groupBy(chosen, ({ pool = '' }) => pool),
+      ([pool, group]) => ({ pool, step, held: group.map(({ address }) => address) }),
+    );
+  const held = heldHere(cluster);
+  const ended = steps.filter(
+    (each) => each.state === 'gone' && each.network === 'docker' && held.has(each.address),
+  );
+  return migrate(site, [
+    ...byPool(
+      'hold',
+      steps.filter(({ state }) => state === 'hold'),
+    ),
+    ...byPool('release', ended),
+  ]);
 }
 
 function importedSteps(
@@ -150,5 +203,9 @@ function isOnlyUser(
   pool: string,
 ): boolean {
   const isAlone = migrationOf(cluster, pool)?.members.length === 1;
-  return source.listsAllNodes === true && isAlone && steps.every(({ state }) => state !== 'gone');
+  return (
+    source.listsAllNodes === true &&
+    isAlone &&
+    steps.every(({ state, isUncertain }) => state !== 'gone' && !isUncertain)
+  );
 }

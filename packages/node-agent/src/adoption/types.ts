@@ -2,6 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { Allocator } from '../allocator/index.ts';
+import type { Sandbox } from '../leaks/index.ts';
 
 /** An address that another allocator allocated to a container. */
 export interface Foreign {
@@ -19,7 +20,7 @@ export interface Foreign {
 /**
  * - `adopt`: its container runs here, and the address becomes an ordinary allocation.
  * - `adopted`: an earlier run did that.
- * - `hold`: it is in use here but cannot become an allocation, so it stays fenced until it is on no interface.
+ * - `hold`: it may be in use here but cannot become an allocation, so it stays fenced until its container has ended.
  * - `held`: an earlier run did that.
  * - `gone`: no container of this machine has it.
  * - `refused`: the operator must resolve something first.
@@ -35,6 +36,10 @@ export interface Step extends Foreign {
   readonly netns: string;
   /** The name under which the pod gets this address again. */
   readonly stickyName?: string;
+  /** For an address that is on no interface: the sandboxes that may use it. */
+  readonly sandboxes?: readonly Sandbox[];
+  /** It is not known that any of `sandboxes` belongs to this container. */
+  readonly isUncertain?: true;
 }
 
 /** The part of one pool in which the old allocator allocates on this machine. */
@@ -59,12 +64,20 @@ export interface Plan {
   readonly isSwitched: boolean;
   /** What the operator must do, before a second run, to stop the old allocator. Missing where writing `file` stops it. */
   readonly manualStep?: string;
+  /** What this network is called: first the name that identifies it, then those in the runtime's cache and the IPPools. */
+  readonly names?: readonly string[];
+  /** Other networks of an old allocator in the fenced range. This node's import is unfinished while there are any. */
+  readonly otherNetworks?: readonly string[];
+  /** Addresses that two containers have, or may have, already. */
+  readonly duplicates?: readonly string[];
 }
 
 /** The node that imports. */
 export interface Site {
   readonly runDir: string;
   readonly stateDir: string;
+  /** Networks that the operator has confirmed not to allocate in the fenced range. */
+  readonly ignoredNetworks?: readonly string[] | undefined;
   /** Its allocators pass the fence. */
   readonly allocatorOf: (network: string) => Result<Allocator>;
   /** Replaces a file atomically. */

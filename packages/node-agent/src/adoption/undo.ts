@@ -6,7 +6,6 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { mergePrefixes, prefixOf } from '@hedgerow/core/address';
-import { addressesHere } from '../leaks/index.ts';
 import { fileErrorText, type MigrationStep } from '../report/index.ts';
 import { rememberedRanges } from './dockerSource.ts';
 import { readText } from './documents.ts';
@@ -20,8 +19,10 @@ import {
   stageIn,
 } from './fence.ts';
 import { hostLocalFolder, ownerFile } from './hostLocal.ts';
+import { locator, lookAtMachine } from './machine.ts';
 import { keptPath } from './networkFile.ts';
 import { type OldNetwork, readLeases, readOldNetwork } from './oldNetwork.ts';
+import { forgetImport } from './otherNetworks.ts';
 import { isIn } from './plan.ts';
 import { single } from './ranges.ts';
 import { untilAddsEnd } from './runningAdds.ts';
@@ -67,7 +68,8 @@ export async function undoNetwork(
   const isShared = old.source === 'whereabouts';
   if (isReal) {
     const fenced = await migrate(site, undoSteps(cluster.value, ranges, { isShared, isForced }));
-    if (!fenced.ok) return fenced;
+    const forgotten = fenced.ok ? forgetImport(site, old.file.label) : fenced;
+    if (!forgotten.ok) return forgotten;
   }
   if (!old.isDone) return ok({ held: [], notes: [`${network.conf} already uses ${old.source}`] });
   const quiet = isReal ? await untilAddsEnd() : ok(undefined);
@@ -79,7 +81,7 @@ export async function undoNetwork(
     isShared && !isKnown ? checkListed(old, network, held, cluster.value) : ok(undefined);
   if (!checked.ok) return checked;
   if (!isReal) return way;
-  const filled = isShared ? ok(undefined) : await fillHostLocal(old, held);
+  const filled = isShared ? ok(undefined) : await fillHostLocal(site, old, held);
   const restored = filled.ok ? restore(network.conf) : filled;
   return restored.ok ? way : restored;
 }
@@ -98,7 +100,8 @@ export async function undoDocker(
   if (!cluster.ok) return cluster;
   const steps = undoSteps(cluster.value, ranges.value, { isShared: true, isForced });
   const fenced = await migrate(site, isReal ? steps : []);
-  const allocator = fenced.ok ? site.allocatorOf('docker') : fenced;
+  const forgotten = fenced.ok && isReal ? forgetImport(site, name) : fenced;
+  const allocator = forgotten.ok ? site.allocatorOf('docker') : forgotten;
   if (!allocator.ok) return allocator;
   const listed = allocator.value.list();
   if (!listed.ok) return listed;
@@ -206,14 +209,22 @@ function checkListed(
 }
 
 /** Writes a lease for each allocation, and removes the leases of containers that have ended. */
-async function fillHostLocal(old: OldNetwork, held: readonly Foreign[]): Promise<Result<void>> {
-  const here = await addressesHere();
-  if (!here.ok) return here;
+async function fillHostLocal(
+  site: Site,
+  old: OldNetwork,
+  held: readonly Foreign[],
+): Promise<Result<void>> {
+  const machine = await lookAtMachine();
+  if (!machine.ok) return machine;
+  const allocator = site.allocatorOf('import');
+  if (!allocator.ok) return allocator;
   const before = readLeases(old);
   if (!before.ok) return before;
+  const { here } = machine.value;
+  const locate = locator(machine.value, before.value.held, allocator.value);
   const folder = hostLocalFolder(old.file);
   const leased = new Set([...before.value.held, ...held].map(({ address }) => address));
-  const unleased = [...here.value.keys()]
+  const unleased = [...here.keys()]
     .filter((address) => isIn(old.space, address) && !leased.has(address))
     .map((address) => ({
       address,
@@ -223,8 +234,9 @@ async function fillHostLocal(old: OldNetwork, held: readonly Foreign[]): Promise
     }));
   try {
     mkdirSync(folder, { recursive: true });
-    for (const { address } of before.value.held)
-      if (!here.value.has(address)) rmSync(join(folder, address), { force: true });
+    for (const each of before.value.held)
+      if (!here.has(each.address) && locate(each).sandboxes.length === 0)
+        rmSync(join(folder, each.address), { force: true });
     for (const each of [...held, ...unleased])
       writeFileSync(join(folder, each.address), ownerFile(each));
     return ok(undefined);

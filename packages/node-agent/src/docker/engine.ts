@@ -34,6 +34,7 @@ export interface DockerNetwork {
 /** The parts of a network that matter here. */
 interface Network {
   readonly Id: string;
+  readonly Name?: string;
   readonly IPAM?: { readonly Driver?: string; readonly Config?: readonly Subnet[] | null };
   readonly Containers?: Readonly<Record<string, Endpoint>> | null;
 }
@@ -88,10 +89,30 @@ export async function readNetwork(
   }
 }
 
+/** Every network with its endpoints, by name. Code: `engine`. */
+export async function readAllNetworks(
+  socket: string,
+): Promise<Result<ReadonlyMap<string, DockerNetwork>>> {
+  try {
+    const all = new Map<string, DockerNetwork>();
+    for (const { Id } of ((await get(socket, '/networks')) ?? []) as readonly Network[]) {
+      const found = (await get(socket, `/networks/${Id}`)) as Network | undefined;
+      if (found !== undefined) all.set(found.Name ?? Id, networkOf(found));
+    }
+    return ok(all);
+  } catch (error) {
+    return refuse(
+      'engine',
+      `Cannot list Docker's networks at ${socket}: ${(error as Error).message}`,
+    );
+  }
+}
+
 function networkOf({ IPAM, Containers }: Network): DockerNetwork {
   const reserved = new Set<string>();
-  const parts = (IPAM?.Config ?? []).map(
-    ({ Subnet = '', IPRange, Gateway, AuxiliaryAddresses }) => {
+  const parts = (IPAM?.Config ?? [])
+    .filter(({ Subnet }) => Subnet)
+    .map(({ Subnet = '', IPRange, Gateway, AuxiliaryAddresses }) => {
       const subnet = maskedPrefix(Subnet);
       const space = IPRange ? maskedPrefix(IPRange) : subnet;
       // A gateway that the user did not name may be missing here. Docker then took the first usable address.
@@ -99,8 +120,7 @@ function networkOf({ IPAM, Containers }: Network): DockerNetwork {
       const implied = formatAddress({ family: space.family, value: first });
       addTo(reserved, [Gateway || implied, ...Object.values(AuxiliaryAddresses ?? {})]);
       return { subnet, space };
-    },
-  );
+    });
   const endpoints = Object.entries(Containers ?? {}).flatMap(([id, endpoint]) => {
     const addresses = new Set<string>();
     addTo(addresses, [endpoint.IPv4Address, endpoint.IPv6Address]);

@@ -3,5 +3,5 @@
  * needs no agent, and loads nothing but Node's own modules and the rules of claims.
  */
 export { runDriver } from './driver.ts';
-export { type DockerNetwork, readNetwork } from './engine.ts';
+export { type DockerNetwork, readAllNetworks, readNetwork } from './engine.ts';
 export { defaultEngine, defaultLookMs } from './places.ts';

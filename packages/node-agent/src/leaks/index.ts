@@ -11,5 +11,6 @@ export { createCollector } from './collector.ts';
 export { namespaceState } from './judge.ts';
 export { machineNamespaces } from './namespaces.ts';
 export { readNetFile } from './netFiles.ts';
+export { inSandboxes, mountedSandboxes, noteSandboxes, type Sandbox } from './sandboxes.ts';
 export { readSight } from './sights.ts';
 export type { Namespaces } from './types.ts';

@@ -2,11 +2,13 @@
  * Releases this node's held addresses once their containers have ended.
  *
  * Guarantee: an address is released only after it was on no interface of this machine at every look for a whole cooldown, and at two
- * looks at least. Where some namespace cannot be seen, nothing is released.
+ * looks at least. Where some namespace cannot be seen, nothing is released. An address that an import found on no interface stays
+ * until its sandbox has ended. All stay while the import is unfinished, because the old allocator may still list them.
  */
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
-import { addressesHere, addressesOfHost } from '../../leaks/index.ts';
-import { type Parts, restMsOf } from '../parts/index.ts';
+import { stageOf } from '@hedgerow/core/internal/fence';
+import { addressesHere, addressesOfHost, inSandboxes } from '../../leaks/index.ts';
+import { type Parts, placeOf, restMsOf } from '../parts/index.ts';
 
 /** Between two looks, while this node holds addresses. Milliseconds. */
 const lookEveryMs = 5_000;
@@ -24,9 +26,12 @@ export function watchHeld(parts: Parts): () => void {
     if (seen?.ok !== true) return;
     const live = new Set([...seen.value.keys(), ...addressesOfHost()]);
     for (const pool of holding) {
-      const held = heldIn(parts, pool.name).filter((address) => {
+      const all = heldIn(parts, pool.name);
+      const hidden = await inSandboxes(placeOf(parts), all.map(formatAddress));
+      if (isImporting(parts, pool.name)) continue;
+      const held = all.filter((address) => {
         const text = formatAddress(address);
-        if (live.has(text)) return false;
+        if (live.has(text) || hidden.has(text)) return false;
         const sinceMs = before.get(text);
         absentSinceMs.set(text, sinceMs ?? nowMs);
         return sinceMs !== undefined && nowMs - sinceMs >= restMsOf(parts.options, pool);
@@ -44,6 +49,11 @@ export function watchHeld(parts: Parts): () => void {
     isLooking = false;
   }, lookEveryMs).unref();
   return () => clearInterval(timer);
+}
+
+function isImporting({ shell: { state } }: Parts, pool: string): boolean {
+  const fence = state.fences?.get(pool);
+  return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
 }
 
 function heldIn({ shell: { state } }: Parts, pool: string): readonly Prefix[] {

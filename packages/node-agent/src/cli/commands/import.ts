@@ -26,6 +26,7 @@ interface Flags {
   readonly partly?: boolean;
   readonly undo?: boolean;
   readonly force?: boolean;
+  readonly ignoreNetwork?: readonly string[];
 }
 
 /** `hedgerow import host-local` */
@@ -96,6 +97,11 @@ function commonOptions(command: Command): Command {
       '--partly',
       'proceed despite refusals: fence refused addresses, and leave a refused file unchanged',
     )
+    .option(
+      '--ignore-network <name>',
+      'confirm that this other network, which import names, does not allocate in the fenced range; repeatable',
+      (name: string, earlier: readonly string[] = []) => [...earlier, name],
+    )
     .option('--undo', 'return the network to the old allocator on this node')
     .option(
       '--force',
@@ -123,11 +129,12 @@ async function importCni(
   return sayUndone(context, await undoNetwork(site, network, undoOptions(context)));
 }
 
-async function siteOf({ config }: CommandContext): Promise<Site> {
+async function siteOf({ config, command }: CommandContext): Promise<Site> {
   const { openAllocator } = await import('../../allocator/index.ts');
   return {
     runDir: config.run,
     stateDir: config.state,
+    ignoredNetworks: command.opts<Flags>().ignoreNetwork,
     allocatorOf: (network) => openAllocator({ network, runDir: config.run, isAdopting: true }),
     placeFile,
   };
@@ -140,22 +147,25 @@ async function carryOut(
 ): Promise<Result<unknown>> {
   const { yes, partly, force } = context.command.opts<Flags>();
   if (force) return refuse('usage', '--force only applies to --undo. Did you mean --partly?');
-  const { planText, refusalsIn, takeOver } = await import('../../adoption/index.ts');
+  const { planText, refusalsIn, takeOver, withDuplicatesElsewhere } = await import(
+    '../../adoption/index.ts'
+  );
   const first = await source.plan();
   const isDoubtful = first.ok && first.value.steps.some(({ state }) => state === 'refused');
-  const plan = isDoubtful ? await sleep(lookAgainMs).then(source.plan) : first;
-  if (!plan.ok) return plan;
-  const refused = partly ? 0 : refusalsIn(plan.value);
+  const local = isDoubtful ? await sleep(lookAgainMs).then(source.plan) : first;
+  if (!local.ok) return local;
+  const plan = await withDuplicatesElsewhere(site, local.value);
+  const refused = partly ? 0 : refusalsIn(plan);
   const problems = refused === 1 ? 'the problem' : `the ${refused} problems`;
   const refusal = `Nothing was changed. Resolve ${problems} marked REFUSE, or add --partly to do the rest.`;
   const last = refused > 0 ? `${refusal} Then add --yes.` : dryRunText;
-  if (!yes) return say(context, plan.value, (each) => `${planText(each)}\n${last}`);
+  if (!yes) return say(context, plan, (each) => `${planText(each)}\n${last}`);
   if (refused > 0) {
-    context.io.err(planText(plan.value));
+    context.io.err(planText(plan));
     return refuse('refused', refusal);
   }
-  const excluded = await exclude(context, plan.value);
-  const done = excluded.ok ? await takeOver(site, source, plan.value) : excluded;
+  const excluded = await exclude(context, plan);
+  const done = excluded.ok ? await takeOver(site, source, plan) : excluded;
   if (!done.ok) return done;
   const { conf } = context.command.opts<Flags>();
   return say(context, done.value, (each) =>
@@ -197,6 +207,12 @@ async function exclude(context: CommandContext, { exclusions }: Plan): Promise<R
 /** What holds now, and what the operator does next. */
 function nextText(source: Source, outcome: Outcome): string {
   const { isComplete, manualStep, objections, fenced, ended } = outcome;
+  if (!isComplete && objections.length === 0 && manualStep === undefined) {
+    return (
+      'Not finished: this network is imported, but the migration cannot end while another one may allocate in its range.\n' +
+      'Import each network that a WARNING names, then run this command again. For one that no longer allocates there, add --ignore-network NAME.'
+    );
+  }
   if (!isComplete) {
     const todo =
       objections.length > 0

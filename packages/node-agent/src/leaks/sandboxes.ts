@@ -1,0 +1,89 @@
+/**
+ * The sandboxes of held addresses that are on no interface, such as those of DPDK applications and VMs. An import notes them in the run
+ * directory, so a reboot drops them.
+ *
+ * Guarantee: such an address counts as in use until every sandbox that was noted for it has certainly ended.
+ */
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { RunPlace } from '@hedgerow/core/claims';
+import { judge, type Look } from './judge.ts';
+import { machineNamespaces, mountedNamespaces } from './namespaces.ts';
+
+/** A network namespace. `path` is '' where only its processes keep it. */
+export interface Sandbox {
+  readonly path: string;
+  readonly inode: string;
+}
+
+/** `directory`: the identity of the directory in which `path` was seen. */
+type Noted = Sandbox & { readonly directory: string };
+
+/** The mounted network namespaces but this process' own. Container runtimes mount the namespace of every sandbox. */
+export async function mountedSandboxes(): Promise<readonly Sandbox[]> {
+  const { directory, inodeAt } = machineNamespaces;
+  const idOf = (path: string): unknown => Reflect.get(directory(path), 'id');
+  // In a container, the host's mounts are those of process 1.
+  const isInside = idOf('/proc/1/root') !== undefined && idOf('/proc/1/root') !== idOf('/');
+  const ofHost = isInside ? await mountedNamespaces('1') : [];
+  const all = [
+    ...ofHost.map(({ inode, path }) => ({ inode, path: `/proc/1/root${path}` })),
+    ...(await mountedNamespaces()),
+  ];
+  const own = inodeAt('/proc/self/ns/net');
+  const reachable = all.filter(({ inode, path }) => inode !== own && inodeAt(path) === inode);
+  return [...new Map(reachable.map((each) => [each.inode, each])).values()];
+}
+
+function pathOf({ boot }: RunPlace, address: string): string {
+  return `${boot}/sandboxes/${address}`;
+}
+
+/** Notes that one of these sandboxes may use the address. Throws if the run directory cannot be written. */
+export function noteSandboxes(
+  place: RunPlace,
+  address: string,
+  sandboxes: readonly Sandbox[],
+): void {
+  const noted = sandboxes.map((sandbox): Noted => {
+    const path = sandbox.path.replace(/^\/proc\/1\/root/, '');
+    const seen = machineNamespaces.directory(dirname(sandbox.path));
+    return { path, inode: sandbox.inode, directory: 'id' in seen ? seen.id : '' };
+  });
+  const path = pathOf(place, address);
+  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  writeFileSync(`${path}.new`, JSON.stringify(noted));
+  renameSync(`${path}.new`, path);
+}
+
+/** Those of the addresses whose sandbox may still exist, or whose note cannot be read. Removes the notes of the others. */
+export async function inSandboxes(
+  place: RunPlace,
+  addresses: readonly string[],
+): Promise<ReadonlySet<string>> {
+  const look: Look = { namespaces: machineNamespaces, directories: new Map() };
+  const isUnnamed = await unnamedNamespaces();
+  const mayExist = ({ path, inode, directory }: Noted): boolean => {
+    const kind = path && judge(look, path, { inode, directory, isDoubtful: false }).kind;
+    return kind === 'present' || kind === 'unknown' || isUnnamed(inode);
+  };
+  return new Set(
+    addresses.filter((address) => {
+      try {
+        if (JSON.parse(readFileSync(pathOf(place, address), 'utf8')).some(mayExist)) return true;
+        rmSync(pathOf(place, address));
+        return false;
+      } catch (error) {
+        return (error as NodeJS.ErrnoException).code !== 'ENOENT';
+      }
+    }),
+  );
+}
+
+/** Processes keep a namespace alive after its name is removed. An inode under another name belongs to a later namespace. */
+async function unnamedNamespaces(): Promise<(inode: string) => boolean> {
+  const used = await machineNamespaces.inUse();
+  if ('problem' in used) return () => true;
+  const named = new Set((await mountedNamespaces()).map(({ inode }) => inode));
+  return (inode) => used.has(inode) && !named.has(inode);
+}
