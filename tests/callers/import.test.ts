@@ -122,6 +122,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('import from ho
     expect([first, second]).not.toContain(third);
     await pings('three', first);
     expect(await after.del(one)).toMatchObject({ ok: true });
+    await end(one);
     expect((await heldBy(setting)).map(({ address }) => address)).toEqual([second, third].sort());
 
     await type(page.after('and restores the file:'));

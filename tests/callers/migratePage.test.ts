@@ -286,7 +286,6 @@ describe.skipIf(requires({ root: true, netns: true, binaries: dockerNeeds }))('D
       '--subnet 10.244.0.0/16 --gateway 10.244.0.3 --aux-address printer=10.244.0.4';
     await type(`docker network create -d macvlan -o parent=eth0 ${addresses} old`);
     await type('docker run -d --network old --ip 10.244.0.9 --name web busybox sleep 100000');
-    await type('docker network create -d macvlan --subnet 10.99.0.0/24 far');
 
     // Without the state directory, import finds no authority key.
     await expect(host.type(scripts.docker)).rejects.toThrow(
