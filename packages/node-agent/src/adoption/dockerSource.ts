@@ -10,7 +10,7 @@ import { formatPrefix, parseAddress, prefixOf, subtract } from '@hedgerow/core/a
 import type { Allocator } from '../allocator/index.ts';
 import { type DockerNetwork, readAllNetworks, readNetwork } from '../docker/index.ts';
 import { addressesOfHost, inSandboxes } from '../leaks/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText, shellWord } from '../report/index.ts';
 import { duplicatesHere } from './duplicates.ts';
 import { type ClusterState, heldHere, placeOf, rangesIn, readCluster } from './fence.ts';
 import { addressIn } from './goJson.ts';
@@ -171,7 +171,7 @@ function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known)
       ),
     ],
     isSwitched: false,
-    manualStep: `Move the containers off network ${name} and remove it with "docker network rm ${name}"`,
+    manualStep: `Move the containers off network ${name} and remove it with "docker network rm ${shellWord(name)}"`,
   };
 }
 

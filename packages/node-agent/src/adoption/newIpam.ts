@@ -17,7 +17,7 @@ import {
 import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Allocator, OpenPoolInfo } from '../allocator/index.ts';
 import type { ClusterState } from './fence.ts';
-import { type Fields, isFields } from './goJson.ts';
+import { addressIn, type Fields, isFields, textOf } from './goJson.ts';
 import { isRewritable } from './networkFile.ts';
 import type { OldNetwork } from './oldNetwork.ts';
 import { fitOf, poolAdvice } from './poolFit.ts';
@@ -106,6 +106,7 @@ export function newIpam(
     ...poolObjections(old, known.value, cluster),
     ...fits.flatMap((fit) => fit.objections),
     ...setObjections(sets),
+    ...sets.flatMap((set) => fallbackObjections(old, set)),
     ...fileObjections(old),
   ];
   const notes = [
@@ -362,6 +363,26 @@ function setObjections(sets: readonly (readonly Placed[])[]): readonly string[] 
       ];
     }),
   );
+}
+
+/** What hedgerow-ipam would refuse at every ADD, in a set whose ranges lie in several pools. */
+function fallbackObjections(
+  { file, routes }: OldNetwork,
+  set: readonly Placed[],
+): readonly string[] {
+  const names = [...new Set(set.map(({ pool }) => pool.name))];
+  if (names.length < 2) return [];
+  const why = (what: string): string =>
+    `a set of ranges lies in the pools ${names.join(' and ')}, but ${what}: keep the ranges of one pool in the file`;
+  const { type, isGateway, isDefaultGateway } = file.main;
+  if (type === 'bridge' && (isGateway || isDefaultGateway) && set[0]?.subnet.family === 4)
+    return [why('a bridge is the gateway of only one IPv4 subnet')];
+  return routes.flatMap(({ gw }) => {
+    const hop = addressIn(textOf(gw));
+    const isLocal = hop && set.some(({ pool }) => contains(prefixOf(pool), hop));
+    const isGatewayOfSet = set.some(({ gateway }) => gateway?.value === hop?.value);
+    return isLocal && !isGatewayOfSet ? [why(`only one of them reaches the router ${gw}`)] : [];
+  });
 }
 
 function fileObjections({ file, space }: OldNetwork): readonly string[] {

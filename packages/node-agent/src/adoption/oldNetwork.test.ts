@@ -459,6 +459,20 @@ describe('the file of a network', () => {
   it.each([
     [local({ subnet: '10.9.0.0/24' }), 'hedgerow pool add NAME=10.9.0.0/24,gateway=10.9.0.1'],
     [local({ subnet: '192.0.2.0/23' }), 'pool lan is only 192.0.2.0/24'],
+    [
+      local(
+        { ranges: [[{ subnet: range }, { subnet: '10.244.1.0/24' }]] },
+        { type: 'bridge', isGateway: true },
+      ),
+      'only one IPv4 subnet',
+    ],
+    [
+      local({
+        ranges: [[{ subnet: range }, { subnet: '10.244.1.0/24' }]],
+        routes: [{ dst: '0.0.0.0/0', gw: '192.0.2.9' }],
+      }),
+      'reaches the router 192.0.2.9',
+    ],
     [local({ subnet: range }, { exclude: [] }), '"exclude" stands beside ipam'],
     [local({ subnet: range }, { cniVersion: '2.0.0' }), 'cniVersion "2.0.0"'],
     [
