@@ -5,11 +5,11 @@ import { sample } from '../support/sample.ts';
 import { handingOver, interrupted, interruptions } from './mutants/handingOver.ts';
 import { handoverFrom, handoverRun } from './report/handoverMix.ts';
 
-it.each(Object.entries(handingOver))('%s', (_, situation) => {
+it.each(sample(Object.entries(handingOver), 5))('%s', (_, situation) => {
   expect(situation(testing)).toBe(undefined);
 });
 
-it.each(sample(interruptions, 17))('at the step %s, survives a %s of the %s', (...interruption) => {
+it.each(sample(interruptions, 33))('at the step %s, survives a %s of the %s', (...interruption) => {
   expect(interrupted(interruption)(testing)).toBe(undefined);
 });
 

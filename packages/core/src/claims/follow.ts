@@ -149,7 +149,8 @@ function whyNotFollowed(
 ): Refused {
   const address = formatAddress(line.address);
   const { node, state } = line;
-  const drop = `\`hedgerow addr drop-name ${address}\``;
+  const unlessLive = isVm ? ', but never for a live migration' : '';
+  const drop = `\`hedgerow addr drop-name ${address}\`${unlessLive}`;
   const refused = (code: 'taken' | 'not-here', why: string, advice: string): Refused => {
     const message = `${address} of pool ${pool.name} is kept for this name, but ${why}`;
     return { ok: false, error: { code, message, pool: pool.name, advice } };

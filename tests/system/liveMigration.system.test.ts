@@ -1,0 +1,206 @@
+// KubeVirt's live migration, replayed with real agents and the real plugin: the calls of its launcher pods, in their order.
+import type { Status } from '@hedgerow/node-agent';
+import { afterEach, expect, it } from 'vitest';
+import type { AgentProcess } from '../support/agentProcess.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { type CniAnswer, callCni } from '../support/cni.ts';
+import { callPod } from '../support/namedPods.ts';
+import { releaseBuild } from '../support/releases.ts';
+import { requires } from '../support/requires.ts';
+import {
+  createHome,
+  createNode,
+  networkOf,
+  type TestNode,
+  thisBuild,
+} from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterEach(() => cleanup.run());
+
+const four = 'four=10.78.0.0/28,block=32,sticky=1d';
+const six = 'six=fd00:78::/124,block=128,sticky=1d';
+const launcher = (suffix: string): string => `virt-launcher-db-${suffix}`;
+const [first, second, third] = [launcher('x7k2p'), launcher('9wz4q'), launcher('bb5cd')];
+
+/** The nodes of one cluster, the first its founder. */
+class Hosts {
+  readonly agents = new Map<TestNode, AgentProcess>();
+  readonly pools: readonly string[];
+
+  constructor(pools: readonly string[]) {
+    this.pools = pools;
+  }
+
+  async start(node: TestNode): Promise<void> {
+    await this.agents.get(node)?.stop();
+    const agent = node.start('--heartbeat=1s');
+    this.agents.set(node, agent);
+    await agent.untilReady();
+  }
+
+  add(node: TestNode, pod: string, waitMs = 30_000, more: object = {}): Promise<CniAnswer> {
+    return callPod(node, 'ADD', pod, { pools: this.pools, waitMs, ...more });
+  }
+
+  async del(node: TestNode, pod: string): Promise<void> {
+    expect((await callPod(node, 'DEL', pod, { pools: this.pools })).ok).toBe(true);
+  }
+
+  /** The pod gets no address, and is soon told this reason. */
+  untilRefused(node: TestNode, pod: string, says: string): Promise<unknown> {
+    return until(`the ADD is refused with "${says}"`, async () => {
+      const { ok, answer } = await this.add(node, pod, 600);
+      if (ok) throw new Error(`${pod} got ${JSON.stringify(answer)}`);
+      return answer?.code === 11 && JSON.stringify(answer).includes(says);
+    });
+  }
+
+  async handovers(): Promise<readonly string[]> {
+    const all = await Promise.all([...this.agents.values()].map((agent) => agent.status()));
+    return all.flatMap(({ waiting }) =>
+      waiting.flatMap(({ code, cause }) => (code === 'handover' ? `${cause}` : [])),
+    );
+  }
+
+  /** This node owns the addresses, and no handover is left. */
+  untilOwned(node: TestNode, addresses: readonly string[]): Promise<unknown> {
+    return until(`${node.place.name} owns ${addresses}`, async () => {
+      const { pools } = await node.json<Status>('status');
+      const open = pools.flatMap(({ holdings }) =>
+        holdings.filter(({ use }) => use === 'committed'),
+      );
+      const has = (address: string) => open.some(({ prefix }) => prefix.startsWith(`${address}/`));
+      return addresses.every(has) && (await this.handovers()).length === 0;
+    });
+  }
+}
+
+function addressesOf({ answer }: CniAnswer): readonly string[] {
+  expect(answer, JSON.stringify(answer)).toHaveProperty('ips');
+  const { ips } = answer as { ips: readonly { address: string }[] };
+  return ips.map(({ address }) => address.replace(/\/.*/, ''));
+}
+
+/** On the network `pods`, as Multus passes a pod's `ips`. */
+function addRequested(
+  node: TestNode,
+  pod: string,
+  address: string,
+  waitMs: number,
+): Promise<CniAnswer> {
+  const args = `IgnoreUnknown=true;K8S_POD_NAMESPACE=lab;K8S_POD_NAME=${pod};IP=${address}`;
+  const config = networkOf(node.place.runDir, { pool: 'four', waitMs });
+  return callCni({ plugin: thisBuild.hedgerowIpam, verb: 'ADD', containerId: pod, args, config });
+}
+
+function untilNamed(node: TestNode, addresses: readonly string[]): Promise<unknown> {
+  return until(`${node.place.name} knows the VM`, async () => {
+    const shown = addresses.map((address) =>
+      node.json<{ keptFor?: string }>('addr', 'show', address),
+    );
+    return (await Promise.all(shown)).every(({ keptFor }) => keptFor !== undefined);
+  });
+}
+
+it('hands both addresses of a VM over, across restarts of both agents, and cancels a migration that fails', {
+  timeout: 300_000,
+}, async () => {
+  const home = createHome(cleanup);
+  const create = (name: string) => createNode(cleanup, home, name);
+  const [alder, birch, cedar] = [
+    await create('alder'),
+    await create('birch'),
+    await create('cedar'),
+  ];
+  const hosts = new Hosts(['four', 'six']);
+  const token = await alder.init(four, six, 'plain=10.78.1.0/24,block=32');
+  await hosts.start(alder);
+  await Promise.all([birch, cedar].map((node) => node.join(token).then(() => hosts.start(node))));
+  for (const agent of hosts.agents.values())
+    await until('it has guardians', async () => (await agent.status()).guardians.reachable === 3);
+
+  const guest = addressesOf(await hosts.add(alder, first));
+  const [address = ''] = guest;
+  expect(guest).toHaveLength(2);
+  await untilNamed(birch, guest);
+  expect(addressesOf(await hosts.add(birch, second))).toEqual(guest);
+  await hosts.untilRefused(cedar, third, 'an earlier migration of this VM has not ended');
+  await hosts.untilRefused(alder, third, 'on this node still uses it');
+  expect(await birch.json('addr', 'ls')).toMatchObject(guest.map((address) => ({ address })));
+
+  // The promise outlives both agents, the first pod and the name.
+  await hosts.start(alder);
+  await hosts.agents.get(birch)?.kill();
+  await hosts.del(alder, first);
+  await cedar.json('addr', 'drop-name', address);
+  for (const node of [alder, cedar])
+    expect((await addRequested(node, 'web-0', address, 1_000)).answer).toMatchObject({
+      msg: expect.stringContaining(address),
+    });
+  await hosts.start(birch);
+  await hosts.untilOwned(birch, guest);
+  expect((await birch.json<Status>('status')).alarms).toEqual([]);
+
+  await untilNamed(cedar, guest);
+  expect(addressesOf(await hosts.add(cedar, third))).toEqual(guest);
+  await until('status shows both sides', async () => (await hosts.handovers()).length === 4);
+  await hosts.del(cedar, third);
+  await hosts.untilOwned(birch, guest);
+
+  // A VM that requests its address migrates in the same way.
+  for (const [node, pod] of [
+    [cedar, first],
+    [alder, second],
+  ] as const)
+    expect(addressesOf(await addRequested(node, pod, '10.78.0.13', 30_000))).toEqual([
+      '10.78.0.13',
+    ]);
+
+  // In another pool, status warns until the remedy is applied.
+  addressesOf(await hosts.add(alder, 'virt-launcher-dns-x7k2p', 30_000, { pools: ['plain'] }));
+  await alder.json('pool', 'set', 'plain', 'cooldown=1s');
+  const remedy = async () => {
+    const { warnings = [] } = await alder.json<Status>('status');
+    return /live migration.*"hedgerow (.*)"/.exec(warnings.join('\n'))?.[1];
+  };
+  await until('status warns', remedy);
+  await alder.json(...((await remedy()) ?? '').split(' '));
+  await until('the warning is gone', async () => (await remedy()) === undefined);
+});
+
+it.skipIf(requires({ release: '43d9bbca' }))(
+  'refuses the handover beside an agent or a plugin of 43d9bbca',
+  { timeout: 600_000 },
+  async () => {
+    const old = await releaseBuild('43d9bbca');
+    const home = createHome(cleanup);
+    const [alder, birch] = [
+      await createNode(cleanup, home, 'alder'),
+      await createNode(cleanup, home, 'birch'),
+    ];
+    const hosts = new Hosts(['four']);
+    alder.install(old);
+    const token = await alder.init(four);
+    await hosts.start(alder);
+    await birch.join(token);
+    await hosts.start(birch);
+    const oldAdd = (node: TestNode, pod: string) =>
+      callPod(node, 'ADD', pod, { pools: ['four'], waitMs: 2_000 }, old.hedgerowIpam);
+
+    // The holder is old, then the target.
+    const guest = addressesOf(await oldAdd(alder, first));
+    const other = addressesOf(await hosts.add(birch, 'virt-launcher-dns-x7k2p'));
+    await Promise.all([untilNamed(birch, guest), untilNamed(alder, other)]);
+    await hosts.untilRefused(birch, second, 'upgrade the others');
+    await hosts.untilRefused(alder, 'virt-launcher-dns-9wz4q', 'upgrade any agent');
+
+    alder.install(thisBuild);
+    await hosts.start(alder);
+    expect((await oldAdd(birch, second)).answer).toMatchObject({ code: 11 });
+    expect(addressesOf(await hosts.add(birch, second))).toEqual(guest);
+    await callPod(alder, 'DEL', first, { pools: ['four'] }, old.hedgerowIpam);
+    await hosts.untilOwned(birch, guest);
+  },
+);
