@@ -108,6 +108,19 @@ groups:
             3. On this machine, run `hedgerow rejoin TOKEN` and start the agent.
           runbook: docs/runbooks/returning-node.md
       - alert: HedgerowAlarm
+        expr: sum by (instance, code) (hedgerow_alarms{code="isolated"}) > 0
+        labels:
+          severity: critical
+          code: isolated
+        annotations:
+          summary: "{{ $labels.instance }}: This node has had no quorum for so long that it may have been forgotten."
+          description: |-
+            It allocates no new addresses. If it was forgotten, other nodes may allocate the addresses of its containers after the hold-down.
+            1. Repair the network, or start the guardians that `hedgerow status` lists. The node resumes when they confirm it.
+            2. If that takes long, run `hedgerow member ls` on another member. If it lists this node as gone, stop the containers here.
+            3. If the guardians are permanently off, follow the recovery steps of `hedgerow status`.
+          runbook: docs/runbooks/lost-quorum.md
+      - alert: HedgerowAlarm
         expr: sum by (instance, code) (hedgerow_alarms{code="abstains"}) > 0
         labels:
           severity: warning
@@ -209,6 +222,19 @@ groups:
             2. Check on those machines whether they still run: this node may be the one that is cut off. Start their agents or repair the network.
             3. If they are permanently off, follow the recovery steps of `hedgerow status`. Removing a member that still runs duplicates addresses.
           runbook: docs/runbooks/lost-quorum.md
+      - alert: HedgerowHoldDownExtended
+        expr: hedgerow_waiting{code="hold-down"} > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }}: A hold-down is extended."
+          description: |-
+            Containers of a forgotten member may still run, so no node allocates from the affected blocks.
+            1. Stop the containers and the agent of the forgotten member, or power it off.
+            2. If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`.
+            3. If the probe fails, remove the cause that the message names. The agent tries again at each heartbeat.
+          runbook: docs/runbooks/full-pool.md#addresses-in-hold-down
       - alert: HedgerowRoutesFail
         expr: hedgerow_waiting{code="route"} > 0
         for: 5m

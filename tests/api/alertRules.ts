@@ -59,6 +59,12 @@ const rules: readonly Rule[] = [
     for: '5m',
     advice: waits.quorum,
   },
+  {
+    alert: 'HedgerowHoldDownExtended',
+    expr: 'hedgerow_waiting{code="hold-down"} > 0',
+    for: '15m',
+    advice: waits['hold-down'],
+  },
   ...(['route', 'route-refused'] as const).map((code) => ({
     alert: 'HedgerowRoutesFail',
     expr: `hedgerow_waiting{code="${code}"} > 0`,

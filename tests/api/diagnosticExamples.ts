@@ -48,6 +48,7 @@ export const alarmExamples: Examples<AlarmArguments> = {
   },
   frozen: { 'conflicting-writes': [{ proposer: member }] },
   forgotten: { forgotten: [{}], 'force-forgotten': [{}] },
+  isolated: { 'no-quorum': [{ afterMs: 3_600_000 }] },
   abstains: { 'unknown-start': [{ start: '731d' }] },
   strays: { 'blocks-not-owned': [{}] },
   revoked: { revoked: [{}] },
@@ -122,6 +123,11 @@ export const waitingExamples: Examples<WaitingArguments> = {
     'hold-down': [{ pool, free: 0, isRestricted: false, minutes: 1380 }],
     cooldown: [{ ...surveyed, cooling: 25, seconds: 22 }],
     'owners-unreachable': [surveyed],
+  },
+  'hold-down': {
+    contact: [{ pool }],
+    answers: [{ pool, addresses: ['10.244.1.7', '10.244.1.9'], count: 2 }],
+    'probe-failed': [{ pool, detail }],
   },
   pieces: { fragmented: [{ pool, fragments: 3000 }] },
   acknowledgement: {

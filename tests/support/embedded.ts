@@ -37,6 +37,8 @@ export function quickOptions(home: string, name: string): AgentOptions {
     name,
     nodeAddresses: ['127.0.0.1'],
     restMs: 1,
+    // A pool of a test may overlap a network of this machine.
+    holdDownProbe: 'off',
     tuning: quick,
   };
 }

@@ -104,7 +104,10 @@ export async function createNode(
       await mustRun(command, [...rest, '--wait', '50s']);
     },
     start(...args) {
-      const agent = startAgent(hedgerow, place, [...reached, ...args]);
+      // Probes go only into namespaces of the test: its pool may overlap a network of this machine.
+      const mayProbe = prefix.includes('netns') || hedgerow !== thisBuild.hedgerow;
+      const quiet = mayProbe ? [] : ['--hold-down-probe', 'off'];
+      const agent = startAgent(hedgerow, place, [...reached, ...quiet, ...args]);
       cleanup.add(`agent ${name}`, () => agent.kill());
       return agent;
     },

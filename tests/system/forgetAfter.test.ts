@@ -1,4 +1,5 @@
 // `forgetAfterMs` with real agents and short timers.
+import { randomUUID } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import type { Tuning } from '@hedgerow/core/cluster';
 import { type Agent, type AgentOptions, createAgent, joinCluster } from '@hedgerow/node-agent';
@@ -50,10 +51,11 @@ async function form(size: number, role: 'member' | 'operator', more: Partial<Tun
     agents,
     agent,
     logged,
+    optionsOf,
     /** Restarts a member with the option. */
-    async restart(at: number): Promise<void> {
+    async restart(at: number, more: Partial<AgentOptions> = {}): Promise<void> {
       await agent(at).stop();
-      agents[at] = await start(cleanup, { ...optionsOf(at), forgetAfterMs, log });
+      agents[at] = await start(cleanup, { ...optionsOf(at), forgetAfterMs, log, ...more });
       await until(`n${at} is back`, () => {
         const { state, guardians } = agent(at).status();
         return state === 'ready' && guardians.reachable === guardians.members.length;
@@ -68,12 +70,11 @@ async function form(size: number, role: 'member' | 'operator', more: Partial<Tun
 
 const warningsOf = (agent: Agent): string => agent.status().warnings?.join('\n') ?? '';
 
-it('an operator forgets a stopped member, with the hold-down; another member warns that it cannot', async () => {
-  const { agents, agent, restart, forgotten } = await form(3, 'member');
+it('an operator forgets a stopped member, with the hold-down; another member logs that it cannot', async () => {
+  const { agents, agent, restart, forgotten, logged } = await form(3, 'member');
   await restart(1);
-  expect(warningsOf(agent(1))).toMatch(/`forgetAfterMs` has no effect here.* not an operator/);
   await restart(0);
-  expect(warningsOf(agent(0))).not.toContain('has no effect');
+  expect(logged.filter((line) => line.includes('is not an operator'))).toHaveLength(1);
   const { address } = must(
     await agent(2).allocate({ pool: 'default', attachment: 'c', waitMs: 60_000 }),
   );
@@ -101,6 +102,45 @@ it('an operator that lost most members at once forgets none, and says so', async
   await Promise.all([agent(1).stop(), agent(2).stop()]);
   await until('n0 is paused', () => warningsOf(agent(0)).includes('is paused'));
   expect(logged.filter((line) => line.startsWith('forgetting'))).toEqual([]);
+}, 240_000);
+
+it('a node without a quorum stops allocating, also after a restart and a reboot, until it is confirmed', async () => {
+  const { agents, agent, restart, optionsOf } = await form(3, 'member');
+  await restart(2, { offlineBlocks: 1 });
+  await until('it has an offline block', () => agent(2).status().offline?.state === 'standby');
+  const allocate = (attachment: string) =>
+    agent(2).allocate({ pool: 'default', attachment, waitMs: 0 });
+  const alarms = (): string =>
+    agent(2)
+      .status()
+      .alarms.map(({ code }) => code)
+      .join();
+  const again = async (at: number, more: Partial<AgentOptions> = {}): Promise<void> => {
+    await agent(at).stop();
+    agents[at] = await start(cleanup, { ...optionsOf(at), ...more });
+  };
+  const refusal = { error: { code: 'silent', message: expect.stringContaining('is isolated') } };
+  await until('it allocates', async () => (await allocate('before')).ok);
+
+  await Promise.all([agent(0).stop(), agent(1).stop()]);
+  await until('it raises the alarm', () => alarms() === 'isolated', 30_000);
+  expect(await allocate('stopped')).toMatchObject(refusal);
+  must(agent(2).release({ attachment: 'before' }));
+  await again(0);
+  await until('it allocates again', async () => (await allocate('resumed')).ok);
+  expect(alarms()).toBe('');
+
+  await agent(0).stop();
+  await until('it raises the alarm again', () => alarms() === 'isolated');
+  for (const boot of [{}, { bootId: randomUUID() }]) {
+    await again(2, { forgetAfterMs, offlineBlocks: 1, ...boot });
+    expect(alarms()).toBe('isolated');
+    expect(agent(2).status().offline?.state).toBe('unconfirmed');
+    expect(await allocate('restarted')).toMatchObject(refusal);
+  }
+  await again(1);
+  await until('it allocates after the reboot', async () => (await allocate('last')).ok);
+  expect(alarms()).toBe('');
 }, 240_000);
 
 it('in a partial mesh, two operators forget only the member that is off', async () => {

@@ -42,6 +42,11 @@ export interface AgentFile {
    * every version stop in time.
    */
   readonly isOffline?: boolean;
+  /**
+   * Set if `forgetRestMs` encodes when the node will have had no quorum for its `--forget-after`: `ahead`, or `passed` once the agent
+   * has stopped allocation for that reason.
+   */
+  readonly quorumDeadline?: 'ahead' | 'passed';
   /** True if the agent wakes waiting ADDs through their tickets. */
   readonly wakesWaiters?: boolean;
   /** By pool name. `reason`: why there is no free block now, such as who was asked and has how much. */
@@ -160,7 +165,7 @@ function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
   const object = parseLayoutFile('agent.json', text);
   if (!object.ok) return object;
   const { member, name, bootId, ready, wasReady, reasons, forgetRestMs, pools } = object.value;
-  const { uptimeSeconds, confirmedSeconds, cluster } = object.value;
+  const { uptimeSeconds, confirmedSeconds, cluster, quorumDeadline } = object.value;
   return ok({
     layout: layoutVersion,
     member: textOf(member),
@@ -174,6 +179,7 @@ function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
     reasons: reasonsOf(reasons, numberOf(object.value.reasonCount)),
     forgetRestMs: numberOf(forgetRestMs),
     ...(object.value.isOffline === true ? { isOffline: true } : {}),
+    ...(quorumDeadline === 'ahead' || quorumDeadline === 'passed' ? { quorumDeadline } : {}),
     ...(object.value.wakesWaiters === true ? { wakesWaiters: true } : {}),
     pools: poolsOf(pools),
   });

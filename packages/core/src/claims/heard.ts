@@ -40,6 +40,10 @@ export function checkHeard(
   if (agent === undefined || silent === undefined) return notUp();
   if (agent.forgetRestMs === 0 || silent * 1000 <= agent.forgetRestMs / 2) return ok(undefined);
   const reason = 'the blocks of this node may have been reclaimed by other nodes';
+  if (agent.quorumDeadline === 'passed') {
+    const message = 'this node is isolated: it has had no quorum for too long';
+    return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
+  }
   if (!isRunning(clock, agent)) {
     const message = `the agent has sent no heartbeat for ${Math.round(silent)} s`;
     return refuseHost('silent', message, `${reason}: start the agent`);

@@ -1,4 +1,5 @@
 /** Alarms: conditions that need an operator. Each stays raised until its cause is gone. */
+import { durationText } from '../pool/index.ts';
 import { counted, forceForget, joinAnew, names } from './phrases.ts';
 import type { Catalogue, None } from './types.ts';
 
@@ -35,6 +36,7 @@ export interface AlarmArguments {
   abstains: { 'unknown-start': { readonly start: string } };
   strays: { 'blocks-not-owned': None };
   revoked: { revoked: None };
+  isolated: { 'no-quorum': { readonly afterMs: number } };
   checkpoint: {
     /** `members`: those that must be upgraded first. */
     overdue: {
@@ -205,6 +207,22 @@ export const alarms: Catalogue<AlarmArguments> = {
     messages: {
       forgotten: () => `this node was forgotten (removed from the cluster): ${rejoin}`,
       'force-forgotten': () => `this node was force-forgotten by an operator: ${rejoin}`,
+    },
+  },
+  isolated: {
+    title: 'This node has had no quorum for so long that it may have been forgotten',
+    severity: 'critical',
+    impact:
+      'It allocates no new addresses. If it was forgotten, other nodes may allocate the addresses of its containers after the hold-down.',
+    steps: [
+      'Repair the network, or start the guardians that `hedgerow status` lists. The node resumes when they confirm it.',
+      'If that takes long, run `hedgerow member ls` on another member. If it lists this node as gone, stop the containers here.',
+      'If the guardians are permanently off, follow the recovery steps of `hedgerow status`.',
+    ],
+    runbook: 'docs/runbooks/lost-quorum.md',
+    messages: {
+      'no-quorum': ({ afterMs }) =>
+        `this node has had no quorum for ${durationText(afterMs)} (\`forgetAfterMs\`), so the other members may have forgotten it. It allocates no new addresses until its guardians confirm it. Repair the network or start the guardians; \`hedgerow status\` lists them`,
     },
   },
   abstains: {

@@ -70,9 +70,19 @@ export interface WaitingArguments {
     full: Surveyed;
     stranded: Surveyed & Members & { readonly stranded: number; readonly held: number };
     /** `minutes`: until the first block on this node leaves its hold-down. */
-    'hold-down': Surveyed & { readonly minutes: number };
+    'hold-down': Surveyed & { readonly minutes: number; readonly isExtended?: boolean };
     cooldown: Surveyed & Members & { readonly cooling: number; readonly seconds: number };
     'owners-unreachable': Surveyed & Members;
+  };
+  'hold-down': {
+    contact: { readonly pool: string };
+    /** `addresses`: the first of `count`. */
+    answers: {
+      readonly pool: string;
+      readonly addresses: readonly string[];
+      readonly count: number;
+    };
+    'probe-failed': Detail & { readonly pool: string };
   };
   pieces: { fragmented: { readonly pool: string; readonly fragments: number } };
   acknowledgement: {
@@ -186,7 +196,9 @@ function strandedText(args: WaitingArguments['space']['stranded']): string {
 }
 
 function holdDownText(args: WaitingArguments['space']['hold-down']): string {
-  const { minutes } = args;
+  const { minutes, isExtended } = args;
+  if (isExtended)
+    return `this node's free addresses came from a forgotten member, and stay in hold-down while its containers may still run. Run \`hedgerow status\` for the reason, or ${addAddresses(args)}`;
   const left = minutes < 120 ? `${minutes} min` : `${Math.ceil(minutes / 60)} h`;
   return `this node's free addresses came from a forgotten member, and are in hold-down for another ${left}. Stop containers, or ${addAddresses(args)}. Only if that member's containers have all stopped, you can shorten the hold-down: see docs/runbooks/full-pool.md`;
 }
@@ -350,6 +362,26 @@ export const waits: Catalogue<WaitingArguments> = {
         `${shortage(args)}; the pool is being migrated, and addresses that the old allocator may use are fenced: run \`hedgerow migration status\``,
       storage: (args) =>
         `${shortage(args)}, and it cannot open a block because its database rejects writes. Free space on its disk, or repair it`,
+    },
+  },
+  'hold-down': {
+    title: 'A hold-down is extended',
+    severity: 'warning',
+    impact:
+      'Containers of a forgotten member may still run, so no node allocates from the affected blocks.',
+    steps: [
+      'Stop the containers and the agent of the forgotten member, or power it off.',
+      'If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`.',
+      'If the probe fails, remove the cause that the message names. The agent tries again at each heartbeat.',
+    ],
+    runbook: 'docs/runbooks/full-pool.md#addresses-in-hold-down',
+    messages: {
+      contact: () =>
+        'the hold-down is extended, because a forgotten member or its containers were still running at the last check. Stop them; it ends two heartbeats later',
+      answers: ({ addresses, count }) =>
+        `addresses of a forgotten member still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays held until its addresses stop answering. Stop the containers of that member`,
+      'probe-failed': ({ detail }) =>
+        `addresses of a forgotten member stay held, because the probe for its containers failed (${detail}). Remove the cause. Only if those containers have all stopped, you can restart the agent with \`holdDownProbe\` off`,
     },
   },
   pieces: {

@@ -1,3 +1,9 @@
 /** The recovery plan of a node, for `status` and `doctor`. */
-export { holdDownLeftMs, isServing } from '../cluster/blocks/index.ts';
-export { remediesOf, removalInMs } from '../cluster/reducer/index.ts';
+export { holdDownLeftMs, isHoldDownExtended, isServing } from '../cluster/blocks/index.ts';
+export {
+  dueForProbe,
+  remediesOf,
+  removalInMs,
+  waitingForHoldDowns,
+} from '../cluster/reducer/index.ts';
+export { hasConfirmedQuorum, isIsolated, isKeptAlone } from '../cluster/register/index.ts';

@@ -31,6 +31,7 @@ export const addressDetailSchema: z.ZodType<AddressDetail> = z.object({
   reserved: z.string().exactOptional(),
   holder: holder.exactOptional(),
   holdDownLeftMs: count.exactOptional(),
+  holdDownExtended: z.literal(true).exactOptional(),
   restLeftMs: count.exactOptional(),
   keptLeftMs: count.exactOptional(),
   keptFor: z.string().exactOptional(),

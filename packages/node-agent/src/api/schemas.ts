@@ -64,6 +64,7 @@ const poolStatus = z.object({
   free: z.object({ committed: count, reserve: count }),
   disabled: z.literal(true).exactOptional(),
   holdDownLeftMs: count.exactOptional(),
+  holdDownExtended: z.literal(true).exactOptional(),
 });
 
 /** One of `GET /v1/migrations`. */

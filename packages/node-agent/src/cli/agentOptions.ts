@@ -19,6 +19,7 @@ export function agentOptions(config: Config, log: Log): AgentOptions {
     routes,
     leakCollection,
     ...(config.probeAddresses === undefined ? {} : { probeAddresses: config.probeAddresses }),
+    ...(config.holdDownProbe === undefined ? {} : { holdDownProbe: config.holdDownProbe }),
     ...(config.forgetAfterMs === undefined ? {} : { forgetAfterMs: config.forgetAfterMs }),
     tuning,
     ...(config.offlineBlocks === undefined ? {} : { offlineBlocks: config.offlineBlocks }),

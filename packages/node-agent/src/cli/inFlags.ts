@@ -12,6 +12,7 @@ const flags: Readonly<Record<string, string>> = {
   nodeAddresses: '--node-address',
   peers: '--peer',
   forgetAfterMs: '--forget-after',
+  holdDownProbe: '--hold-down-probe',
   adopt: '--adopt',
   alone: '--alone',
   authorityKey: '--authority-key',

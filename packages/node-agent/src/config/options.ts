@@ -134,6 +134,13 @@ export const daemonOptions: readonly OptionSpec[] = [
     otherwise: 'off',
   },
   {
+    key: 'hold-down-probe',
+    kind: 'text',
+    value: 'mode',
+    help: "on or off: before a hold-down ends, probe the forgotten member's addresses, and keep those that answer held",
+    otherwise: 'on',
+  },
+  {
     key: 'http',
     kind: 'text',
     value: 'host:port',
@@ -192,7 +199,7 @@ export const daemonOptions: readonly OptionSpec[] = [
     key: 'forget-after',
     kind: 'text',
     value: 'time',
-    help: 'on an operator node: forget members that have been unreachable for this long; unsafe if such a member still runs containers',
+    help: 'stop allocating after this long without a quorum; on an operator node, also forget members that have been unreachable for this long, which is unsafe if they still run containers',
     otherwise: 'off',
   },
   {

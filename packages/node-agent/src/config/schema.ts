@@ -44,6 +44,7 @@ export interface Config {
   readonly leakCollection: LeakMode;
   /** Absent means `off`. */
   readonly probeAddresses?: 'on' | 'off';
+  readonly holdDownProbe?: 'on' | 'off';
   /** Listener for health checks, `host:port`. */
   readonly http: string | undefined;
   /** Listener for the live map, `host:port`. */
@@ -167,6 +168,7 @@ const options = z.strictObject({
   'preserve-source': z.enum(['on', 'off']).optional(),
   'leak-collection': z.enum(['on', 'off']).default('on'),
   'probe-addresses': z.enum(['on', 'off']).optional(),
+  'hold-down-probe': z.enum(['on', 'off']).optional(),
   http: endpoint.optional(),
   ui: endpoint.optional(),
   rejoin: z.string().optional(),
@@ -215,6 +217,7 @@ interface FileConfig extends Related {
   readonly routes: RouteMode;
   readonly 'preserve-source'?: 'on' | 'off' | undefined;
   readonly 'leak-collection': LeakMode;
+  readonly 'hold-down-probe'?: 'on' | 'off' | undefined;
   readonly 'probe-addresses'?: 'on' | 'off' | undefined;
   readonly http?: string | undefined;
   readonly ui?: string | undefined;
@@ -251,6 +254,7 @@ export function toConfig(file: FileConfig): Config {
     routes: file.routes,
     ...(file['preserve-source'] === undefined ? {} : { preserveSource: file['preserve-source'] }),
     leakCollection: file['leak-collection'],
+    ...(file['hold-down-probe'] === undefined ? {} : { holdDownProbe: file['hold-down-probe'] }),
     ...(file['probe-addresses'] === undefined ? {} : { probeAddresses: file['probe-addresses'] }),
     http: file.http,
     ui: file.ui,

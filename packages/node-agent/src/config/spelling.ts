@@ -29,6 +29,7 @@ const spellings: Readonly<Record<string, (text: string) => string | undefined>> 
   'preserve-source': onOrOff,
   'leak-collection': onOrOff,
   'probe-addresses': onOrOff,
+  'hold-down-probe': onOrOff,
   http: endpointOf,
   // The live map prints its URL, which needs a host.
   ui: (text) => endpointOf(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),

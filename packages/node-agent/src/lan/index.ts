@@ -2,5 +2,7 @@ export { containerMacs } from './containerMacs.ts';
 export { hostKernel } from './kernel.ts';
 export { type Link, linksOf } from './links.ts';
 export { formatMachines, type Machine, parseMachines } from './machines.ts';
+export { type ProbeTarget, probe, routedAsExpected } from './probe.ts';
 export { createSurvey, type Findings, type Standing, type Survey } from './survey.ts';
+export { targetOf } from './table.ts';
 export { foreignWarnings } from './warnings.ts';

@@ -64,6 +64,8 @@ function holdText(detail: AddressDetail): string {
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
   }
   if (reserved !== undefined) return `no container: ${reserved}`;
+  if (detail.holdDownExtended)
+    return 'no container on this node; in an extended hold-down, because containers of its forgotten owner may still run (see hedgerow status)';
   if (holdDownLeftMs !== undefined) {
     return `no container on this node; in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten`;
   }

@@ -67,6 +67,8 @@ export interface AddressDetail {
   readonly holder?: AddressHolder;
   /** The remaining hold-down, in milliseconds, if this node inherited the address from a forgotten member. */
   readonly holdDownLeftMs?: number;
+  /** Present if that is only the time until the next check. The waiting code `hold-down` says why. */
+  readonly holdDownExtended?: true;
   /** The remaining cooldown of a released address, in milliseconds. */
   readonly restLeftMs?: number;
   /** How long it remains kept for its previous sticky name, in milliseconds. Until then, others get it only as a last resort. */

@@ -129,7 +129,7 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
 }
 
 function notesOf(
-  { name, disabled, holdDownLeftMs }: PoolStatus,
+  { name, disabled, holdDownLeftMs, holdDownExtended }: PoolStatus,
   nodes: readonly NodeReport[] | undefined,
 ): readonly (string | undefined)[] {
   if (disabled === true)
@@ -139,7 +139,7 @@ function notesOf(
   const holdDown =
     holdDownLeftMs === undefined
       ? undefined
-      : `  addresses of a forgotten member are in hold-down here; the first are usable in ${timeText(holdDownLeftMs)}`;
+      : `  addresses of a forgotten member are in hold-down here; ${holdDownEnd(holdDownLeftMs, holdDownExtended)}`;
   return [holdDown, scatteredText(name, nodes), strandedText(name, nodes)];
 }
 
@@ -186,4 +186,10 @@ function guardianText({ guardians }: Status, colour: boolean): string {
   const needed =
     reachable < quorum ? tint(`TOO FEW: ${quorum} needed`, 'bad', colour) : `${quorum} needed`;
   return `guardians  ${reachable} of ${members.length} reachable, ${needed} (epoch ${epoch})\n  ${names.join(', ')}`;
+}
+
+function holdDownEnd(leftMs: number, isExtended = false): string {
+  if (isExtended) return 'it is extended for as long as containers of that member may still run';
+  if (leftMs === 0) return 'the first wait for a probe, which needs a quorum';
+  return `the first are usable in ${timeText(leftMs)} at the earliest`;
 }

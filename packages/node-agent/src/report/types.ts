@@ -111,6 +111,8 @@ export interface PoolStatus {
   readonly disabled?: true;
   /** Milliseconds until the first of its holdings leaves the hold-down. Absent if none is in hold-down. */
   readonly holdDownLeftMs?: number;
+  /** Present if that is only the time until the next check. The waiting code `hold-down` says why. */
+  readonly holdDownExtended?: true;
 }
 
 /** One prefix that this node owns. `used` is 0 unless it is an open (`committed`) block. */

@@ -42,6 +42,8 @@ export interface Routes {
   update(): void;
   /** Resolves when a round that began after this call has ended. */
   settled(): Promise<void>;
+  /** Replaces the routes that are wanted beside the desired ones. Resolves like `settled`. */
+  setTemporary(routes: readonly Route[]): Promise<void>;
   /** Stops reconciling; routes stay, because pods go on while the agent is down. */
   stop(): Promise<void>;
   /** Stops, and takes all routes away: this node is no member any more. */
@@ -50,6 +52,25 @@ export interface Routes {
 
 /** Starts reconciling, with a first round at once. */
 export function createRoutes(options: RoutesOptions): Routes {
+  let temporary: readonly Route[] = [];
+  const withTemporary = ({ routes, unroutable }: DesiredRoutes): DesiredRoutes => ({
+    routes: [...routes, ...temporary],
+    unroutable,
+  });
+  const rounds = startRounds({
+    ...options,
+    desired: async () => withTemporary(await options.desired()),
+  });
+  return {
+    ...rounds,
+    setTemporary(routes) {
+      temporary = routes;
+      return rounds.settled();
+    },
+  };
+}
+
+function startRounds(options: RoutesOptions): Omit<Routes, 'setTemporary'> {
   const table = options.table ?? createRouteTable();
   const minGapMs = options.minGapMs ?? 20;
   const repairMs = options.repairMs ?? 30_000;

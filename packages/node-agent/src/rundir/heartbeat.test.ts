@@ -157,3 +157,22 @@ test('unconfirmed blocks expire when plugins stop using them', () => {
   uptime = 111;
   expect(restarted.hasExpired()).toBe(true);
 });
+
+test('plugins stop at the deadline for a quorum, also if the agent has died or restarted', () => {
+  const files = createMemoryFiles({ nowMs: () => 0 });
+  files.mkdir('/run');
+  const day = { ...identity, forgetRestMs: 24 * 3_600_000 };
+  const allocatesAt = (uptime: number): boolean => {
+    const read = readAgentFile(files, '/run');
+    const clock = { bootId: () => day.bootId, uptimeSeconds: () => uptime };
+    return typeof read !== 'string' && read.ok && checkHeard(clock, read.value).ok;
+  };
+  createHeartbeat(files, '/run', day, () => 20).set({ ...ready, leftMs: () => 600_000 });
+  expect([620, 621].map(allocatesAt)).toEqual([true, false]);
+  const restarted = createHeartbeat(files, '/run', day, () => 100);
+  expect([620, 621].map(allocatesAt)).toEqual([true, false]);
+  restarted.set({ ...ready, isIsolated: true });
+  expect(allocatesAt(100)).toBe(false);
+  restarted.set(ready);
+  expect(allocatesAt(40_000)).toBe(true);
+});

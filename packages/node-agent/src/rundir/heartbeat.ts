@@ -23,6 +23,10 @@ export interface Readiness {
   readonly confirmed: boolean;
   /** While offline blocks serve unconfirmed: the wall-clock time, in milliseconds, at which plugins must stop. */
   readonly offlineUntilMs?: number;
+  /** How long plugins may allocate if the node gets no further quorum, in milliseconds. Asked at each write. Default: no limit. */
+  readonly leftMs?: () => number | undefined;
+  /** True once that time is over. */
+  readonly isIsolated?: boolean;
   /** Why not, or what it waits for. */
   readonly reasons: readonly string[];
   /** By pool: why no block is free, for instance who was asked and has how much. */
@@ -97,6 +101,7 @@ export function createHeartbeat(
     if (confirmed) limit = { confirmedSeconds: now };
     else if (readiness.offlineUntilMs !== undefined)
       limit = offlineLimit(Math.min(readiness.offlineUntilMs - Date.now(), forgetRestMs / 2), now);
+    limit = withDeadline(limit, readiness, forgetRestMs, now);
     const state = { ready, wasReady, reasons, pools };
     const seconds = { uptimeSeconds: now, ...limit };
     const written = writeAgentFile(files, root, { ...identity, ...state, ...seconds });
@@ -106,13 +111,13 @@ export function createHeartbeat(
   write();
   return {
     set(next) {
-      if (JSON.stringify(next) === JSON.stringify(readiness)) return;
+      if (textOf(next) === textOf(readiness)) return;
       readiness = next;
       write();
     },
     beat() {
       const isGone = files.lstat(agentPath(root)) === 'ENOENT';
-      if (isGone || uptimeSeconds() - writtenAt >= everySeconds) write();
+      if (isGone || uptimeSeconds() - writtenAt >= dueSeconds(limit, everySeconds)) write();
     },
     stop(why) {
       readiness = { ...readiness, ready: false, reasons: [why ?? stoppedReason] };
@@ -141,10 +146,40 @@ function pacedTrial(run: () => FileError, everySeconds: number): (now: number) =
 
 /** The fields from which plugins work out how long they may allocate. */
 type Limit = Pick<AgentFile, 'confirmedSeconds'> &
-  Partial<Pick<AgentFile, 'forgetRestMs' | 'isOffline'>>;
+  Partial<Pick<AgentFile, 'forgetRestMs' | 'isOffline' | 'quorumDeadline'>>;
 
 function isPast({ confirmedSeconds, forgetRestMs = 0 }: Limit, nowSeconds: number): boolean {
   return forgetRestMs > 0 && (nowSeconds - confirmedSeconds) * 1000 > forgetRestMs / 2;
+}
+
+function textOf(readiness: Readiness): string {
+  return JSON.stringify({ ...readiness, leftMs: readiness.leftMs !== undefined });
+}
+
+/** A deadline that is near is renewed more often than the heartbeat would be. */
+function dueSeconds({ quorumDeadline, forgetRestMs = 0 }: Limit, everySeconds: number): number {
+  if (quorumDeadline !== 'ahead') return everySeconds;
+  return Math.min(everySeconds, forgetRestMs / 2000 / beatsInHalfRest);
+}
+
+/** The agent itself stops plugins on time. The deadline is for an agent that has died, and must not pass between two heartbeats. */
+const leastLeftMs = 4_000;
+
+/** Shortens the limit to the time that the node may allocate without a quorum. Plugins of every version obey the result. */
+function withDeadline(
+  limit: Limit,
+  readiness: Readiness,
+  restMs: number,
+  nowSeconds: number,
+): Limit {
+  if (readiness.isIsolated)
+    return { confirmedSeconds: 0, forgetRestMs: 1, quorumDeadline: 'passed' };
+  const leftMs = readiness.leftMs?.();
+  if (leftMs === undefined) return limit;
+  const sinceMs = (nowSeconds - limit.confirmedSeconds) * 1000;
+  const forgetRestMs = 2 * Math.floor(sinceMs + Math.max(leftMs, leastLeftMs));
+  const isSooner = forgetRestMs < ((limit.forgetRestMs ?? restMs) || Number.POSITIVE_INFINITY);
+  return isSooner ? { ...limit, forgetRestMs, quorumDeadline: 'ahead' } : limit;
 }
 
 /** Lets plugins allocate for `leftMs` more. A `forgetRestMs` of 0 would mean no limit. */
@@ -178,7 +213,13 @@ function before(
   const read = readAgentFile(files, root);
   if (typeof read === 'string' || !read.ok || read.value.bootId !== bootId)
     return { wasReady: false, confirmedSeconds: 0 };
-  const { wasReady, confirmedSeconds, forgetRestMs, isOffline } = read.value;
+  const { wasReady, confirmedSeconds, forgetRestMs, isOffline, quorumDeadline } = read.value;
   const offline = isOffline === true ? { forgetRestMs, isOffline } : {};
-  return { wasReady: wasReady && read.value.member === member, confirmedSeconds, ...offline };
+  const deadline = quorumDeadline === undefined ? {} : { forgetRestMs, quorumDeadline };
+  return {
+    wasReady: wasReady && read.value.member === member,
+    confirmedSeconds,
+    ...offline,
+    ...deadline,
+  };
 }

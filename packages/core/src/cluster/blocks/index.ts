@@ -22,8 +22,17 @@ export {
   openMissing,
   openUnconfirmed,
 } from './open.ts';
+export { onProbed, overdueHoldDowns } from './probed.ts';
 export { endWiped, quarantine } from './quarantine.ts';
-export { holdDownLeftMs, leastRestMs, postpone, restsDue, valueChanged } from './rests.ts';
+export {
+  holdDownLeftMs,
+  isHoldDownExtended,
+  leastRestMs,
+  postpone,
+  restsDue,
+  startHoldDowns,
+  valueChanged,
+} from './rests.ts';
 export { rulingsDue } from './rulings.ts';
 export { borrow, giveBack, keepBorrowed, lend, reopenShared } from './shared.ts';
 export { isClosable, isServing, shut, shutAll, shutEmptiest, shutEmpty } from './shut.ts';

@@ -2,8 +2,8 @@
  * Blocks of forgotten members rest here before they are used: their containers may live still. Where a guardian hears
  * the forgotten member, the rest goes on (see guarding/stillHeard.ts).
  */
-import { overlaps, prefixOf } from '../../address/index.ts';
-import type { Prefix } from '../../address/types.ts';
+import { covers, overlaps, prefixOf } from '../../address/index.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
 import type { Piece } from '../contract/index.ts';
 import type { Turn } from '../state/index.ts';
 import { blockKey, estateOf, type NodeState } from '../state/index.ts';
@@ -13,10 +13,15 @@ import { writable } from './writable.ts';
 /** A rest lasts at least so many heartbeats, from its beginning and from each time that the former owner is heard. */
 const leastRest = 2;
 
-/** Blocks of forgotten members whose rest is over may be used. */
+/** Takes from the start whether the shell probes. */
+export function startHoldDowns({ state }: Turn, probes: boolean | undefined): void {
+  if (probes === true) writable(state).probesHoldDowns = true;
+}
+
+/** Blocks of forgotten members whose rest is over may be used, unless they wait for a probe (see probed.ts). */
 export function restsDue(turn: Turn): void {
   const { state, env } = turn;
-  if (!state.booted || state.quarantined) return;
+  if (!state.booted || state.quarantined || state.probesHoldDowns) return;
   for (const { pool, prefix, use } of estateOf(state).holdings) {
     if (use !== 'resting') continue;
     const key = blockKey(pool, prefix);
@@ -33,9 +38,12 @@ export function restsDue(turn: Turn): void {
  */
 export function postpone({ state, env }: Turn, only?: Piece): void {
   const atMs = env.nowMs + leastRestMs(state);
-  const { rests } = writable(state);
-  for (const [key, untilMs] of rests) {
-    if (only === undefined || isAbout(state, key, only)) rests.set(key, Math.max(untilMs, atMs));
+  const own = writable(state);
+  for (const [key, untilMs] of own.rests) {
+    if (untilMs >= atMs || (only !== undefined && !isAbout(state, key, only))) continue;
+    own.rests.set(key, atMs);
+    own.extended ??= new Map();
+    own.extended.set(key, { cause: 'contact' });
   }
 }
 
@@ -49,7 +57,25 @@ function isAbout(state: NodeState, key: string, { pool, prefix }: Piece): boolea
   );
 }
 
-/** Milliseconds until the first hold-down in a pool ends on this node, within `area` if given. Undefined if there is none. */
+/** The keys of the hold-downs in a pool on this node, within `area` if given. */
+function holdDownsIn(state: NodeState, name: string, area?: readonly Prefix[]): readonly string[] {
+  return estateOf(state)
+    .holdings.filter(({ pool, use }) => use === 'resting' && pool === name)
+    .filter(({ prefix }) => area?.some((each) => overlaps(each, prefixOf(prefix))) !== false)
+    .map(({ prefix }) => blockKey(name, prefix));
+}
+
+/** True if there are such hold-downs and all are extended, so that `holdDownLeftMs` is only the time until the next check. */
+export function isHoldDownExtended(
+  state: NodeState,
+  name: string,
+  area?: readonly Prefix[],
+): boolean {
+  const keys = holdDownsIn(state, name, area);
+  return keys.length > 0 && keys.every((key) => state.extended?.has(key));
+}
+
+/** Milliseconds until the first of them can end. Extended ones count only if there is no other. Undefined if there is none. */
 export function holdDownLeftMs(
   state: NodeState,
   name: string,
@@ -57,10 +83,10 @@ export function holdDownLeftMs(
   area?: readonly Prefix[],
 ): number | undefined {
   let first: number | undefined;
-  for (const { pool, prefix, use } of estateOf(state).holdings) {
-    if (use !== 'resting' || pool !== name) continue;
-    if (area?.some((each) => overlaps(each, prefixOf(prefix))) === false) continue;
-    const untilMs = state.rests.get(blockKey(pool, prefix));
+  const keys = holdDownsIn(state, name, area);
+  const timed = keys.filter((key) => !state.extended?.has(key));
+  for (const key of timed.length > 0 ? timed : keys) {
+    const untilMs = state.rests.get(key);
     if (untilMs !== undefined) first = Math.min(first ?? untilMs, untilMs);
   }
   return first === undefined ? undefined : Math.max(0, Math.ceil(first - nowMs));
@@ -85,15 +111,31 @@ export function leastRestMs({ tuning }: NodeState): number {
  * already in hold-down at a forgotten heir waits only for the remainder (see guarding/holdDowns.ts).
  */
 export function valueChanged({ state, env }: Turn): void {
-  const { rests } = writable(state);
+  const { rests, extended } = writable(state);
   const keys = new Set<string>();
   for (const { pool, prefix, use, record } of state.register.value.estate.holdings) {
     if (use !== 'resting') continue;
     const key = blockKey(pool, prefix);
     keys.add(key);
-    if (rests.has(key)) continue;
+    if (rests.has(key) || continuesExtended(state, pool, prefix)) continue;
     const restMs = Math.min(state.tuning.forgetRestMs, inheritedEndMs(state, record) - env.nowMs);
     rests.set(key, env.nowMs + Math.max(restMs, leastRestMs(state)));
   }
   for (const key of rests.keys()) if (!keys.has(key)) rests.delete(key);
+  for (const key of extended?.keys() ?? []) if (!keys.has(key)) extended?.delete(key);
+}
+
+/** What remains of a holding after a probe has released parts of it keeps the holding's time and cause. */
+function continuesExtended(state: NodeState, pool: string, prefix: Cidr): boolean {
+  const { rests, extended } = writable(state);
+  for (const [key, extension] of extended ?? []) {
+    const [name, whole = ''] = key.split(' ');
+    const untilMs = rests.get(key);
+    if (name !== pool || untilMs === undefined || !covers(prefixOf(whole), prefixOf(prefix)))
+      continue;
+    rests.set(blockKey(pool, prefix), untilMs);
+    extended?.set(blockKey(pool, prefix), extension);
+    return true;
+  }
+  return false;
 }

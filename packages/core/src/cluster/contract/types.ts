@@ -82,7 +82,18 @@ export type Input =
       readonly offlineMarks?: OfflineMarks;
       /** The table of names as it was after an earlier event `names`. Default: empty. */
       readonly names?: readonly NameBinding[];
+      /** True if a hold-down ends only by an input `probed`. Not stable. */
+      readonly probesHoldDowns?: boolean;
     }
+  /** The addresses that answered a probe of a holding in hold-down. `isPartial`: it was too large to probe in full. Not stable. */
+  | ({
+      readonly type: 'probed';
+      readonly answered: readonly string[];
+      readonly isPartial: boolean;
+      readonly failure?: string;
+    } & Piece)
+  /** This node has had no quorum for `afterMs`, so the others may have forgotten it. Not stable. */
+  | { readonly type: 'isolated'; readonly afterMs: number }
   /** The used and released addresses of all pools that follow names, at the wall-clock time `atMs`. Sent when they changed. Not stable. */
   | { readonly type: 'namesSeen'; readonly addresses: readonly SeenName[]; readonly atMs: number }
   /** An operator frees this address of the name that it is kept for. Not stable: programs call `Agent.dropName`. */
@@ -119,7 +130,8 @@ export type Input =
   | { readonly type: 'persisted'; readonly write: number }
   /** A `persist` effect failed and left the database as it was. The reducer will try again. */
   | { readonly type: 'persistFailed'; readonly write: number; readonly reason: string }
-  | { readonly type: 'connected'; readonly peer: MemberId }
+  /** `roundTripMs`: an estimate, by which the wait for this member's answers is extended. Default: 0. */
+  | { readonly type: 'connected'; readonly peer: MemberId; readonly roundTripMs?: number }
   /** `isSilent`: the connection did not end, but nothing came over it any more. That member may hang, or its link be broken. */
   | { readonly type: 'disconnected'; readonly peer: MemberId; readonly isSilent?: boolean }
   | {
@@ -331,6 +343,8 @@ export interface Alarm {
     /** containers live in blocks that this node found in its run directory and does not own */
     | 'strays'
     | 'revoked'
+    /** this node has had no quorum for so long that it may have been forgotten */
+    | 'isolated'
     /** checkpoints are overdue, or this node cannot follow them */
     | 'checkpoint'
     /** this store suspects itself and keeps no registers in their present epochs any more */

@@ -11,7 +11,7 @@ import { isTradedOut, mayTrade } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, freeCommitted, usableShares } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
-import { isInReach, livingMembers, ownersOf } from '../members/index.ts';
+import { answerMs, isInReach, livingMembers, ownersOf } from '../members/index.ts';
 import { firstLookEndsMs } from '../replication/index.ts';
 import type { Demand, NodeState, Round, Turn } from '../state/index.ts';
 import { backlogOf, estateOf, isLargeCluster, newDemand, send } from '../state/index.ts';
@@ -102,7 +102,7 @@ function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
   if (donor === undefined) return pause(turn, demand, round);
   round.tried.add(donor);
   round.asked = donor;
-  round.deadlineMs = env.nowMs + state.tuning.requestTimeoutMs;
+  round.deadlineMs = env.nowMs + answerMs(state, donor, 'grant');
   const inCounter = acceptedFrom(state, donor);
   const { length, needed } = round;
   const floor = floorField(state, donor);

@@ -7,6 +7,7 @@
 export { announce, onAnnounce } from './announce.ts';
 export { contactWith } from './contact.ts';
 export {
+  answerMs,
   isInReach,
   isMissedFor,
   isOwnSealed,

@@ -46,12 +46,13 @@ export function turnedAway({ state, env }: Moment): readonly MemberId[] {
 }
 
 /** A connection to a member is up. */
-export function connected(turn: Turn, member: MemberId): void {
+export function connected(turn: Turn, member: MemberId, roundTripMs?: number): void {
   writable(turn.state).strangers.delete(member);
   const peer = peerOf(turn, member);
   peer.connected = true;
   peer.connectedAtMs = turn.env.nowMs;
   peer.metAtMs ??= turn.env.nowMs;
+  if (roundTripMs !== undefined) peer.roundTripMs = roundTripMs;
   endCall(turn, member);
   heard(turn, member);
 }

@@ -16,12 +16,12 @@ import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
 type Hello = Extract<Message, { type: 'hello' }>;
 
 /** A connection is up: greet the other side, and send a member what it has not acknowledged. */
-export function onConnected(turn: Turn, member: MemberId): void {
+export function onConnected(turn: Turn, member: MemberId, roundTripMs?: number): void {
   const { admissions } = turn.env.replica;
   const isCalled = turn.state.called.has(member);
   if (admissions.isAdmitted(member)) forgetsMayWork(turn, member);
   if (!admissions.isAdmitted(member)) estranged(turn, member);
-  else connected(turn, member);
+  else connected(turn, member, roundTripMs);
   greet(turn, member);
   if (admissions.isAdmitted(member)) welcome(turn, member, isCalled);
 }

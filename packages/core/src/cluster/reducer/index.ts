@@ -7,6 +7,7 @@
 
 export { defaultTuning, estateOf, isSettled } from './deprecated.ts';
 export { hear } from './happenings.ts';
+export { dueForProbe, waitingForHoldDowns } from './holdDownReport.ts';
 export { remediesOf, removalInMs } from './remedies.ts';
 export {
   alarmsOf,

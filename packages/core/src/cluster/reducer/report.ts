@@ -9,13 +9,25 @@ import { type Holding, isTradedOut, mostTraded, reserveBlocks } from '../../esta
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { capacityOf, freeCommitted, holdDownLeftMs, isServing } from '../blocks/index.ts';
+import {
+  capacityOf,
+  freeCommitted,
+  holdDownLeftMs,
+  isHoldDownExtended,
+  isServing,
+} from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { waitingForHandovers } from '../handover/index.ts';
 import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
 import { hearers } from '../recovery/index.ts';
-import { canTake, guardiansOf, isConfirmed, missingGuardians } from '../register/index.ts';
+import {
+  canTake,
+  guardiansOf,
+  isConfirmed,
+  isIsolated,
+  missingGuardians,
+} from '../register/index.ts';
 import type {
   BlockPhase,
   Demand,
@@ -42,6 +54,8 @@ export function phaseOf(state: NodeState, knownMembers: number): Phase {
   if (state.quarantined && !servesOn(state)) return 'quarantined';
   if (state.isLeaving) return 'leaving';
   if (isServingOffline(state)) return 'isolated';
+  // Like a start, it allocates nothing until its guardians confirm it.
+  if (isIsolated(state)) return 'joining';
   const needsNone = [...state.pools.keys()].every((pool) => state.onDemand?.has(pool));
   if (!state.booted || !(needsNone || [...state.blocks.values()].some(isOurs))) return 'joining';
   const isAlone = ![...state.peers.values()].some((peer) => peer.connected);
@@ -89,7 +103,8 @@ export function waitingOf(
   } else if (!state.booted && !state.isInDoubt && !estateOf(state).sealed) {
     all.push(waitingForStart(state, env && livingMembers({ state, env })));
   }
-  if (state.register.doubt !== undefined) all.push(waiting('start', 'suspended', {}));
+  if (state.register.doubt !== undefined && !isIsolated(state))
+    all.push(waiting('start', 'suspended', {}));
   all.push(...waitingForRegister(state, env));
   if (env !== undefined && !isSetOutdated(state))
     all.push(...waitingForGuardians({ state, env }), ...waitingForWords(state, env));
@@ -110,6 +125,7 @@ export function waitingOf(
 /** For how long containers get addresses where nobody can tell this node what it owns. */
 function allocationOf(state: NodeState): Allocation {
   if (state.quarantined) return 'quarantined';
+  if (isIsolated(state)) return 'expired';
   if (!isServing(state)) return 'no-block';
   if (areBlocksConfirmed(state)) return 'continues';
   if (isServingOffline(state)) return 'offline';
@@ -294,7 +310,12 @@ function waitingForHoldDown(
   const leftMs = holdDownLeftMs(state, pool.name, nowMs, area);
   if (leftMs === undefined) return undefined;
   const about = { ...shortageIn(state, pool), isRestricted: excluded.length > 0 };
-  return waiting('space', 'hold-down', { ...about, minutes: Math.ceil(leftMs / 60_000) });
+  const extended = isHoldDownExtended(state, pool.name, area) ? { isExtended: true } : {};
+  return waiting('space', 'hold-down', {
+    ...about,
+    ...extended,
+    minutes: Math.ceil(leftMs / 60_000),
+  });
 }
 
 /** What the last survey found. */

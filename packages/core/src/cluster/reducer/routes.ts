@@ -1,7 +1,7 @@
 /** Which room an input, or a message of another member, is for. */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { endWiped, onWithheld, openingDue } from '../blocks/index.ts';
+import { endWiped, onProbed, onWithheld, openingDue, startHoldDowns } from '../blocks/index.ts';
 import { answerOwn, onCensus, onCensusAnswer, onGiveUp } from '../census/index.ts';
 import {
   hasOtherCheckpoint,
@@ -46,8 +46,10 @@ import {
   onRecoveryAnswer,
 } from '../recovery/index.ts';
 import {
+  canTake,
   lastHeartbeat,
   onHeartbeatReply,
+  onIsolated,
   onOwnAnswer,
   start,
   stoodStill,
@@ -97,7 +99,7 @@ export function route(turn: Turn, input: Input): void {
     case 'persistFailed':
       return persistFailed(turn, input);
     case 'connected':
-      return onConnected(turn, input.peer);
+      return onConnected(turn, input.peer, input.roundTripMs);
     case 'disconnected':
       return onDisconnected(turn, input.peer, input.isSilent);
     case 'message':
@@ -110,14 +112,6 @@ export function route(turn: Turn, input: Input): void {
       return onMembership(turn, input);
     case 'migration':
       return onMigration(turn, input);
-    case 'usage':
-    case 'withheld':
-    case 'wanted':
-    case 'published':
-    case 'withdrawn':
-    case 'wiped':
-    case 'lossAccepted':
-      return onHostInput(turn, input);
     case 'acceptorPersisted':
     case 'acceptorPersistFailed':
       return onAcceptorWritten(turn, input);
@@ -127,22 +121,21 @@ export function route(turn: Turn, input: Input): void {
       return onGiveUp(turn, input);
     case 'leave':
       return beginLeaving(turn);
+    case 'isolated':
+      return onIsolated(turn, input.afterMs);
     case 'stoodStill':
       return stoodStill(turn);
     case 'stopping':
       return lastHeartbeat(turn);
     case 'tick':
       return onTick(turn);
+    default:
+      return onHostInput(turn, input);
   }
 }
 
-type HostInput = Extract<
-  Input,
-  { type: 'usage' | 'withheld' | 'wanted' | 'published' | 'withdrawn' | 'wiped' | 'lossAccepted' }
->;
-
 /** What the agent observes in its run directory and on its networks. */
-function onHostInput(turn: Turn, input: HostInput): void {
+function onHostInput(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'usage':
       return onUsage(turn, input);
@@ -158,6 +151,9 @@ function onHostInput(turn: Turn, input: HostInput): void {
       return onWithdrawn(turn, input);
     case 'wiped':
       return onWiped(turn, input);
+    case 'probed':
+      // See `dueForProbe`.
+      return canTake(turn.state) ? onProbed(turn, input) : undefined;
     case 'lossAccepted':
       return endWiped(turn);
   }
@@ -166,6 +162,7 @@ function onHostInput(turn: Turn, input: HostInput): void {
 function onStart(turn: Turn, input: Extract<Input, { type: 'start' }>): void {
   if (input.isLeaving === true) beginLeaving(turn);
   startOffline(turn, input);
+  startHoldDowns(turn, input.probesHoldDowns);
   start(turn, input);
 }
 

@@ -29,6 +29,7 @@ import {
   canTake,
   ensureGuardians,
   isLookDue,
+  isolationDue,
   takeBackGiven,
 } from '../register/index.ts';
 import { requestsDue } from '../requests/index.ts';
@@ -95,6 +96,10 @@ const stages: readonly Stage[] = [
     because: 'a register that was given back is read before anything is written to it',
   },
   { does: bootWhenReady, because: 'what needs a booted node comes after its boot is queued' },
+  {
+    does: isolationDue,
+    because: 'its read of the register goes before the writes that the stages below queue',
+  },
   {
     does: rulingsDue,
     because:

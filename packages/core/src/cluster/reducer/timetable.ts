@@ -75,6 +75,8 @@ export function registersWakeMs(state: NodeState, nowMs: number): number {
     );
   }
   for (const { nextAtMs } of state.errands.values()) atMs = Math.min(atMs, nextAtMs);
+  // A shell that probes looks for hold-downs that are over by itself.
+  if (state.probesHoldDowns) return atMs;
   for (const restMs of state.rests.values()) atMs = Math.min(atMs, restMs);
   return atMs;
 }

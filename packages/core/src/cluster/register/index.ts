@@ -18,6 +18,7 @@ export {
 } from './guardians.ts';
 export { beatWhenDue, lastHeartbeat, onHeartbeatReply } from './heartbeat.ts';
 export { canTake, type Guardians, guardiansOf, isKeptAlone } from './inReach.ts';
+export { hasConfirmedQuorum, isIsolated, isolationDue, onIsolated } from './isolated.ts';
 export { endOwn } from './overruled.ts';
 export { mayWriteOwn, onOwnAnswer, openBorn, ownDue, proposeOwn, readOwn, seedAll } from './own.ts';
 export { relieve } from './relieve.ts';

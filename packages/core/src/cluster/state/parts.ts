@@ -201,6 +201,8 @@ export interface Peer {
   connectedAtMs: number | undefined;
   /** The same of its first connection in this process. */
   metAtMs?: number;
+  /** An estimate for its last connection. */
+  roundTripMs?: number;
   lastHeardMs: number | undefined;
   /** When its last connection ended: it may have lived until then. Nobody is declared dead by this, but called in vain only since then. */
   lostAtMs?: number;

@@ -78,6 +78,14 @@ export interface Slices {
     readonly blocks: Map<string, BlockState>;
     /** When resting holdings may be used, by `pool prefix`. */
     readonly rests: Map<string, number>;
+    /** Why some of them last longer than their time, by the same key. */
+    extended?: Map<
+      string,
+      | { readonly cause: 'contact' }
+      | { readonly cause: 'answers'; readonly addresses: readonly string[] }
+      | { readonly cause: 'probe-failed'; readonly detail: string }
+    >;
+    probesHoldDowns?: boolean;
     /** Addresses that other machines use, by pool. Replaced at each change; absent until the first. */
     withheld?: ReadonlyMap<string, readonly Prefix[]>;
     /** Blocks with an address that is live on this host without a claim, by `pool prefix`. Replaced in the same way. */

@@ -6,7 +6,7 @@
  */
 import { certain, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
-import { guardiansOf, isKeptAlone } from '../register/index.ts';
+import { guardiansOf, isIsolated, isKeptAlone } from '../register/index.ts';
 import { blockKey, estateOf, type NodeState, type Turn } from '../state/index.ts';
 import { isOpenIn } from './offlineMarks.ts';
 import { writable } from './writable.ts';
@@ -28,7 +28,7 @@ export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>
   const { bootNonce } = estateOf(state);
   // A start that did not keep these marks, such as one of an older version, may have released the blocks.
   const isCurrent = bootNonce === start || bootNonce === state.bootNonce;
-  const isDoubted = state.isInDoubt || state.register.doubt !== undefined;
+  const isDoubted = state.isInDoubt || state.register.doubt !== undefined || isIsolated(state);
   if (confirmedAtMs === undefined || wallMs === undefined || !isCurrent || isDoubted)
     return { state: 'unconfirmed' };
   // A clock that was unset must be corrected. It is not right just because it has run long enough.

@@ -15,7 +15,7 @@ import type { Pool } from '../../pool/types.ts';
 import { capacityOf, sharesIn } from '../blocks/index.ts';
 import { type Message, maxSurveyExcluded } from '../contract/index.ts';
 import { askForThis, resetPause } from '../exchange/index.ts';
-import { isInReach, isReachable } from '../members/index.ts';
+import { answerMs, isInReach, isReachable } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
 import type { NodeState, Search, Survey, Turn } from '../state/index.ts';
 import { blockKey, mayOpen, send, unusableIn } from '../state/index.ts';
@@ -156,14 +156,13 @@ function newSurvey(turn: Turn, pool: Pool, search: Search, excluded: readonly Pr
 /** How many owners may still answer. */
 function watchSilence(turn: Turn, search: Search, { asked, answers }: Survey): number {
   const { state, env } = turn;
-  const waitedMs = [...asked].flatMap(([member, atMs]) =>
-    answers.has(member) ? [] : [env.nowMs - atMs],
-  );
-  if (!search.hasSilent && waitedMs.some((ms) => ms >= silentMs)) {
+  const open = [...asked].filter(([member]) => !answers.has(member));
+  if (!search.hasSilent && open.some(([, atMs]) => env.nowMs - atMs >= silentMs)) {
     search.hasSilent = true;
     resetPause(turn, search.pool);
   }
-  return waitedMs.filter((ms) => ms < state.tuning.requestTimeoutMs).length;
+  return open.filter(([member, atMs]) => env.nowMs - atMs < answerMs(state, member, 'stock'))
+    .length;
 }
 
 function askMore(turn: Turn, { name: pool }: Pool, survey: Survey, most: number): boolean {
@@ -188,7 +187,7 @@ function request(
   let coming = 0;
   for (const { pool: other, block, donor, atMs } of sought.values()) {
     if (other.name !== pool.name || donor === undefined || !helps(pool, block, excluded)) continue;
-    if (env.nowMs - atMs < state.tuning.requestTimeoutMs) coming += 1;
+    if (env.nowMs - atMs < answerMs(state, donor, 'grant')) coming += 1;
     else slow.set(donor, 'no answer');
   }
   // Reserve first: an idle block is some node's spare.

@@ -12,7 +12,7 @@ import {
 import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
 import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
-import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
+import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, ForeignStatus, ReleaseReport } from '../../report/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
@@ -58,6 +58,9 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
     ...(holder === undefined && restLeftMs > 0 ? { restLeftMs: Math.round(restLeftMs) } : {}),
     ...(holder === undefined && keptLeftMs > 0 ? { keptLeftMs: Math.round(keptLeftMs) } : {}),
     ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
+    ...(isHoldDownExtended(parts.shell.state, pool.name, [place.block])
+      ? { holdDownExtended: true }
+      : {}),
     ...(keptFor === undefined ? {} : { keptFor }),
     ...(owner === undefined ? {} : { owner }),
   });

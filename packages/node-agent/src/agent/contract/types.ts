@@ -78,9 +78,12 @@ export interface AgentOptions {
   readonly leakCollection?: 'on' | 'off';
   /** `on`: before a block on a host network opens, look for other machines on its addresses with ARP or NDP. Default: `off`. */
   readonly probeAddresses?: 'on' | 'off';
+  /** `off`: end a hold-down without probing whether its addresses still answer. Default: `on`. */
+  readonly holdDownProbe?: 'on' | 'off';
   /**
    * On an operator node: forget members that have been unreachable for this long, at least three heartbeats. It confirms in advance
-   * that such a member is off. If one still runs containers, their addresses can be allocated twice after the hold-down. Default: never.
+   * that such a member is off. If one still runs containers, their addresses can be allocated twice after the hold-down.
+   * On any node: stop allocating after this long without a quorum. Default: never.
    */
   readonly forgetAfterMs?: number;
   /** Confirms that this machine is the legitimate owner of the state directory, although its machine ids have changed. */

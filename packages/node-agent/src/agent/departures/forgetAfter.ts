@@ -25,7 +25,7 @@ const limitShape = z.record(z.string(), z.number());
 const mostIntervals = 3;
 
 const notOperator =
-  '`forgetAfterMs` has no effect here, because this node is not an operator. Set it on an operator node ("hedgerow member ls" lists them)';
+  'this node is not an operator, so `forgetAfterMs` only stops it when it is isolated. To forget members, also set it on an operator node ("hedgerow member ls" lists them)';
 const cutOff =
   '`forgetAfterMs` is paused: this node lost contact with half of the members or more at once, so it may be cut off itself. If they are permanently off, run "hedgerow forget"';
 
@@ -53,6 +53,7 @@ interface Run {
 export function watchUnreachable(parts: Parts): () => void {
   const afterMs = parts.options.forgetAfterMs;
   if (afterMs === undefined) return () => undefined;
+  if (!isOperator(parts)) parts.log.info({}, withNames(parts, notOperator));
   const watch = { gone: {}, forgotten: storedLimit(parts) };
   const stored = Object.keys(watch.forgotten).join();
   const run: Run = { parts, afterMs, ordered: new Set(), refused: [], watch, stored };
@@ -70,7 +71,7 @@ export function watchUnreachable(parts: Parts): () => void {
     lastMs = nowMs;
   };
   parts.departures.forgetInMs = (peer) =>
-    isIdle(parts) || parts.departures.warning !== undefined
+    isIdle(parts) || !isOperator(parts) || parts.departures.warning !== undefined
       ? undefined
       : forgetInMs(run.watch, peer, { afterMs, passedMs: performance.now() - lastMs });
   look();
@@ -81,6 +82,10 @@ export function watchUnreachable(parts: Parts): () => void {
   };
 }
 
+function isOperator({ env, shell }: Parts): boolean {
+  return env.replica.admissions.mayOrder(shell.state.member);
+}
+
 function isIdle({ shell: { state } }: Parts): boolean {
   return !state.booted || state.quarantined || state.isLeaving;
 }
@@ -88,11 +93,10 @@ function isIdle({ shell: { state } }: Parts): boolean {
 /** Returns why this node forgets no member, if its operator should know. */
 function observe(run: Run, passedMs: number): string | undefined {
   const { parts, afterMs } = run;
-  const { env, shell, transport } = parts;
-  const isOperator = env.replica.admissions.mayOrder(shell.state.member);
-  if (!isOperator || isIdle(parts)) {
+  const { env, transport } = parts;
+  if (!isOperator(parts) || isIdle(parts)) {
     run.watch = { gone: {}, forgotten: run.watch.forgotten };
-    return isOperator ? undefined : notOperator;
+    return undefined;
   }
   const { peers } = statusOf(parts);
   const refused = run.refused.splice(0);

@@ -20,4 +20,6 @@ export {
 } from './departures.ts';
 export { findMember } from './findMember.ts';
 export { checkForgetAfter, watchUnreachable } from './forgetAfter.ts';
+export { watchIsolation } from './isolation.ts';
 export { obeyLeave, orderLeave } from './orderLeave.ts';
+export { probeHoldDowns } from './probeHoldDowns.ts';

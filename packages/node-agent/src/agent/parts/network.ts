@@ -78,8 +78,8 @@ export async function openTransport(
     },
     log: (level, text, data) => log[level](data ?? {}, text),
     handlers: {
-      onConnected: (peer) => {
-        shell.dispatch({ type: 'connected', peer });
+      onConnected: (peer, roundTripMs = 0) => {
+        shell.dispatch({ type: 'connected', peer, roundTripMs });
         void tellRevoked(env, transport, peer);
         if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told, peer);
         onConnected();

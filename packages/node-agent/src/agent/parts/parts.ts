@@ -102,6 +102,8 @@ interface Departures {
   own: LeaveReport['state'];
   /** Why `forgetAfterMs` has no effect at present. */
   warning?: string | undefined;
+  /** With `forgetAfterMs`: how long this node may allocate if it gets no further quorum. Undefined if there is no limit. */
+  allocationLeftMs?: () => number | undefined;
   /** The countdown of `forgetAfterMs` for a member, if one runs. */
   forgetInMs?: (peer: PeerStatus) => number | undefined;
 }

@@ -19,6 +19,8 @@ import {
   obeyLeave,
   onForgotten,
   onLeft,
+  probeHoldDowns,
+  watchIsolation,
   watchUnreachable,
 } from '../departures/index.ts';
 import { answerLook, watchHeld, watchStrays } from '../migrations/index.ts';
@@ -52,6 +54,7 @@ const optionKinds: OptionKinds<AgentOptions> = {
   offlineBlocks: 'a number?',
   leakCollection: 'a text?',
   probeAddresses: 'a text?',
+  holdDownProbe: 'a text?',
   forgetAfterMs: 'a number?',
   adopt: 'true or false?',
   alone: 'true or false?',
@@ -60,6 +63,16 @@ const optionKinds: OptionKinds<AgentOptions> = {
   log: 'an object?',
   reword: 'a function?',
 };
+
+/** Each starts after the reducer, and returns the function that stops it. */
+const watches = [
+  startAnnouncing,
+  watchHeld,
+  watchStrays,
+  watchUnreachable,
+  watchIsolation,
+  probeHoldDowns,
+];
 
 /**
  * Opens the state directory, starts the agent and connects to the cluster. A refusal leaves nothing running. Codes: `bad-option`,
@@ -105,9 +118,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   greet(parts, start.value, found.value);
   names.look();
   const watch = watchHost(parts);
-  const stops = [startAnnouncing, watchHeld, watchStrays, watchUnreachable].map((begin) =>
-    begin(parts),
-  );
+  const stops = watches.map((begin) => begin(parts));
   outlet.open();
   return ok(
     agentHandle(parts, outlet, async () => {
@@ -129,9 +140,12 @@ function checkAgentOptions(options: AgentOptions): Result<unknown> {
   if (!forgetAfter.ok) return forgetAfter;
   const offline = checkOfflineBlocks(options);
   if (!offline.ok) return offline;
-  const { stateDir, runDir, probeAddresses = 'off' } = options;
-  if (probeAddresses !== 'on' && probeAddresses !== 'off')
-    return refuse('bad-option', `probeAddresses is "${probeAddresses}", but must be on or off.`);
+  for (const name of ['probeAddresses', 'holdDownProbe'] as const) {
+    const mode = options[name] ?? 'off';
+    if (mode !== 'on' && mode !== 'off')
+      return refuse('bad-option', `${name} is "${mode}", but must be on or off.`);
+  }
+  const { stateDir, runDir } = options;
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
 }

@@ -68,6 +68,7 @@ export function startOf(parts: Parts): Result<Start> {
     ...noted.value,
     offlineBlocks: options.offlineBlocks ?? 0,
     ...(marks.value === undefined ? {} : { offlineMarks: marks.value }),
+    probesHoldDowns: options.holdDownProbe !== 'off',
     names: loadNames(state.store),
     ...(alone ? { isAlone: true } : {}),
   });

@@ -21,7 +21,12 @@ import {
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
 import { prefixesOf, withheldSpans } from '@hedgerow/core/internal/pool';
-import { holdDownLeftMs } from '@hedgerow/core/internal/recovery';
+import {
+  holdDownLeftMs,
+  isHoldDownExtended,
+  isIsolated,
+  waitingForHoldDowns,
+} from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import {
   type Counts,
@@ -57,6 +62,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const pending = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) => whileDialling(dials, withExpiry(parts, each))),
+    ...waitingForHoldDowns(node),
     ...dialsOf(dials, isLast(parts)),
     ...parts.runDirectory.problems(),
     ...routeProblems.map(routeWaiting),
@@ -166,6 +172,7 @@ function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
     ...{ name, prefix, blockLength, holdings, free: { committed, reserve } },
     ...(pool.disabled === true ? { disabled: true } : {}),
     ...(heldMs === undefined ? {} : { holdDownLeftMs: heldMs }),
+    ...(isHoldDownExtended(shell.state, name) ? { holdDownExtended: true } : {}),
   };
 }
 
@@ -267,7 +274,7 @@ function isLast({ env: { replica }, shell }: Parts): boolean {
 }
 
 /** What agent.json tells plugins. */
-export function readinessOf({ pools: all, shell }: Parts, status: Status): Readiness {
+export function readinessOf({ pools: all, shell, departures }: Parts, status: Status): Readiness {
   const reasons = status.waiting
     .filter((each) => each.code !== 'space')
     .map((each) => each.message);
@@ -288,6 +295,8 @@ export function readinessOf({ pools: all, shell }: Parts, status: Status): Readi
   return {
     ready,
     confirmed,
+    ...(departures.allocationLeftMs && { leftMs: departures.allocationLeftMs }),
+    ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
     ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
     reasons: [...alarms, ...(ready ? [] : [status.state]), ...reasons],
     pools,

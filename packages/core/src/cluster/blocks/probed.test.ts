@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import { dueForProbe, waitingForHoldDowns } from '../reducer/holdDownReport.ts';
+import { granted, pieceOf } from '../reducer/testEntries.ts';
+import { running, type TestNode } from '../reducer/testNode.ts';
+import { holdDownLeftMs, isHoldDownExtended, postpone, startHoldDowns } from './rests.ts';
+
+const minute = 60_000;
+const whole = '10.0.1.0/24';
+
+/** The heir of four blocks, whose time is over. */
+function heir(): TestNode {
+  const holdings = [{ ...pieceOf(granted(whole, 'b')), use: 'resting' as const }];
+  const tuning = { forgetRestMs: 10 * minute, heartbeatMs: minute, reserveBlocks: 0 };
+  const node = running({ member: 'b', past: { holdings }, tuning });
+  startHoldDowns(node.turn(), true);
+  node.waits(10 * minute);
+  return node;
+}
+
+const poolOf = (node: TestNode): string => [...node.turn().state.pools.keys()][0] ?? '';
+const resting = (node: TestNode): string[] => node.holds.filter((each) => each.endsWith('resting'));
+const causes = (node: TestNode) => waitingForHoldDowns(node.turn().state).map(({ cause }) => cause);
+
+function due(node: TestNode): readonly string[] {
+  const { state, env } = node.turn();
+  return dueForProbe(state, env.nowMs).map(({ prefix }) => prefix);
+}
+
+function report(node: TestNode, prefix: string, result: object = {}): void {
+  node.does({
+    type: 'probed',
+    pool: poolOf(node),
+    prefix,
+    answered: [],
+    isPartial: false,
+    ...result,
+  });
+}
+
+describe('a hold-down whose time is over', () => {
+  it('keeps only the block that answers, and probes it again after a heartbeat', () => {
+    const node = heir();
+    expect([resting(node), due(node)]).toEqual([[`${whole} resting`], [whole]]);
+    report(node, whole, { answered: ['10.0.1.70'] });
+    expect([resting(node), due(node), causes(node)]).toEqual([
+      ['10.0.1.64/26 resting'],
+      [],
+      ['answers'],
+    ]);
+    node.waits(minute);
+    expect(due(node)).toEqual(['10.0.1.64/26']);
+    report(node, '10.0.1.64/26');
+    expect([resting(node), causes(node)]).toEqual([[], []]);
+  });
+
+  it.each([
+    ['probe-failed', { failure: 'no ip' }],
+    ['answers', { answered: ['10.0.1.70'], isPartial: true }],
+  ])('releases nothing after an incomplete probe: %s', (cause, result) => {
+    const node = heir();
+    report(node, whole, result);
+    expect([resting(node), causes(node)]).toEqual([[`${whole} resting`], [cause]]);
+  });
+
+  it('is reported as extended, and not released, if its former owner is in contact during the probe', () => {
+    const node = heir();
+    const { state, env } = node.turn();
+    expect(isHoldDownExtended(state, poolOf(node))).toBe(false);
+    postpone(node.turn());
+    report(node, whole);
+    expect([resting(node), causes(node)]).toEqual([[`${whole} resting`], ['contact']]);
+    expect(isHoldDownExtended(state, poolOf(node))).toBe(true);
+    expect(holdDownLeftMs(state, poolOf(node), env.nowMs)).toBe(2 * minute);
+  });
+});

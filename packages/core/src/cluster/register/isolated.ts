@@ -1,0 +1,40 @@
+/**
+ * This node has had no quorum for as long as the other members wait before they forget a member. The shell measures that time.
+ *
+ * Guarantee: the alarm, which stops all allocation, stays raised until the guardians have confirmed the register again.
+ */
+import { alarm } from '../../diagnostics/index.ts';
+import { lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import { canTake, isKeptAlone } from './inReach.ts';
+import { readOwn } from './own.ts';
+import { stoodStill } from './stoodStill.ts';
+
+/** True while the alarm is raised. */
+export function isIsolated({ alarms }: NodeState): boolean {
+  return alarms.size > 0 && [...alarms.values()].some(({ code }) => code === 'isolated');
+}
+
+/** True while a quorum is reachable and has confirmed this start. A node without guardians is its own quorum. */
+export function hasConfirmedQuorum(state: NodeState): boolean {
+  return isKeptAlone(state) || (isConfirmed(state) && canTake(state));
+}
+
+function isConfirmed({ booted, register }: NodeState): boolean {
+  return booted && register.doubt === undefined;
+}
+
+/** The time is over. A node in doubt has closed its blocks already. */
+export function onIsolated(turn: Turn, afterMs: number): void {
+  if (turn.state.isInDoubt || turn.state.hasLeft) return;
+  // A start reads its register in any case.
+  if (turn.state.booted) stoodStill(turn);
+  raise(turn, '', alarm('isolated', 'no-quorum', { afterMs }));
+}
+
+/** Reads the register as soon as no write is under way, and clears the alarm once that is done. */
+export function isolationDue(turn: Turn): void {
+  const { state } = turn;
+  if (!isIsolated(state)) return;
+  if (state.register.doubt === 'new') readOwn(turn);
+  if (isConfirmed(state) || state.isInDoubt) lower(turn, 'isolated', '');
+}

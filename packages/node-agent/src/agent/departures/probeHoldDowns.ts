@@ -1,0 +1,189 @@
+/**
+ * Probes the addresses of a forgotten member before their hold-down ends: on the links of this host, and with `host-gw` through a
+ * temporary route to the former owner. The reducer releases the blocks that were silent, and none if the probe failed.
+ */
+import { networkInterfaces } from 'node:os';
+import {
+  contains,
+  enclosingPrefix,
+  parseAddress,
+  prefixOf,
+  sizeNumber,
+} from '@hedgerow/core/address';
+import type { Holding } from '@hedgerow/core/estate';
+import { dueForProbe } from '@hedgerow/core/internal/recovery';
+import type { Pool } from '@hedgerow/core/pool';
+import { linksOf, type ProbeTarget, probe, routedAsExpected, targetOf } from '../../lan/index.ts';
+import { isGiven, type Neighbourhood, neighbourhood, onlyRouted } from '../../routes/index.ts';
+import { type Parts, withoutHostsHere } from '../parts/index.ts';
+import { type FormerHosts, trackFormerHosts } from './formerHosts.ts';
+
+/** Addresses in one round, and so of one prefix. A round of this size takes about a minute. */
+const mostAddresses = 4_096;
+
+/** One holding, with the addresses that containers can get, and what the probe found. */
+interface Subject {
+  readonly holding: Holding;
+  readonly targets: readonly ProbeTarget[];
+  readonly answered: Set<string>;
+  isReached: boolean;
+  failure?: string;
+}
+
+interface Round {
+  readonly parts: Parts;
+  readonly pool: Pool;
+  readonly subjects: readonly Subject[];
+  readonly hosts: FormerHosts;
+  readonly signal: AbortSignal;
+}
+
+/** Starts to watch unless the option is off. Returns the function that stops it. */
+export function probeHoldDowns(parts: Parts): () => void {
+  const { shell, env, options } = parts;
+  if (options.holdDownProbe === 'off') return () => undefined;
+  const stop = new AbortController();
+  const formerHosts = trackFormerHosts(parts);
+  let running: Promise<void> | undefined;
+  const look = (): void => {
+    if (shell.state.rests.size === 0) return;
+    const hosts = parts.routes === undefined ? {} : formerHosts();
+    const due = running === undefined ? dueForProbe(shell.state, env.nowMs) : [];
+    if (due.length === 0) return;
+    const pool = withoutHostsHere(parts, [], []).find(({ name }) => name === due[0]?.pool);
+    if (pool === undefined) return;
+    const round = { parts, pool, subjects: subjectsOf(pool, due), hosts, signal: stop.signal };
+    running = run(round).finally(() => {
+      running = undefined;
+    });
+  };
+  const timer = setInterval(look, Math.min(1_000, shell.state.tuning.heartbeatMs)).unref();
+  return () => {
+    clearInterval(timer);
+    stop.abort();
+  };
+}
+
+function subjectsOf(pool: Pool, due: readonly Holding[]): readonly Subject[] {
+  const subjects: Subject[] = [];
+  let total = 0;
+  for (const holding of due.filter((each) => each.pool === pool.name)) {
+    const prefix = prefixOf(holding.prefix);
+    const length = Math.min(sizeNumber(prefix), mostAddresses);
+    total += length;
+    if (total > mostAddresses) break;
+    const { family, value } = prefix;
+    const targets = Array.from({ length }, (_, at) => ({ family, value: value + BigInt(at) }))
+      .filter((address) => isGiven(pool, address))
+      .map((address) => targetOf(address, ''));
+    subjects.push({ holding, targets, answered: new Set(), isReached: false });
+  }
+  return subjects;
+}
+
+async function run(round: Round): Promise<void> {
+  const { shell, log } = round.parts;
+  await probeAll(round).catch((error: Error) => {
+    for (const subject of round.subjects) subject.failure = error.message;
+  });
+  if (round.signal.aborted) return;
+  for (const { holding, answered, isReached, failure } of round.subjects) {
+    const failed = failure === undefined ? undefined : { failure };
+    const { pool, prefix } = holding;
+    const isPartial = sizeNumber(prefixOf(prefix)) > mostAddresses;
+    if (failed === undefined && answered.size === 0 && (!isReached || isPartial)) {
+      const how = isReached
+        ? `after a probe of its first ${mostAddresses} addresses only`
+        : 'without a probe: this host has no link or route of its own to it';
+      log[isReached ? 'warn' : 'info']({ pool }, `the hold-down of ${prefix} ends ${how}`);
+    }
+    shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], isPartial, ...failed });
+  }
+}
+
+async function probeAll(round: Round): Promise<void> {
+  const { parts, pool, subjects } = round;
+  const isRouted = parts.routes !== undefined && pool.routes !== 'none';
+  const near = await neighbourhood().catch((error: Error) => {
+    // Without `ip`, a pool that is neither routed nor on a link still needs no probe.
+    const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);
+    const isOnLink = cidrs.some(({ cidr }) => cidr !== null && isAround(cidr, subjects));
+    if (isRouted || isOnLink) throw error;
+  });
+  if (near === undefined) return;
+  await probeLinks(round, near);
+  if (isRouted) await probeFormerHosts(round, near);
+}
+
+/** True if this address of an interface, with its prefix length, is on one network with any target. */
+function isAround(cidr: string, subjects: readonly Subject[]): boolean {
+  const [text = '', length] = cidr.split('/');
+  const address = parseAddress(text);
+  if (!address.ok) return false;
+  const network = enclosingPrefix(address.value, Number(length));
+  return subjects.some(({ targets }) => targets.some((each) => contains(network, each.address)));
+}
+
+async function probeLinks(round: Round, near: Neighbourhood): Promise<void> {
+  const links = linksOf([round.pool], near);
+  const withCarrier = new Set(Object.keys(networkInterfaces()).map((name) => name.split(':')[0]));
+  const all = round.subjects.flatMap(({ targets }) => targets);
+  const onLink = near.networks.flatMap(({ device, prefix }) => {
+    const targets = all.filter(({ address }) => contains(prefix, address));
+    if (withCarrier.has(device)) return targets.map((target) => ({ ...target, device }));
+    // A bridge for this host's own containers has no carrier while none runs.
+    if (targets.length === 0 || !links.some((link) => link.device === device)) return [];
+    throw new Error(`${device} has no carrier`);
+  });
+  const targets = await routedAsExpected(onLink);
+  record(round, targets, await probe(targets, links, round.signal));
+}
+
+async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void> {
+  const { parts, pool, subjects, hosts } = round;
+  const ways = subjects.map((subject) => {
+    const {
+      targets,
+      holding: { prefix, record },
+    } = subject;
+    if (hosts[record] === undefined && !subject.isReached && targets.length > 0)
+      subject.failure = `the host of the former owner of ${prefix} is unknown`;
+    const hops = (hosts[record] ?? []).flatMap((told) => hopOf(told, prefix, near) ?? []);
+    const wanted = { routes: hops.map((via) => ({ prefix, via })), unroutable: [] };
+    return { routes: onlyRouted(wanted, [pool], near.networks).routes, targets };
+  });
+  try {
+    for (let at = 0; ways.some(({ routes }) => at < routes.length); at++) {
+      await parts.routes?.setTemporary(ways.flatMap(({ routes }) => routes[at] ?? []));
+      const targets = ways.flatMap(({ routes: { [at]: route }, targets: all }) =>
+        route === undefined ? [] : all.map((target) => ({ ...target, via: route.via })),
+      );
+      const routed = new Set(await routedAsExpected(targets));
+      const astray = targets.find((target) => !routed.has(target));
+      if (astray !== undefined) throw new Error(`cannot route ${astray.text} via ${astray.via}`);
+      record(round, targets, await probe(targets, [], round.signal));
+    }
+  } finally {
+    await parts.routes?.setTemporary([]);
+  }
+}
+
+/** The first of a host's addresses that can be the next hop for this prefix. */
+function hopOf(told: readonly string[], prefix: string, near: Neighbourhood): string | undefined {
+  return told.find((text) => {
+    const hop = parseAddress(text);
+    if (!hop.ok || hop.value.family !== prefixOf(prefix).family) return false;
+    if (near.addresses.some(({ value }) => value === hop.value.value)) return false;
+    return near.networks.some((network) => contains(network.prefix, hop.value));
+  });
+}
+
+function record(round: Round, probed: readonly ProbeTarget[], answered: readonly string[]): void {
+  const [reached, live] = [new Set(probed.map(({ text }) => text)), new Set(answered)];
+  for (const subject of round.subjects) {
+    for (const { text } of subject.targets) {
+      subject.isReached ||= reached.has(text);
+      if (live.has(text)) subject.answered.add(text);
+    }
+  }
+}

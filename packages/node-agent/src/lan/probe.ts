@@ -1,0 +1,110 @@
+/**
+ * Finds out which addresses are in use on other machines, without raw sockets. Each address gets empty UDP datagrams. It answers with
+ * "port unreachable" or, on a link, to the kernel's ARP or NDP request, which a firewall does not filter.
+ *
+ * Guarantee: a datagram is sent only if the kernel routes it the expected way, and its TTL ends that way.
+ */
+import { createSocket, type Socket } from 'node:dgram';
+import { once } from 'node:events';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { runIp } from '../routes/index.ts';
+import { hostKernel } from './kernel.ts';
+import { type Link, linkOf, proxiesOn } from './links.ts';
+import { maxProbes } from './survey.ts';
+import { keyOf, type Target } from './table.ts';
+
+/** An address on the link of `device`, or behind the host `via` on that link. */
+export interface ProbeTarget extends Target {
+  readonly via?: string;
+}
+
+/** RFC 863. */
+const discardPort = 9;
+/** One datagram per second. The kernel gives up on a neighbour after 3 s. */
+const attempts = 4;
+/** Reports from the path that the address cannot be reached. */
+const absent: ReadonlySet<string> = new Set(['EHOSTUNREACH', 'EHOSTDOWN', 'ENETUNREACH', 'EACCES']);
+
+/** The targets that the kernel routes as they say. Rejects if `ip` cannot run. */
+export async function routedAsExpected(
+  targets: readonly ProbeTarget[],
+): Promise<readonly ProbeTarget[]> {
+  if (targets.length === 0) return [];
+  const input = targets.map(({ text }) => `route get ${text}\n`).join('');
+  const { stdout, stderr } = await runIp(['-oneline', '-force', '-batch', '-'], input);
+  if (stdout === '' && !/unreachable|no route/i.test(stderr))
+    throw new Error(`ip route get: ${stderr.trim().split('\n')[0]}`);
+  const lines = new Map(stdout.split('\n').map((line) => [line.split(' ')[0], line]));
+  return targets.filter(({ text, device, via }) => {
+    const way = /(?: via (?:inet6 )?(\S+))? dev (\S+)/.exec(lines.get(text) ?? '');
+    return way !== null && way[1] === via && (via !== undefined || way[2] === device);
+  });
+}
+
+/** The addresses that answer. Takes 4 s for each 256 targets. Rejects if this host cannot send, or cannot read its neighbour table. */
+export async function probe(
+  targets: readonly ProbeTarget[],
+  links: readonly Link[],
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const answered: string[] = [];
+  for (let at = 0; at < targets.length; at += maxProbes) {
+    const batch = targets.slice(at, at + maxProbes);
+    const onLink = batch.filter(({ via }) => via === undefined);
+    const resolved = onLink.length === 0 ? undefined : await beginResolving(onLink, links);
+    answered.push(...(await send(batch, signal)), ...((await resolved?.()) ?? []));
+  }
+  return answered;
+}
+
+/** Makes the kernel doubt what it has cached. The result reads who has answered since, other than an ARP proxy. */
+async function beginResolving(
+  targets: readonly Target[],
+  links: readonly Link[],
+): Promise<() => Promise<readonly string[]>> {
+  const keys = new Set(targets.map(keyOf));
+  const cached = (await hostKernel.table()).filter(
+    (entry) => keys.has(keyOf(entry)) && entry.state !== 'static',
+  );
+  const isFresh = cached.length === 0 || (await hostKernel.reconfirm(cached));
+  const used = links.filter((link) => targets.some((target) => linkOf([link], target)));
+  hostKernel.resolve(await routedAsExpected(used.flatMap(({ controls }) => controls)));
+  return async () => {
+    const entries = new Map((await hostKernel.table()).map((entry) => [keyOf(entry), entry]));
+    const proxies = new Set(used.flatMap((link) => proxiesOn(link, entries)).map(({ mac }) => mac));
+    return [...entries.values()]
+      .filter((entry) => keys.has(keyOf(entry)) && !proxies.has(entry.mac))
+      .filter(({ state }) => state === 'reachable' || (state === 'cached' && !isFresh))
+      .map(({ text }) => text);
+  };
+}
+
+/** Only a connected socket receives ICMP errors, so each target has its own. */
+async function send(targets: readonly ProbeTarget[], signal: AbortSignal): Promise<Set<string>> {
+  const answered = new Set<string>();
+  const sockets = new Map<Socket, (error: NodeJS.ErrnoException | null) => void>();
+  let failure: Error | undefined;
+  try {
+    for (const { text, address, via } of targets) {
+      const socket = createSocket(`udp${address.family}`);
+      const onResult = (error: NodeJS.ErrnoException | null): void => {
+        if (error?.code === 'ECONNREFUSED') answered.add(text);
+        else if (error && !absent.has(error.code ?? ''))
+          failure ??= new Error(`cannot send to ${text}: ${error.code}`);
+      };
+      sockets.set(socket, onResult);
+      socket.on('error', onResult).on('message', () => answered.add(text));
+      socket.connect(discardPort, text);
+      await once(socket, 'connect');
+      socket.setTTL(via === undefined ? 1 : 2);
+    }
+    for (let count = 0; count < attempts && failure === undefined; count++) {
+      for (const [socket, onResult] of sockets) socket.send('', onResult);
+      await sleep(1_000, undefined, { signal });
+    }
+  } finally {
+    for (const socket of sockets.keys()) socket.close();
+  }
+  if (failure !== undefined) throw failure;
+  return answered;
+}

@@ -1,0 +1,158 @@
+// A member is forgotten while its containers run. The agents have the capabilities of the systemd unit.
+import { contains, prefixOf } from '@hedgerow/core/address';
+import { afterEach, describe, expect, it } from 'vitest';
+import type { AgentProcess } from '../support/agentProcess.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { addressOf } from '../support/cni.ts';
+import { createLan, type Host, ip, type Lan, type Namespace } from '../support/namespaces.ts';
+import { requires } from '../support/requires.ts';
+import { mustRun } from '../support/run.ts';
+import { sample } from '../support/sample.ts';
+import { createHome, createNode, hedgerow, hedgerowIpam } from '../support/testNode.ts';
+import { unitRights } from '../support/unitRights.ts';
+import { until } from '../support/until.ts';
+
+const blocked = requires({
+  root: true,
+  netns: true,
+  binaries: ['ip', 'nft', 'setpriv', hedgerow, hedgerowIpam],
+});
+const cleanup = createCleanup();
+afterEach(() => cleanup.run());
+
+/** A pool on the link of the hosts, and one that is routed. */
+const cases = [
+  { lan: '2001:db8:1::/120,block=125,routes=none', routed: '10.244.0.0/24,block=29' },
+  { lan: '203.0.113.0/25,block=29,routes=none', routed: 'fd00:244::/120,block=125' },
+];
+const timing = ['--heartbeat', '1s', '--hold-down', '4s', '--routes', 'host-gw'];
+
+function inside({ enter: [command = 'ip', ...words] }: Namespace, args: string[], input = '') {
+  return mustRun(command, [...words, ...args], { input });
+}
+
+const batch = (where: Namespace, ...lines: string[]) =>
+  inside(where, ['ip', '-batch', '-'], `${lines.join('\n')}\n`);
+
+const firewall = (where: Namespace, hook: string, rule: string) =>
+  inside(
+    where,
+    ['nft', '-f', '-'],
+    `table inet t { chain c { type filter hook ${hook} priority 0; ${rule}; }; }\n`,
+  );
+
+async function addMember(lan: Lan, home: string, at: number) {
+  const host = await lan.addHost(`n${at}`, `203.0.113.${200 + at}`);
+  const six = `2001:db8:1::${200 + at}`;
+  await ip(host, ['address', 'add', `${six}/64`, 'dev', 'eth0', 'nodad']);
+  await inside(host, ['sysctl', '-qw', 'net.ipv4.ip_forward=1', 'net.ipv6.conf.all.forwarding=1']);
+  const reachedAt = `/ip4/${host.address}/tcp/4710`;
+  const node = await createNode(
+    cleanup,
+    home,
+    `n${at}`,
+    [...host.enter, ...unitRights()],
+    reachedAt,
+  );
+  const told = [host.address, six].flatMap((address) => ['--node-address', address]);
+  return { host, node, start: () => node.start(...timing, ...told) };
+}
+
+/** One container on the link, which drops all UDP, and one behind its host. */
+async function addContainers(lan: Lan, host: Host, [near = '', far = '']: string[]) {
+  const isSix = near.includes(':');
+  const onLink = await lan.addHost('link', isSix ? '192.0.2.1' : near);
+  if (isSix) await batch(onLink, `address add ${near}/64 dev eth0 nodad`);
+  await firewall(onLink, 'input', 'meta l4proto udp drop');
+  const routed = await lan.addContainer('routed');
+  await batch(
+    host,
+    `link add pod type veth peer name eth0 netns ${routed.name}`,
+    'link set pod up',
+    'address add fe80::1/64 dev pod nodad',
+    `route add ${far} dev pod`,
+  );
+  await batch(
+    routed,
+    'link set eth0 up',
+    `address add ${far} dev eth0${far.includes(':') ? ' nodad' : ''}`,
+    `route add default via ${host.address} dev eth0 onlink`,
+    'route add ::/0 via fe80::1 dev eth0',
+  );
+  return [onLink, routed];
+}
+
+async function holdDownsOf(agent: AgentProcess) {
+  const { pools: all, waiting } = await agent.status();
+  const causes = (cause: string) =>
+    waiting.filter((each) => each.code === 'hold-down' && each.cause === cause);
+  const resting = all.flatMap(({ holdings }) => holdings).filter(({ use }) => use === 'resting');
+  return {
+    blocks: resting.map(({ prefix }) => prefixOf(prefix)),
+    failed: causes('probe-failed').map(({ message }) => message),
+    answering: causes('answers').flatMap(({ args }) => args['addresses'] as string[]),
+  };
+}
+
+describe.skipIf(blocked)('the probe before a hold-down ends', () => {
+  it.each(sample(cases, 2))(
+    'holds what answers in $lan and $routed, until it stops',
+    async (pools) => {
+      const [lan, home] = [await createLan(cleanup), createHome(cleanup)];
+      const heir = await addMember(lan, home, 1);
+      const [other, victim] = [await addMember(lan, home, 2), await addMember(lan, home, 3)];
+      const token = await heir.node.init(...Object.entries(pools).map((each) => each.join('=')));
+      let agent = heir.start();
+      await agent.untilReady();
+      for (const { node } of [other, victim]) await node.join(token);
+      const [second, third] = [other.start(), victim.start()];
+      await until('all have guardians', async () => {
+        const all = await Promise.all([agent, second, third].map((each) => each.status()));
+        return all.every(({ state, guardians }) => state === 'ready' && guardians.reachable === 3);
+      });
+      const live: string[] = [];
+      for (const pool of Object.keys(pools))
+        live.push(addressOf(await victim.node.cni('ADD', pool, { pool })));
+      const containers = await addContainers(lan, victim.host, live);
+      await firewall(heir.host, 'output', 'udp dport 9 drop');
+      await third.kill();
+      await until(
+        'it is forgotten',
+        async () => (await heir.node.cli('forget', 'n3', '--yes')).code === 0,
+      );
+
+      // A probe that cannot be sent releases nothing.
+      const blind = await until(
+        'the probe fails in every pool',
+        async () => {
+          const found = await holdDownsOf(agent);
+          return found.failed.length === 2 && found;
+        },
+        60_000,
+      );
+      expect(blind.failed[0]).toContain('EPERM');
+      expect(blind.blocks.length).toBeGreaterThan(2);
+
+      // The routes to the forgotten member are long gone when the heir starts again.
+      await agent.kill();
+      await inside(heir.host, ['nft', 'delete', 'table', 'inet', 't']);
+      agent = heir.start();
+      const held = await until('only the blocks of the containers are held', async () => {
+        const found = await holdDownsOf(agent);
+        return found.blocks.length === 2 && found.answering.length === 2 && found;
+      });
+      expect(held.answering.sort()).toEqual([...live].sort());
+      for (const address of live) {
+        const one = prefixOf(`${address}/${address.includes(':') ? 128 : 32}`);
+        expect(held.blocks.some((block) => contains(block, one))).toBe(true);
+      }
+      const { stdout } = await heir.node.cli('status');
+      expect(stdout).toContain(`still answer: ${live[0]}.`);
+      expect(stdout).not.toContain('usable in');
+
+      for (const container of containers) await ip(container, ['link', 'set', 'eth0', 'down']);
+      await until('all are released', async () => (await holdDownsOf(agent)).blocks.length === 0);
+      expect(await holdDownsOf(agent)).toEqual({ blocks: [], failed: [], answering: [] });
+    },
+  );
+});
