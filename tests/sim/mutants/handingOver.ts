@@ -196,6 +196,39 @@ function heirKeepsPromise(now: boolean): (all: Testing) => string | undefined {
   };
 }
 
+function targetInherits(all: Testing): string | undefined {
+  const made = midway(all);
+  const { cluster, holder, target } = made;
+  all.bury(holder, 'die');
+  wait(cluster, 20_000);
+  all.tellForget(target, holder.member, false);
+  cluster.tried.add('forget');
+  if (isTakenFrom(made)) return 'the target gave the address to another container';
+  return made.problem ?? whyNotSettled(made, target);
+}
+
+/** A census knows no promises, so S19 does not hold. Without a hold-down the target gets the block; with one, it stays out of use. */
+function holderForceForgotten(now: boolean): (all: Testing) => string | undefined {
+  return (all) => {
+    const made = midway(all, { tolerated: ['L1', 'S19'] });
+    const { cluster, holder, target, other } = made;
+    const lost = [holder, other, at(cluster, 4)];
+    for (const node of lost) all.bury(node, 'dieBeyond');
+    wait(cluster, 30_000);
+    for (const fault of ['dieBeyond', 'forgetUnsafe'] as const) cluster.tried.add(fault);
+    all.tellGiveUp(
+      at(cluster, 0),
+      lost.map(({ member }) => member),
+      now,
+    );
+    wait(cluster, minute);
+    if (at(cluster, 0).replica?.registers.isGone(holder.member) !== true)
+      return 'the situation does not come about: the holder is not forgotten';
+    if (isTakenFrom(made)) return 'the heir gave the address to another container';
+    return made.problem ?? (now ? whyNotSettled(made, target) : cluster.violation?.message);
+  };
+}
+
 /** The target is forgotten while its pod runs: before the first pod ends, or with the grant on its way. */
 function targetForgotten(isGranted: boolean): (all: Testing) => string | undefined {
   return (all) => {
@@ -359,6 +392,9 @@ export const handingOver = {
   oldAgentRefuses,
   heirHoldsDown: heirKeepsPromise(false),
   heirAtOnce: heirKeepsPromise(true),
+  targetInherits,
+  holderForceForgotten: holderForceForgotten(false),
+  holderForceForgottenNow: holderForceForgotten(true),
   targetForgottenFirst: targetForgotten(false),
   targetForgottenLater: targetForgotten(true),
   targetReplaced,

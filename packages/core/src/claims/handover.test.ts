@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatAddress, parseAddress, prefixOf } from '../address/index.ts';
 import { must } from '../result.ts';
+import { collectGarbage } from './collect.ts';
 import { pod } from './crash.fixture.ts';
 import { offerTo, takeHandoverWish, vmOf } from './handover.ts';
 import { nameKey } from './kept.ts';
@@ -47,6 +48,18 @@ test('a launcher pod asks for the handover, and claims the address once it is of
   expect(bed.add(pod('c2'), launcher)).toMatchObject({ error: { code: 'taken' } });
   bed.del(pod('c1'));
   expect(state()).toBe('empty');
+});
+
+test('GC releases a borrowed address only when its pod is not listed', () => {
+  const { bed, at, state } = target();
+  offerTo(at, vm);
+  must(bed.add(pod('c1'), launcher));
+  bed.pass(61_000);
+  const collect = (isListed: boolean) => {
+    collectGarbage(bed.files, bed.place, pod('c1').network, () => isListed, bed.nowMs());
+    return state();
+  };
+  expect([collect(true), collect(false)]).toEqual(['busy', 'empty']);
 });
 
 test('no other workload claims an offered address', () => {
