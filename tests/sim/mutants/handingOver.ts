@@ -373,6 +373,7 @@ export function interrupted([step, strike, side]: Interruption): (
     };
     if (start(target, vm) !== '') endPod(step.startsWith('cancel') ? target : holder);
     wait(cluster, 15_000);
+    if (cluster.violation !== undefined) return cluster.violation.message;
     if (made.onStep !== undefined) return `the situation does not come about: no step ${step}`;
     if (isTakenFrom(made) && (runs(holder) || runs(target)))
       return 'another container got the address';

@@ -27,7 +27,7 @@ export const handover: readonly Mutant[] = [
   ),
   one(
     'noThirdPod',
-    'promiseTwice',
+    'promiseReplaced',
     'a second request replaces a promise',
     holder,
     'isSameTarget(other, target) || isGone(turn, other.member) ?',
