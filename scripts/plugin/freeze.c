@@ -67,9 +67,11 @@ static void populate(void) {
 int load(int count, char **words);
 
 /** See addresses.c. */
-int print_addresses(int count, char **paths);
+int list_namespaces(int count, char **words);
 
-static int lists_addresses(int count, char **words) { return count > 1 && strcmp(words[1], "list-addresses") == 0; }
+static int is_listing(int count, char **words) {
+  return count > 1 && (strcmp(words[1], "list-addresses") == 0 || strcmp(words[1], "list-links") == 0);
+}
 
 #ifdef __GLIBC__
 
@@ -77,7 +79,7 @@ static int lists_addresses(int count, char **words) { return count > 1 && strcmp
 void freeze(JSContext *context) { run(context); }
 
 int main(int count, char **words) {
-  return lists_addresses(count, words) ? print_addresses(count - 2, words + 2) : load(count, words);
+  return is_listing(count, words) ? list_namespaces(count, words) : load(count, words);
 }
 
 #else
@@ -144,7 +146,7 @@ static void load_on_fixed_stack(void) {
 
 /** Continues from the picture if there is one. Otherwise `--freeze FILE` writes the memory before and after loading. */
 int main(int count, char **words) {
-  if (lists_addresses(count, words)) return print_addresses(count - 2, words + 2);
+  if (is_listing(count, words)) return list_namespaces(count, words);
   if (frozen) {
     populate();
     run(frozen);

@@ -25,9 +25,9 @@ describe.skipIf(requires({ release: '45f18412' }))('a migration and the release 
 
   it('binds its plugin, names its agent, grants that nothing, and goes on after the upgrade', async () => {
     const home = createHome(cleanup);
-    const alder = await found(cleanup, quickOptions(home, 'alder'), `${pool}=10.244.0.0/16`);
+    const alder = await found(cleanup, quickOptions(home, 'alder'), `${pool}=10.226.0.0/16`);
     must(await alder.migrate({ pool, step: 'begin' }));
-    must(await alder.migrate({ pool, step: 'imported', own: ['10.244.7.0/24'] }));
+    must(await alder.migrate({ pool, step: 'imported', own: ['10.226.7.0/24'] }));
     const config = networkOf(`${home}/alder/run`, { waitMs: 20_000 });
     const added = await callCni({
       plugin: old.hedgerowIpam,
@@ -35,7 +35,7 @@ describe.skipIf(requires({ release: '45f18412' }))('a migration and the release 
       containerId: 'c',
       config,
     });
-    expect(addressOf(added)).toMatch(/^10\.244\.7\./);
+    expect(addressOf(added)).toMatch(/^10\.226\.7\./);
 
     const options = quickOptions(home, 'birch');
     const { stateDir, runDir = '' } = options;
@@ -66,6 +66,6 @@ describe.skipIf(requires({ release: '45f18412' }))('a migration and the release 
     await birch.kill();
     await alder.stop();
     const upgraded = await start(cleanup, options);
-    expect(upgraded.migrations()).toMatchObject([{ state: 'open', fenced: ['10.244.0.0/16'] }]);
+    expect(upgraded.migrations()).toMatchObject([{ state: 'open', fenced: ['10.226.0.0/16'] }]);
   });
 });

@@ -39,7 +39,7 @@ describe.skipIf(blocked)('hosts whose addresses nobody names', () => {
     const a = await addNode('a', '192.0.2.1');
     const b = await addNode('b', '192.0.2.2');
     for (const { host } of [a, b]) await addBridges(host, 12);
-    token = await a.node.init('default=10.244.0.0/20');
+    token = await a.node.init('default=10.223.0.0/20');
     await a.start();
     await a.agent.untilReady();
     await b.node.join(token);

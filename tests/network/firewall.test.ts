@@ -44,7 +44,7 @@ const firewalls = [
     'nftables zone',
     nft(
       'ct state established,related accept; goto zone',
-      'chain zone { ip saddr { 10.244.0.0/16, 192.0.2.1 } counter accept; reject; };',
+      'chain zone { ip saddr { 10.224.0.0/16, 192.0.2.1 } counter accept; reject; };',
     ),
     'ok',
     'problem',
@@ -58,7 +58,7 @@ const binaries = ['ip', 'ping', 'sysctl', 'nft', 'iptables-nft', 'iptables-legac
 
 describe.skipIf(requires({ root: true, netns: true, binaries }))('doctor and a firewall', () => {
   const cleanup = createCleanup();
-  const targets = ['10.244.2.2', 'fd00:244::2:2'];
+  const targets = ['10.224.2.2', 'fd00:244::2:2'];
   let host: Namespace;
   let sender: Namespace;
   let node: TestNode;
@@ -78,11 +78,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('doctor and a f
     const lan = await createLan(cleanup);
     host = await lan.addHost('host', '192.0.2.1');
     node = await createNode(cleanup, createHome(cleanup), 'a', host.enter);
-    await node.init('default=10.244.0.0/16', 'six=fd00:244::/64');
+    await node.init('default=10.224.0.0/16', 'six=fd00:244::/64');
     await node.start().untilReady();
     sender = await lan.addContainer('sender');
     for (const [at, end] of [sender, await lan.addContainer('receiver')].entries()) {
-      const [four, six, link] = [`10.244.${at + 1}.`, `fd00:244::${at + 1}:`, `end${at}`];
+      const [four, six, link] = [`10.224.${at + 1}.`, `fd00:244::${at + 1}:`, `end${at}`];
       await ip(host, ['link', 'add', link, 'type', 'veth', 'peer', 'eth0', 'netns', end.name]);
       for (const [side, device, last] of [[host, link, 1] as const, [end, 'eth0', 2] as const]) {
         await ip(side, ['address', 'add', `${four}${last}/24`, 'dev', device]);

@@ -217,7 +217,7 @@ describe.skipIf(blocked)('five agents that keep the registers of each other', ()
     expect(await leaver.agent.ended).toBe(0);
     await untilGuarded(3, 2);
     const map = await untilOneMap(living);
-    expect(ownersOf(map, '10.244.0.0/20')).not.toContain(leaver.id);
+    expect(ownersOf(map, '10.220.0.0/20')).not.toContain(leaver.id);
     await expectAgreement();
   });
 });

@@ -115,11 +115,11 @@ describe.skipIf(blocked)('a pool that is the network of the hosts', () => {
   });
 
   it('gets no routes though nobody said so, and is warned of; others go with the member', async () => {
-    const warnings = await cluster('default=10.244.0.0/20', 'lan=192.0.2.0/24,block=28,rest=0s');
+    const warnings = await cluster('default=10.221.0.0/20', 'lan=192.0.2.0/24,block=28,rest=0s');
     expect(warnings).toMatch(/pool lan .* the network of eth0 .*routes=none/);
     const onlyPods = async (member: Member): Promise<boolean> => {
       const all = await routes(member);
-      return all.length > 0 && all.every((route) => route.startsWith('10.244.'));
+      return all.length > 0 && all.every((route) => route.startsWith('10.221.'));
     };
     await until('a routes pods', () => onlyPods(a));
     await until('b routes pods', () => onlyPods(b));
@@ -148,7 +148,7 @@ describe.skipIf(blocked)('a pool that is the network of the hosts', () => {
   });
 
   it('routes go when the agent is started again to write none, and those of others stay', async () => {
-    await cluster('default=10.244.0.0/20');
+    await cluster('default=10.221.0.0/20');
     await until('b routes pods', async () => (await routes(b)).length > 0);
     await ip(b.host, ['route', 'add', '10.9.0.0/24', 'via', '192.0.2.1', 'proto', '104']);
     await b.agent?.stop();
@@ -159,7 +159,7 @@ describe.skipIf(blocked)('a pool that is the network of the hosts', () => {
   });
 
   it('routes into a pool go from all hosts when an authority says so, and come back', async () => {
-    await cluster('default=10.244.0.0/20');
+    await cluster('default=10.221.0.0/20');
     const areThere = async (wanted: boolean): Promise<boolean> => {
       const all = await Promise.all([routes(a), routes(b)]);
       return all.every((each) => each.length > 0 === wanted);

@@ -21,7 +21,7 @@ const pool = 'default=10.93.0.0/26,block=29,cooldown=0s,low-free=1';
 type Two = readonly [ShippedHost, ShippedHost];
 
 /** An agent may reuse a reading of the kernel that is this old. */
-const untilReadingExpires = (): Promise<void> => sleep(500);
+const untilReadingExpires = (): Promise<void> => sleep(1_000);
 
 /** A namespace in a directory that root cannot enter without CAP_DAC_OVERRIDE. */
 const blind =
@@ -54,9 +54,11 @@ describe.skipIf(blocked)('an agent with the rights that ship', () => {
     async (sandbox) => {
       const [a] = await hosts([sandbox], pool, 'six=fd00:93::/122,block=125,low-free=1');
       await a.container('web', '10.93.0.50', 'fd00:93::32');
+      // Both sandboxes hide this directory.
+      const hidden = `${a.host.scratch}/ns`;
       await a.container('elsewhere', '10.93.0.58');
       await a.sh(
-        'mkdir /run/other; touch /run/other/ns; mount --bind /run/netns/elsewhere /run/other/ns; ip netns del elsewhere',
+        `touch ${hidden}; mount --bind /run/netns/elsewhere ${hidden}; ip netns del elsewhere`,
       );
       await untilReadingExpires();
       const given = [...(await a.fill()), ...(await a.fill('six'))];
@@ -66,7 +68,7 @@ describe.skipIf(blocked)('an agent with the rights that ship', () => {
         '10.93.0.50 (in the network namespace /run/netns/web)',
       );
       expect(await a.waits('blind')).toBe('');
-      await a.sh('ip netns del web; umount /run/other/ns');
+      await a.sh(`ip netns del web; umount ${hidden}`);
       await until('the addresses are released', async () => (await a.waits('held')) === '');
       expect((await a.fill()).toSorted()).toEqual(['10.93.0.50', '10.93.0.58']);
     },

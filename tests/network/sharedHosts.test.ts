@@ -64,8 +64,8 @@ describe.skipIf(blocked)('hosts that clusters share', () => {
     const lan = await createLan(cleanup);
     a = await lan.addHost('a', '192.0.2.1');
     b = await lan.addHost('b', '192.0.2.2');
-    one = await cluster('one', 'default=10.244.0.0/20', 4710);
-    await until('one has routes', async () => (await routes(b, '10.244.')).length > 0);
+    one = await cluster('one', 'default=10.222.0.0/20', 4710);
+    await until('one has routes', async () => (await routes(b, '10.222.')).length > 0);
     other = await cluster('other', 'default=10.99.0.0/20', 4810);
   });
   afterAll(() => cleanup.run());
@@ -73,7 +73,7 @@ describe.skipIf(blocked)('hosts that clusters share', () => {
   test('each cluster keeps its routes, and nobody is warned of them', async () => {
     for (const host of [a, b]) {
       await until('the other has routes', async () => (await routes(host, '10.99.')).length > 0);
-      expect(await routes(host, '10.244.')).not.toEqual([]);
+      expect(await routes(host, '10.222.')).not.toEqual([]);
     }
     expect(await warnings()).toBe('');
   });
@@ -82,10 +82,10 @@ describe.skipIf(blocked)('hosts that clusters share', () => {
     const [first, second] = one as [Member, Member];
     await second.agent.stop();
     await first.agent.stop();
-    await ip(a as Host, ['route', 'flush', 'root', '10.244.0.0/20', 'proto', '104']);
+    await ip(a as Host, ['route', 'flush', 'root', '10.222.0.0/20', 'proto', '104']);
     first.agent = first.node.start(...timing, '--routes', 'host-gw', ...first.options);
     const found = await until('a has routes again', async () => {
-      const all = await routes(a, '10.244.');
+      const all = await routes(a, '10.222.');
       return all.length > 0 && all;
     });
     for (const route of found) expect(route).toContain(' via 192.0.2.2 ');
@@ -108,11 +108,11 @@ describe.skipIf(blocked)('hosts that clusters share', () => {
     rmSync(lost.node.place.stateDir, { recursive: true });
     wipe(lost.node.place.runDir);
     const command = await until('the command is told', async () =>
-      /run: ip (route flush root 10\.244\..*)/.exec(await warnings())?.[1]?.split(' '),
+      /run: ip (route flush root 10\.222\..*)/.exec(await warnings())?.[1]?.split(' '),
     );
-    expect(await routes(b, '10.244.')).not.toEqual([]);
+    expect(await routes(b, '10.222.')).not.toEqual([]);
     await ip(b as Host, command);
-    expect(await routes(b, '10.244.')).toEqual([]);
+    expect(await routes(b, '10.222.')).toEqual([]);
     expect(await routes(b, '10.99.')).not.toEqual([]);
   });
 });

@@ -27,7 +27,7 @@ const blocked = requires({
   binaries: ['ip', hedgerow, hedgerowIpam],
 });
 
-const pool = '10.244.0.0/20';
+const pool = '10.220.0.0/20';
 const poolSize = 4096;
 
 function isIn(part: string, prefix: string): boolean {

@@ -51,7 +51,7 @@ export async function createHostCluster(
   const members: HostNode[] = [];
   for (let count = 0; count < size; count++) members.push(await addHost());
   const [first, ...others] = members as [HostNode, ...HostNode[]];
-  const token = await first.node.init('default=10.244.0.0/20,block=28');
+  const token = await first.node.init('default=10.220.0.0/20,block=28');
   await first.start();
   await first.agent.untilReady();
   for (const { node } of others) await node.join(token);

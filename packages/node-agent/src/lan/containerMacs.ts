@@ -1,7 +1,7 @@
 /** The MAC addresses with which a container of this node can answer. Any other answer for its address is a conflict. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { type AddressesSeen, addressesSeen, readNetFile } from '../leaks/index.ts';
+import { type AddressesSeen, addressesSeen, readLinks, readNetFile } from '../leaks/index.ts';
 import type { AddressHolder } from '../report/index.ts';
 
 /** Undefined where they cannot be known. */
@@ -13,7 +13,7 @@ export type ContainerMacs = (
 /** A scan of all processes serves the lookups of this time. Milliseconds. */
 const scanMs = 1_000;
 
-/** Enters the namespace, which needs CAP_SYS_ADMIN, or else reads /proc of a process in it. */
+/** Lists the interfaces of the namespace, or else reads /proc of a process in it. */
 export function containerMacs(): ContainerMacs {
   let scan: Promise<AddressesSeen> | undefined;
   return async (address, { netns, netnsState }) => {
@@ -39,6 +39,13 @@ interface LinkRow {
 }
 
 async function linksIn(netns: string): Promise<readonly LinkRow[] | undefined> {
+  const links = await readLinks(netns);
+  if (links !== undefined)
+    return links.map(({ mac, kind }) => ({
+      ...(mac && { address: mac }),
+      linkinfo: { info_kind: kind },
+    }));
+  // Without the static plugin, this needs CAP_SYS_ADMIN.
   try {
     const args = [`-n${netns}`, 'ip', '-json', '-details', 'link', 'show'];
     return JSON.parse((await promisify(execFile)('nsenter', args, { timeout: 2_000 })).stdout);

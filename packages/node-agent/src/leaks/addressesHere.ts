@@ -9,6 +9,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { eachInTurns } from '../turns/index.ts';
 import {
+  hasOwnRoot,
   inodeOrProblem,
   machineNamespaces,
   mountedNamespaces,
@@ -102,6 +103,7 @@ async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<str
   const problems = new Map<string, string>();
   if (!existsSync('/proc/1/mountinfo'))
     found.problems.push('/proc hides the processes of other users');
+  const isContained = await hasOwnRoot();
   for (const [pid, root] of [
     ['self', ''],
     ['1', '/proc/1/root'],
@@ -109,6 +111,8 @@ async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<str
     if (!existsSync(`/proc/${pid}/mountinfo`)) continue;
     await eachInTurns(await mountedNamespaces(pid), ({ inode, path }) => {
       if (paths.has(inode) || (root !== '' && members.has(inode))) return;
+      // The unit shares /run with process 1. Other processes with the same root and their own /run are hosts of their own.
+      if (root !== '' && !isContained && path.startsWith('/run/')) return;
       // A mount that a later one covers shows nothing, and belongs to a host around this one.
       const there = inodeOrProblem(`${root}${path}`);
       if (there === inode) paths.set(inode, `${root}${path}`);

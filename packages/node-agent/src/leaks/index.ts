@@ -11,6 +11,7 @@ export { createCollector } from './collector.ts';
 export { namespaceState } from './judge.ts';
 export { machineNamespaces } from './namespaces.ts';
 export { readNetFile } from './netFiles.ts';
+export { readLinks } from './readMounted.ts';
 export { inSandboxes, mountedSandboxes, noteSandboxes, type Sandbox } from './sandboxes.ts';
 export { readSight } from './sights.ts';
 export type { Namespaces } from './types.ts';

@@ -132,6 +132,17 @@ export async function mountedNamespaces(pid = 'self'): Promise<readonly Mounted[
   return mounts;
 }
 
+/** True if this process has another root file system than process 1, as in a container. */
+export async function hasOwnRoot(): Promise<boolean> {
+  const [own, first] = await Promise.all(
+    ['self', '1'].map(async (pid) => {
+      const text = await readFile(`/proc/${pid}/mountinfo`, 'utf8').catch(() => '');
+      return /^\S+ \S+ (\S+ \S+) \/ /m.exec(text)?.[1];
+    }),
+  );
+  return own !== first;
+}
+
 /** The kernel writes white space and backslashes in octal. */
 function unescaped(path: string): string {
   return path.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));

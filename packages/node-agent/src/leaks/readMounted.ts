@@ -37,9 +37,22 @@ export async function readMounted(paths: readonly string[]): Promise<readonly Re
   return readings;
 }
 
+/** The interfaces of a namespace, by netlink; undefined where they cannot be read. `mac` and `kind` may be empty. */
+export async function readLinks(
+  path: string,
+): Promise<readonly { readonly mac: string; readonly kind: string }[] | undefined> {
+  const [line = ''] = await netlinkLines('list-links', [path]);
+  const [word, ...links] = line.split(' ');
+  if (word !== 'ok') return undefined;
+  return links.map((link) => {
+    const [mac = '', kind = ''] = link.split('/');
+    return { mac, kind };
+  });
+}
+
 /** See scripts/plugin/addresses.c. */
 async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> {
-  const lines = await netlinkLines(paths);
+  const lines = await netlinkLines('list-addresses', paths);
   return paths.map((_, at) => {
     const [word, ...rest] = (lines[at] ?? '').split(' ');
     if (word === 'ok') return rest;
@@ -48,9 +61,9 @@ async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> 
   });
 }
 
-async function netlinkLines(paths: readonly string[]): Promise<readonly string[]> {
+async function netlinkLines(verb: string, paths: readonly string[]): Promise<readonly string[]> {
   if (plugin === undefined) return [];
-  const call = promisify(execFile)(plugin, ['list-addresses', ...paths], { ...limits, env: {} });
+  const call = promisify(execFile)(plugin, [verb, ...paths], { ...limits, env: {} });
   call.child.stdin?.end();
   return (await call.catch(() => ({ stdout: '' }))).stdout.split('\n').slice(0, -1);
 }

@@ -89,9 +89,10 @@ export function releaseAddress(
     if (released.ok) void parts.kernel.look();
     if (released.ok || released.error.code !== 'free') return released;
     const held = heldOf(parts, address);
-    if (held !== undefined) return releaseUnclaimed(parts, held, isForced);
+    const unheld = held && releaseUnclaimed(parts, held, isForced);
     const foreign = parts.foreign.reports.find((each) => each.address === formatAddress(address));
     if (foreign !== undefined) return releaseForeign(parts, foreign, isForced);
+    if (unheld !== undefined) return unheld;
     const owner = ownerIn(parts, pool, address);
     if (owner === undefined || owner.isSelf) return released;
     const where = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that node`;
@@ -130,16 +131,16 @@ function heldOf({ env, held }: Parts, address: Address): Held | undefined {
   return heldInForce(env, held).find(({ text }) => text === formatAddress(address));
 }
 
-/** Ends a hold that the agent cannot end by itself, because it does not see all namespaces. */
+/** Ends the hold of an address that is gone unseen, or belongs to an unrelated network. */
 function releaseUnclaimed(
-  { kernel, blind }: Parts,
+  { kernel }: Parts,
   { pool, text, where }: Held,
   isForced: boolean,
 ): Result<ReleaseReport> {
   const used = `${text} is held, because it is live in ${where} without an allocation.`;
-  if (!blind.has('containers'))
-    return refuse('in-use', `${used} Stop that container; the agent then releases the address.`);
-  if (!isForced) return refuse('in-use', `${used} Add \`force\` if you are sure that it is gone.`);
+  const advice =
+    'Stop that container, or add `force` if you are sure that it is gone or on an unrelated network.';
+  if (!isForced) return refuse('in-use', `${used} ${advice}`);
   kernel.release(text);
   return ok({ address: text, pool, holder: noHolder });
 }

@@ -15,15 +15,22 @@ import { tellPools } from './watchHost.ts';
 const lookEveryMs = 3_000;
 /** A DEL may remove the claim this much before the interface, and an ADD may read the pool's file this much before its blocks. Milliseconds. */
 const settleMs = 100;
-/** A look serves a burst of block changes for this multiple of the time that it took, up to `mostReuseMs`. */
-const [reuseFactor, mostReuseMs] = [4, 500];
+/** A burst of block changes shares one reading for up to `mostReuseMs`. It ends with a pause of `pauseFactor` times what the reading took. */
+const [pauseFactor, mostReuseMs] = [4, 1_000];
 /** Any process with a network namespace of its own can give itself addresses, so their number needs a bound. */
 const maxHeld = 1_024;
 
 /** Sets `parts.kernel`. Resolves after the first look. */
 export function watchKernel(parts: Parts): Promise<void> {
   let isStopped = false;
-  const read = reusing(addressesSeen);
+  /** Released by an operator, and ignored for as long as they stay live. */
+  let ignored: readonly string[] = [];
+  const reuse = reusing(addressesSeen);
+  const read: Read = async (isFresh) => {
+    const seen = await reuse(isFresh);
+    ignored = ignored.filter((each) => seen.addresses.some(({ text }) => text === each));
+    return { ...seen, addresses: seen.addresses.filter(({ text }) => !ignored.includes(text)) };
+  };
   const look = inSequence(async (isFresh) => {
     try {
       if (!isStopped) await check(parts, read, isFresh, () => isStopped);
@@ -34,11 +41,13 @@ export function watchKernel(parts: Parts): Promise<void> {
   const timer = setInterval(() => parts.held.length > 0 && look(true), lookEveryMs).unref();
   parts.kernel = {
     look: (mayReuse = false) => look(!mayReuse),
-    release: (text) =>
+    release(text) {
+      ignored = [...ignored, text];
       publish(
         parts,
         parts.held.filter((each) => each.text !== text),
-      ),
+      );
+    },
     stop() {
       isStopped = true;
       clearInterval(timer);
@@ -50,13 +59,17 @@ export function watchKernel(parts: Parts): Promise<void> {
 type Read = (isFresh: boolean) => Promise<AddressesSeen>;
 
 function reusing(read: () => Promise<AddressesSeen>): Read {
-  let last: { readonly seen: AddressesSeen; readonly untilMs: number } | undefined;
+  let seen: AddressesSeen | undefined;
+  let [readMs, usedMs, tookMs] = [0, 0, 0];
   return async (isFresh) => {
-    const startMs = performance.now();
-    if (!isFresh && last !== undefined && startMs < last.untilMs) return last.seen;
-    const seen = await read();
-    const endMs = performance.now();
-    last = { seen, untilMs: endMs + Math.min(reuseFactor * (endMs - startMs), mostReuseMs) };
+    const nowMs = performance.now();
+    const isBurst = nowMs - usedMs < pauseFactor * tookMs && nowMs - readMs < mostReuseMs;
+    if (seen === undefined || isFresh || !isBurst) {
+      seen = await read();
+      readMs = performance.now();
+      tookMs = readMs - nowMs;
+    }
+    usedMs = performance.now();
     return seen;
   };
 }
@@ -69,8 +82,8 @@ async function check(
 ): Promise<void> {
   let seen = await read(isFresh);
   const first = await unclaimed(parts, seen);
-  let held = parts.held;
-  if (first.size !== held.length || held.some(({ text }) => !first.has(text))) {
+  let held: readonly Held[] | undefined;
+  if (first.size !== parts.held.length || parts.held.some(({ text }) => !first.has(text))) {
     // An address is held, or released, only if two readings agree.
     await sleep(settleMs);
     seen = await read(true);
@@ -83,6 +96,7 @@ async function check(
     ];
   }
   if (isStopped()) return;
+  held ??= parts.held;
   noteBlind(parts, 'containers', seen.unseen);
   noteBlind(
     parts,
