@@ -1,4 +1,4 @@
-// Renders docs/reference/diagnostics.md from the diagnostics catalogue.
+// Renders the diagnostics catalogue: a row for each code in docs/reference/diagnostics.md, and all wording in messages.md.
 import { posix } from 'node:path';
 import {
   type Advice,
@@ -67,23 +67,34 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
   },
 ];
 
+const note =
+  '<!-- Generated from packages/core/src/diagnostics. To update: npx vitest run tests/tidy/diagnostics.test.ts -u -->';
+
 const head = `# Diagnostics
 
-<!-- Generated from packages/core/src/diagnostics. To update: npx vitest run tests/tidy/diagnostics.test.ts -u -->
+${note}
 
-\`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) take their texts from this catalogue. Messages are
-shown with sample values. The [glossary](glossary.md) defines the terms.
+\`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) use these codes. Each links to its runbook.
+[The full catalogue](../../tests/api/messages.md) has every cause, with its arguments and a sample message.
 
 In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`code\`, \`cause\`, \`args\`, \`message\`, \`title\`, \`severity\`,
 \`impact\`, \`steps\` and \`runbook\`. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
 \`args\` holds their ids. The severity is \`critical\` (act now), \`warning\` (act if it lasts) or \`info\` (normally no action).`;
+
+function codeTable(entries: readonly Rendered[]): string {
+  const rows = entries.map(({ code, title, severity, impact, runbook }) => {
+    const link = posix.relative('docs/reference', runbook);
+    return `| [\`${code}\`](${link}) | ${severity} | ${title}. ${impact} |`;
+  });
+  return ['| code | severity | meaning |', '| --- | --- | --- |', ...rows].join('\n');
+}
 
 function entryText({ code, title, severity, impact, steps, runbook, samples }: Rendered): string {
   const rows = samples.map(({ cause, args, message }) => {
     const names = args.map((name) => `\`${name}\``).join(', ');
     return `| \`${cause}\` | ${names} | ${message.replaceAll('<', '\\<')} |`;
   });
-  const link = posix.relative('docs/reference', runbook);
+  const link = posix.relative('tests/api', runbook);
   return [
     `### \`${code}\`: ${title}`,
     `Severity: ${severity}. ${impact} [Runbook](${link}).`,
@@ -96,7 +107,10 @@ const recoveryIntro = `## Recovery steps
 
 When a node needs an operator, \`hedgerow status\` and \`hedgerow doctor\` print numbered steps. With \`--json\` they are the list \`recovery\`, whose entries
 have \`action\`, \`members\` (ids), \`summary\`, \`commands\` and \`risk\`. Do not run the commands from a script: no node can tell whether an
-unreachable machine is off. A member is proposed for removal after the reclaim delay, or after three heartbeats if this node waits for it.`;
+unreachable machine is off. A member is proposed for removal after the reclaim delay, or after three heartbeats if this node waits for it.
+The [actions](../../tests/api/messages.md#recovery-steps) are ${Object.keys(recoveryActions)
+  .map((action) => `\`${action}\``)
+  .join(', ')}.`;
 
 function recoveryTable(): string {
   const rows = Object.entries(recoveryActions).map(([action, word]) => {
@@ -113,12 +127,23 @@ function recoveryTable(): string {
   );
 }
 
-/** The text of the page. */
+/** The text of docs/reference/diagnostics.md. */
 export function diagnosticsPage(): string {
   const parts = sections.flatMap(({ heading, intro, entries }) => [
     `## ${heading}`,
     intro,
+    codeTable(entries),
+  ]);
+  return `${[head, ...parts, recoveryIntro].join('\n\n')}\n`;
+}
+
+/** The text of messages.md. */
+export function messagesPage(): string {
+  const parts = sections.flatMap(({ heading, entries }) => [
+    `## ${heading}`,
     ...entries.map(entryText),
   ]);
-  return `${[head, ...parts, recoveryIntro, recoveryTable()].join('\n\n')}\n`;
+  const intro =
+    'The steps and messages of each [diagnostic code](../../docs/reference/diagnostics.md), with sample values.';
+  return `${['# Messages', note, intro, ...parts, '## Recovery steps', recoveryTable()].join('\n\n')}\n`;
 }

@@ -49,7 +49,11 @@ it('pages show no command and no option that is not there', () => {
 });
 
 it('diagnostics and runbooks quote no command and no option that is not there', () => {
-  const pages = ['docs/reference/diagnostics.md', ...globSync('docs/runbooks/*.md', { cwd: root })];
+  const pages = [
+    'docs/reference/diagnostics.md',
+    'tests/api/messages.md',
+    ...globSync('docs/runbooks/*.md', { cwd: root }),
+  ];
   const quoted = pages.flatMap((page) =>
     Array.from(
       readFileSync(root + page, 'utf8').matchAll(/`(hedgerow [^`]+)`/g),

@@ -1,11 +1,11 @@
-// What is generated from the diagnostics catalogue is current, and its advice leads somewhere. The reference page is the one
+// What is generated from the diagnostics catalogue is current, and its advice leads somewhere. tests/api/messages.md is the one
 // snapshot of the wording: after a change, run this file with `-u` and read the diff.
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { alarms, waits } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import { alertRules } from '../api/alertRules.ts';
-import { diagnosticsPage, sections } from '../api/diagnosticsPage.ts';
+import { diagnosticsPage, messagesPage, sections } from '../api/diagnosticsPage.ts';
 import { sectionAt } from './anchors.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
@@ -14,6 +14,10 @@ const pages = globSync('docs/runbooks/*.md', { cwd: root });
 
 it('the reference page is current', async () => {
   await expect(diagnosticsPage()).toMatchFileSnapshot(`${root}docs/reference/diagnostics.md`);
+});
+
+it('the messages are current', async () => {
+  await expect(messagesPage()).toMatchFileSnapshot(`${root}tests/api/messages.md`);
 });
 
 it('the alert rules are current', async () => {
