@@ -186,6 +186,26 @@ function lastResortAwaited(all: Testing): string | undefined {
   return next.containers.running.length === 5 ? undefined : 'a full pool withholds a kept address';
 }
 
+/** On slow links a free address of another node takes longer than the wait before the last resort. */
+function freeAddressIsSlow(all: Testing): string | undefined {
+  const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
+  const { cluster, old } = stage(all, { pools: [pool], linkMs: 300 });
+  wait(cluster, minute);
+  const kept = old.containers.running[0]?.addresses.join() ?? '';
+  stop(cluster, 'vm');
+  wait(cluster, minute);
+  // Each pair has one container for the node's spare address, and one that waits for another node.
+  for (let pair = 0; pair < 4; pair++) {
+    old.containers.add();
+    start(old, undefined, minute);
+  }
+  const got = old.containers.running.map(({ addresses }) => addresses.join());
+  if (kept === '' || got.length < 8) return 'the situation does not come about: an ADD failed';
+  return got.includes(kept)
+    ? 'a kept address was given away while a free one was on its way'
+    : cluster.violation?.message;
+}
+
 function expiredOrDropped(all: Testing): string | undefined {
   const { cluster, old, next, address } = stage(all);
   const other = start(old, 'other');
@@ -219,5 +239,6 @@ export const following = {
   holderLeft,
   keptUntilFull,
   lastResortAwaited,
+  freeAddressIsSlow,
   expiredOrDropped,
 };

@@ -82,6 +82,14 @@ export const names: readonly Mutant[] = [
     '.filter(() => false)',
   ),
   one(
+    'freeAddressIsSlow',
+    'lastResortBeforeOffer',
+    'a kept address is taken while a free one is on its way',
+    'cluster/names/awaited.ts',
+    'if (isOfferPending(state, pool.name)) return;',
+    '',
+  ),
+  one(
     'expiredOrDropped',
     'nameNeverExpires',
     'a name keeps its address for ever',

@@ -66,6 +66,15 @@ export function isSearching({ searches }: NodeState, pool: string): boolean {
   return all.length > 0 && !all.some(({ hasSilent }) => hasSilent);
 }
 
+/** True while this node has requested an offered block of the pool from a donor that has not failed it in this search. */
+export function isOfferPending({ searches, sought }: NodeState, name: string): boolean {
+  const own = [...(searches?.values() ?? [])].filter(({ pool }) => pool === name);
+  return [...sought.values()].some(
+    ({ pool, donor }) =>
+      pool.name === name && donor !== undefined && own.some(({ slow }) => !slow.has(donor)),
+  );
+}
+
 /** Moves every search on, and ends those that are served or were not repeated. */
 export function searchesDue(turn: Turn): void {
   const { state, env } = turn;
