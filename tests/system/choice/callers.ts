@@ -26,7 +26,6 @@ export interface Network {
   readonly chains: readonly (readonly TestPool[])[];
   /** The plugin's `ipam`, without the fallbacks. */
   readonly ipam: object;
-  readonly isImported: boolean;
 }
 
 type Caller = (node: TestNode, network: Network, request: Request) => Promise<Outcome>;

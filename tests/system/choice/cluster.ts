@@ -66,7 +66,7 @@ export async function createNetwork(
   const ipam = isImported
     ? await importNetwork(cluster, name, firsts)
     : { type: 'hedgerow-ipam', pools: firsts.map((pool) => pool.name) };
-  return { name, chains, ipam, isImported };
+  return { name, chains, ipam };
 }
 
 /** Takes a network over from whereabouts on every node, and returns the `ipam` that the import wrote. */

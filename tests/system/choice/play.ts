@@ -80,10 +80,13 @@ class Run {
   #chainsFor({ caller }: Start): Chains {
     const { chains } = this.#network;
     if (caller !== 'docker') return chains;
-    const inSubnet = (pool: TestPool) => pool.automatic.filter((each) => this.#original.has(each));
-    return chains.map((chain) =>
-      chain.slice(0, 1).map((pool) => ({ ...pool, automatic: inSubnet(pool) })),
-    );
+    const inSubnet = (pool: TestPool): TestPool => {
+      const automatic = pool.automatic.filter((each) => this.#original.has(each));
+      // Addresses outside the subnet count towards the quota too, so any node may have reached it.
+      const hasGrown = automatic.length < pool.automatic.length;
+      return { ...pool, automatic, quota: hasGrown && pool.quota < 1 ? 0 : pool.quota };
+    };
+    return chains.map((chain) => chain.slice(0, 1).map(inSubnet));
   }
 
   async #start(event: Start, id: string): Promise<void> {
@@ -120,9 +123,7 @@ class Run {
       if (!addresses.includes(address))
         throw new Error(`${address}, where the rule says ${step}: ${addresses}`);
       const pool = chain.find((each) => addressesOf(each).includes(address));
-      // Docker has its own gateway. The imported network had one for IPv4 only.
-      const isExempt = caller === 'docker' || (this.#network.isImported && at > 0 && !gateway);
-      if (!isExempt && gateway !== pool?.gateway)
+      if (caller !== 'docker' && gateway !== pool?.gateway)
         throw new Error(`${address} has the gateway ${gateway}`);
       this.#reference.start(chain, request, address);
       this.steps.push(step);

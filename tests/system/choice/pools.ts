@@ -7,7 +7,7 @@ import type { Scenario } from './scenario.ts';
 export interface TestPool extends ModelPool {
   readonly name: string;
   readonly prefix: string;
-  readonly gateway: string;
+  readonly gateway: string | undefined;
   /** The argument of `pool add`. */
   readonly spec: string;
   /** The prefix that it grows to, the addresses that it gains, and the setting that a pool with a range needs for them. */
@@ -18,7 +18,7 @@ export interface TestPool extends ModelPool {
   };
 }
 
-/** A pool and its fallback, for each family. Every pool has eight addresses, of which the second is the gateway. */
+/** A pool and its fallback, for each family. Every pool has eight addresses, of which the second is reserved for the gateway. */
 export function chainsOf(scenario: Scenario, slot: number): readonly (readonly TestPool[])[] {
   const { has } = scenario;
   return (has.has('dualStack') ? [4, 6] : [4]).map((family) =>
@@ -43,8 +43,10 @@ function poolOf({ has }: Scenario, slot: number, family: number, rank: number): 
   const hasQuota = isFirst && has.has('quota');
   const name = `s${slot}-${isFirst ? 'first' : 'next'}${family}`;
   const prefix = `${at(0)}/${bits - 3}`;
+  // A network of whereabouts has only one gateway.
+  const gateway = has.has('imported') && family === 6 ? undefined : at(1);
   const settings = [
-    `gateway=${at(1)},cooldown=0s`,
+    `gateway=${gateway ?? 'none'},cooldown=0s`,
     hasRange && `range=${at(2)}-${at(rangeEnd)}`,
     onRequest.length > 0 && `static=${onRequest.join('-')}`,
     has.has('sticky') && 'sticky=1d',
@@ -53,7 +55,7 @@ function poolOf({ has }: Scenario, slot: number, family: number, rank: number): 
   return {
     name,
     prefix,
-    gateway: at(1),
+    gateway,
     spec: [`${name}=${prefix}`, ...settings.filter(Boolean)].join(','),
     automatic: span(2, hasRange ? rangeEnd : last).filter((each) => !onRequest.includes(each)),
     onRequest,

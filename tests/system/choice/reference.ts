@@ -8,7 +8,7 @@ export interface ModelPool {
   /** Addresses that are allocated only on request. */
   readonly onRequest: readonly string[];
   readonly isSticky: boolean;
-  /** A node that owns this share of the pool gets no more of it, 0 to 1. */
+  /** A node that owns this share of the automatic addresses gets no more of it, 0 to 1. */
   readonly quota: number;
   isDisabled: boolean;
 }
@@ -102,7 +102,7 @@ export class Reference {
 
   /** True if the addresses that the node uses or keeps reach its quota. */
   #hasQuota(pool: ModelPool, node: number): boolean {
-    const all = addressesOf(pool);
+    const all = pool.automatic;
     const own = all.filter(
       (each) => (this.#live.get(each) ?? this.#names.get(each))?.node === node,
     );
