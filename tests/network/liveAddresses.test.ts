@@ -24,8 +24,9 @@ type Two = readonly [ShippedHost, ShippedHost];
 const untilReadingExpires = (): Promise<void> => sleep(1_000);
 
 /** A namespace in a directory that root cannot enter without CAP_DAC_OVERRIDE. */
-const blind =
-  'install -d -m 700 -o 1000 /run/closed; touch /run/closed/ns; unshare --net=/run/closed/ns true';
+function blind({ host: { scratch } }: ShippedHost): string {
+  return `install -d -m 700 -o 1000 ${scratch}/closed; cd ${scratch}/closed; touch ns; unshare --net=ns true`;
+}
 
 function remove({ node }: ShippedHost, pattern: string): void {
   const paths = globSync(`${node.place.runDir}/${pattern}`);
@@ -86,9 +87,9 @@ describe.skipIf(blocked)('an agent with the rights that ship', () => {
     await scan(a);
     expect(await a.waits('held')).toMatch(/10\.93\.0\.3 .*10\.93\.0\.4 /);
     await a.agent.kill();
-    await a.sh(`${blind}; mount --bind /run/netns/web /run/closed/ns; ip netns del web`);
+    await a.sh(`${blind(a)}; mount --bind /run/netns/web ns; ip netns del web`);
     await a.start();
-    expect(await a.waits('blind')).toContain('/run/closed/ns');
+    expect(await a.waits('blind')).toContain('/closed/ns');
     expect((await a.fill()).filter((each) => /\.[34]$/.test(each))).toEqual([]);
     await expect(a.agent.ask('/v1/address/release', { address: '10.93.0.3' })).rejects.toThrow(
       /force/,
@@ -110,9 +111,8 @@ describe.skipIf(blocked)('an agent with the rights that ship', () => {
     rmSync(stateDir, { recursive: true });
     await copyState(`${stateDir}.old`, stateDir);
     await a.start();
-    const given = await a.fill();
-    expect(given).toContain('10.93.0.51');
-    expect(given).not.toContain('10.93.0.50');
+    expect((await a.request('10.93.0.51')).ok).toBe(true);
+    expect((await a.request('10.93.0.50')).answer).toMatchObject({ code: 103 });
 
     await a.container('db', '10.93.0.42');
     await a.agent.kill();
@@ -171,8 +171,8 @@ describe.skipIf(blocked)('an agent with the rights that ship', () => {
       ).then((outcome) => expect(outcome).toBe(true));
     await until('n2 knows of the migration', () => b.agent.ask('/v1/migrations', step));
     await a.agent.ask('/v1/migrations', step);
-    await b.sh(blind);
-    await untilEndSays(/"blind".* on n2 \(.*\/run\/closed\/ns/);
+    await b.sh(blind(b));
+    await untilEndSays(/"blind".* on n2 \(.*\/closed\/ns/);
     expect((await b.node.cli('doctor')).stdout).toContain('cannot inspect all its containers');
 
     await b.container('late', '10.93.0.5');
