@@ -403,6 +403,7 @@ export const handingOver = {
   targetStalls,
   staleRelease,
   holderRebootsMidway: interrupted(['bothRun', 'reboot', 'holder']),
+  cancelledAfterWithdrawal: interrupted(['promised', 'reboot', 'holder']),
   targetRebootsMidway: interrupted(['borrowed', 'reboot', 'target']),
   targetCrashesMidway: interrupted(['bothRun', 'crash', 'target']),
   targetCrashesAccepted: interrupted(['accepted', 'crash', 'target']),

@@ -17,6 +17,7 @@ import type { Input, Piece } from '../contract/index.ts';
 import { isGivenUp } from '../guarding/index.ts';
 import {
   estateOf,
+  type Intent,
   isMarkedOffline,
   type NodeState,
   type Standing,
@@ -55,11 +56,17 @@ function isGone({ state, env }: Turn, member: MemberId): boolean {
 }
 
 /** True while a promise of this block is being made, cancelled or kept. */
-function isWriting(state: NodeState, { pool, prefix }: Piece): boolean {
+function isWriting(state: NodeState, at: Piece): boolean {
+  const isGrant = (intent: Intent): boolean =>
+    intent.kind === 'grant' && intent.prefix === at.prefix && intent.promisedTo !== undefined;
+  return isOnItsWay(state, isGrant) || isChanging(state, at, ['promise', 'cancelPromise']);
+}
+
+function isChanging(state: NodeState, { pool, prefix }: Piece, kinds: readonly string[]): boolean {
   return isOnItsWay(state, (intent) => {
-    if (intent.kind === 'grant') return intent.prefix === prefix && intent.pool === pool;
     if (intent.kind !== 'change' || !('block' in intent.change)) return false;
-    return intent.change.block === prefix && intent.change.pool === pool;
+    const { change } = intent;
+    return kinds.includes(change.kind) && change.block === prefix && change.pool === pool;
   });
 }
 
@@ -144,7 +151,7 @@ export function settle(turn: Turn, at: Piece): void {
   if (holding?.use !== 'committed')
     return isWithdrawn ? noteReleased(turn, at.pool, at.prefix) : undefined;
   if (!isWithdrawn) return reopenShared(turn, at);
-  if (!isWriting(state, at) && !isMarkedOffline(state, at.pool, at.prefix))
+  if (!isChanging(state, at, ['release']) && !isMarkedOffline(state, at.pool, at.prefix))
     intend(turn, { kind: 'change', change: { kind: 'release', pool: at.pool, block: at.prefix } });
 }
 
