@@ -189,6 +189,7 @@ function heirKeepsPromise(now: boolean): (all: Testing) => string | undefined {
     };
     wait(cluster, 20_000);
     made.onStep = undefined;
+    if (cluster.violation !== undefined) return cluster.violation.message;
     if (!isSealed()) return 'the situation does not come about: the holder is not forgotten';
     if (isTakenFrom(made)) return 'the heir gave the address to another container';
     target.start();
