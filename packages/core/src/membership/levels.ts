@@ -5,7 +5,7 @@
  * field only once all members have announced a level that includes it, and sponsors then admit no agent below that level.
  *
  * An announcement of a level travels like a fence statement, as a register proof whose owner is no member: agents of level 0 relay
- * it unread. It never goes stale, because the state database of an upgraded agent does not open in 45f18412.
+ * it unread. It never goes stale, because the state database of an upgraded agent does not open in an earlier release.
  */
 import { decode, encode } from 'cborg';
 import * as z from 'zod';

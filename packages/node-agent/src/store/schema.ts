@@ -7,9 +7,9 @@ import { rowSums } from './rowSums.ts';
 /**
  * The schema this program writes. Before 4 a cluster admitted nobody by name; before 5 the node that ran `init` gave members up by
  * its own word; before 6 guardians did not keep what shows that another guardian might propose a value. Such a state is of no cluster of today.
- * Before 7 only registers had a checksum. Before 8 there was no checkpoint.
+ * Before 7 only registers had a checksum. Before 8 there was no checkpoint. Before 9 no register promised an address.
  */
-const schemaVersion = 8;
+const schemaVersion = 9;
 
 /** See rowSums.ts. A column that a migration adds needs a default. */
 const sum = 'sum INTEGER NOT NULL DEFAULT 0';
@@ -34,6 +34,8 @@ const migrations: Migrations = {
     )
     .join('\n'),
   7: checkpointTable,
+  // The tables stay. An agent of schema 8 must not open a register with a promise, nor run under the level that this one announces.
+  8: '',
 };
 
 /** The schema of the release 623671a. No migration leads on from it, because its cluster has no authority: it is imported. */
