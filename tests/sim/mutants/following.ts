@@ -12,8 +12,8 @@ const lan = {
   stickyMs,
 } as const;
 const lan6 = { ...lan, name: 'six', prefix: 'fd00::/123', blockLength: 128 };
-/** Of `lan`, without its network, gateway and broadcast addresses. */
-const usable = 29;
+/** Of `lan`, without its first two and last two addresses. */
+const usable = 28;
 const small = { ...tuning, lowFree: 1, highFree: 1, withdrawAfterMs: 10_000 };
 
 /** `vm` runs on the node `old`, which is not the first. */

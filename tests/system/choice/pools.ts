@@ -37,6 +37,8 @@ function poolOf({ has }: Scenario, slot: number, family: number, rank: number): 
   const bits = family === 4 ? 32 : 128;
   // IPv6 has no broadcast address.
   const last = family === 4 ? 6 : 7;
+  // whereabouts skips the last address, so the imported network does.
+  const hasExclusion = family === 6 && isFirst && has.has('imported');
   const hasRange = !isFirst || has.has('range');
   const onRequest = isFirst && has.has('static') ? span(4, 5) : [];
   const rangeEnd = isFirst ? 4 : 3;
@@ -49,6 +51,7 @@ function poolOf({ has }: Scenario, slot: number, family: number, rank: number): 
     `gateway=${gateway ?? 'none'},cooldown=0s`,
     hasRange && `range=${at(2)}-${at(rangeEnd)}`,
     onRequest.length > 0 && `static=${onRequest.join('-')}`,
+    hasExclusion && `exclude=${at(last)}`,
     has.has('sticky') && 'sticky=1d',
     hasQuota && 'quota=50%',
   ];
@@ -57,7 +60,9 @@ function poolOf({ has }: Scenario, slot: number, family: number, rank: number): 
     prefix,
     gateway,
     spec: [`${name}=${prefix}`, ...settings.filter(Boolean)].join(','),
-    automatic: span(2, hasRange ? rangeEnd : last).filter((each) => !onRequest.includes(each)),
+    automatic: span(2, hasRange ? rangeEnd : last - Number(hasExclusion)).filter(
+      (each) => !onRequest.includes(each),
+    ),
     onRequest,
     isSticky: has.has('sticky'),
     quota: hasQuota ? 0.5 : 1,

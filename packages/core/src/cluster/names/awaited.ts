@@ -2,7 +2,8 @@
  * Kept addresses that containers on this node wait for. Their blocks are requested several times a second, because the donor refuses
  * until it has seen the release and returned the block to its reserve.
  *
- * A container without a name gets a kept address only as a last resort, after no block has arrived for two seconds and none is on its way.
+ * A container without a name gets a kept address only as a last resort: once a survey has found no free address, or no block has
+ * arrived for two seconds and none is on its way.
  */
 import { overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
@@ -11,7 +12,7 @@ import type { Pool } from '../../pool/types.ts';
 import type { Input, NameBinding, Piece } from '../contract/index.ts';
 import { seemsAlive } from '../members/index.ts';
 import { type Names, type Turn, unusableIn } from '../state/index.ts';
-import { isOfferPending, seek } from '../supply/index.ts';
+import { hasOnlyKept, isOfferPending, seek } from '../supply/index.ts';
 import { isFollowing, keyOf, refresh } from './table.ts';
 import { writable } from './writable.ts';
 
@@ -35,12 +36,15 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   const before = names.shortages.get(pool.name);
   const sinceMs = before && env.nowMs - before.lastMs < awaitedMs ? before.sinceMs : env.nowMs;
   names.shortages.set(pool.name, { sinceMs, lastMs: env.nowMs });
-  if (env.nowMs - sinceMs < lastResortMs || isCoolingDown(turn, pool)) return;
+  const { excluded = [] } = input;
+  const isDue =
+    env.nowMs - sinceMs >= lastResortMs || hasOnlyKept(state, pool.name, excluded, sinceMs);
+  if (!isDue || isCoolingDown(turn, pool)) return;
   if (isOfferPending(state, pool.name)) return;
   // The previous one may still be on its way.
   for (const each of names.awaited.values())
     if (each.isLastResort && env.nowMs - each.sinceMs < askAgainMs) return;
-  const oldest = releasedFirst(turn, names, pool, input.excluded ?? []);
+  const oldest = releasedFirst(turn, names, pool, excluded);
   if (oldest === undefined) return;
   waitFor(turn, names, oldest, true);
   refresh(turn, names, false);

@@ -253,6 +253,8 @@ export interface Search {
   survey?: Survey | undefined;
   /** The conclusion of the last survey. */
   shortage?: Shortage | undefined;
+  /** When the last survey began that found only kept addresses. */
+  onlyKeptAtMs?: number;
   /** An owner in reach did not answer a survey in time. */
   hasSilent: boolean;
   /** Donors that offered a block and did not grant it, with the reason. Their offers come last. */

@@ -11,7 +11,7 @@ export {
 } from './offlineMarks.ts';
 export { isServingOffline, offlineBlocksOf, offlineTerm, offlineUseDue } from './offlineUse.ts';
 export { usageEveryMs } from './pace.ts';
-export { isOfferPending, onOfferRefused, onStock, searchesWakeMs } from './search.ts';
+export { hasOnlyKept, isOfferPending, onOfferRefused, onStock, searchesWakeMs } from './search.ts';
 export { smallPoolsDue } from './small.ts';
 export { isCrumbled, seek } from './sought.ts';
 export {

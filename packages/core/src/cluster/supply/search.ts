@@ -19,7 +19,7 @@ import { answerMs, isInReach, isReachable } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
 import type { NodeState, Search, Survey, Turn } from '../state/index.ts';
 import { blockKey, mayOpen, send, unusableIn } from '../state/index.ts';
-import { shortageOf } from './shortage.ts';
+import { hasLastResort, shortageOf } from './shortage.ts';
 import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor, spareOf } from './wishes.ts';
 import { writable } from './writable.ts';
 
@@ -64,6 +64,17 @@ export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly
 export function isSearching({ searches }: NodeState, pool: string): boolean {
   const all = [...(searches?.values() ?? [])].filter((search) => search.pool === pool);
   return all.length > 0 && !all.some(({ hasSilent }) => hasSilent);
+}
+
+/** True if a survey that began at `sinceMs` or later found no free address outside `excluded`, but a kept one. */
+export function hasOnlyKept(
+  { searches }: NodeState,
+  pool: string,
+  excluded: readonly Cidr[],
+  sinceMs: number,
+): boolean {
+  const atMs = searches?.get([pool, ...excluded].join(' '))?.onlyKeptAtMs;
+  return atMs !== undefined && atMs >= sinceMs;
 }
 
 /** True while this node has requested an offered block of the pool from a donor that has not failed it in this search. */
@@ -126,6 +137,14 @@ function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Pref
   if (askMore(turn, pool, survey, maxOutstanding - unanswered) || unanswered > 0) return;
   search.survey = undefined;
   search.shortage = shortageOf(turn, pool, survey, excluded);
+  if (
+    search.shortage &&
+    search.shortage.kind !== 'cooldown' &&
+    hasLastResort(turn, pool, excluded)
+  ) {
+    search.shortage = undefined;
+    search.onlyKeptAtMs = survey.startedMs;
+  }
   search.isRepeated ||= search.shortage === undefined;
   search.nextAtMs = env.nowMs + pauseAfter(search, survey);
 }

@@ -45,7 +45,6 @@ export function shortageOf(
     const members = having(({ cooling }) => cooling > 0);
     return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...ends), members };
   }
-  if (hasLastResort(turn, pool, excluded)) return undefined;
   const owners = [...sharesIn(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
   const missing = owners.filter((member) => !stocks.has(member)).sort();
   if (missing.some((member) => isInReach(turn, member))) return undefined;
@@ -66,7 +65,11 @@ const waitingMs = 2_000;
  * True if a waiting container would take a kept address, and the names module can fetch one or is fetching one. It then no longer counts
  * as kept here.
  */
-function hasLastResort({ state, env }: Turn, pool: Pool, excluded: readonly Prefix[]): boolean {
+export function hasLastResort(
+  { state, env }: Turn,
+  pool: Pool,
+  excluded: readonly Prefix[],
+): boolean {
   const { names } = state;
   const askedMs = names?.shortages.get(pool.name)?.lastMs;
   if (names === undefined || askedMs === undefined || env.nowMs - askedMs > waitingMs) return false;
