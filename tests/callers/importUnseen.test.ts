@@ -78,6 +78,28 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     },
   );
 
+  it.concurrent('finds such an address in the cache where the IPPools lack it', slow, async () => {
+    const conf = '/etc/cni/net.d/fast.conflist';
+    const [a] = (await createOldCluster(cleanup, 1)).machines as [Machine];
+    await a.host.write(conf, macvlan('fast', { type: 'whereabouts', range }));
+    await must(a, `ip netns add upf; echo '{"items":[]}' >/run/ippools.json`);
+    await a.node.init(pool);
+    await a.node.start().untilReady();
+    const command = `hedgerow import whereabouts --conf ${conf} --yes`;
+    expect((await a.type(command)).stderr).toContain('/run/netns/upf may use an address');
+    const result = {
+      interfaces: [{ sandbox: '/run/netns/upf' }],
+      ips: [{ address: '10.244.0.7/24' }],
+    };
+    await a.host.write(
+      `${cacheDir}/fast-upf-net1`,
+      JSON.stringify({ networkName: 'fast', containerId: 'upf', result }),
+    );
+    expect(await must(a, `${command} --ippools /run/ippools.json`)).toContain(
+      'adopt   10.244.0.7  fast/upf:net1',
+    );
+  });
+
   it.concurrent('is unfinished while another network allocates in the range', slow, async () => {
     const { machines, ipPools } = await createOldCluster(cleanup, 1);
     const [a] = machines as [Machine];

@@ -72,7 +72,10 @@ export function parseJson(path: string, text: string): Result<unknown> {
   try {
     return ok(JSON.parse(text));
   } catch (error) {
-    return badFile(path, `it is not valid JSON: ${(error as Error).message}`);
+    return badFile(
+      path,
+      `it is not valid JSON: ${(error as Error).message.replaceAll(/\s+/g, ' ')}`,
+    );
   }
 }
 

@@ -19,7 +19,7 @@ import { networksIn } from './networkFile.ts';
 import { type OldNetwork, spaceOfNetwork } from './oldNetwork.ts';
 import { allowedIn } from './poolFit.ts';
 import { type Leases, single } from './ranges.ts';
-import { entryFor } from './runtimeCache.ts';
+import { entryFor, isOfOldAllocator, oldAllocator } from './runtimeCache.ts';
 import type { Plan, Site, Source } from './types.ts';
 
 /** A sign of another network. */
@@ -37,8 +37,6 @@ type Imported = Pick<Plan, 'ranges'> & {
   readonly names: readonly string[];
   readonly isDone: boolean;
 };
-
-const oldAllocator = /type\W{1,8}(whereabouts|host-local|flannel)/i;
 
 function recordPath({ stateDir }: Site, name = ''): string {
   return join(stateDir, 'imports', encodeURIComponent(name));
@@ -179,7 +177,7 @@ export function signsInUse(
       entry.addresses.map((address) => ({ ...entry, address, entry, interface: '' })),
     ),
   ].flatMap(({ entry, ...lease }) => {
-    if (!entry?.network || (entry.config !== '' && !oldAllocator.test(entry.config))) return [];
+    if (!entry?.network || !isOfOldAllocator(entry)) return [];
     if (!here.has(lease.address) && locate(lease).sandboxes.length === 0) return [];
     return signOf(
       entry.network,

@@ -14,6 +14,9 @@ import type { Foreign, Step } from './types.ts';
 /** For containerd, CRI-O and Podman, and for Multus. */
 const cacheDirs = ['/var/lib/cni/results', '/var/lib/cni/multus/results'];
 
+/** Matches a configuration that uses host-local or whereabouts, also one that is quoted in another file. */
+export const oldAllocator: RegExp = /type\W{1,8}(whereabouts|host-local|flannel)/i;
+
 const text = z.string().catch('');
 const listOf = <T>(item: z.ZodType<T>): z.ZodType<T[]> => z.array(item).catch([]);
 
@@ -93,6 +96,21 @@ function fieldsIn(path: string): z.output<typeof cached> {
   } catch {
     return cached.parse({});
   }
+}
+
+/** True unless the entry shows that another plugin allocated its addresses. */
+export function isOfOldAllocator({ config }: CacheEntry): boolean {
+  return config === '' || oldAllocator.test(config);
+}
+
+/** What the old allocator answered to the ADDs of a network. */
+export function cachedLeases({ entries }: RuntimeCache, network: string): readonly Foreign[] {
+  return entries
+    .filter((entry) => entry.network === network && isOfOldAllocator(entry))
+    .flatMap(({ file, container, addresses }) => {
+      const ifname = file.slice(`${network}-${container}-`.length);
+      return addresses.map((address) => ({ address, network, container, interface: ifname }));
+    });
 }
 
 /** The entry of a lease's attachment, in whichever network, with the name of that network. */

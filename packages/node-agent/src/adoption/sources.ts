@@ -16,7 +16,7 @@ import { type OldNetwork, type ReadOptions, readLeases, readOldNetwork } from '.
 import { otherNetworks, signsInFiles, signsInUse } from './otherNetworks.ts';
 import { isIn, planSteps } from './plan.ts';
 import type { Leases } from './ranges.ts';
-import { entryFor, withPodName } from './runtimeCache.ts';
+import { cachedLeases, entryFor, withPodName } from './runtimeCache.ts';
 import type { Plan, Site, Source, Step } from './types.ts';
 
 /** A network's file, and how to read it. */
@@ -61,7 +61,7 @@ async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan
   const leases = readLeases(old, options);
   if (!leases.ok) return leases;
   const known = { allocator: allocator.value, cluster: cluster.value, machine: machine.value };
-  const found = planLeases(site, old, made.value, leases.value, known);
+  const found = planLeases(site, old, made.value, withCached(old, leases.value, known), known);
   const { ipam, text, objections, notes } = made.value;
   const isCopy = old.file.isObject || options.name !== undefined;
   const manualStep = `Put the new contents of ${conf} into the NetworkAttachmentDefinition with kubectl`;
@@ -70,7 +70,10 @@ async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan
     exclusions: [],
     notes: [...notes, ...dataNotes(old, leases.value, machine.value)],
     isSwitched: old.isDone,
-    objections: [...(old.isDone ? [] : objections), ...tooManyHeld(found.steps)],
+    objections: [
+      ...(old.isDone ? [] : [...objections, ...withoutData(leases.value, known)]),
+      ...tooManyHeld(found.steps),
+    ],
     ...(old.isDone ? {} : { file: { path: conf, text, ipam }, ...(isCopy && { manualStep }) }),
   });
 }
@@ -80,6 +83,33 @@ interface Known {
   readonly allocator: Allocator;
   readonly cluster: ClusterState;
   readonly machine: Machine;
+}
+
+/** Adds the leases that only the runtime's cache knows and no interface shows, as of a DPDK pod that started after the dump. */
+function withCached(old: OldNetwork, leases: Leases, { machine, allocator }: Known): Leases {
+  const locate = locator(machine, [], allocator);
+  const unlisted = cachedLeases(machine.cache, old.file.name).filter(
+    (each) =>
+      isIn(old.subnets, each.address) &&
+      !machine.here.has(each.address) &&
+      locate(each).sandboxes.length > 0 &&
+      !leases.held.some(
+        ({ address, container }) => address === each.address && container === each.container,
+      ),
+  );
+  return { ...leases, held: [...leases.held, ...unlisted] };
+}
+
+/** Without the IPPools, nothing tells the address of a sandbox that neither the cache nor an interface explains. */
+function withoutData({ where }: Leases, { machine, allocator }: Known): readonly string[] {
+  if (where !== '') return [];
+  const unknown = { address: '', network: '', container: '', interface: '' };
+  const [first] = locator(machine, [], allocator)(unknown).sandboxes;
+  return first === undefined
+    ? []
+    : [
+        `--ippools was not given, and ${first.path} may use an address that no interface shows: pass the IPPools`,
+      ];
 }
 
 function planLeases(
