@@ -1,7 +1,7 @@
 /** L2: a request for space succeeds if any reachable member has reserve. */
 import { covers, prefixOf, sizeOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
-import { withoutExcluded } from '../../cluster/blocks/index.ts';
+import { withoutExcluded, withoutKept } from '../../cluster/blocks/index.ts';
 import { blockKey, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -63,8 +63,10 @@ function reserveSomewhere(cluster: World, pool: string, asker: string): string |
   for (const { name, member, state } of cluster.nodes) {
     if (state === undefined || state.quarantined || cluster.liars.has(member)) continue;
     if (state.isLeaving) continue;
+    // A kept address is not free space: it moves only for a container that goes on waiting.
     const reserve = cluster.registers
       .of(member)
+      .map((estate) => withoutKept(state, estate))
       .flatMap((estate) => ofUse(withoutExcluded(state, estate).holdings, pool, 'reserve'))
       .find(({ prefix }) => !cluster.isTainted(pool, prefix) && !hasStrays(state, prefix));
     if (reserve === undefined || hasNoQuorum(cluster, member)) continue;
