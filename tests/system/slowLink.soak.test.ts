@@ -64,6 +64,11 @@ it('nodes join, get guardians and exchange space at a round trip of 2 s', async 
     const given = await Promise.all([second, third].map((agent) => agent.allocate(request)));
     expect(new Set(given.map((each) => must(each).address)).size).toBe(2);
   }
+  // The last of its five addresses is in a block that another node has open, which only a survey finds.
+  must(second.release({ attachment: 'small' }));
+  for (const attachment of ['two', 'three', 'four', 'five'])
+    must(await third.allocate({ pool: 'small', attachment, waitMs: 60_000 }));
+
   const requested = { pool: 'default', attachment: 'fixed', address: '10.80.3.200' };
   must(await third.allocate({ ...requested, waitMs: 60_000 }));
 });
