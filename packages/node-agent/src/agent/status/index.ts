@@ -6,7 +6,6 @@
  */
 export { aboutOf } from './about.ts';
 export { alarmsToTell, askAlarms } from './alarms.ts';
-export { isApart } from './apart.ts';
 export { checkpointOf } from './checkpoint.ts';
 export { answeringMembers } from './dials.ts';
 export { givesAddresses } from './givesAddresses.ts';
