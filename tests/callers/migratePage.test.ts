@@ -189,7 +189,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
 
     // The operator's own node looks before it ends the migration.
     const own = await a.add(conf, 'own');
-    expect(await refused(a, scripts.end)).toContain('m1 (import not finished)');
+    expect(await refused(a, scripts.end)).toContain('may still run on m1');
     expect(await must(a, scripts.hostLocal)).not.toContain('Runtimes do not read');
     const backup = `hedgerow import host-local --conf ${conf}.before-hedgerow --yes`;
     expect(await a.type(backup)).toMatchObject({

@@ -55,6 +55,8 @@ export async function migrate(
       : await state(parts, pool, step.value, until);
   if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
   if (asked.step === 'end') await untilSpread(parts, pool, until);
+  // Addresses that were held for lack of a claim have one now, or their containers have ended.
+  if (asked.step === 'imported') await parts.kernel?.look();
   const report = migrationOf(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)
