@@ -26,7 +26,7 @@ describe('what a node knows', () => {
 
   it('can be changed by the room whose slice it is', () => {
     expectTypeOf<Assignable<Slices['blocks']>>().toEqualTypeOf<
-      'quarantined' | 'isInDoubt' | 'withheld' | 'held'
+      'quarantined' | 'isInDoubt' | 'withheld' | 'held' | 'extended' | 'probesHoldDowns'
     >();
     const genesis = {
       cluster: 't',
