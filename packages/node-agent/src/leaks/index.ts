@@ -1,6 +1,5 @@
 export {
   type AddressesSeen,
-  type AddressInUse,
   addressesHere,
   addressesOfHost,
   addressesSeen,
