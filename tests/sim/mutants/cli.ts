@@ -1,5 +1,5 @@
 // Hunts all mutants, or those named, and says which seed found each. With `--record` what became of them goes into
-// docs/simulation/mutants.json, after each, and into tests/sim/report/README.md; others there stay as they are.
+// tests/sim/report/mutants.json, after each, and into tests/sim/report/README.md; others there stay as they are.
 // `--again` starts with the seed that found each mutant last time, which is several times faster.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -20,7 +20,7 @@ const { values, positionals } = parseArgs({
     invariant: { type: 'string' },
   },
 });
-const RESULTS = new URL('../../../docs/simulation/mutants.json', import.meta.url);
+const RESULTS = new URL('../report/mutants.json', import.meta.url);
 const PAGE = new URL('../report/README.md', import.meta.url);
 
 const chosen = mutants.filter(({ name }) => positionals.length === 0 || positionals.includes(name));

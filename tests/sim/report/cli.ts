@@ -1,5 +1,5 @@
 // Writes tests/sim/report/README.md: `npm run sim:report -- --minutes 10`, in minutes of CPU time. The mutants' results come
-// from docs/simulation/mutants.json, which `npm run sim:mutants -- --record` writes.
+// from mutants.json, which `npm run sim:mutants -- --record` writes.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -51,7 +51,7 @@ const convergence = [3, 5, 10, 20, 50, 100, 200].flatMap((nodes) =>
   conditions.map((condition) => convergenceOf(nodes, condition, 11)),
 );
 const mutants = JSON.parse(
-  readFileSync(join(here, '../../../docs/simulation/mutants.json'), 'utf8'),
+  readFileSync(join(here, 'mutants.json'), 'utf8'),
 ) as readonly MutantResult[];
 const codeMutants = JSON.parse(readFileSync(join(here, 'mutationScore.json'), 'utf8')) as CodeScore;
 const page = pageOf({ swarm, lies, speeds, costs, convergence, mutants, codeMutants });
