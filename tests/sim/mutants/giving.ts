@@ -25,8 +25,8 @@ export const giving: readonly Mutant[] = [
     'forgetOutbox',
     'a grant is sent once and not kept until it is acknowledged',
     change,
-    '    outbox: [...estate.outbox, { to, counter, record, ...stamp(change.generation) }],',
-    '    outbox: estate.outbox,',
+    '{ to, counter, record, ...stamp(change.generation), ...promiseOf(change) },',
+    '',
   ),
   mutant(
     'ackDropsAll',
@@ -79,7 +79,7 @@ export const giving: readonly Mutant[] = [
         replace:
           'mergePrefixes(holdings.filter((h) => h.pool === pool).map((h) => prefixOf(h.prefix)))',
       },
-      { file: change, search: "part.use === 'reserve' && ", replace: '' },
+      { file: change, search: 'part.use === use &&', replace: '' },
     ],
   },
   mutant(
@@ -99,7 +99,7 @@ export const giving: readonly Mutant[] = [
         replace: 'const predecessors = parts.slice(0, 1).map((part) => part.record);',
       },
       // Else the estate refuses what the donor made, and nobody ever sees it.
-      { file: change, search: ' && record.body.predecessors.includes(part.record)', replace: '' },
+      { file: change, search: 'record.body.predecessors.includes(part.record)', replace: 'true' },
     ],
   },
   mutant(

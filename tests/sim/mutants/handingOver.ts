@@ -268,7 +268,14 @@ function targetReplaced(all: Testing): string | undefined {
 function targetWiped(all: Testing): string | undefined {
   const made = midway(all);
   const { cluster, holder, target, prefix } = made;
+  // The target withdraws its own blocks by beginning to leave.
+  target.isLeaving = true;
+  target.take({ type: 'leave' });
+  wait(cluster, 10_000);
+  if (target.state?.blocks.size !== 1)
+    return 'the situation does not come about: another block would show the loss';
   target.crash('crash', false);
+  target.isLeaving = false;
   cluster.tried.add('wipeRun');
   target.run.wipe();
   target.containers.isWiped = true;

@@ -126,7 +126,7 @@ const advice: Readonly<Record<HandoverRefusal, string>> = {
     "that container is not known to be a pod of this VM, because two names have one hash or the VM's name has more than 42 characters: stop it, or rename the VM",
   busy: 'an earlier migration of this VM has not ended: `hedgerow status` on that node says what it waits for',
   offline:
-    'the address is an offline block of that node, which never moves: stop the VM, or set --offline-blocks 0 there',
+    'the address is an offline block of that node, which never moves: keep no offline blocks on nodes whose VMs migrate',
   'not-ready':
     'a live migration needs both agents and their quorums: check `hedgerow status` on both nodes',
 };

@@ -5,7 +5,7 @@ import type { HandoverTarget } from '../../estate/types.ts';
 import type { Piece } from '../contract/index.ts';
 
 /** On the holder: a request for which the block was closed. */
-export interface Lending extends Piece {
+interface Lending extends Piece {
   readonly promisedTo: HandoverTarget;
   /** The run directory has answered that a pod of the requesting VM has the address. */
   isChecked: boolean;
@@ -30,7 +30,7 @@ interface Request extends Piece {
 }
 
 /** On the target: another node's block in the run directory. */
-export interface Loan extends Piece {
+interface Loan extends Piece {
   /** The promise to release. Unknown after a restart, until the next reminder. */
   promise?: { readonly holder: MemberId; readonly id: string };
   /** When the block is next withdrawn if it is empty. */

@@ -16,7 +16,7 @@ export type {
 export type { Checkpoints, Computed, Download, Offered, Report } from './checkpoints.ts';
 export { isSetOutdated } from './checkpoints.ts';
 export type { Durable } from './durable.ts';
-export type { Handovers, Lending, Loan, Standing } from './handovers.ts';
+export type { Handovers, Standing } from './handovers.ts';
 export { isAwaitedHere, isKept, type Names } from './names.ts';
 export {
   type Applied,
