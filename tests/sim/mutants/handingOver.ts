@@ -189,8 +189,11 @@ function heirKeepsPromise(now: boolean): (all: Testing) => string | undefined {
     };
     wait(cluster, 20_000);
     made.onStep = undefined;
-    if (cluster.violation !== undefined) return cluster.violation.message;
-    if (!isSealed()) return 'the situation does not come about: the holder is not forgotten';
+    if (!isSealed())
+      return (
+        cluster.violation?.message ??
+        'the situation does not come about: the holder is not forgotten'
+      );
     if (isTakenFrom(made)) return 'the heir gave the address to another container';
     target.start();
     return made.problem ?? whyNotSettled(made, target);
@@ -381,8 +384,8 @@ export function interrupted([step, strike, side]: Interruption): (
     };
     if (start(target, vm) !== '') endPod(step.startsWith('cancel') ? target : holder);
     wait(cluster, 15_000);
-    if (cluster.violation !== undefined) return cluster.violation.message;
-    if (made.onStep !== undefined) return `the situation does not come about: no step ${step}`;
+    if (made.onStep !== undefined)
+      return cluster.violation?.message ?? `the situation does not come about: no step ${step}`;
     if (isTakenFrom(made) && (runs(holder) || runs(target)))
       return 'another container got the address';
     cluster.links.mendAll();
