@@ -27,6 +27,6 @@ export {
   reservedBlock,
   wholeReserve,
 } from './pick.ts';
-export { isTooSplit, partialReclaimBody, reclaimBodies } from './recovery.ts';
+export { reclaimBodies } from './recovery.ts';
 export { isTradedOut, mayTrade, mostTraded } from './traded.ts';
 export type { Estate, Guardian, GuardianSet, Holding, OutboxEntry, Stamped, Use } from './types.ts';

@@ -5,14 +5,8 @@ import { fakeSigner } from '../crypto/index.ts';
 import { recordId, signRecord } from '../entries/names.ts';
 import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { must } from '../result.ts';
-import {
-  applyChange,
-  type Change,
-  type Estate,
-  firstEstate,
-  partialReclaimBody,
-  reclaimBodies,
-} from './index.ts';
+import { applyChange, type Change, type Estate, firstEstate, reclaimBodies } from './index.ts';
+import { partialReclaimBody } from './recovery.ts';
 
 const network = 'sha256:test';
 

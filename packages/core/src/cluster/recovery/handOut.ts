@@ -9,13 +9,8 @@ import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { signRecord } from '../../entries/names.ts';
-import {
-  containing,
-  type Estate,
-  type GuardianSet,
-  isTooSplit,
-  partialReclaimBody,
-} from '../../estate/index.ts';
+import { containing, type Estate, type GuardianSet } from '../../estate/index.ts';
+import { isTooSplit, partialReclaimBody } from '../../estate/recovery.ts';
 import type { Pool } from '../../pool/types.ts';
 import { quorumOf } from '../../register/index.ts';
 import type { Message, RefusalReason } from '../contract/index.ts';
