@@ -4,7 +4,7 @@ import type { HandoverRole } from '../../claims/handover.ts';
 import type { NameList } from '../../claims/namesFile.ts';
 import type { SeenName } from '../../claims/seenNames.ts';
 import type { SpaceWish } from '../../claims/wanted.ts';
-import type { BlockStock, BlockUsage, Input } from '../../cluster/contract/index.ts';
+import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Disk } from './disk.ts';
 import type { Space } from './space.ts';
@@ -39,7 +39,16 @@ export type RunEvent =
       /** All blocks that are there. */
       readonly blocks: readonly BlockUsage[];
     }
-  | Extract<Input, { readonly type: 'lent' }>;
+  | {
+      /** The result of closing a block for a handover. */
+      readonly type: 'lent';
+      /** Name of its pool. */
+      readonly pool: string;
+      /** The block, canonical. */
+      readonly prefix: Cidr;
+      /** The block is closed, and a pod of the migrating VM has its address. */
+      readonly isUsedByVm: boolean;
+    };
 
 /** The dependencies of a run directory. */
 export interface RunDirParts {
