@@ -6,7 +6,9 @@ import type { Checker, Machine } from '../../packages/core/src/testing/index.ts'
 export function sharingBases(): Checker {
   const shared = new WeakSet<Computed>();
   const stepped = ({ state, cluster }: Machine): undefined => {
-    for (const [id, computed] of state?.checkpoints?.computed ?? []) {
+    for (const [id, seen] of state?.checkpoints?.computed ?? []) {
+      // Checkers see the state as deeply read-only, which drops the private members of classes.
+      const computed = seen as unknown as Computed;
       if (shared.has(computed)) continue;
       shared.add(computed);
       for (const other of cluster.nodes.slice(1)) {

@@ -1,6 +1,8 @@
 // Seeds that once found a bug in core, with the faults that follow from them. Each stays, with what it found.
 import {
   allCheckers,
+  type Checker,
+  type Machine,
   mixFaults,
   Random,
   simulate,
@@ -24,13 +26,14 @@ const foundAtNight: readonly { readonly seed: number; readonly what: string }[] 
 describe('bugs that the simulator found', () => {
   it('a pool was enabled through a member just before its retirement, and the others publish that again', () => {
     const { script, options } = nightlyRun(4_220_007_821);
-    const isEnabled = (node) => !node.replica?.pools.current.get('default')?.disabled;
-    const afterwards = [];
-    const watch = {
+    const isEnabled = (node: Machine) => !node.replica?.pools.current.get('default')?.disabled;
+    const afterwards: boolean[] = [];
+    const watch: Checker = {
       invariant: 'none',
       says: 'notes the pool a second after checkpoint 8',
       checkpoint(node, { generation }) {
         if (generation === 8) node.cluster.after(1_000, () => afterwards.push(isEnabled(node)));
+        return undefined;
       },
     };
     const checkers = () => [...allCheckers(), watch];

@@ -49,6 +49,8 @@ export interface AgentStatus {
     readonly gone?: boolean;
   }[];
   readonly waiting: readonly Diagnostic[];
+  readonly checkpoint?: { readonly id?: string };
+  readonly recovery?: readonly { readonly action: string }[];
   readonly alarms: readonly Diagnostic[];
 }
 

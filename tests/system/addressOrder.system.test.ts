@@ -31,8 +31,8 @@ beforeAll(async () => {
 }, 120_000);
 
 interface Caller {
-  add(node: TestNode, name: string, network: object): Promise<string>;
-  del(node: TestNode, name: string, network: object): Promise<unknown>;
+  add(node: TestNode, name: string, network: Readonly<Record<string, unknown>>): Promise<string>;
+  del(node: TestNode, name: string, network: Readonly<Record<string, unknown>>): Promise<unknown>;
 }
 
 const allocatorOf = ({ place }: TestNode) =>

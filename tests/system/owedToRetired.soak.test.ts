@@ -35,6 +35,7 @@ async function interruptGrant(cluster: CheckpointCluster, name: string) {
     const [largest] = piecesOf(cluster, 'birch');
     if (largest === undefined) throw new Error('birch owns nothing');
     const address = addressAt(largest, sizeNumber(largest) - 21);
+    if (address === undefined) throw new Error('birch owns too little');
     const requested = [formatAddress(address)];
     const wish = { pool: 'default', attachment: `try-${pauseMs}`, requested, waitMs: 1000 };
     const allocated = recipient.allocate(wish);

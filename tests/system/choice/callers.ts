@@ -12,7 +12,7 @@ import type { Request } from './reference.ts';
 import type { CallerName } from './scenario.ts';
 
 /** An address, and the gateway that came with it. */
-export interface Given {
+interface Given {
   readonly address: string;
   readonly gateway?: string | undefined;
 }
@@ -49,12 +49,7 @@ function withoutLength(cidr: string): string {
 }
 
 /** Calls the plugin as Multus does. */
-export function callPlugin(
-  verb: 'ADD' | 'DEL',
-  node: TestNode,
-  network: Network,
-  request: Request,
-) {
+function callPlugin(verb: 'ADD' | 'DEL', node: TestNode, network: Network, request: Request) {
   const { id, name = 'web-5d8f7c9b4-b9z4q', requested } = request;
   const own = { runDir: node.place.runDir, waitMs, fallbackPools: fallbacksOf(network) };
   return callCni({

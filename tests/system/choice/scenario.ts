@@ -13,7 +13,7 @@ export const properties = [
   'dualStack',
   'imported',
 ] as const;
-export type Property = (typeof properties)[number];
+type Property = (typeof properties)[number];
 
 export const callers = ['plugin', 'library', 'docker'] as const;
 export type CallerName = (typeof callers)[number];

@@ -9,8 +9,10 @@ import { noteOpened, noteWithdrawn } from './usage.ts';
 /** In tests every write was stored. */
 export const stored: Durable = {} as Durable;
 
-/** All phases that a block goes through. */
-export const phases: readonly BlockPhase[] = [
+type OrdinaryPhase = Exclude<BlockPhase, 'lent' | 'borrowed'>;
+
+/** All phases that a block goes through outside a handover. */
+export const phases: readonly OrdinaryPhase[] = [
   'found',
   'opening',
   'late',
@@ -22,7 +24,7 @@ export const phases: readonly BlockPhase[] = [
 ];
 
 /** Brings an empty block there, on the way that it takes in a run. */
-export function bring(turn: Turn, phase: BlockPhase, prefix: Cidr): void {
+export function bring(turn: Turn, phase: OrdinaryPhase, prefix: Cidr): void {
   const [pool] = turn.state.pools.values();
   if (pool === undefined) throw new Error('a node has pools');
   const { name } = pool;
@@ -30,7 +32,7 @@ export function bring(turn: Turn, phase: BlockPhase, prefix: Cidr): void {
     openBlock(turn, stored, pool, prefix, true);
     noteOpened(turn, name, prefix);
   };
-  const ways: Readonly<Record<BlockPhase, () => void>> = {
+  const ways: Readonly<Record<OrdinaryPhase, () => void>> = {
     found: () => noteFound(turn, [{ pool: name, prefix, used: 0 }]),
     opening: () => openBlock(turn, stored, pool, prefix, true),
     late: () => {
