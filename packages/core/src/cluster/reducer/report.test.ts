@@ -3,7 +3,7 @@ import { guardianKey } from '../../register/index.ts';
 import { allCheckers } from '../../testing/checkers/all.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { Cluster } from '../../testing/world/cluster.ts';
-import { shownHoldings, waitingOf } from './report.ts';
+import { phaseOf, shownHoldings, waitingOf } from './report.ts';
 import { announced } from './testEntries.ts';
 import { running } from './testNode.ts';
 
@@ -138,4 +138,13 @@ test('who owns a whole pool that is full does not look for others', () => {
   expect(waitingOf(full, { replica, nowMs: 0 })).toMatchObject([
     { code: 'space', args: { donors: 'none' } },
   ]);
+});
+
+test('a node is not ready until its first block is open in the run directory', () => {
+  const { state } = running().turn();
+  const opening = [...state.blocks].map(
+    ([key, block]) => [key, { ...block, phase: 'opening' }] as const,
+  );
+  expect(phaseOf(state, 1)).toBe('ready');
+  expect(phaseOf({ ...state, blocks: new Map(opening) }, 1)).toBe('joining');
 });

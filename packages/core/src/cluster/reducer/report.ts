@@ -68,9 +68,17 @@ function servesOn(state: NodeState): boolean {
   return [...state.blocks.values()].some(({ phase }) => phase === 'open');
 }
 
-/** A block that was found and is not judged yet, or is closed, serves nobody. */
+/** A block in these phases does not make the node ready. One that is `opening` may still wait for the check of the host's addresses. */
+const unready: ReadonlySet<BlockPhase> = new Set([
+  'found',
+  'opening',
+  'closed',
+  'lost',
+  'borrowed',
+]);
+
 function isOurs({ phase }: { readonly phase: BlockPhase }): boolean {
-  return phase !== 'found' && phase !== 'closed' && phase !== 'lost' && phase !== 'borrowed';
+  return !unready.has(phase);
 }
 
 /** True while every block that takes new addresses is known to be this node's: its start is confirmed, or none does. */
