@@ -90,7 +90,7 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
   });
 
   it('takes back a node with a damaged database once its containers have stopped', async () => {
-    const { token, birch, second } = await twoNodes();
+    const { token, key, alder, birch, second } = await twoNodes();
     const { stateDir, runDir } = birch.place;
     const { member } = await second.status();
     const call = {
@@ -115,6 +115,12 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a cluster of 
     expect(back.stderr).toContain(`hedgerow forget ${member}`);
     expect(readdirSync(join(stateDir, `damaged-${member}`)).sort()).toEqual(['hedgerow.db', 'key']);
     const again = birch.start(...timing);
+    // The old member counts as the third one, so the new one gets no guardians and no space until it is gone.
+    await until('status advises a force-forget', async () =>
+      /hedgerow forget .*--unsafe/.test((await alder.cli('status')).stdout),
+    );
+    const words = ['forget', member, '--unsafe', '--yes', '--authority-key', key];
+    await until('the old member is forgotten', async () => (await alder.cli(...words)).code === 0);
     await again.untilReady();
     expect((await again.status()).member).not.toBe(member);
   });

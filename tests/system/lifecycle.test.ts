@@ -72,7 +72,11 @@ it('ends on SIGTERM with code 0, and leaves no socket behind', async () => {
 it('keeps blocks and addresses over a restart, and allocates without an agent', async () => {
   await a.init(pool);
   const agent = a.start();
-  const before = await agent.untilReady();
+  await agent.untilReady();
+  const before = await until('the low watermark is met', async () => {
+    const status = await agent.status();
+    return status.pools.every(({ free }) => free.committed >= 16) && status;
+  });
   addressOf(await a.cni('ADD', 'first'));
   await agent.kill();
   const second = addressOf(await a.cni('ADD', 'second'));
@@ -116,16 +120,22 @@ it('finds a peer that moved to another port, and knows where it is after a resta
 
 it('heals after a partition: what was granted meanwhile is known everywhere', async () => {
   const [first, second] = await startBoth();
-  const c = await createNode(cleanup, createHome(cleanup), 'c');
+  const add = async (name: string): Promise<AgentProcess> => {
+    const node = await createNode(cleanup, home, name);
+    await node.join((await a.json<{ token: string }>('token', 'create')).token);
+    const agent = node.start();
+    await agent.untilReady();
+    return agent;
+  };
+  // A joining node accepts space only with two other members as guardians.
+  const third = await add('c');
   process.kill(second.pid, 'SIGSTOP');
-  await c.join((await a.json<{ token: string }>('token', 'create')).token);
-  const third = c.start();
-  await third.untilReady();
+  const fourth = await add('d');
   await untilConnected(first, 'b', false);
   process.kill(second.pid, 'SIGCONT');
-  await untilEqualViews([first, second, third]);
-  await untilConnected(second, 'c', true);
-  for (const agent of [first, second, third]) {
+  await untilEqualViews([first, second, third, fourth]);
+  await untilConnected(second, 'd', true);
+  for (const agent of [first, second, third, fourth]) {
     await until('nothing is waited for', async () => (await agent.status()).waiting.length === 0);
     expect((await agent.status()).alarms).toEqual([]);
   }
