@@ -10,6 +10,7 @@ import {
 import { checkpointFrom } from './checkpointMix.ts';
 import { coalesceFrom } from './coalesceMix.ts';
 import { growthFrom } from './growthMix.ts';
+import { handoverFrom } from './handoverMix.ts';
 import { lanFrom } from './lanMix.ts';
 import { meshFrom } from './meshMix.ts';
 import { namesFrom } from './namesMix.ts';
@@ -57,6 +58,7 @@ const turns = [
   requestsFrom,
   lanFrom,
   namesFrom,
+  handoverFrom,
   checkpointFrom,
 ];
 

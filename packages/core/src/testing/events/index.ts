@@ -8,4 +8,5 @@ export { action, actionText } from './action.ts';
 export { allFaultEvents } from './all.ts';
 export { tellForget, tellGiveUp } from './ends.ts';
 export { nodeAt, rateOf } from './pick.ts';
+export { waitForAddress } from './request.ts';
 export { survivableFaultEvents } from './survivable.ts';

@@ -3,7 +3,7 @@
 import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
 import { Random } from '../chance/index.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { waitForAddress } from '../events/request.ts';
+import { waitForAddress } from '../events/index.ts';
 
 /** Longer than a container's wait, and than a cooldown. Milliseconds. */
 const waitMs = 5_500;
