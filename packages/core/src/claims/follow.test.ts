@@ -1,6 +1,6 @@
 // The plugin's side of addresses that follow names, against a list that the test writes in the agent's place.
 import { expect, test } from 'vitest';
-import { formatAddress, parseAddress } from '../address/index.ts';
+import { formatAddress, parseAddress, prefixOf } from '../address/index.ts';
 import { must } from '../result.ts';
 import { pod } from './crash.fixture.ts';
 import { nameKey } from './kept.ts';
@@ -48,6 +48,19 @@ test.each([
   expect(bed.add(pod('c1'), vm)).toMatchObject({ ok: false, error });
   expect(bed.add(pod('c2'), { stickyName: 'new' }).ok).toBe(true);
 });
+
+test.each(['unreachable', 'hold-down'] as const)(
+  'an address that is %s and no longer allowed is replaced, unless a VM may still use it',
+  (state) => {
+    const add = (isVm: boolean, untilMs: number): AddResult => {
+      const { bed } = node({ at: '10.244.0.9', state, untilMs });
+      return bed.add(pod('c1'), { ...vm, isVm, excluded: [prefixOf('10.244.0.9/32')] });
+    };
+    expect(add(true, 0)).toMatchObject({ error: { code: 'not-here' } });
+    expect(text(add(true, node().bed.nowMs() + stickyMs))).toEqual(['10.244.0.4']);
+    expect(text(add(false, 0))).toEqual(['10.244.0.4']);
+  },
+);
 
 test('an expired name gets any address', () => {
   const { bed } = node({ at: '10.244.0.9', state: 'released', untilMs: 1 });

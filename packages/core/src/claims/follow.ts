@@ -93,7 +93,10 @@ function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | unde
   for (const wish of chain) {
     const own = ownIn(context, wish);
     if (own === undefined) continue;
-    if (own.runs === undefined && !(isAllowed(own) && (own.follows || own.isOpen))) continue;
+    // A guest keeps its address while its node is unreachable or forgotten, even if the pool would no longer allocate it.
+    const mayRun = context.isVm === true && own.line.untilMs === 0 && own.line.state !== 'released';
+    if (own.runs === undefined && !mayRun && !(isAllowed(own) && (own.follows || own.isOpen)))
+      continue;
     if (latest === undefined || releasedMs(own) > releasedMs(latest)) latest = own;
   }
   return latest;
