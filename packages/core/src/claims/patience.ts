@@ -84,7 +84,9 @@ export class Patience<T extends Ticket> {
       if (step.shortage !== undefined) return undefined;
     }
     const fromMs = wish.isFreeOnly ? step.atMs : this.#beganMs;
-    const limitMs = Math.min(this.waitMs, this.#limitMs(agent, wish, lack));
+    // A pool with a fallback leaves half of the remaining time to the later choices.
+    const shareMs = wish.isFreeOnly ? (this.#beganMs + this.waitMs - fromMs) / 2 : this.waitMs;
+    const limitMs = Math.min(shareMs, this.#limitMs(agent, wish, lack));
     const isOver = Math.max(0, this.#wokeMs - fromMs) >= limitMs;
     const asked = this.asker.ask(place, wish, isOver ? undefined : step.wallMs);
     const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());
