@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { blockOf, bookPool } from '@hedgerow/core/book';
+import { blockState } from '@hedgerow/core/claims';
 import type { Effect } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import {
@@ -19,10 +20,12 @@ import {
 } from '../../lan/index.ts';
 import type { AddressHolder, ForeignStatus } from '../../report/index.ts';
 import { isGiven } from '../../routes/index.ts';
+import { nodeFiles } from '../../rundir/index.ts';
 import {
   isMigrating,
   noteBlind,
   type Parts,
+  placeOf as runPlaceOf,
   storeForeign,
   withoutHostsHere,
 } from '../parts/index.ts';
@@ -76,12 +79,14 @@ export function watchLan(parts: Parts): LanWatch {
   return {
     block(effect, run) {
       const { type, pool, prefix } = effect;
+      const isOpen = (): boolean =>
+        blockState(nodeFiles, runPlaceOf(parts), pool, prefixOf(prefix)) === 'open';
+      if (type !== 'publishBlock' && type !== 'reopenBlock')
+        return gate.close(`${pool} ${prefix}`, run, isOpen);
       const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
       if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
-      const opens = type === 'publishBlock' || type === 'reopenBlock';
-      const looks =
-        opens && Promise.all([parts.kernel.look(true), waits && inTime(parts, look(true))]);
-      gate.pass(`${pool} ${prefix}`, run, looks || undefined);
+      const looks = Promise.all([parts.kernel.look(true), waits && inTime(parts, look(true))]);
+      gate.open(`${pool} ${prefix}`, run, looks);
     },
     stop() {
       isStopped = true;
