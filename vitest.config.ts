@@ -29,6 +29,7 @@ const KINDS: readonly Kind[] = [
     name: 'mocking',
     patterns: [
       'packages/core/src/replica/published.test.ts',
+      'packages/node-agent/src/agent/departures/probeHoldDowns.test.ts',
       'packages/node-agent/src/agent/shell/shell.test.ts',
     ],
     options: { maxWorkers: 2 },

@@ -381,7 +381,7 @@ export const waits: Catalogue<WaitingArguments> = {
       answers: ({ addresses, count }) =>
         `addresses of a forgotten member still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays held until its addresses stop answering. Stop the containers of that member`,
       'probe-failed': ({ detail }) =>
-        `addresses of a forgotten member stay held, because the probe for its containers failed (${detail}). Remove the cause. Only if those containers have all stopped, you can restart the agent with \`holdDownProbe\` off`,
+        `addresses of a forgotten member stay held, because the probe for its containers failed (${detail}). Remove the cause. If you cannot, make sure that those containers have all stopped, and restart this agent with \`holdDownProbe\` off: the hold-down starts again, and ends without a probe`,
     },
   },
   pieces: {

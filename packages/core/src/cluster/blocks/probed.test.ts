@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { Promised } from '../../estate/types.ts';
 import { dueForProbe, waitingForHoldDowns } from '../reducer/holdDownReport.ts';
 import { granted, pieceOf } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
@@ -8,8 +9,8 @@ const minute = 60_000;
 const whole = '10.0.1.0/24';
 
 /** The heir of four blocks, whose time is over. */
-function heir(): TestNode {
-  const holdings = [{ ...pieceOf(granted(whole, 'b')), use: 'resting' as const }];
+function heir(prefix = whole, promised: Promised = {}): TestNode {
+  const holdings = [{ ...pieceOf(granted(prefix, 'b')), ...promised, use: 'resting' as const }];
   const tuning = { forgetRestMs: 10 * minute, heartbeatMs: minute, reserveBlocks: 0 };
   const node = running({ member: 'b', past: { holdings }, tuning });
   startHoldDowns(node.turn(), true);
@@ -32,7 +33,6 @@ function report(node: TestNode, prefix: string, result: object = {}): void {
     pool: poolOf(node),
     prefix,
     answered: [],
-    isPartial: false,
     ...result,
   });
 }
@@ -53,9 +53,16 @@ describe('a hold-down whose time is over', () => {
     expect([resting(node), causes(node)]).toEqual([[], []]);
   });
 
+  it.each(['b', 'c'])('ends without a probe if its block is promised to member %s', (member) => {
+    const node = heir('10.0.1.0/26', { promisedTo: { member, id: '0123456789abcdef' } });
+    expect(due(node)).toEqual([]);
+    node.waits(minute);
+    expect(node.holds).toEqual(['10.0.1.0/26 committed']);
+  });
+
   it.each([
     ['probe-failed', { failure: 'no ip' }],
-    ['answers', { answered: ['10.0.1.70'], isPartial: true }],
+    ['answers', { answered: ['10.0.1.70'], failure: 'no ip' }],
   ])('releases nothing after an incomplete probe: %s', (cause, result) => {
     const node = heir();
     report(node, whole, result);

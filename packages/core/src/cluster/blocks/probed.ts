@@ -14,18 +14,20 @@ import type { Holding } from '../../estate/index.ts';
 import type { Input } from '../contract/index.ts';
 import { blockKey, estateOf, type NodeState, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
+import { needsProbe } from './rests.ts';
 import { writable } from './writable.ts';
 
 /** A prefix whose silent parts are more than this stays in hold-down as a whole, so that the register stays small. */
 const mostParts = 64;
 
-/** The holdings whose time is over, longest first. */
+/** The holdings whose time is over and that wait for a probe, longest first. */
 export function overdueHoldDowns(state: NodeState, nowMs: number): readonly Holding[] {
   if (!state.booted || state.quarantined) return [];
   const endMs = ({ pool, prefix }: Holding): number =>
     state.rests.get(blockKey(pool, prefix)) ?? Number.POSITIVE_INFINITY;
   return estateOf(state)
     .holdings.filter((holding) => holding.use === 'resting' && endMs(holding) <= nowMs)
+    .filter((holding) => needsProbe(state, holding))
     .sort((one, other) => endMs(one) - endMs(other));
 }
 
@@ -44,8 +46,7 @@ export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>)
   if (answered.length > 0) own.extended.set(key, { cause: 'answers', addresses: answered });
   else if (failure !== undefined) own.extended.set(key, { cause: 'probe-failed', detail: failure });
   else own.extended.delete(key);
-  // One answer shows that the former owner still runs containers, perhaps also where the probe did not look.
-  if (failure !== undefined || (result.isPartial && answered.length > 0)) return;
+  if (failure !== undefined) return;
   const live = answered.flatMap((text) => {
     const address = parseAddress(text);
     return address.ok ? [enclosingPrefix(address.value, blockLength)] : [];

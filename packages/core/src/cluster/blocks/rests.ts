@@ -4,6 +4,7 @@
  */
 import { covers, overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
+import type { Holding } from '../../estate/index.ts';
 import type { Piece } from '../contract/index.ts';
 import type { Turn } from '../state/index.ts';
 import { blockKey, estateOf, type NodeState } from '../state/index.ts';
@@ -18,12 +19,20 @@ export function startHoldDowns({ state }: Turn, probes: boolean | undefined): vo
   if (probes === true) writable(state).probesHoldDowns = true;
 }
 
+/** False for an address that is promised to a living member: the VM there would answer, and no other workload can get the address. */
+export function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): boolean {
+  if (!state.probesHoldDowns) return false;
+  if (promisedTo === undefined) return true;
+  return state.handovers?.promises.get(blockKey(pool, prefix))?.goneSinceMs !== undefined;
+}
+
 /** Blocks of forgotten members whose rest is over may be used, unless they wait for a probe (see probed.ts). */
 export function restsDue(turn: Turn): void {
   const { state, env } = turn;
-  if (!state.booted || state.quarantined || state.probesHoldDowns) return;
-  for (const { pool, prefix, use } of estateOf(state).holdings) {
-    if (use !== 'resting') continue;
+  if (!state.booted || state.quarantined) return;
+  for (const holding of estateOf(state).holdings) {
+    const { pool, prefix, use } = holding;
+    if (use !== 'resting' || needsProbe(state, holding)) continue;
     const key = blockKey(pool, prefix);
     const atMs = state.rests.get(key);
     if (atMs === undefined || env.nowMs < atMs) continue;

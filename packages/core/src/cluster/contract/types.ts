@@ -85,11 +85,10 @@ export type Input =
       /** True if a hold-down ends only by an input `probed`. Not stable. */
       readonly probesHoldDowns?: boolean;
     }
-  /** The addresses that answered a probe of a holding in hold-down. `isPartial`: it was too large to probe in full. Not stable. */
+  /** The addresses that answered a probe of a holding in hold-down. Not stable. */
   | ({
       readonly type: 'probed';
       readonly answered: readonly string[];
-      readonly isPartial: boolean;
       readonly failure?: string;
     } & Piece)
   /** This node has had no quorum for `afterMs`, so the others may have forgotten it. Not stable. */

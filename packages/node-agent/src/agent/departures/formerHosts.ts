@@ -13,7 +13,7 @@ const shape = z.record(z.string(), z.array(z.array(z.string())));
 /** A block in hold-down passes on when its heir is forgotten too. */
 const mostOwners = 4;
 
-/** For each record in hold-down, the node addresses of its former owners, latest first. */
+/** For each record in hold-down, the node addresses of its former owners, latest first. For the prefix of a handover, those of its target. */
 export type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
 /** Returns a function that brings the stored list up to date, and returns it. */
@@ -24,18 +24,23 @@ export function trackFormerHosts({ state, shell, env, log }: Parts): () => Forme
   return () => {
     const next: Record<RecordId, FormerHosts[RecordId]> = {};
     const { holdings } = shell.state.register.value.estate;
-    const records = holdings.flatMap(({ use, record }) => (use === 'resting' ? [record] : []));
+    const held = holdings.filter(({ use, promisedTo }) => use === 'resting' || promisedTo);
     // A search reads the whole set, so it is repeated only when something has changed.
-    const inputs = `${env.replica.size} ${records}`;
+    const inputs = `${env.replica.size} ${JSON.stringify(held)}`;
     if (inputs === searched) return known;
     searched = inputs;
     let transfers: Transfers | undefined;
-    for (const record of records) {
+    for (const { prefix, record, use, promisedTo } of held) {
+      // If the target is forgotten, the address gets a hold-down, and no record names that host.
+      const target = promisedTo && env.replica.members.get(promisedTo.member);
+      const targets = target ? [target.nodeAddresses] : known[prefix];
+      if (targets !== undefined) next[prefix] = targets;
+      if (use !== 'resting') continue;
       if (known[record] === undefined) transfers ??= transfersIn(env.replica);
       const hosts = known[record] ?? hostsOf(env.replica, transfers, record);
       if (hosts.length > 0) next[record] = hosts;
     }
-    if (Object.keys(next).join() === Object.keys(known).join()) return known;
+    if (JSON.stringify(next) === JSON.stringify(known)) return known;
     known = next;
     const written = state.store.putNotes({ [note]: JSON.stringify(next) });
     if (!written.ok) log.warn({}, `cannot store the ${note}: ${written.error.message}`);

@@ -6,22 +6,35 @@ import { networkInterfaces } from 'node:os';
 import {
   contains,
   enclosingPrefix,
+  lastAddress,
   parseAddress,
   prefixOf,
   sizeNumber,
+  sizeOf,
 } from '@hedgerow/core/address';
+import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
 import type { Holding } from '@hedgerow/core/estate';
 import { dueForProbe } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import { linksOf, type ProbeTarget, probe, routedAsExpected, targetOf } from '../../lan/index.ts';
-import { isGiven, type Neighbourhood, neighbourhood, onlyRouted } from '../../routes/index.ts';
+import {
+  linkOf,
+  linksOf,
+  type ProbeTarget,
+  probe,
+  routedAsExpected,
+  targetOf,
+} from '../../lan/index.ts';
+import { type Neighbourhood, neighbourhood, onlyRouted } from '../../routes/index.ts';
 import { type Parts, withoutHostsHere } from '../parts/index.ts';
 import { type FormerHosts, trackFormerHosts } from './formerHosts.ts';
 
-/** Addresses in one round, and so of one prefix. A round of this size takes about a minute. */
+/** Addresses in one round, which then takes about a minute. A larger prefix has a round to itself. */
 const mostAddresses = 4_096;
+/** A prefix of this size takes 17 minutes. Of a larger one, `sampleSize` addresses show whether this host reaches it. */
+const mostInPrefix = 65_536;
+const sampleSize = 256;
 
-/** One holding, with the addresses that containers can get, and what the probe found. */
+/** One holding, with the addresses that containers may have, and what the probe found. */
 interface Subject {
   readonly holding: Holding;
   readonly targets: readonly ProbeTarget[];
@@ -46,8 +59,8 @@ export function probeHoldDowns(parts: Parts): () => void {
   const formerHosts = trackFormerHosts(parts);
   let running: Promise<void> | undefined;
   const look = (): void => {
-    if (shell.state.rests.size === 0) return;
     const hosts = parts.routes === undefined ? {} : formerHosts();
+    if (shell.state.rests.size === 0) return;
     const due = running === undefined ? dueForProbe(shell.state, env.nowMs) : [];
     if (due.length === 0) return;
     const pool = withoutHostsHere(parts, [], []).find(({ name }) => name === due[0]?.pool);
@@ -66,15 +79,25 @@ export function probeHoldDowns(parts: Parts): () => void {
 
 function subjectsOf(pool: Pool, due: readonly Holding[]): readonly Subject[] {
   const subjects: Subject[] = [];
+  const book = bookPool(pool);
   let total = 0;
   for (const holding of due.filter((each) => each.pool === pool.name)) {
     const prefix = prefixOf(holding.prefix);
-    const length = Math.min(sizeNumber(prefix), mostAddresses);
+    const length = sizeNumber(prefix) > mostInPrefix ? sampleSize : sizeNumber(prefix);
     total += length;
-    if (total > mostAddresses) break;
+    if (total > mostAddresses && subjects.length > 0) break;
     const { family, value } = prefix;
-    const targets = Array.from({ length }, (_, at) => ({ family, value: value + BigInt(at) }))
-      .filter((address) => isGiven(pool, address))
+    // An odd step spreads a sample over all positions within a block.
+    const step = (sizeOf(prefix) / BigInt(length)) | 1n;
+    const targets = Array.from({ length }, (_, at) => ({
+      family,
+      value: value + BigInt(at) * step,
+    }))
+      .filter((address) => {
+        const reason = reservedReason(book, blockOf(book, address), address);
+        // A container keeps its address when the ranges are narrowed.
+        return reason === undefined || reason === 'outside-range';
+      })
       .map((address) => targetOf(address, ''));
     subjects.push({ holding, targets, answered: new Set(), isReached: false });
   }
@@ -87,17 +110,17 @@ async function run(round: Round): Promise<void> {
     for (const subject of round.subjects) subject.failure = error.message;
   });
   if (round.signal.aborted) return;
-  for (const { holding, answered, isReached, failure } of round.subjects) {
-    const failed = failure === undefined ? undefined : { failure };
-    const { pool, prefix } = holding;
-    const isPartial = sizeNumber(prefixOf(prefix)) > mostAddresses;
-    if (failed === undefined && answered.size === 0 && (!isReached || isPartial)) {
-      const how = isReached
-        ? `after a probe of its first ${mostAddresses} addresses only`
-        : 'without a probe: this host has no link or route of its own to it';
-      log[isReached ? 'warn' : 'info']({ pool }, `the hold-down of ${prefix} ends ${how}`);
+  for (const subject of round.subjects) {
+    const { pool, prefix } = subject.holding;
+    const { answered, isReached } = subject;
+    if (isReached && sizeNumber(prefixOf(prefix)) > mostInPrefix)
+      subject.failure = `${prefix} has more than ${mostInPrefix} addresses, so it can never be probed`;
+    const failed = subject.failure === undefined ? undefined : { failure: subject.failure };
+    if (failed === undefined && !isReached) {
+      const why = 'this host has no link or route of its own to it';
+      log.info({ pool }, `the hold-down of ${prefix} ends without a probe: ${why}`);
     }
-    shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], isPartial, ...failed });
+    shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], ...failed });
   }
 }
 
@@ -129,13 +152,25 @@ async function probeLinks(round: Round, near: Neighbourhood): Promise<void> {
   const withCarrier = new Set(Object.keys(networkInterfaces()).map((name) => name.split(':')[0]));
   const all = round.subjects.flatMap(({ targets }) => targets);
   const onLink = near.networks.flatMap(({ device, prefix }) => {
-    const targets = all.filter(({ address }) => contains(prefix, address));
+    // The kernel routes the broadcast or anycast address of a network to this host itself.
+    const own =
+      sizeNumber(prefix) > 2 && (prefix.family === 4 ? lastAddress(prefix) : prefix).value;
+    const targets = all.filter(({ address }) => contains(prefix, address) && address.value !== own);
     if (withCarrier.has(device)) return targets.map((target) => ({ ...target, device }));
     // A bridge for this host's own containers has no carrier while none runs.
     if (targets.length === 0 || !links.some((link) => link.device === device)) return [];
     throw new Error(`${device} has no carrier`);
   });
   const targets = await routedAsExpected(onLink);
+  const astray = new Map(
+    onLink.filter((each) => linkOf(links, each)).map((each) => [each.text, each.device]),
+  );
+  for (const { text } of targets) astray.delete(text);
+  for (const subject of round.subjects) {
+    const text = subject.targets.find((each) => astray.has(each.text))?.text;
+    if (text !== undefined)
+      subject.failure = `${text} is on the network of ${astray.get(text)}, but \`ip route get ${text}\` shows another route`;
+  }
   record(round, targets, await probe(targets, links, round.signal));
 }
 
@@ -146,9 +181,10 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
       targets,
       holding: { prefix, record },
     } = subject;
-    if (hosts[record] === undefined && !subject.isReached && targets.length > 0)
-      subject.failure = `the host of the former owner of ${prefix} is unknown`;
-    const hops = (hosts[record] ?? []).flatMap((told) => hopOf(told, prefix, near) ?? []);
+    const former = [...(hosts[prefix] ?? []), ...(hosts[record] ?? [])];
+    if (former.length === 0 && !subject.isReached && targets.length > 0)
+      subject.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
+    const hops = former.flatMap((told) => hopOf(told, prefix, near) ?? []);
     const wanted = { routes: hops.map((via) => ({ prefix, via })), unroutable: [] };
     return { routes: onlyRouted(wanted, [pool], near.networks).routes, targets };
   });
