@@ -95,8 +95,14 @@ describe.skipIf(requires({ binaries: ['micromamba'] }))('deploy/helm', () => {
 
   it('exposes the metrics to its PodMonitor, and has the documented alert rules', async () => {
     const all = await renderChart({
-      podMonitor: { enabled: true },
-      prometheusRule: { enabled: true },
+      podMonitor: { enabled: true, labels: { release: 'metrics' } },
+      prometheusRule: { enabled: true, labels: { release: 'alerts' } },
+    });
+    expect(find(all, 'PodMonitor', 'hedgerow').metadata).toHaveProperty('labels', {
+      release: 'metrics',
+    });
+    expect(find(all, 'PrometheusRule', 'hedgerow').metadata).toHaveProperty('labels', {
+      release: 'alerts',
     });
     expect(fileOf(all, 'hedgerow-config', 'config.yaml').http).toBe('0.0.0.0:9470');
     const [agent] = podOf(find(all, 'DaemonSet', 'hedgerow'))?.containers ?? [];

@@ -1,30 +1,38 @@
-// A member is forgotten while its containers run. The agents have the capabilities of the systemd unit.
+// A member is forgotten while its containers run. The agents run in the sandboxes that they ship with.
 import { contains, prefixOf } from '@hedgerow/core/address';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
-import { addressOf } from '../support/cni.ts';
+import { addressOf, callCni } from '../support/cni.ts';
 import { createLan, type Host, ip, type Lan, type Namespace } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
-import { sample } from '../support/sample.ts';
-import { createHome, createNode, hedgerow, hedgerowIpam } from '../support/testNode.ts';
-import { unitRights } from '../support/unitRights.ts';
+import { createHome, hedgerow, hedgerowIpam, networkOf } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
+import { createShippedNode } from './shippedHosts.ts';
+import { sandboxPrograms } from './shippedSandbox.ts';
 
 const blocked = requires({
   root: true,
   netns: true,
-  binaries: ['ip', 'nft', 'setpriv', hedgerow, hedgerowIpam],
+  binaries: ['ip', 'nft', 'nsenter', ...sandboxPrograms, hedgerow, hedgerowIpam],
 });
 const cleanup = createCleanup();
 afterEach(() => cleanup.run());
 
 /** A pool on the link of the hosts, and one that is routed. */
 const cases = [
-  { lan: '2001:db8:1::/120,block=125,routes=none', routed: '10.244.0.0/24,block=29' },
-  { lan: '203.0.113.0/25,block=29,routes=none', routed: 'fd00:244::/120,block=125' },
-];
+  {
+    sandbox: 'unit',
+    lan: '2001:db8:1::/120,block=125,routes=none',
+    routed: '10.244.0.0/24,block=29',
+  },
+  {
+    sandbox: 'pod',
+    lan: '203.0.113.0/25,block=29,routes=none',
+    routed: 'fd00:244::/120,block=125',
+  },
+] as const;
 const timing = ['--heartbeat', '1s', '--hold-down', '4s', '--routes', 'host-gw'];
 
 function inside({ enter: [command = 'ip', ...words] }: Namespace, args: string[], input = '') {
@@ -41,21 +49,27 @@ const firewall = (where: Namespace, hook: string, rule: string) =>
     `table inet t { chain c { type filter hook ${hook} priority 0; ${rule}; }; }\n`,
   );
 
-async function addMember(lan: Lan, home: string, at: number) {
+async function addMember(lan: Lan, home: string, at: number, sandbox: 'unit' | 'pod' = 'unit') {
   const host = await lan.addHost(`n${at}`, `203.0.113.${200 + at}`);
   const six = `2001:db8:1::${200 + at}`;
   await ip(host, ['address', 'add', `${six}/64`, 'dev', 'eth0', 'nodad']);
   await inside(host, ['sysctl', '-qw', 'net.ipv4.ip_forward=1', 'net.ipv6.conf.all.forwarding=1']);
-  const reachedAt = `/ip4/${host.address}/tcp/4710`;
-  const node = await createNode(
-    cleanup,
-    home,
-    `n${at}`,
-    [...host.enter, ...unitRights()],
-    reachedAt,
-  );
+  const { node, host: inner } = await createShippedNode(cleanup, home, `n${at}`, host, sandbox);
   const told = [host.address, six].flatMap((address) => ['--node-address', address]);
-  return { host, node, start: () => node.start(...timing, ...told) };
+  const add = (pool: string) =>
+    callCni({
+      plugin: hedgerowIpam,
+      verb: 'ADD',
+      containerId: pool,
+      config: networkOf(node.place.runDir, { pool, waitMs: 20_000 }),
+      prefix: inner.enter,
+    });
+  return {
+    host,
+    node,
+    add,
+    start: () => node.start(...timing, ...told, '--hold-down-probe', 'on'),
+  };
 }
 
 /** One container on the link, which drops all UDP, and one behind its host. */
@@ -95,11 +109,11 @@ async function holdDownsOf(agent: AgentProcess) {
 }
 
 describe.skipIf(blocked)('the probe before a hold-down ends', () => {
-  it.each(sample(cases, 2))(
-    'holds what answers in $lan and $routed, until it stops',
-    async (pools) => {
+  it.each(cases)(
+    'in the $sandbox, holds what answers in $lan and $routed, until it stops',
+    async ({ sandbox, ...pools }) => {
       const [lan, home] = [await createLan(cleanup), createHome(cleanup)];
-      const heir = await addMember(lan, home, 1);
+      const heir = await addMember(lan, home, 1, sandbox);
       const [other, victim] = [await addMember(lan, home, 2), await addMember(lan, home, 3)];
       const token = await heir.node.init(...Object.entries(pools).map((each) => each.join('=')));
       let agent = heir.start();
@@ -111,8 +125,7 @@ describe.skipIf(blocked)('the probe before a hold-down ends', () => {
         return all.every(({ state, guardians }) => state === 'ready' && guardians.reachable === 3);
       });
       const live: string[] = [];
-      for (const pool of Object.keys(pools))
-        live.push(addressOf(await victim.node.cni('ADD', pool, { pool })));
+      for (const pool of Object.keys(pools)) live.push(addressOf(await victim.add(pool)));
       const containers = await addContainers(lan, victim.host, live);
       await firewall(heir.host, 'output', 'udp dport 9 drop');
       await third.kill();

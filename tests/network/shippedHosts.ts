@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { addressOf, type CniAnswer, callCni } from '../support/cni.ts';
-import { createLan } from '../support/namespaces.ts';
+import { createLan, type Host } from '../support/namespaces.ts';
 import { createPrivateHost, type PrivateHost } from '../support/privateHost.ts';
 import {
   createHome,
@@ -47,17 +47,7 @@ export async function createShippedHosts(
   for (const [at, sandbox] of sandboxes.entries()) {
     const name = `n${at + 1}`;
     const on = await lan.addHost(name, `192.0.2.${at + 1}`);
-    mkdirSync(join(home, name, 'run'), { recursive: true });
-    const host = await createPrivateHost(cleanup, join(home, name, 'run'), { on });
-    await host.must('sh', ['-c', 'mount --make-rshared /run && ip netns add spare']);
-    const inside = sandbox === 'unit' ? await unitSandbox(home) : podSandbox(home);
-    const node = await createNode(
-      cleanup,
-      home,
-      name,
-      [...host.enter, ...inside],
-      `/ip4/${on.address}/tcp/4710`,
-    );
+    const { host, node } = await createShippedNode(cleanup, home, name, on, sandbox);
     if (token === undefined) token = await node.init(...words);
     else await node.join(token);
     const made = shipped(host, node);
@@ -65,6 +55,25 @@ export async function createShippedHosts(
     hosts.push(made);
   }
   return hosts;
+}
+
+/** A node in this sandbox, on a private host with the network of `on`. */
+export async function createShippedNode(
+  cleanup: Cleanup,
+  home: string,
+  name: string,
+  on: Host,
+  sandbox: 'unit' | 'pod',
+): Promise<Pick<ShippedHost, 'host' | 'node'>> {
+  mkdirSync(join(home, name, 'run'), { recursive: true });
+  const host = await createPrivateHost(cleanup, join(home, name, 'run'), { on });
+  await host.must('sh', ['-c', 'mount --make-rshared /run && ip netns add spare']);
+  const inside = sandbox === 'unit' ? await unitSandbox(home) : podSandbox(home);
+  const reachedAt = `/ip4/${on.address}/tcp/4710`;
+  return {
+    host,
+    node: await createNode(cleanup, home, name, [...host.enter, ...inside], reachedAt),
+  };
 }
 
 function shipped(host: PrivateHost, node: TestNode): ShippedHost {

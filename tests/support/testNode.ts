@@ -105,7 +105,10 @@ export async function createNode(
     },
     start(...args) {
       // Probes go only into namespaces of the test: its pool may overlap a network of this machine.
-      const mayProbe = prefix.includes('netns') || hedgerow !== thisBuild.hedgerow;
+      const mayProbe =
+        prefix.includes('netns') ||
+        args.includes('--hold-down-probe') ||
+        hedgerow !== thisBuild.hedgerow;
       const quiet = mayProbe ? [] : ['--hold-down-probe', 'off'];
       const agent = startAgent(hedgerow, place, [...reached, ...quiet, ...args]);
       cleanup.add(`agent ${name}`, () => agent.kill());
