@@ -6,7 +6,6 @@ import { nameOf } from '../../packages/node-agent/src/cli/wrongUsage.ts';
 import {
   allOptions,
   defaultConfigFile,
-  defaultOf,
   variableOf,
 } from '../../packages/node-agent/src/config/index.ts';
 
@@ -49,25 +48,22 @@ routes: host-gw
 listen: [/ip4/0.0.0.0/tcp/4710]
 \`\`\`
 
-In a variable, separate list entries with commas; \`HEDGEROW_POOL\` uses spaces. Options that are not in this
-table, such as \`--yes\` or \`--alone\`, apply to one invocation and are accepted only on the command line.
+Each key has the meaning and default of the option of that name, and a variable such as \`${variableOf('log-level')}\` for \`log-level\`.
+See also the [input formats](input-formats.md). The keys are ${allOptions.map(({ key }) => code(key)).join(', ')}.
+
+Other options, such as \`--yes\`, \`--adopt\` or \`--alone\`, apply to one invocation and are accepted only on the command line.
 `;
 
 /** All of it. */
 export function commandsPage(): string {
   const codes = Object.values(exitCodes).map(({ code, means }) => [`${code}`, means]);
-  const keys = allOptions.map((option) => [
-    code(option.key),
-    code(variableOf(option.key)),
-    codeOf(defaultOf(option)),
-  ]);
   const root = program();
   const rows = new Map(leaves(root).map((command) => [command, ownRows(command, root)]));
   const shared = sharedRows([...rows.values()].flat());
   return [
     head,
     `## Exit codes\n\n${markdown(['code', 'meaning'], codes)}`,
-    `## Configuration\n\n${configuration}\n${markdown(['key', 'variable', 'default'], keys)}`,
+    `## Configuration\n\n${configuration}`,
     `## Options of all commands\n\n${optionTable(root.options.map(rowOf))}`,
     `## Shared options\n\nEach command below names those that it accepts.\n\n${optionTable(shared)}`,
     ...Array.from(rows, ([command, own]) => section(command, own, shared)),
@@ -87,7 +83,7 @@ function section(command: Command, rows: readonly Row[], shared: readonly Row[])
     const dots = each.variadic ? '...' : '';
     return each.required ? `<${each.name()}${dots}>` : `[${each.name()}${dots}]`;
   });
-  const help = withoutPoolKeys(command.description());
+  const help = withoutPoolKeys(command.description()).replace(/\.$/, '');
   const isShared = (row: Row): boolean => shared.some((other) => isSame(row, other));
   const named = rows.filter(isShared).map(([flags]) => flags.replace(/ <.*>/, ''));
   const own = rows.filter((row) => !isShared(row));
