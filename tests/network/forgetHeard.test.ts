@@ -32,7 +32,7 @@ describe.skipIf(blocked)('a member that only the operator does not hear', () => 
 
   beforeAll(async () => {
     ({ members } = await createHostCluster(cleanup, 5));
-    [operator, victim] = [members[1], members[3]] as [HostNode, HostNode];
+    [operator, victim] = [members[0], members[3]] as [HostNode, HostNode];
     await untilGuardedByAllOthers(members);
     await untilOneMap(members);
     await cutOff(operator, victim);
