@@ -33,8 +33,8 @@ const config: KnipConfig = {
         'examples/*.ts',
       ],
       project: ['{bench,examples,scripts}/**/*.{ts,mjs}', '*.ts'],
-      // Biome is a program that scripts/tasks.mjs starts, no module.
-      ignoreDependencies: ['@biomejs/biome'],
+      // Biome is a program that scripts/tasks.mjs starts, no module. A benchmark loads core's cborg by its path.
+      ignoreDependencies: ['@biomejs/biome', 'cborg'],
     },
     'packages/core': { project: 'src/**/*.ts' },
     'packages/cni': { entry: 'src/{node,quickjs}/{entry,driverEntry}.ts', project: 'src/**/*.ts' },

@@ -1,6 +1,7 @@
 import { matchesGlob } from 'node:path';
 import { defineConfig, type TestUserConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { isolatedPool } from './scripts/test/isolatedPool.ts';
 import { testFiles } from './scripts/test/tiers.mjs';
 
 /**
@@ -16,6 +17,9 @@ const SHARED: TestUserConfig = {
     '--max-semi-space-size=64',
   ],
 };
+
+/** The quick tier starts no containers. */
+const pool = process.env['TEST_TIER'] === 'quick' ? 'forks' : isolatedPool();
 
 interface Kind {
   readonly name: string;
@@ -45,7 +49,7 @@ const KINDS: readonly Kind[] = [
     options: { isolate: false, maxWorkers: 3 },
   },
   // These start agents, plugins and runtimes, and spend much of their time waiting for them.
-  { name: 'processes', patterns: ['**'], options: { maxWorkers: 4 } },
+  { name: 'processes', patterns: ['**'], options: { maxWorkers: 4, pool } },
 ];
 
 const files: readonly string[] = testFiles(process.env['TEST_TIER']);

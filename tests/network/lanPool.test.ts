@@ -69,7 +69,7 @@ describe.skipIf(blocked)('a pool that is the network of the hosts', () => {
     await start(a);
     await b.node.join(made.stdout.trim().split('\n').at(-1) ?? '');
     await start(b);
-    // `init` sees all namespaces of the machine, and those of other tests have addresses of these pools.
+    // `init` takes the namespace of the other host for a container.
     return made.stderr.replace(/^.*Containers on this machine already have addresses.*\n/gm, '');
   }
   async function start(member: Member, routes = 'host-gw'): Promise<void> {
