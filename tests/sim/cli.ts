@@ -10,8 +10,8 @@ import {
   shrink,
   simulate,
 } from '@hedgerow/core/testing';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { type Arguments, readArguments } from './arguments.ts';
-import { claimsRunDir } from './claimsRunDir.ts';
 import { checkpointCounts, countsText } from './report/checkpointMix.ts';
 import { nightlyRun } from './report/nightlyMix.ts';
 

@@ -1,7 +1,10 @@
 // An authority changes what pools exclude while containers come and go, agents die, and nodes are cut off from each other.
 import { type Outcome, type RunDirParts, simulate } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
+import {
+  type ClaimsRunDir,
+  claimsRunDir,
+} from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 
 const faults = { exclude: 20, crash: 4, partition: 2, reboot: 1, surge: 2 };
 

@@ -1,8 +1,8 @@
 // A pool moves from another allocator while agents crash, nodes are cut off, join, leave and die.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { sample } from '../support/sample.ts';
-import { claimsRunDir } from './claimsRunDir.ts';
 import { migrationRun } from './migrationMix.ts';
 
 const seeds = Array.from({ length: 300 }, (_, at) => at);

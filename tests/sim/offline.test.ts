@@ -1,8 +1,8 @@
 // Offline blocks: machines reboot while they are cut off, under the faults of the other mixes.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { sample } from '../support/sample.ts';
-import { claimsRunDir } from './claimsRunDir.ts';
 import { edgeSites } from './mutants/edgeSites.ts';
 import { nightlyRun } from './report/nightlyMix.ts';
 import { offlineFrom } from './report/offlineMix.ts';

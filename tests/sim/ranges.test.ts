@@ -1,8 +1,11 @@
 // An authority changes ranges and static areas, and disables pools, while agents die and nodes are cut off from each other.
 import { type Outcome, type RunDirParts, simulate } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import {
+  type ClaimsRunDir,
+  claimsRunDir,
+} from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { sample } from '../support/sample.ts';
-import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
 
 const faults = {
   restrict: 60,

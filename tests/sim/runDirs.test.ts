@@ -8,7 +8,7 @@ import { expect, test } from 'vitest';
 import { Space } from '../../packages/core/src/testing/contract/index.ts';
 import { SimDisk } from '../../packages/core/src/testing/machine/disk.ts';
 import { ModelRunDir } from '../../packages/core/src/testing/machine/modelRunDir.ts';
-import { claimsRunDir } from './claimsRunDir.ts';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 
 /** One block a pool, so that both place a container into the same one. */
 const pools = ['p0', 'p1', 'p2'].map((name, at) => ({

@@ -8,8 +8,8 @@ import {
   simulate,
 } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { sample } from '../support/sample.ts';
-import { claimsRunDir } from './claimsRunDir.ts';
 
 const batches = 20;
 const perBatch = 10;

@@ -1,7 +1,7 @@
 // No starvation (L8): small pools and ranges, in larger clusters and under faults.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { ClaimsRunDir } from './claimsRunDir.ts';
+import { ClaimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { lanSlice } from './mutants/starving.ts';
 import { scarceFrom, scarceRun } from './report/scarceMix.ts';
 

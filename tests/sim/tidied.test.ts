@@ -1,7 +1,7 @@
 // Somebody removes all links in the run directory of a node whose containers live on: their addresses look free.
 import { allCheckers, Cluster, type ClusterOptions, type SimNode } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { claimsRunDir } from './claimsRunDir.ts';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 
 const minute = 60_000;
 /** What is empty goes back soon, and to whoever asks. */

@@ -2,7 +2,7 @@
 // the agent is killed before.
 import { allCheckers, mixFaults, Random, simulate } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { claimsRunDir } from './claimsRunDir.ts';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { World } from './quarantine/world.ts';
 
 /** More than one block is full of them. */

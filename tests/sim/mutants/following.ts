@@ -1,6 +1,6 @@
 // Situations for addresses that follow names, with the files and the code of the plugin. Each says what is wrong, or nothing.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
-import { claimsRunDir } from '../claimsRunDir.ts';
+import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { at, clusterOf, forget, minute, separate, type Testing, tuning, wait } from './stage.ts';
 
 const stickyMs = 10 * minute;

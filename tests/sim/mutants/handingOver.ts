@@ -1,6 +1,6 @@
 // Situations for the handover of a VM's address, with the files and the code of the plugin. Each says what is wrong, or nothing.
 import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
-import { claimsRunDir } from '../claimsRunDir.ts';
+import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { start } from './following.ts';
 import { at, forget, minute, separate, type Testing, wait } from './stage.ts';
 

@@ -8,7 +8,10 @@ import {
   tellForget,
   tellGiveUp,
 } from '@hedgerow/core/testing';
-import { type ClaimsRunDir, claimsRunDir } from '../claimsRunDir.ts';
+import {
+  type ClaimsRunDir,
+  claimsRunDir,
+} from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 
 const pools = [
   { name: 'default', prefix: '10.32.0.0/22', blockLength: 28, subnet: 'pool' },

@@ -1,7 +1,7 @@
 // VMs migrate live in a small dual-stack pool that other containers use up, with the real run directory (S19).
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import { type ClusterOptions, type Script, survivableFaultEvents } from '@hedgerow/core/testing';
-import { claimsRunDir } from '../claimsRunDir.ts';
+import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 
 /** Seeds from this one on migrate VMs. */
 export const handoverFrom = 4_285_000_000;

@@ -7,7 +7,7 @@ import {
   type Script,
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
-import { claimsRunDir } from '../claimsRunDir.ts';
+import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 
 /** Seeds from this one on play this mix. */
 export const lanFrom = 4_270_000_000;

@@ -1,6 +1,6 @@
 // Containers with sticky names move between nodes, with the real run directory (L9).
 import { type ClusterOptions, type Script, survivableFaultEvents } from '@hedgerow/core/testing';
-import { claimsRunDir } from '../claimsRunDir.ts';
+import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 
 /** Seeds from this one on move names. */
 export const namesFrom = 4_280_000_000;

@@ -32,14 +32,11 @@ import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import type { RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
-import { readBlockNotes } from '../../packages/node-agent/src/rundir/blockNotes.ts';
-import type { BlockContext } from '../../packages/node-agent/src/rundir/blocks.ts';
-import { vmWaiting } from '../../packages/node-agent/src/rundir/handover.ts';
-import {
-  type BlockKeeper,
-  createBlockKeeper,
-} from '../../packages/node-agent/src/rundir/keeper.ts';
-import { acceptLost, lostBlocks } from '../../packages/node-agent/src/rundir/loss.ts';
+import { readBlockNotes } from '../rundir/blockNotes.ts';
+import type { BlockContext } from '../rundir/blocks.ts';
+import { vmWaiting } from '../rundir/handover.ts';
+import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
+import { acceptLost, lostBlocks } from '../rundir/loss.ts';
 import { attachmentOf, changes, noteStore, removeBelow } from './claimsAround.ts';
 
 const root = '/run';

@@ -2,7 +2,7 @@
 import { ok, refuse } from '@hedgerow/core';
 import type { Attachment, FileStat, Files } from '@hedgerow/core/claims';
 import type { Disk } from '@hedgerow/core/testing';
-import type { readBlockNotes } from '../../packages/node-agent/src/rundir/blockNotes.ts';
+import type { readBlockNotes } from '../rundir/blockNotes.ts';
 
 /** Operations that change something. */
 export const changes: ReadonlySet<string> = new Set([
