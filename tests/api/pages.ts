@@ -37,6 +37,7 @@ const entries = [...publicEntries()]
 const MAIN = [
   'node-agent',
   'node-agent/allocator',
+  'node-agent/testing',
   'cni',
   'core',
   'core/address',

@@ -8,14 +8,8 @@ import {
   type SimNode,
   tellForget,
 } from '@hedgerow/core/testing';
-import { isApart } from '../../packages/node-agent/src/agent/status/apart.ts';
-import { silentFor } from '../../packages/node-agent/src/agent/status/silence.ts';
-import {
-  observeEveryMs,
-  unattendedOrders,
-  type Watch,
-} from '../../packages/node-agent/src/forgetting/index.ts';
-import type { PeerStatus } from '../../packages/node-agent/src/report/index.ts';
+import { observeEveryMs } from '../../packages/node-agent/src/forgetting/index.ts';
+import { policyOf } from '../../packages/node-agent/src/testing/forgetAfter.ts';
 
 const minute = 60_000;
 const roundMs = 10 * minute;
@@ -113,49 +107,17 @@ function probe(cluster: Cluster, nodes: readonly SimNode[]): void {
 /** What an agent with `--forget-after` does, for as long as this one runs. */
 function forgetAfter(node: SimNode): void {
   const { cluster } = node;
-  const everyMs = observeEveryMs(afterMs);
-  const ordered = new Set<string>();
-  let watch: Watch = { gone: {}, forgotten: {} };
-  const observe = (passedMs: number): void => {
-    const { replica } = node;
-    if (replica === undefined) return;
-    const outcomes = node.forgotten.splice(0);
-    for (const { member } of outcomes) ordered.delete(member);
-    const refused = outcomes.flatMap(({ member, outcome }) =>
-      outcome === 'refused' ? [member] : [],
-    );
-    const orders = unattendedOrders(watch, { peers: peersOf(node), passedMs, afterMs, refused });
-    watch = orders.watch;
-    for (const member of orders.dial)
-      cluster.links.send(node, member, { type: 'syncHash', hash: replica.mark() });
-    for (const member of orders.forget.filter((each) => !ordered.has(each))) {
+  const dueMembers = policyOf(node, afterMs);
+  const observe = (): void => {
+    if (!node.isUp) return;
+    for (const member of dueMembers()) {
       if (cluster.nodesOf(member).some(({ isUp }) => isUp))
         throw new Error(`${node.name} forgets ${member}, which runs`);
-      ordered.add(member);
       tellForget(node, member, false);
     }
-    cluster.after(everyMs, () => observe(everyMs));
+    cluster.after(observeEveryMs(afterMs), observe);
   };
-  observe(0);
-}
-
-/** The other members, as `status` lists them. */
-function peersOf({ state, replica, cluster, member: self }: SimNode): readonly PeerStatus[] {
-  const parts = { shell: { state }, env: { nowMs: cluster.nowMs } } as Parameters<
-    typeof isApart
-  >[0];
-  const others = [...(replica?.present.keys() ?? [])].filter((member) => member !== self);
-  return others.map((member) => {
-    const connected = state?.peers.get(member)?.connected === true;
-    const apart = !connected && isApart(parts, member);
-    return {
-      member,
-      name: member,
-      connected,
-      apart,
-      lastHeardMs: silentFor(parts, member),
-    } as PeerStatus;
-  });
+  observe();
 }
 
 function sampleOf(cluster: Cluster, hours: number): Sample {

@@ -74,6 +74,7 @@ export {
   type DeedScript,
   followAdvice,
   type Outcome,
+  type Preset,
   type ShrinkLimits,
   type Shrunk,
   shrink,

@@ -166,6 +166,8 @@ export const faultTable: Readonly<Record<FaultName, FaultShape>> = {
       'an authority requests a wider prefix for a pool through one node; it may overlap other requests',
     ),
   ),
+  outage: special(hourly(2, 'power fails on many machines, and only some return')),
+  upgrade: special(hourly(60, "an older agent restarts, and announces this build's feature level")),
 };
 
 /** The names of all faults. */

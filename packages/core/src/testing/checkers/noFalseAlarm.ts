@@ -42,6 +42,7 @@ const causes: Readonly<Record<string, readonly string[]>> = {
     'forgetUnsafe',
   ],
   forgotten: ['forget', 'leave', 'leaveLive', 'wrongForget', 'forgetUnsafe'],
+  isolated: ['forgetAfter'],
   revoked: ['revoke'],
 };
 

@@ -74,6 +74,8 @@ export type FaultName =
   | 'flap'
   | 'moveName'
   | 'migrateVm'
+  | 'outage'
+  | 'upgrade'
   | 'falseProposal'
   | 'voteTwice'
   | 'falseCheckpoint';

@@ -71,6 +71,8 @@ export interface ClusterOptions {
    * coalesces its space only if all its guardians have level 1. Default: no node announces one.
    */
   readonly featureLevels?: readonly number[];
+  /** Heirs probe addresses before a hold-down ends, as agents do by default. Default: they do not. */
+  readonly probesHoldDowns?: boolean;
   /** Records a readable trace of all events. */
   readonly isTraced?: boolean;
   /** Invariants whose violation does not end the run, for scenarios that show a known limit. */

@@ -24,11 +24,12 @@ import { migrateVm, moveName } from './names.ts';
 import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
 import { rebootCutOff, setOffline } from './offline.ts';
 import { announce, tidyRun, wipeRun } from './operators.ts';
+import { outage } from './outage.ts';
 import { addPool, exclude, growPool } from './pools.ts';
 import { restrict } from './restrict.ts';
 import { rule } from './rulings.ts';
 import { slander } from './slander.ts';
-import { alone, stop, suspect } from './starts.ts';
+import { alone, stop, suspect, upgrade } from './starts.ts';
 import { stranger } from './stranger.ts';
 import { clockFreeze, clockJump, clockSkew, pause, slow } from './times.ts';
 import { withhold } from './withhold.ts';
@@ -109,4 +110,6 @@ export const allFaultEvents: readonly FaultEvent[] = [
   voteTwice,
   falseCheckpoint,
   migrateVm,
+  outage,
+  upgrade,
 ].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));

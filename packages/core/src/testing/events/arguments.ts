@@ -114,6 +114,11 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   wrongForget: [arg('node', 0, 1023, 'the node that receives the command'), other, now],
   forgetUnsafe: [arg('which', 0, 1023, 'even: all dead members; odd: some of them'), now],
   stop: [node, down()],
+  upgrade: [node, down()],
+  outage: [
+    arg('dying', 0, 2 ** 16 - 1, 'a bit for each machine that never returns'),
+    arg('rebooting', 0, 2 ** 16 - 1, 'a bit for each machine that reboots'),
+  ],
   alone: [node, down()],
   suspect: [node, down()],
   linger: [

@@ -1,4 +1,5 @@
 /** How an agent may be stopped and started by whoever looks after it. */
+import { featureLevel } from '../../membership/levels.ts';
 import type { Chance, FaultEvent, FaultName, StartWords } from '../contract/index.ts';
 import { canLose } from '../truth/index.ts';
 import { nodeAt, rateOf } from './pick.ts';
@@ -27,6 +28,19 @@ export const stop: FaultEvent = {
       cluster.after(downMs, () => node.start());
     });
     return `the agent of ${node.name} is stopped for ${downMs} ms`;
+  },
+};
+
+/** Only the announced level changes: every simulated node runs this build's code. */
+export const upgrade: FaultEvent = {
+  name: 'upgrade',
+  hourly: rateOf('upgrade'),
+  draw,
+  play(cluster, args) {
+    const node = nodeAt(cluster, args[0]);
+    if (node.featureLevel === featureLevel || !stop.play(cluster, args)) return undefined;
+    node.featureLevel = featureLevel;
+    return `the agent of ${node.name} is stopped for an upgrade`;
   },
 };
 

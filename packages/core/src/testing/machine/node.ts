@@ -31,6 +31,7 @@ import { Confirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { Forgotten, Handover } from './inner.ts';
 import { lookAtNames } from './names.ts';
+import { probeHoldDowns } from './probe.ts';
 import { publishPools } from './publishPools.ts';
 import { isArmedAfterSend, killsAmong } from './writing.ts';
 
@@ -75,6 +76,7 @@ export class SimNode implements Machine {
   offlineBlocks?: number = 0;
   wallErrorMs?: number = 0;
   featureLevel?: number = 0;
+  /** @internal */ probesHoldDowns?: boolean = false;
   /** Overrides of the default tuning, which apply from the next start. */ tuning: Partial<Tuning>;
   host: number;
   /** The zone that it announces. */ readonly zone: string;
@@ -133,9 +135,10 @@ export class SimNode implements Machine {
     const found = this.run.agentStarted();
     cluster.say(() => `${this.name} starts`);
     const input = disk.startInput(`${this.name}-${this.life}`);
-    const { isLeaving, offlineBlocks = 0 } = this;
+    const { isLeaving, offlineBlocks = 0, probesHoldDowns = false } = this;
     const names = disk.names === undefined ? {} : { names: disk.names };
-    this.take({ ...input, ...words, ...names, found, isLeaving, offlineBlocks });
+    this.take({ ...input, ...words, ...names, found, isLeaving, offlineBlocks, probesHoldDowns });
+    if (probesHoldDowns) probeHoldDowns(this, this.clock);
     this.take({ type: 'announce', body: this.announcement(), level: this.featureLevel ?? 0 });
     cluster.links.started(this);
     this.pollSoon(10);

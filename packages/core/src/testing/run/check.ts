@@ -11,10 +11,20 @@ import { violationError } from './violationError.ts';
 
 type ByChance = Extract<Script['events'], { readonly faults: object }>;
 
+/** Draws the script and the cluster of a seed, as `mainMix` of `@hedgerow/node-agent/testing` does. */
+export type Preset = (seed: number) => {
+  /** What happens. */
+  readonly script: Omit<Script, 'events'> & Record<'events', ByChance>;
+  /** The cluster that it happens to. */
+  readonly options: ClusterOptions;
+};
+
 /** Options of `check`. All have defaults, and the cluster options apply to every run. */
 export interface CheckOptions
   extends Omit<ClusterOptions, 'isTraced' | 'untilMs'>,
     Partial<ByChance> {
+  /** Supplies the defaults of the other options for each seed. Your `actions` and `faultEvents` are added to its own. */
+  readonly preset?: Preset;
   /** A number of seeds, counted from 1, or a list of seeds. Default: 100. */
   readonly seeds?: number | readonly number[];
   /** The initial number of nodes. Default: 5. */
@@ -29,6 +39,7 @@ export interface CheckOptions
 
 /** What it takes besides the options of a cluster. */
 const ownNames: Readonly<Record<Exclude<keyof CheckOptions, keyof ClusterOptions>, true>> = {
+  preset: true,
   seeds: true,
   nodes: true,
   lastsMs: true,
@@ -57,12 +68,16 @@ export interface Checked {
  */
 export function check(options: CheckOptions = {}): Checked {
   mustKnow('option', Object.keys(options), [...Object.keys(ownNames), ...optionNames]);
-  const { seeds = 100, nodes = 5, lastsMs = 1_800_000, script, shrink = {}, ...rest } = options;
-  const { faults, actions, workload, ...cluster } = rest;
-  const scripts = script === undefined ? seedsOf(seeds).map(scriptOf) : [script];
+  const { preset = plainMix, seeds = 100, nodes, lastsMs, script, shrink = {}, ...rest } = options;
+  const { faults, actions, workload, ...given } = rest;
+  if (typeof preset !== 'function')
+    throw new Error('preset must be a function: import mainMix from @hedgerow/node-agent/testing');
   const coverage = new Coverage();
   let [runs, steps, simulatedMs] = [0, 0, 0];
-  for (const each of scripts) {
+  for (const seed of script === undefined ? seedsOf(seeds) : [script.seed]) {
+    const drawn = preset(seed);
+    const each = script ?? scriptOf(drawn.script);
+    const cluster = withDefaults(given, drawn.options);
     const outcome = simulate(each, cluster);
     runs += 1;
     steps += outcome.steps;
@@ -74,14 +89,34 @@ export function check(options: CheckOptions = {}): Checked {
   }
   return { runs, steps, simulatedMs, coverage };
 
-  function scriptOf(seed: number): Script {
-    const events = {
-      faults: faults ?? mixFaults(new Random(seed, 9)),
-      ...(actions === undefined ? {} : { actions }),
-      ...(workload === undefined ? {} : { workload }),
+  function scriptOf(drawn: ReturnType<Preset>['script']): Script {
+    const events: ByChance = {
+      ...drawn.events,
+      ...(faults && { faults }),
+      ...(actions && { actions: [...(drawn.events.actions ?? []), ...actions] }),
+      ...(workload && { workload }),
     };
-    return { seed, nodes, lastsMs, events };
+    return { ...drawn, nodes: nodes ?? drawn.nodes, lastsMs: lastsMs ?? drawn.lastsMs, events };
   }
+}
+
+const plainMix: Preset = (seed) => ({
+  script: {
+    seed,
+    nodes: 5,
+    lastsMs: 1_800_000,
+    events: { faults: mixFaults(new Random(seed, 9)) },
+  },
+  options: {},
+});
+
+/** A given event replaces the preset's event of the same name. The preset's spare addresses fit only its own pools. */
+function withDefaults(given: ClusterOptions, drawn: ClusterOptions): ClusterOptions {
+  const { spare: _, fillsPools: __, ...withoutPools } = drawn;
+  const options = { ...(given.pools === undefined ? drawn : withoutPools), ...given };
+  if (drawn.faultEvents === undefined) return options;
+  const all = [...drawn.faultEvents, ...(given.faultEvents ?? given.deeds ?? [])];
+  return { ...options, faultEvents: [...new Map(all.map((each) => [each.name, each])).values()] };
 }
 
 function seedsOf(seeds: number | readonly number[]): readonly number[] {

@@ -44,6 +44,7 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
   fillsPools: undefined,
   countsWaiters: undefined,
   featureLevels: undefined,
+  probesHoldDowns: undefined,
   isTraced: undefined,
   tolerated: undefined,
   maxSteps: ['whole number', 1],

@@ -130,6 +130,7 @@ export class Cluster implements World<SimNode> {
       countsWaiters: options.countsWaiters ?? false,
     });
     node.offlineBlocks = options.offlineBlocks ?? 0;
+    node.probesHoldDowns = options.probesHoldDowns ?? false;
     // A copy of a machine runs the same version.
     const { featureLevels = options.checkpoints ? [featureLevel] : [] } = options;
     const original = this.nodesOf(signer.member)[0] ?? node;

@@ -1,0 +1,90 @@
+/** `--forget-after` on simulated nodes: the agent's own policy orders `forget`, and a node without a quorum stops allocating. */
+import { hasConfirmedQuorum, isIsolated } from '@hedgerow/core/internal/recovery';
+import { type FaultEvent, type SimNode, tellForget } from '@hedgerow/core/testing';
+import { isApart } from '../agent/status/apart.ts';
+import { silentFor } from '../agent/status/silence.ts';
+import { observeEveryMs, unattendedOrders, type Watch } from '../forgetting/index.ts';
+import type { PeerStatus } from '../report/index.ts';
+
+/** Sets the option on all present and future nodes, until the faults end. */
+export const forgetAfter: FaultEvent = {
+  name: 'forgetAfter',
+  args: [{ name: 'afterMs', says: 'the value of the option', least: 30_000, most: 300_000 }],
+  hourly: () => 0,
+  draw: () => [],
+  play(cluster, [afterMs = 0]) {
+    const observers: (() => void)[] = [];
+    const observe = (): void => {
+      if (cluster.healedAtMs !== undefined) return;
+      for (const node of cluster.nodes) {
+        observers[node.index] ??= observerOf(node as SimNode, afterMs);
+        observers[node.index]?.();
+      }
+      cluster.after(observeEveryMs(afterMs), observe);
+    };
+    observe();
+    return `all nodes run with --forget-after ${afterMs} ms`;
+  },
+};
+
+function observerOf(node: SimNode, afterMs: number): () => void {
+  const { cluster } = node;
+  const dueMembers = policyOf(node, afterMs);
+  let quorumAtMs = cluster.nowMs;
+  return () => {
+    const { state, replica } = node;
+    if (state === undefined || node.pausedUntilMs > cluster.nowMs) return;
+    if (hasConfirmedQuorum(state)) quorumAtMs = cluster.nowMs;
+    if (cluster.nowMs - quorumAtMs >= afterMs && !isIsolated(state))
+      node.take({ type: 'isolated', afterMs });
+    const isIdle = !state.booted || state.quarantined || state.isLeaving;
+    if (isIdle || !replica?.admissions.mayOrder(node.member)) return;
+    for (const member of dueMembers()) {
+      if (cluster.nodesOf(member).some(({ isDead }) => !isDead))
+        cluster.wronglyForgotten.add(member);
+      cluster.tried.add('forget');
+      cluster.say(() => `— ${node.name} forgets ${member} after ${afterMs} ms`);
+      tellForget(node, member, false);
+    }
+  };
+}
+
+/** Call the result every `observeEveryMs`. It returns the members that the node must now forget. */
+export function policyOf(node: SimNode, afterMs: number): () => readonly string[] {
+  const ordered = new Set<string>();
+  let watch: Watch = { gone: {}, forgotten: {} };
+  let [life, read] = [-1, 0];
+  return () => {
+    const passedMs = life === node.life ? observeEveryMs(afterMs) : 0;
+    if (passedMs === 0) {
+      watch = { gone: {}, forgotten: watch.forgotten };
+      ordered.clear();
+    }
+    const refused = node.forgotten
+      .slice(read)
+      .filter(({ member, outcome }) => ordered.delete(member) && outcome === 'refused')
+      .map(({ member }) => member);
+    [life, read] = [node.life, node.forgotten.length];
+    const orders = unattendedOrders(watch, { peers: peersOf(node), passedMs, afterMs, refused });
+    watch = orders.watch;
+    for (const member of orders.dial)
+      node.cluster.links.send(node, member, { type: 'syncHash', hash: node.replica?.mark() ?? '' });
+    const due = orders.forget.filter((member) => !ordered.has(member));
+    for (const member of due) ordered.add(member);
+    return due;
+  };
+}
+
+/** The fields of `status` that the policy reads. */
+function peersOf({ state, replica, cluster, clock, member: self }: SimNode): readonly PeerStatus[] {
+  const env = { nowMs: clock.localMs(cluster.nowMs) };
+  const parts = { shell: { state }, env } as Parameters<typeof isApart>[0];
+  const others = [...(replica?.present.keys() ?? [])].filter((member) => member !== self);
+  return others.map((member) => {
+    const connected = state?.peers.get(member)?.connected === true;
+    const apart = !connected && isApart(parts, member);
+    const revoked = !replica?.admissions.isAdmitted(member);
+    const lastHeardMs = silentFor(parts, member);
+    return { member, name: member, connected, apart, revoked, lastHeardMs } as PeerStatus;
+  });
+}

@@ -1,0 +1,146 @@
+/** The main mix: what ships is always on, and each other feature and each fault is drawn independently. */
+import type { Tuning } from '@hedgerow/core/cluster';
+import { featureLevel } from '@hedgerow/core/internal/levels';
+import type { Pool } from '@hedgerow/core/pool';
+import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
+import {
+  type ClusterOptions,
+  type FaultEvent,
+  type FaultName,
+  type Faults,
+  faultNames,
+  faultTable,
+  type Preset,
+  Random,
+  survivableFaultEvents,
+} from '@hedgerow/core/testing';
+import { claimsRunDir } from './claimsRunDir.ts';
+import { forgetAfter } from './forgetAfter.ts';
+
+/** The share of seeds that have each feature. */
+const shares = {
+  yjsReplica: 0.3,
+  defaultTimers: 0.3,
+  defaultWatermarks: 0.5,
+  olderAgents: 0.25,
+  forgetAfter: 0.25,
+  offlineBlocks: 0.2,
+  zones: 0.25,
+  partialMesh: 0.06,
+  twoFounders: 0.15,
+  dualStack: 0.25,
+  singleAddresses: 0.4,
+  smallPool: 0.6,
+  sticky: 0.6,
+  earlyOperator: 0.3,
+};
+
+type Feature = keyof typeof shares;
+
+/** The share of seeds that have these events, which are ordinary use or need another fault first. */
+const frequent: Faults = {
+  ...{ forget: 0.5, forgetUnsafe: 0.3, rule: 0.5, upgrade: 0.8, join: 0.4, partition: 0.4 },
+  ...{ moveName: 0.4, migrateVm: 0.4, seek: 0.3, migrate: 0.2, growPool: 0.2, wrongForget: 0.25 },
+};
+
+/** Events per node and hour, least and most. Announcements fill the set, so that checkpoints fall due. */
+const workload: Readonly<Record<string, readonly [number, number]>> = {
+  add: [5, 60],
+  del: [5, 120],
+  retry: [1, 20],
+  announce: [10, 120],
+};
+
+const faultEvents: readonly FaultEvent[] = [
+  ...survivableFaultEvents.map((event): FaultEvent => {
+    const rates = workload[event.name];
+    return rates ? { ...event, hourly: (_, random) => random.scaled(...rates) } : event;
+  }),
+  forgetAfter,
+];
+
+/** The features of a seed. */
+export function featuresOf(seed: number): readonly string[] {
+  const random = new Random(seed, 31);
+  return Object.entries(shares).flatMap(([name, share]) => (random.chance(share) ? [name] : []));
+}
+
+/**
+ * Draws a cluster and 10 minutes of faults. Checkpoints, feature levels, the hold-down probe and the real run-directory code are always
+ * on. Rollbacks and clones stay within what guardians survive. What a seed draws may change between releases.
+ */
+export function mainMix(seed: number): ReturnType<Preset> {
+  const features = featuresOf(seed);
+  const has = (feature: Feature): boolean => features.includes(feature);
+  const random = new Random(seed, 32);
+  const nodes = has('partialMesh') ? 10 + random.below(3) : 3 + random.below(6);
+  const afterMs = Math.round(random.scaled(has('defaultTimers') ? 180_000 : 30_000, 300_000));
+  const actions = has('forgetAfter') ? [{ atMs: 0, name: forgetAfter.name, args: [afterMs] }] : [];
+  const older = featureLevel - 1;
+  const options: ClusterOptions = {
+    ...poolsOf(has, random),
+    tuning: tuningOf(has, random),
+    faultEvents,
+    runDir: claimsRunDir,
+    checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
+    featureLevels: has('olderAgents') ? [older, featureLevel, older] : [featureLevel],
+    countsWaiters: true,
+    probesHoldDowns: true,
+    founders: has('twoFounders') ? 2 : 1,
+    zones: has('zones') ? 3 : 0,
+    offlineBlocks: has('offlineBlocks') ? 1 + random.below(2) : 0,
+    operator: has('earlyOperator') ? 'early' : 'late',
+    fillsPools: has('smallPool'),
+    ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
+  };
+  const events = { faults: faultsOf(new Random(seed, 33)), actions };
+  return { script: { seed, nodes, lastsMs: 600_000, events }, options };
+}
+
+/** Few faults in most seeds, so that each takes effect, at rates at which it strikes within the run. */
+function faultsOf(random: Random): Faults {
+  const density = random.scaled(0.03, 0.3);
+  const faults: Partial<Record<FaultName, number>> = {};
+  for (const name of faultNames) {
+    const { unit, most } = faultTable[name];
+    const rate =
+      unit === 'share'
+        ? random.scaled(most / 100, most / 2)
+        : random.scaled(Math.max(1, most / 4), Math.max(6, most));
+    if (random.chance(frequent[name] ?? density)) faults[name] = rate;
+  }
+  return faults;
+}
+
+/** The first pool is a quarter of the spare addresses, so it can grow. */
+function poolsOf(has: (feature: Feature) => boolean, random: Random): ClusterOptions {
+  const blockBits = has('singleAddresses') ? 0 : has('smallPool') ? 2 + random.below(2) : 6;
+  const bits = has('smallPool') ? 5 + Math.sign(blockBits) : blockBits + 6;
+  const offset = random.below(4) << bits;
+  const layout = { blockLength: 32 - blockBits, subnet: 'pool' } as const;
+  const sticky = has('sticky') && { stickyMs: random.chance(0.5) ? 120_000 : 86_400_000 };
+  const prefix = `10.96.${offset >> 8}.${offset & 255}/${32 - bits}`;
+  const four: Pool = { name: 'default', prefix, ...layout, ...sticky };
+  const six = { name: 'six', prefix: `fd00::/${128 - bits}`, blockLength: 128 - blockBits };
+  return {
+    pools: has('dualStack') ? [four, { ...four, ...six }] : [four],
+    spare: { name: 'spare', prefix: `10.96.0.0/${30 - bits}`, ...layout },
+  };
+}
+
+/** With short timers, reclaims and the ends of hold-downs meet the faults. */
+function tuningOf(has: (feature: Feature) => boolean, random: Random): Partial<Tuning> {
+  const timers = {
+    heartbeatMs: 10_000,
+    reclaimMs: random.scaled(120_000, 300_000),
+    forgetRestMs: random.scaled(60_000, 600_000),
+    withdrawAfterMs: random.scaled(5_000, 120_000),
+  };
+  const lowFree = 1 + random.below(has('singleAddresses') ? 2 : 8);
+  const watermarks = { lowFree, highFree: 2 * lowFree, reserveBlocks: random.below(3) };
+  return {
+    ...(!has('defaultTimers') && timers),
+    ...(!has('defaultWatermarks') && watermarks),
+    ...(has('partialMesh') && { meshUpTo: 4 }),
+  };
+}
