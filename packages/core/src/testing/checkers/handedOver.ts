@@ -8,6 +8,14 @@ export function isVm(name: string | undefined): boolean {
   return name?.startsWith('virt-launcher-') === true;
 }
 
+/** True for a VM's second pod. Its guest has the address already, so the pool's restrictions on new allocations do not apply. */
+export function isSecondPod({ state, cluster }: Machine, address: number, name?: string): boolean {
+  if (!isVm(name)) return false;
+  const block = cluster.space.prefixOf(address >> 8);
+  const blocks = [...(state?.blocks.values() ?? [])];
+  return blocks.some(({ prefix, phase }) => prefix === block && phase === 'borrowed');
+}
+
 interface Pod {
   readonly node: Machine;
   readonly address: number;

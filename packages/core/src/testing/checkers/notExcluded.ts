@@ -1,5 +1,6 @@
 /** S9: what a pool excludes is given to nobody any more. */
 import type { Checker } from '../contract/index.ts';
+import { isSecondPod } from './handedOver.ts';
 import { knownPool } from './knownPool.ts';
 
 /** Looks at each address when a container gets it. While the agent is down plugins know what it knew. */
@@ -7,7 +8,8 @@ export function notExcluded(): Checker {
   return {
     invariant: 'S9',
     says: 'no node gives an address newly that it knows to be excluded',
-    claimed(node, address) {
+    claimed(node, address, name) {
+      if (isSecondPod(node, address, name)) return undefined;
       const { space } = node.cluster;
       const pool = knownPool(node, address);
       const prefix = pool?.exclude?.find((each) => {

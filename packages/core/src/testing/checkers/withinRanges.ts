@@ -3,6 +3,7 @@ import { parseAddress } from '../../address/index.ts';
 import { inSpans, parseSpan } from '../../address/spans.ts';
 import { must } from '../../result.ts';
 import type { Checker } from '../contract/index.ts';
+import { isSecondPod } from './handedOver.ts';
 import { knownPool } from './knownPool.ts';
 
 /** Looks at each address when a container gets it. It reads the pool as written, and does not use the code that selects addresses. */
@@ -10,7 +11,8 @@ export function withinRanges(): Checker {
   return {
     invariant: 'S14',
     says: 'no node allocates automatically where it knows the pool to be disabled, static or outside its ranges',
-    claimed(node, address) {
+    claimed(node, address, name) {
+      if (isSecondPod(node, address, name)) return undefined;
       const pool = knownPool(node, address);
       if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined)
         return undefined;

@@ -3,6 +3,7 @@
  * half of the rest of forgotten blocks, others may use them, and no container gets an address.
  */
 import { areBlocksConfirmed } from '../../cluster/index.ts';
+import { isIsolated } from '../../cluster/register/index.ts';
 import type { Machine } from '../contract/index.ts';
 
 /** The wall clock at the start of a run: far enough from the epoch for a clock to be unset. */
@@ -22,7 +23,8 @@ export class Confirmation {
   note(machine: Machine, isStep: boolean = false): void {
     const { state, cluster, pausedUntilMs } = machine;
     if (state === undefined) return;
-    if (areBlocksConfirmed(state)) {
+    if (isIsolated(state)) this.atMs = Number.NEGATIVE_INFINITY;
+    else if (areBlocksConfirmed(state)) {
       if (pausedUntilMs > cluster.nowMs) return;
       this.atMs = cluster.nowMs;
       this.restMs = state.tuning.forgetRestMs;
