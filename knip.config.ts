@@ -55,7 +55,7 @@ const config: KnipConfig = {
         // Started by startAttack.ts, as a process of its own.
         'redteam/attacker.ts',
         'sim/golden/record.ts',
-        'sim/report/{lies,nightly}.ts',
+        'sim/report/lies.ts',
       ],
       project: '**/*.{ts,mjs}',
       // A file that this test itself writes.

@@ -2,13 +2,13 @@
 // Run it with `npm run example -- simulate`.
 import {
   allCheckers,
-  allFaultEvents,
   type Checked,
   type Checker,
   check,
   type FaultEvent,
   nodeAt,
 } from '@hedgerow/core/testing';
+import { mainMix } from '@hedgerow/node-agent/testing';
 
 /** A deployment that starts ten containers on one node at once, a few times an hour. */
 const deploy: FaultEvent = {
@@ -38,10 +38,12 @@ function patient(most: number): Checker {
 /** Throws at the first violation, with the shortest run that reproduces it. */
 export function trial(most: number): Checked {
   return check({
+    preset: mainMix,
     seeds: 2,
+    pools: [{ name: 'default', prefix: '10.32.0.0/20', blockLength: 26, subnet: 'pool' }],
     nodes: 4,
     faults: { lose: 0.05, crash: 2, partition: 1 },
-    faultEvents: [...allFaultEvents, deploy],
+    faultEvents: [deploy],
     checkers: () => [...allCheckers(), patient(most)],
   });
 }

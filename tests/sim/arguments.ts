@@ -13,6 +13,7 @@ const options = {
   checkpoints: { type: 'string' },
   replay: { type: 'string' },
   claims: { type: 'boolean', default: false },
+  main: { type: 'boolean', default: false },
   night: { type: 'boolean', default: false },
   trace: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
@@ -31,7 +32,7 @@ export interface Arguments {
   /** What `--replay` names. */
   readonly script: Script | undefined;
   readonly claims: boolean;
-  readonly night: boolean;
+  readonly main: boolean;
   readonly trace: boolean;
   readonly help: boolean;
 }
@@ -42,6 +43,7 @@ export function readArguments(args: readonly string[]): Arguments {
   const { checkpoints, faults, for: lasts, hours, nodes, replay, seed, steps, ...flags } = values;
   return {
     ...flags,
+    main: flags.main || flags.night,
     seed: numberOf('seed', seed, 0),
     nodes: numberOf('nodes', nodes, 1),
     hours: numberOf('hours', hours, 0),

@@ -10,27 +10,27 @@ import {
   shrink,
   simulate,
 } from '@hedgerow/core/testing';
+import { mainMix } from '@hedgerow/node-agent/testing';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { type Arguments, readArguments } from './arguments.ts';
-import { checkpointCounts, countsText } from './report/checkpointMix.ts';
-import { nightlyRun } from './report/nightlyMix.ts';
+import { checkpointCounts, countsText } from './report/checkpointCounts.ts';
 
-const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--claims] [--night] [--checkpoints N] [--trace]
-npm run sim -- --replay FILE [--claims] [--night] [--checkpoints N] [--trace]
+const usage = `npm run sim -- [--seed N] [--nodes 5] [--hours 1] [--steps N] [--faults JSON] [--for 10m] [--claims] [--main] [--checkpoints N] [--trace]
+npm run sim -- --replay FILE [--claims] [--main] [--checkpoints N] [--trace]
 
 Runs one seed, or with --for as many as fit, from --seed on. --faults takes rates by name, {"lose":0.1}; without it
-each seed draws its own mix. --claims: the real run directory over files in memory, in place of a model. --night: the mix, nodes and
-hours of the nightly run's seed. --checkpoints: the cluster makes a checkpoint every N entries.
+each seed draws its own mix. --claims: the real run directory over files in memory, in place of a model. --main (or --night): the cluster and
+faults that the main mix draws for the seed. --checkpoints: the cluster makes a checkpoint every N entries.
 A run that violates an invariant is shortened and written to a file for --replay.`;
 
 const values = argumentsOrExit();
 
 /** What a run of this seed has besides its script. */
 function optionsOf(seed: number): ClusterOptions {
-  const night = values.night ? nightlyRun(seed).options : {};
+  const drawn = values.main ? mainMix(seed).options : {};
   const { claims, checkpoints: entries } = values;
   return {
-    ...night,
+    ...drawn,
     ...(claims && { runDir: claimsRunDir }),
     ...(entries !== undefined && { checkpoints: { entries, everyMs: 10_000 } }),
   };
@@ -61,7 +61,7 @@ function replay(script: Script): number {
 }
 
 function scriptOf(seed: number): Script {
-  if (values.night) return nightlyRun(seed).script;
+  if (values.main) return mainMix(seed).script;
   const { nodes, hours, faults = mixFaults(new Random(seed, 9)) } = values;
   return { seed, nodes, lastsMs: hours * 3_600_000, events: { faults } };
 }
@@ -134,12 +134,12 @@ function broken(outcome: Outcome, seed: number): number {
 function commandOf(seed: number): string {
   const faults = values.faults === undefined ? '' : ` --faults '${JSON.stringify(values.faults)}'`;
   const steps = values.steps === undefined ? '' : ` --steps ${values.steps}`;
-  const size = values.night ? '' : ` --nodes ${values.nodes} --hours ${values.hours}`;
+  const size = values.main ? '' : ` --nodes ${values.nodes} --hours ${values.hours}`;
   return `npm run sim -- --seed ${seed}${size}${steps}${faults}${flags()}`;
 }
 
 function flags(): string {
   const checkpoints =
     values.checkpoints === undefined ? '' : ` --checkpoints ${values.checkpoints}`;
-  return `${values.claims ? ' --claims' : ''}${values.night ? ' --night' : ''}${checkpoints}`;
+  return `${values.claims ? ' --claims' : ''}${values.main ? ' --main' : ''}${checkpoints}`;
 }

@@ -2,10 +2,7 @@
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { countPieces, Turnover } from '../../bench/churn/turnover.ts';
-import { sample } from '../support/sample.ts';
 import { fragments } from './mutants/fragments.ts';
-import { coalesceFrom } from './report/coalesceMix.ts';
-import { nightlyRun } from './report/nightlyMix.ts';
 
 /** Pieces per prefix after 16 replacements, once the last hold-down has ended. */
 function ratioAt(level: number): number {
@@ -23,10 +20,4 @@ it('pieces stay within twice the prefixes when nodes leave and are forgotten, bu
 
 it.each(Object.entries(fragments))('%s', (_, play) => {
   expect(play(testing)).toBe(undefined);
-});
-
-const seeds = Array.from({ length: 14 }, (_, at) => coalesceFrom + 3 + at);
-it.each(sample(seeds, 14))('seed %i breaks no invariant', (seed) => {
-  const { script, options } = nightlyRun(seed);
-  expect(testing.simulate(script, options).violation).toBe(undefined);
 });

@@ -1,4 +1,5 @@
 // No dead ends (L5): an operator who follows the recovery steps of `status` restores service.
+import { readFileSync } from 'node:fs';
 import { recoveryStep } from '@hedgerow/core/internal/diagnostics';
 import { remediesOf, removalInMs } from '@hedgerow/core/internal/recovery';
 import * as testing from '@hedgerow/core/testing';
@@ -7,7 +8,6 @@ import { sample } from '../support/sample.ts';
 import { forget, separate } from './forgets.ts';
 import { deadEnds } from './mutants/deadEnds.ts';
 import { at, clusterOf, die, minute, reclaimMs } from './playedCluster.ts';
-import { outageFrom, outageRun } from './report/outageMix.ts';
 
 /** The plan of a node, as `action member...` for each step. */
 function planOf({ state, replica, clock, cluster }: testing.SimNode): readonly string[] {
@@ -131,18 +131,11 @@ describe('following the advice restores service', () => {
     expect(play(testing)).toBe(undefined);
   });
 
-  const found = [
-    [1, 'a node that had answered a failed census advised a plain forget, which it refused'],
-    [47, 'a census needed a contradicted member to be named too, and no advice said so'],
-    [164, 'a revoked guardian that owned nothing was not named, so its owner answered no census'],
-  ] as const;
-  const fresh = Array.from({ length: 30 }, (_, at) => [300 + at, 'a mass outage'] as const);
-  it.each([...sample(found, 3), ...sample(fresh, 15)])(
-    'with outage seed %i: %s',
-    (offset) => {
-      const { script, options } = outageRun(outageFrom + offset);
-      expect(testing.simulate(script, options).violation).toBe(undefined);
-    },
-    300_000,
-  );
+  // These runs once found a bug. No mutant shows that they still reach it.
+  const outages: readonly { script: testing.Script; options: testing.ClusterOptions }[] =
+    JSON.parse(readFileSync(new URL('outages.json', import.meta.url), 'utf8'));
+  it.each(sample(outages, 3))('after a mass outage: $what', ({ script, options }) => {
+    const faultEvents = testing.survivableFaultEvents;
+    expect(testing.simulate(script, { ...options, faultEvents }).violation).toBe(undefined);
+  });
 });

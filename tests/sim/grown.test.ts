@@ -4,7 +4,6 @@ import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
 import { grownApart } from './mutants/pooling.ts';
-import { growthRun } from './report/growthMix.ts';
 
 it('carries out one of several requests that overlap across a partition', () => {
   expect(grownApart(testing)).toBe(undefined);
@@ -13,7 +12,22 @@ it('carries out one of several requests that overlap across a partition', () => 
 it.each(sample([1, 2, 3, 4, 5, 6, 7, 8], 8))(
   'nodes agree on grown pools, and use them, seed %i',
   (seed) => {
-    const { script, options } = growthRun(seed);
+    const faults = {
+      growPool: 30,
+      addPool: 12,
+      surge: 12,
+      partition: 6,
+      crash: 6,
+      leave: 4,
+      join: 6,
+    };
+    const script = { seed, nodes: 5, lastsMs: 600_000, events: { faults } };
+    const [prefix, room, blockLength] =
+      seed % 2 === 0
+        ? [`10.96.${seed - 1}.0/25`, '10.96.0.0/21', 28]
+        : [`fd00:96::${seed}00/121`, 'fd00:96::/117', 124];
+    const pool = { name: 'default', prefix, blockLength, subnet: 'pool' } as const;
+    const options = { pools: [pool], spare: { ...pool, name: 'spare', prefix: room } };
     const { violation, cluster } = testing.simulate(script, options);
     expect(violation).toBe(undefined);
     const replicas = cluster.nodes.flatMap(({ replica }) => replica ?? []);

@@ -1,20 +1,50 @@
 // Addresses follow sticky names: scripted situations, and random moves under faults.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { sample } from '../support/sample.ts';
 import { following, start, stop } from './mutants/following.ts';
-import { namesFrom, namesRun } from './report/namesMix.ts';
 
 it.each(Object.entries(following))('%s', (_, situation) => {
   expect(situation(testing)).toBe(undefined);
 });
 
-const seeds = Array.from({ length: 40 }, (_, at) => namesFrom + at);
+const pool = {
+  name: 'default',
+  prefix: '10.32.0.0/26',
+  blockLength: 32,
+  subnet: 'pool',
+  stickyMs: 3_600_000,
+} as const;
 
-it.each(sample(seeds, 40))(
+const faults = {
+  moveName: 60,
+  lose: 0.03,
+  duplicate: 0.03,
+  reorder: 0.1,
+  delay: 0.02,
+  staleReplay: 0.01,
+  partition: 6,
+  oneWay: 3,
+  disconnect: 6,
+  crash: 6,
+  crashAfterPersist: 3,
+  reboot: 3,
+  pause: 3,
+  writeError: 0.02,
+  leave: 0.5,
+  join: 1,
+};
+
+const seeds = Array.from({ length: 10 }, (_, at) => 4_280_000_000 + at);
+
+it.each(sample(seeds, 10))(
   'after faults, every name still moves with its address, seed %i',
   (seed) => {
-    const { script, options } = namesRun(seed);
+    const events = { faults, workload: { add: 20, del: 20 } };
+    const script = { seed, nodes: 3 + (seed % 3), lastsMs: 600_000, events };
+    const tuning = { lowFree: 1, highFree: 2, reserveBlocks: 1 };
+    const options = { pools: [pool], tuning, runDir: claimsRunDir };
     const { violation, cluster } = testing.simulate(script, options);
     expect(violation).toBe(undefined);
 

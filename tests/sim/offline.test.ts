@@ -1,18 +1,8 @@
-// Offline blocks: machines reboot while they are cut off, under the faults of the other mixes.
+// Offline blocks: machines reboot while they are cut off.
 import * as testing from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
-import { sample } from '../support/sample.ts';
 import { edgeSites } from './mutants/edgeSites.ts';
-import { nightlyRun } from './report/nightlyMix.ts';
-import { offlineFrom } from './report/offlineMix.ts';
-
-const seeds = Array.from({ length: 60 }, (_, at) => offlineFrom + at);
-
-it.each(sample(seeds, 32))('keeps every invariant, seed %i', (seed) => {
-  const { script, options } = nightlyRun(seed);
-  expect(testing.simulate(script, options).violation).toBe(undefined);
-});
 
 it.each(['rebootedAlone', 'wipedOffline', 'closedAndReopened'] as const)(
   '%s, with the files and the code of the agent and the plugin',

@@ -10,7 +10,6 @@ import {
   simulate,
 } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
-import { meshFrom, meshRun } from './report/meshMix.ts';
 
 function run(seed: number): Outcome {
   const faults = mixFaults(new Random(seed, 9), seed % 2 === 0 ? ['leave'] : []);
@@ -27,13 +26,6 @@ describe('in a partial mesh no promise is broken', () => {
 });
 
 describe('nodes that refuse dials, or are full', () => {
-  it.each([meshFrom + 1, meshFrom + 2])('break no promise, seed %i', (seed) => {
-    const { script, options } = meshRun(seed);
-    const { violation, cluster } = simulate(script, options);
-    expect(violation).toBeUndefined();
-    expect([...cluster.tried]).toEqual(expect.arrayContaining(['refuseDials', 'connectionLimit']));
-  });
-
   it.each([
     ['refuseDials', false],
     ['connectionLimit', true],

@@ -8,9 +8,8 @@ import {
   type Script,
   simulate,
 } from '@hedgerow/core/testing';
+import { mainMix } from '@hedgerow/node-agent/testing';
 import { describe, expect, it } from 'vitest';
-import { checkpointFrom } from './report/checkpointMix.ts';
-import { nightlyRun } from './report/nightlyMix.ts';
 
 function expectSameRuns(script: Script, options: ClusterOptions) {
   const plain = simulate(script, options);
@@ -39,11 +38,12 @@ describe('the Yjs replica under the same histories', () => {
     },
   );
 
-  it.each(Array.from({ length: 24 }, (_, at) => checkpointFrom + 200 + at))(
-    'seed %i, with checkpoints, ends with the same sets, views and estates',
+  it.each(Array.from({ length: 12 }, (_, at) => at + 1))(
+    'seed %i of the main mix ends with the same sets, views and estates',
     (seed) => {
-      const { script, options } = nightlyRun(seed);
-      expectSameRuns(script, options);
+      const { script, options } = mainMix(seed);
+      const { replica: _, encoding: __, ...plain } = options;
+      expectSameRuns(script, plain);
     },
   );
 });

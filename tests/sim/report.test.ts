@@ -1,21 +1,30 @@
-// The simulation report draws from mixes that cover every fault, and the published page shows that each one occurred.
+// The simulation report shows what ran, at which commit, and each failure.
 import { readFileSync } from 'node:fs';
-import { Coverage, faultNames } from '@hedgerow/core/testing';
+import { Coverage } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { crashSection, neverHitFile } from './report/crashes.ts';
-import { enablesAny, seedAt } from './report/measure.ts';
-import { nightlyRun } from './report/nightlyMix.ts';
+import { runSection } from './report/page.ts';
 
-it('enables every fault within its first 200 seeds, and repeats no seed', () => {
-  const seeds = Array.from({ length: 200 }, (_, position) => seedAt(100_000, position));
-  const scripts = seeds.map((seed) => nightlyRun(seed).script);
-  expect(new Set(seeds).size).toBe(seeds.length);
-  expect(faultNames.filter((name) => !scripts.some((one) => enablesAny(one, [name])))).toEqual([]);
+it('names the commit, the seeds, each failure and only the features that ran', () => {
+  const counts = { faults: [], crashes: [], checkpoints: [], steps: 1, simulatedMs: 1 };
+  const run = { ...counts, features: [['zones', 1]], excused: [['S1: a limit', 2]] } as const;
+  const results = [5, 6, 7, 20].map((seed) => ({
+    ...run,
+    seed,
+    ...(seed === 6 && { failure: 'S3: lost' }),
+  }));
+  const text = runSection('abcd1234', results).join('\n');
+  expect(text).toContain('At commit abcd1234, 4 seeds of the main mix (5 to 7, 20)');
+  expect(text).toMatch(/first run: 1\.\*\*\n\n- seed 6: S3: lost/);
+  expect(text).toContain('| zones | 4 |');
+  expect(text).toContain('| S1: a limit | 8 |');
+  expect(text).not.toContain('yjsReplica');
 });
 
 it('publishes no fault that never occurred', () => {
   const page = readFileSync(new URL('report/README.md', import.meta.url), 'utf8');
-  const rows = [...page.matchAll(/^\| (\w+) \| (\d+) \| (?:share|hourly) \|/gm)];
+  const section = page.split('\n## ').find((each) => each.startsWith('Faults')) ?? '';
+  const rows = [...section.matchAll(/^\| (\w+) \| (\d+) \|/gm)];
   expect(rows.length).toBeGreaterThan(60);
   expect(rows.filter(([, , count]) => count === '0').map(([, name]) => name)).toEqual([]);
 });

@@ -6,11 +6,11 @@ import {
   simulate,
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
-import { nightlyRun } from '../report/nightlyMix.ts';
+import { mainMix } from '@hedgerow/node-agent/testing';
 
 /** One run: how it is made, by name, and its seed. */
 export interface GoldenRun {
-  readonly kind: 'swarm' | 'nightly' | 'chosen';
+  readonly kind: 'swarm' | 'main' | 'chosen';
   readonly seed: number;
 }
 
@@ -29,7 +29,7 @@ const special = ['leave', 'wrongForget', 'equivocate'] as const;
 /** All runs, in the order in which they are stored. */
 export const goldenRuns: readonly GoldenRun[] = [
   ...seeds('swarm', 700, 24),
-  ...seeds('nightly', 950_000_000, 8),
+  ...seeds('main', 1, 16),
   ...seeds('chosen', 4_000, 10),
 ];
 
@@ -44,10 +44,9 @@ export function play({ kind, seed }: GoldenRun): Golden {
 }
 
 function simulateOne(kind: GoldenRun['kind'], seed: number): ReturnType<typeof simulate> {
-  if (kind === 'nightly') {
-    const { script, options } = nightlyRun(seed);
-    // A quarter of a night's seed has all its kinds of trouble.
-    return simulate({ ...script, lastsMs: halfHourMs }, options);
+  if (kind === 'main') {
+    const { script, options } = mainMix(seed);
+    return simulate(script, options);
   }
   const isChosen = kind === 'chosen';
   const faults = mixFaults(new Random(seed, 9), isChosen ? special : []);

@@ -1,59 +1,71 @@
-// Writes tests/sim/report/README.md: `npm run sim:report -- --minutes 10`, in minutes of CPU time. The mutants' results come
-// from mutants.json, which `npm run sim:mutants -- --record` writes.
-import { readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+// `npm run sim:report -- --seed N --seeds 1000` runs seeds of the main mix and writes their sections of README.md.
+// Results are kept by commit in .cache, and no seed runs twice. A stopped run thus resumes, and processes with different seeds add up.
+// `--minutes` ends the run early. `--convergence` also measures that section again.
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { CodeScore } from './codeMutants.ts';
+import { cache } from '../../../scripts/setup/paths.mjs';
+import { sourceCommit } from './commit.ts';
 import { type Condition, convergenceOf } from './convergence.ts';
-import { neverHitFile } from './crashes.ts';
-import type { Lies } from './liesSection.ts';
-import { missingFaults, runSwarm } from './measure.ts';
-import { pageOf, withSwarm } from './page.ts';
-import { addUp, type Partial } from './partials.ts';
+import { crashSection, neverHitFile } from './crashes.ts';
+import { coverageOf, missingFaults, runSeed, type SeedResult } from './measure.ts';
+import { convergenceSection, faultSection, runSection } from './page.ts';
 import { pictureOf } from './picture.ts';
-import type { MutantResult } from './protocolMutants.ts';
-import { costWith, speedOf } from './speed.ts';
+import { withSection } from './section.ts';
 
 const { values } = parseArgs({
   options: {
-    seed: { type: 'string', default: '100000' },
-    minutes: { type: 'string' },
-    keep: { type: 'boolean', default: false },
-    partials: { type: 'string', multiple: true, default: [] },
+    seed: { type: 'string' },
+    seeds: { type: 'string', default: '300' },
+    minutes: { type: 'string', default: '100000' },
+    convergence: { type: 'boolean', default: false },
   },
 });
-const here = dirname(fileURLToPath(import.meta.url));
-const partials = values.partials.map((path) => JSON.parse(readFileSync(path, 'utf8')) as Partial);
-const minutes = Number(values.minutes ?? (partials.length > 0 ? 0 : 10));
-const swarm = runSwarm(Number(values.seed), minutes * 60_000, addUp(partials));
-const problems = [
-  ...missingFaults(swarm.coverage).map((name) => `the fault ${name} never occurred`),
-  ...swarm.violations.map(
-    ({ seed, violation }) =>
-      `${violation.invariant} is violated: npm run sim -- --night --seed ${seed}`,
-  ),
-];
-for (const problem of problems) process.stderr.write(`${problem}\n`);
-if (problems.length > 0) process.exitCode = 1;
-writeFileSync(join(here, 'neverHit.csv'), neverHitFile(swarm.coverage));
-const lies = JSON.parse(readFileSync(join(here, 'lies.json'), 'utf8')) as Lies;
-// With `--keep` the run alone is written anew: speeds and convergence stay as they were measured.
-if (values.keep) {
-  const path = join(here, 'README.md');
-  writeFileSync(path, withSwarm(readFileSync(path, 'utf8'), swarm, lies));
-  process.exit();
+const [first, count, minutes] = [numberOf('seed'), numberOf('seeds'), numberOf('minutes')];
+const commit = sourceCommit();
+const journal = join(cache, `simulation-${commit}.jsonl`);
+mkdirSync(cache, { recursive: true });
+appendFileSync(journal, '');
+
+const done = new Set(recorded().map(({ seed }) => seed));
+for (let seed = first; seed < first + count && performance.now() < minutes * 60_000; seed += 1) {
+  if (done.has(seed)) continue;
+  const result = runSeed(seed);
+  appendFileSync(journal, `${JSON.stringify(result)}\n`);
+  process.stderr.write(`seed ${seed}: ${result.failure ?? 'passed'}\n`);
 }
-const speeds = [speedOf(10, 4_000_000), speedOf(50, 4_000_000), speedOf(200, 4_000_000)];
-const costs = [0, 1_000, 10_000, 50_000].map((records) => costWith(records, 72, 2));
-const conditions: readonly Condition[] = ['quiet', 'lossy', 'partition'];
-const convergence = [3, 5, 10, 20, 50, 100, 200].flatMap((nodes) =>
-  conditions.map((condition) => convergenceOf(nodes, condition, 11)),
-);
-const mutants = JSON.parse(
-  readFileSync(join(here, 'mutants.json'), 'utf8'),
-) as readonly MutantResult[];
-const codeMutants = JSON.parse(readFileSync(join(here, 'mutationScore.json'), 'utf8')) as CodeScore;
-const page = pageOf({ swarm, lies, speeds, costs, convergence, mutants, codeMutants });
-writeFileSync(join(here, 'README.md'), page);
-writeFileSync(join(here, 'convergence.svg'), pictureOf(convergence));
+
+const results = recorded();
+const coverage = coverageOf(results);
+const sections = [runSection(commit, results), faultSection(coverage), crashSection(coverage)];
+if (values.convergence) {
+  const conditions: readonly Condition[] = ['quiet', 'lossy', 'partition'];
+  const convergence = [3, 5, 10, 20, 50, 100, 200].flatMap((nodes) =>
+    conditions.map((condition) => convergenceOf(nodes, condition, 11)),
+  );
+  sections.push(convergenceSection(commit, convergence));
+  writeFileSync(join(import.meta.dirname, 'convergence.svg'), pictureOf(convergence));
+}
+const page = join(import.meta.dirname, 'README.md');
+writeFileSync(page, sections.reduce(withSection, readFileSync(page, 'utf8')));
+writeFileSync(join(import.meta.dirname, 'neverHit.csv'), neverHitFile(coverage));
+
+const failed = results.filter(({ failure }) => failure !== undefined);
+const missing = missingFaults(coverage);
+process.stdout.write(`${failed.length} of ${results.length} seeds failed at ${commit}\n`);
+if (missing.length > 0) process.stdout.write(`never occurred: ${missing.join(', ')}\n`);
+process.exitCode = failed.length + missing.length > 0 ? 1 : 0;
+
+function numberOf(name: 'seed' | 'seeds' | 'minutes'): number {
+  if (/^\d+$/.test(values[name] ?? '')) return Number(values[name]);
+  process.stderr.write(`--${name} needs a whole number, as in: --seed 5000 --seeds 300\n`);
+  process.exit(2);
+}
+
+function recorded(): readonly SeedResult[] {
+  const lines = readFileSync(journal, 'utf8').split('\n').slice(0, -1);
+  const all = lines.map((line): SeedResult => JSON.parse(line));
+  return [...new Map(all.map((each) => [each.seed, each])).values()].sort(
+    (a, b) => a.seed - b.seed,
+  );
+}

@@ -7,12 +7,14 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { simulate } from '@hedgerow/core/testing';
 import { lyingEvents, manyLies } from '../manyLies.ts';
+import { sourceCommit } from './commit.ts';
 import { type Lies, liesSection } from './liesSection.ts';
 import { withSection } from './section.ts';
 
 const { values } = parseArgs({
   options: { each: { type: 'string', default: '100000' }, seed: { type: 'string', default: '1' } },
 });
+const commit = sourceCommit();
 const least = Number(values.each);
 
 const told = new Map<string, number>();
@@ -36,6 +38,7 @@ while (seeds === 0 || Math.min(...told.values()) < least) {
 /** After each seed: this takes hours, and whoever ends it has what was counted until then. */
 function record(): void {
   const lies: Lies = {
+    commit,
     seeds,
     simulatedHours: Math.round(simulatedMs / 3_600_000),
     violations,

@@ -3,6 +3,7 @@ import { table } from './table.ts';
 
 /** What `lies.ts` counted. */
 export interface Lies {
+  readonly commit: string;
   readonly seeds: number;
   readonly simulatedHours: number;
   /** Promises that were broken, a line each. */
@@ -22,7 +23,7 @@ export function liesSection(lies: Lies): readonly string[] {
     `the recipient's state is unchanged. ${seeds} seeds sent ${all} such messages in ${simulatedHours} simulated hours. Invariant violations: ${violations.length}.`,
     ...violations.map((line) => `- ${line}`),
     '',
-    'The command is `node -C hedgerow-source tests/sim/report/lies.ts --each 100000`, which takes hours.',
+    `The command is \`node -C hedgerow-source tests/sim/report/lies.ts --each 100000\`, which takes hours. Recorded at commit ${lies.commit}.`,
     '',
     table(
       ['fault', 'message', 'sent'],

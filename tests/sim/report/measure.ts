@@ -1,123 +1,56 @@
-// The runs behind the report: seeds of all mixes, until every kind of fault has occurred.
-import {
-  Coverage,
-  type FaultName,
-  faultNames,
-  type Script,
-  simulate,
-  type Violation,
-} from '@hedgerow/core/testing';
-import { checkpointFrom } from './checkpointMix.ts';
-import { coalesceFrom } from './coalesceMix.ts';
-import { growthFrom } from './growthMix.ts';
-import { handoverFrom } from './handoverMix.ts';
-import { lanFrom } from './lanMix.ts';
-import { meshFrom } from './meshMix.ts';
-import { namesFrom } from './namesMix.ts';
-import { migrationFrom, nightlyRun, seedInTurn } from './nightlyMix.ts';
-import { offlineFrom } from './offlineMix.ts';
-import { outageFrom } from './outageMix.ts';
-import { requestsFrom } from './requestMix.ts';
-import { scarceFrom } from './scarceMix.ts';
-import { smallFrom } from './smallMix.ts';
+// The runs behind the report: seeds of the main mix, each recorded once.
+import { Coverage, type FaultName, faultNames, simulate } from '@hedgerow/core/testing';
+import { featuresOf, mainMix } from '../../../packages/node-agent/src/testing/mainMix.ts';
+import { checkpointCounts } from './checkpointCounts.ts';
 
-/** A seed that violated an invariant. */
-export interface Broken {
+type Counts = readonly (readonly [string, number])[];
+type Counted = 'features' | 'faults' | 'crashes' | 'excused' | 'checkpoints';
+
+/** The first run of a seed, as JSON. */
+export interface SeedResult extends Readonly<Record<Counted, Counts>> {
   readonly seed: number;
-  readonly violation: Pick<Violation, 'invariant' | 'message'>;
-}
-
-/** The totals of many runs. */
-export interface Swarm {
-  readonly seeds: number;
   readonly steps: number;
-  readonly simulatedHours: number;
-  readonly coverage: Coverage;
-  readonly violations: readonly Broken[];
-  /** How often documented limits were met, by name. */
-  readonly excused: ReadonlyMap<string, number>;
+  readonly simulatedMs: number;
+  readonly failure?: string;
 }
 
-/** The first seed of each mix, in the order of their turns. The general mix has the most kinds of faults. */
-const turns = [
-  0,
-  growthFrom,
-  smallFrom,
-  0,
-  migrationFrom,
-  0,
-  smallFrom,
-  0,
-  migrationFrom,
-  meshFrom,
-  outageFrom,
-  checkpointFrom,
-  coalesceFrom,
-  offlineFrom,
-  scarceFrom,
-  requestsFrom,
-  lanFrom,
-  namesFrom,
-  handoverFrom,
-  checkpointFrom,
-];
+/** Runs one seed. An exception counts as a failure. */
+export function runSeed(seed: number): SeedResult {
+  const { script, options } = mainMix(seed);
+  const features = featuresOf(seed).map((name) => [name, 1] as const);
+  try {
+    const { violation, cluster, steps, simulatedMs } = simulate(script, options);
+    return {
+      ...{ seed, steps, simulatedMs, features },
+      ...(violation && { failure: `${violation.invariant}: ${violation.message.split('\n')[0]}` }),
+      faults: [...cluster.coverage.faults],
+      crashes: [...cluster.coverage.crashes],
+      excused: [...cluster.excused],
+      checkpoints: [...checkpointCounts(cluster)],
+    };
+  } catch (error) {
+    const none = { faults: [], crashes: [], excused: [], checkpoints: [] };
+    return { seed, steps: 0, simulatedMs: 0, features, ...none, failure: String(error) };
+  }
+}
 
-/** How many seeds are examined for missing faults before the search gives up. */
-const mostSearched = 2_000;
+/** One kind of counts, added up by name. */
+export function totals(results: readonly SeedResult[], kind: Counted): ReadonlyMap<string, number> {
+  const sums = new Map<string, number>();
+  for (const [name, count] of results.flatMap((result) => result[kind]))
+    sums.set(name, (sums.get(name) ?? 0) + count);
+  return sums;
+}
 
-/** The seed at a position in the sequence that starts at offset `first` of every mix. */
-export function seedAt(first: number, position: number): number {
-  return seedInTurn(turns, first, position);
+/** The faults and crashes of all runs. */
+export function coverageOf(results: readonly SeedResult[]): Coverage {
+  const coverage = new Coverage();
+  for (const kind of ['faults', 'crashes'] as const)
+    for (const [name, count] of totals(results, kind)) coverage[kind].set(name, count);
+  return coverage;
 }
 
 /** The kinds of faults that never occurred. */
 export function missingFaults({ faults }: Coverage): readonly FaultName[] {
   return faultNames.filter((name) => !faults.has(name));
-}
-
-/** True when the script enables one of these faults. */
-export function enablesAny({ events }: Script, names: readonly FaultName[]): boolean {
-  return 'faults' in events && names.some((name) => (events.faults[name] ?? 0) > 0);
-}
-
-/**
- * Adds runs to `before` for `cpuMs` milliseconds of CPU time. After that, it runs only seeds that
- * enable a fault that has not occurred yet, until none is missing.
- */
-export function runSwarm(first: number, cpuMs: number, before: Swarm): Swarm {
-  const start = process.cpuUsage();
-  let swarm = before;
-  let position = 0;
-  for (; process.cpuUsage(start).user < cpuMs * 1_000; position += 1) {
-    swarm = withRun(swarm, seedAt(first, position));
-  }
-  for (const end = position + mostSearched; position < end; position += 1) {
-    const missing = missingFaults(swarm.coverage);
-    if (missing.length === 0) break;
-    const seed = seedAt(first, position);
-    if (enablesAny(nightlyRun(seed).script, missing)) swarm = withRun(swarm, seed);
-  }
-  return swarm;
-}
-
-function withRun(swarm: Swarm, seed: number): Swarm {
-  const { script, options } = nightlyRun(seed);
-  const { violation, cluster, steps, simulatedMs } = simulate(script, options);
-  const coverage = new Coverage();
-  for (const each of [swarm.coverage, cluster.coverage]) coverage.merge(each);
-  const excused = new Map(swarm.excused);
-  addTo(excused, cluster.excused);
-  return {
-    seeds: swarm.seeds + 1,
-    steps: swarm.steps + steps,
-    simulatedHours: swarm.simulatedHours + simulatedMs / 3_600_000,
-    coverage,
-    violations: [...swarm.violations, ...(violation === undefined ? [] : [{ seed, violation }])],
-    excused,
-  };
-}
-
-/** Adds counts by name to others. */
-export function addTo(sum: Map<string, number>, more: Iterable<readonly [string, number]>): void {
-  for (const [name, count] of more) sum.set(name, (sum.get(name) ?? 0) + count);
 }

@@ -1,17 +1,7 @@
-// Seeds of all mixes with a checkpoint every 20 entries, and runs that show what the simulated disk does with one.
+// What the simulated disk does with a checkpoint.
 import { action, allCheckers, type Checker, type SimNode, simulate } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { sample } from '../support/sample.ts';
-import { checkpointCounts, checkpointFrom } from './report/checkpointMix.ts';
-import { nightlyRun } from './report/nightlyMix.ts';
-
-/** One round of the mixes. */
-const seeds = Array.from({ length: 40 }, (_, at) => checkpointFrom + 200 + at);
-
-it.each(sample(seeds, 20))('seed %i breaks no invariant', (seed) => {
-  const { script, options } = nightlyRun(seed);
-  expect(simulate(script, options).violation).toBe(undefined);
-});
+import { checkpointCounts } from './report/checkpointCounts.ts';
 
 /** Five nodes, of which the last leaves while addresses of hosts keep changing. */
 function aging(more: readonly Checker[] = []) {

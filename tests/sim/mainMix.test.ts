@@ -1,0 +1,105 @@
+// What the main mix draws, some of its seeds, and its use as a preset.
+import {
+  action,
+  type CheckOptions,
+  check,
+  faultNames,
+  type Machine,
+  simulate,
+  ViolationError,
+} from '@hedgerow/core/testing';
+import { mainMix } from '@hedgerow/node-agent/testing';
+import { expect, it } from 'vitest';
+import { featuresOf } from '../../packages/node-agent/src/testing/mainMix.ts';
+import { sample } from '../support/sample.ts';
+
+const seeds = Array.from({ length: 1_000 }, (_, at) => at + 1);
+const calm = {
+  preset: mainMix,
+  seeds: 1,
+  nodes: 3,
+  lastsMs: 30_000,
+  faults: {},
+  shrink: false,
+} as const;
+
+it('has what ships in every seed, and the Yjs replica in a quarter or more', () => {
+  const all = seeds.map((seed) => mainMix(seed).options);
+  const ships = all.filter(
+    (o) => o.checkpoints && o.featureLevels && o.runDir && o.probesHoldDowns,
+  );
+  expect(ships).toHaveLength(seeds.length);
+  expect(all.filter(({ replica }) => replica).length).toBeGreaterThanOrEqual(250);
+});
+
+it('draws every pair of features and faults within 1,000 seeds', () => {
+  const drawn = seeds.map(
+    (seed) => new Set([...featuresOf(seed), ...Object.keys(mainMix(seed).script.events.faults)]),
+  );
+  const names = [...new Set(seeds.flatMap(featuresOf)), ...faultNames];
+  const missing = names.flatMap((a) =>
+    names.filter((b) => !drawn.some((set) => set.has(a) && set.has(b))).map((b) => `${a} ${b}`),
+  );
+  expect(missing).toEqual([]);
+});
+
+it.each(sample(seeds.slice(0, 100), 17))('seed %i breaks no invariant', (seed) => {
+  const { script, options } = mainMix(seed);
+  expect(simulate(script, options).violation).toBe(undefined);
+});
+
+it('with --forget-after, forgets a node that is cut off, which stops allocating', () => {
+  const actions = [
+    { atMs: 0, name: 'forgetAfter', args: [60_000] },
+    action(60_000, 'partition', { apart: [4], lastsMs: 900_000 }),
+  ];
+  const events = { faults: {}, workload: {}, actions };
+  const options = { ...mainMix(1).options, tuning: { heartbeatMs: 10_000 }, untilMs: 400_000 };
+  const { cluster, violation } = simulate({ seed: 1, nodes: 5, lastsMs: 600_000, events }, options);
+  const [operator, , , , apart] = cluster.nodes;
+  expect(violation).toBe(undefined);
+  expect(operator?.replica?.present.has(apart?.member ?? '')).toBe(false);
+  expect(apart?.alarms.map(({ code }) => code)).toContain('isolated');
+  apart?.containers.add();
+  expect(apart?.containers.running).toEqual([]);
+});
+
+it("adds the caller's events to the preset's, and takes the caller's pools", () => {
+  const seen = new Set<string>();
+  const { coverage } = check({
+    ...calm,
+    pools: [{ name: 'own', prefix: '10.96.0.0/20', blockLength: 27, subnet: 'pool' }],
+    actions: [action(9_000, 'crash', { node: 1 })],
+    faultEvents: [
+      {
+        name: 'look',
+        hourly: () => 600,
+        draw: () => [],
+        play: ({ poolNames, nodes }) => void seen.add(`${poolNames} on ${nodes.length}`),
+      },
+    ],
+  });
+  expect([...seen]).toEqual(['own on 3']);
+  expect(coverage.faults.get('crash')).toBe(1);
+});
+
+it("repeats a failure from its script, with the options of the script's seed", () => {
+  const checkers = () => [
+    { invariant: 'X', says: 'fails', stored: (node: Machine) => node.cluster.space.prefixOf(0) },
+  ];
+  const failure = (more: CheckOptions): ViolationError => {
+    try {
+      check({ ...calm, checkers, ...more });
+    } catch (error) {
+      if (error instanceof ViolationError) return error;
+    }
+    throw new Error('no invariant was violated');
+  };
+  const { script, violation } = failure({ seeds: [9] });
+  expect(violation.message).toBe('10.96.0.0/32');
+  expect(failure({ script }).violation).toEqual(violation);
+});
+
+it('refuses a preset that is given as a string', () => {
+  expect(() => check({ preset: 'main' as never })).toThrow(/import mainMix/);
+});
