@@ -155,6 +155,7 @@ export class ClaimsRunDir implements RunDir {
             const prefix = requested && `${formatAddress(requested)}/${bitsOf(requested.family)}`;
             const wish = prefix && { pool: pool.name, requested: prefix };
             if (wish) more?.awaited.push({ ...wish, ...vmWaiting(this.context, wish) });
+            else if (more) more.lacking = pool.name;
             return false;
           },
         },

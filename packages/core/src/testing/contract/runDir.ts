@@ -98,6 +98,8 @@ export interface RunDir {
       readonly isLast: boolean;
       /** The run directory adds the addresses that the container waits for. */
       readonly awaited: SpaceWish[];
+      /** The run directory may name the pool that had no address. The container then requests nothing of later pools. */
+      lacking?: string;
     },
   ): readonly number[] | undefined;
   /** @internal Agent: the used and released addresses of pools that follow names. The built-in model knows no names. */

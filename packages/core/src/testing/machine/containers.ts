@@ -96,13 +96,14 @@ export class SimContainers implements Containers {
     const mayGet = !isTakenOff && this.confirmation.isFresh(node);
     const pools = this.networkOf(id);
     const awaited: SpaceWish[] = [];
-    const more = { name, isLast: cluster.nowMs >= untilMs, awaited };
+    const more = { name, isLast: cluster.nowMs >= untilMs, awaited, lacking: '' };
     const addresses = mayGet ? node.run.add(id, pools, cluster.nowMs, more) : undefined;
     this.waiting?.delete(id);
     if (addresses !== undefined) return this.got(id, addresses, name);
     node.look?.();
     const counted = this.waiting === undefined ? {} : { count: this.waiting.size + 1 };
-    const wishes = awaited.length > 0 ? awaited : pools.map((pool) => ({ pool, ...counted }));
+    const tried = pools.slice(0, pools.indexOf(more.lacking) + 1 || undefined);
+    const wishes = awaited.length > 0 ? awaited : tried.map((pool) => ({ pool, ...counted }));
     for (const wish of wishes) node.take({ type: 'wanted', ...wish });
     if (cluster.nowMs >= untilMs || isTakenOff) {
       this.failures += 1;
