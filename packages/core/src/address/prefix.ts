@@ -1,5 +1,6 @@
 // CIDR prefixes: text, order, bounds. Every Prefix made here has its host bits clear.
 
+import { memoized } from '../memoized.ts';
 import { wrongKind } from '../options.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { bitsOf, compareAddress, formatAddress, readAddress } from './address.ts';
@@ -58,20 +59,13 @@ export function parseCidr(text: Cidr): Result<Prefix, PrefixRefusal> {
   return refuse('bad-prefix', `${quote(text)} is not in canonical form; write ${canonical}`);
 }
 
-const maxRead = 8192;
 /** Estates and records are texts that are read again and again. */
-const read = new Map<Cidr, Prefix>();
+const read = memoized(8192, parseCidr);
 
 /** Parses a prefix that has already been validated. Throws if it is not in canonical form. */
 export function prefixOf(cidr: Cidr): Prefix {
-  const known = read.get(cidr);
-  if (known !== undefined) return known;
-  const parsed = parseCidr(cidr);
-  if (parsed.ok) {
-    if (read.size >= maxRead) read.clear();
-    read.set(cidr, parsed.value);
-    return parsed.value;
-  }
+  const parsed = read(cidr);
+  if (parsed.ok) return parsed.value;
   throw new Error(`${parsed.error.code}: ${parsed.error.message}`);
 }
 

@@ -41,8 +41,17 @@ export function withheldSpans({
   return ranges === undefined ? statics : [...withoutSpans(whole, ranges), ...statics];
 }
 
+const usableOfPools = new WeakMap<BookPool, readonly Prefix[]>();
+
 /** The blocks that have an address for automatic allocation, as merged prefixes in address order. */
 export function usableBlocks(pool: BookPool, excluded: readonly Prefix[] = []): readonly Prefix[] {
+  if (excluded.length > 0) return findUsable(pool, excluded);
+  const usable = usableOfPools.get(pool) ?? findUsable(pool, excluded);
+  usableOfPools.set(pool, usable);
+  return usable;
+}
+
+function findUsable(pool: BookPool, excluded: readonly Prefix[]): readonly Prefix[] {
   return mergePrefixes(
     automaticIn(pool, pool.prefix, excluded)
       .flatMap(prefixesOf)

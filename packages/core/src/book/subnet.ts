@@ -17,8 +17,15 @@ import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
 import type { BookPool, ReservedReason } from './types.ts';
 
+const bookPools = new WeakMap<Pool, BookPool>();
+
 /** The pool as the book wants it. Throws when the pool was not checked before. */
 export function bookPool(pool: Pool): BookPool {
+  if (!bookPools.has(pool)) bookPools.set(pool, parsePool(pool));
+  return bookPools.get(pool) as BookPool;
+}
+
+function parsePool(pool: Pool): BookPool {
   const { name, prefix, blockLength, subnet, gateway, exclude } = pool;
   const router =
     gateway === undefined || gateway === 'none' ? gateway : must(parseAddress(gateway));
@@ -35,12 +42,8 @@ export function bookPool(pool: Pool): BookPool {
   };
 }
 
-const parsedSpans = new WeakMap<readonly string[], readonly Span[]>();
-
 function spansOf(items: readonly string[]): readonly Span[] {
-  const spans = parsedSpans.get(items) ?? items.map((item) => must(parseSpan(item)));
-  parsedSpans.set(items, spans);
-  return spans;
+  return items.map((item) => must(parseSpan(item)));
 }
 
 /** True if a range or the static area of the pool names the address. */

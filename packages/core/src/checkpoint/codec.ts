@@ -61,8 +61,9 @@ function headOf(base: Base): Uint8Array {
 export function readCheckpoint(
   bytes: Uint8Array,
 ): Result<Checkpoint, Refusal<'malformed-checkpoint'>> {
+  builtShape ??= shape();
   try {
-    const [, fields, encoded, round, votes] = shape().parse(decode(bytes, strictCbor));
+    const [, fields, encoded, round, votes] = builtShape.parse(decode(bytes, strictCbor));
     const base = baseOf(fields, new Map(encoded.map(readEntry)));
     const { generation } = base;
     return ok({ id: baseId(base), generation, base, round, votes: new Map(votes), bytes });
@@ -77,6 +78,8 @@ function readEntry(bytes: Uint8Array): readonly [RecordId, SignedEntry] {
   if (!entry.ok) throw new Error(entry.error.message);
   return [entryId(entry.value), entry.value];
 }
+
+let builtShape: ReturnType<typeof shape> | undefined;
 
 function shape() {
   const count = z.int().min(0);

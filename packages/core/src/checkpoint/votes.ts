@@ -17,6 +17,7 @@ import {
 } from '../crypto/index.ts';
 import { type SignedRegister, signRegister } from '../entries/index.ts';
 import { idShape, memberShape } from '../entries/shapeFields.ts';
+import { once } from '../register/once.ts';
 import type { Checkpoint } from './types.ts';
 
 /** The owner that these entries name. */
@@ -137,6 +138,9 @@ function readStatement(bytes: Uint8Array): z.infer<NonNullable<typeof shape>> | 
   }
 }
 
+/** Each trial of a checkpoint reads the same entries again. */
+const statements = new WeakMap<Uint8Array, ReturnType<typeof readStatement>>();
+
 interface Collected extends Choice {
   readonly supporters: Set<MemberId>;
   readonly votes: Map<MemberId, Uint8Array>;
@@ -178,7 +182,7 @@ export class Proposals {
 
   /** Takes an entry whose owner is `voteCarrier`. One that is malformed, forged or of another generation changes nothing. */
   add({ body }: SignedRegister): void {
-    const read = readStatement(body.certificate);
+    const read = once(statements, body.certificate, readStatement);
     if (read?.[1] !== this.#generation) return;
     const [member, generation, round, id, said, signature] = read;
     const choice = { generation, round, id };

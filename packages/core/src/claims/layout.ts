@@ -8,8 +8,11 @@
  * and a `0` before a leading one (`fd00::40` is `fd00--40`, `::1` is `0--1`), as in UNC names: no colon,
  * which separates container id and interface, and no leading hyphen, which a shell takes for an option.
  */
-import { formatAddress, parseAddress, parsePrefix } from '../address/index.ts';
+
+import { readAddress } from '../address/address.ts';
+import { formatAddress, parsePrefix } from '../address/index.ts';
 import type { Address, Prefix } from '../address/types.ts';
+import { memoized } from '../memoized.ts';
 
 /** Version of everything here. A program refuses a run directory with another one. */
 export const layoutVersion = 3;
@@ -54,8 +57,8 @@ export function addressName(address: Address): string {
 
 /** The address of a file name written by `addressName`. */
 export function parseAddressName(name: string): Address | undefined {
-  const parsed = parseAddress(name.includes('-') ? name.replaceAll('-', ':') : name);
-  return parsed.ok && addressName(parsed.value) === name ? parsed.value : undefined;
+  const address = readAddress(name.includes('-') ? name.replaceAll('-', ':') : name, name.length);
+  return address && addressName(address) === name ? address : undefined;
 }
 
 /** A block as a file name: `<start>_<length>`. */
@@ -69,9 +72,13 @@ let named: { readonly block: Prefix; readonly name: string } | undefined;
 
 /** The block of a file name written by `blockName`. */
 export function parseBlockName(name: string): Prefix | undefined {
+  return readBlockName(name);
+}
+
+const readBlockName = memoized(1024, (name): Prefix | undefined => {
   const parsed = parsePrefix(name.replaceAll('-', ':').replace('_', '/'));
   return parsed.ok && blockName(parsed.value) === name ? parsed.value : undefined;
-}
+});
 
 /** The agent's heartbeat; it outlives boots. */
 export function agentPath(root: string): string {

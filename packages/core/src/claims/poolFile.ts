@@ -4,6 +4,7 @@
  * A plugin of release 45f18412 ignores `range`, `static` and `disabled`, and obeys `exclude`. So `exclude` begins with prefixes that
  * cover whatever these three keep from automatic allocation, and `withheld` tells later plugins how many to skip.
  */
+
 import {
   bitsOf,
   formatPrefix,
@@ -19,6 +20,7 @@ import { withheldSpans } from '../book/automatic.ts';
 import { isRestricted } from '../book/candidates.ts';
 import { bookPool } from '../book/subnet.ts';
 import type { BookPool } from '../book/types.ts';
+import { memoized } from '../memoized.ts';
 import { maxRestMs, maxStickyMs } from '../pool/bounds.ts';
 import type { Pool } from '../pool/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
@@ -77,6 +79,12 @@ function textOf(file: PoolFile): string {
 
 /** Reads and checks the text of a `pool.json`. */
 export function parsePoolFile(text: string): Result<OpenPool, FileRefusal> {
+  return parsedFiles(text);
+}
+
+const parsedFiles = memoized(16, readPoolFile);
+
+function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   const object = parseLayoutFile('pool.json', text);
   if (!object.ok) return object;
   const { name, prefix, blockLength, subnet, restMs, stickyMs, gateway, exclude } = object.value;

@@ -64,6 +64,11 @@ export class Partition {
     return { node, prefix: enclosingPrefix(prefix, length) };
   }
 
+  /** The owner of that piece. */
+  ownerOf(prefix: Prefix): MemberId | undefined {
+    return this.towards(prefix).node.top?.owner.member;
+  }
+
   /** The pieces that share addresses with this prefix, which must be inside the base, in address order. */
   *piecesWithin(prefix: Prefix): Generator<Piece, void> {
     const { node, length: depth } = this.towards(prefix);

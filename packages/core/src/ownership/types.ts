@@ -145,6 +145,8 @@ export interface OwnershipView {
    * history or contradicts it; either way it changes nothing. Not stable.
    */
   isOld?(record: Pick<RecordBody, 'pool' | 'prefix' | 'version'>): boolean;
+  /** The owner that `lookup` names, for a prefix that has been validated. Not stable. */
+  ownerOf?(piece: Pick<RecordBody, 'pool' | 'prefix'>): MemberId | undefined;
   /** The view without its history; undefined while addresses are disputed. Not stable. */
   toBase?(): ViewBase | undefined;
   /** Canonical bytes of the whole view: equal sets of records give equal bytes, whatever the order. */

@@ -175,6 +175,12 @@ class View implements OwnershipView {
     return piece === undefined ? undefined : ownershipOf(pool, piece);
   }
 
+  ownerOf({ pool, prefix }: Pick<RecordBody, 'pool' | 'prefix'>): MemberId | undefined {
+    const wanted = prefixOf(prefix);
+    this.settle();
+    return this.partitions.around(pool, wanted)?.ownerOf(wanted);
+  }
+
   *ownedBy(owner: MemberId): Generator<Ownership, void> {
     this.settle();
     const known = this.records.owner(owner);

@@ -133,14 +133,16 @@ export function acceptorStep<V, C>(
 type Sign = Extract<AcceptorInput<never, never>, { type: 'heard' | 'left' | 'heartbeat' }>;
 
 function watch<V, C>(state: AcceptorState<V, C>, input: Sign): AcceptorState<V, C> {
-  const { heard, ...rest } = state;
+  const { heard } = state;
   switch (input.type) {
     case 'heartbeat':
       return heard === undefined
         ? state
         : { ...state, heard: { ...heard, silent: heard.silent + 1 } };
-    case 'left':
+    case 'left': {
+      const { heard: _, ...rest } = state;
       return heard?.bootNonce === input.bootNonce ? rest : state;
+    }
     case 'heard': {
       const isOther = heard !== undefined && heard.bootNonce !== input.bootNonce;
       if (isOther && heard.silent < silentHeartbeats) return state;

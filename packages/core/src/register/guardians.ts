@@ -40,14 +40,14 @@ export function chooseGuardians(
   seed: string = self,
   inOffice: readonly Guardian[] = [],
 ): readonly Guardian[] {
+  if (members.length < 3) return named(members.filter(({ member }) => member === self));
+  if (members.length < 5) return named(members);
   const drawn = ranked(
     members.filter(({ member }) => member !== self),
     seed,
   );
   const keeps = ({ member }: Candidate): boolean => inOffice.some((each) => each.member === member);
   const others = [...drawn.filter(keeps), ...drawn.filter((each) => !keeps(each))];
-  if (members.length < 3) return named(members.filter(({ member }) => member === self));
-  if (members.length < 5) return named(members);
   const zoned = others.filter(({ zone }) => zone !== '');
   const isLarge =
     members.length >= largeSetFrom || new Set(inOffice.map(guardianKey)).size >= largeSet;

@@ -44,7 +44,11 @@ export function mayPropose(
 
 /** The same epoch and the same guardians, in whatever order. */
 export function sameSet(a: GuardianSet, b: GuardianSet): boolean {
-  return setText(a) === setText(b);
+  if (a.epoch !== b.epoch || a.members.length !== b.members.length) return false;
+  const isInOrder = a.members.every(
+    ({ member, store }, at) => member === b.members[at]?.member && store === b.members[at].store,
+  );
+  return isInOrder || setText(a) === setText(b);
 }
 
 /** One text for each set: equal sets have equal texts. It is kept for as long as the set is. */

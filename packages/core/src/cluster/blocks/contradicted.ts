@@ -12,6 +12,7 @@ import { shut } from './shut.ts';
 /** True if the checkpoint has passed this holding's record, and the view names another owner. */
 export function isContradicted(state: NodeState, view: OwnershipView, holding: Holding): boolean {
   if (view.hasBase !== true) return false;
+  if (view.ownerOf?.(holding) === state.member) return false;
   const status = view.status(holding.record);
   if (status === 'fallen' || (status !== 'void' && view.isOld?.(holding) !== true)) return false;
   const owner = view.lookup(holding.pool, holding.prefix)?.owner;

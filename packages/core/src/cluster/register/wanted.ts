@@ -1,9 +1,12 @@
 /** Which members should store a register, going by this node's knowledge of who is running. */
+
 import { toHex, utf8 } from '../../crypto/index.ts';
-import type { MemberId } from '../../crypto/types.ts';
+import type { MemberId, Signer } from '../../crypto/types.ts';
 import type { Guardian } from '../../estate/index.ts';
+import { memoized } from '../../memoized.ts';
 import { smallSet } from '../../register/guardians.ts';
 import { type Candidate, chooseGuardians } from '../../register/index.ts';
+import { once } from '../../register/once.ts';
 import {
   connectedPeers,
   isOwnSealed,
@@ -98,9 +101,15 @@ export function isUnguarded(owner: MemberId, inOffice: readonly Guardian[]): boo
   return inOffice.some(({ member }) => member === owner);
 }
 
+/** A node draws at every heartbeat, and a signature is expensive. */
+const seeds = new WeakMap<Signer, (text: string) => string>();
+
 /** The seed for drawing an owner's guardians. It is this node's secret, so an attacker cannot craft a member id that will be drawn. */
 function seatsOf({ state, env }: Turn, owner: MemberId): string {
-  return toHex(env.signer.sign(utf8(`hedgerow/guardian-seats/1\n${state.network}\n${owner}`)));
+  const signed = once(seeds, env.signer, (signer) =>
+    memoized(16, (text) => toHex(signer.sign(utf8(text)))),
+  );
+  return signed(`hedgerow/guardian-seats/1\n${state.network}\n${owner}`);
 }
 
 /** True if all `members` are connected. In a large cluster it dials the others, unless `areCalled` says that this was done. */

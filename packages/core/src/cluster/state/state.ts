@@ -297,6 +297,7 @@ export function markedOffline({ offline }: Pick<NodeState, 'offline'>): readonly
 
 /** True for one of those blocks. It must stay among the register's open blocks. */
 export function isMarkedOffline(state: NodeState, pool: string, prefix: Cidr): boolean {
+  if (state.offline === undefined) return false;
   return markedOffline(state).some((each) => each.pool === pool && each.prefix === prefix);
 }
 

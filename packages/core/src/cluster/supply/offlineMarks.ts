@@ -78,7 +78,7 @@ export function release(turn: Turn, block: Piece): void {
 /** An offline block leaves the run directory after an accepted loss, or if an earlier start had closed it. It opens again, empty. */
 function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piece[]): void {
   const { state } = turn;
-  if (!mayOpen(state) || state.quarantined) return;
+  if (withdrawn.size === 0 || !mayOpen(state) || state.quarantined) return;
   for (const [key, block] of [...withdrawn]) {
     withdrawn.delete(key);
     if (state.blocks.get(key)?.phase !== 'withdrawn') continue;
@@ -112,7 +112,9 @@ function isNews(state: NodeState, stored: OfflineMarks | undefined, next: Offlin
 /** Of each pool, the marked blocks that may stay marked, then other open ones. */
 function choose(turn: Turn, count: number, marked: readonly Piece[]): readonly Piece[] {
   const { state } = turn;
-  const owned = certain(state, turn.env.replica.view, estateOf(state));
+  const estate = estateOf(state);
+  const holdings = estate.holdings.filter(({ use }) => use === 'committed');
+  const owned = certain(state, turn.env.replica.view, { ...estate, holdings });
   const kept = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
   return [...state.pools.keys()].flatMap((name) => {
     const ofPool = kept.filter(({ pool }) => pool === name);
