@@ -56,6 +56,10 @@ const parts: Readonly<Record<string, Part>> = {
     what: 'a simulated week of deaths and joins without an operator: a quarter of an hour or more',
     flags: ['--max-old-space-size=8000', '--max-semi-space-size=64'],
   },
+  simulator: {
+    file: 'simulator.ts',
+    what: 'simulated seeds per CPU minute, beside 43d9bbca: a minute',
+  },
   sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
@@ -84,6 +88,7 @@ Options of churn: --nodes 100, --days 30, --no-coalescing, --own-replicas (nodes
 Options of replacements: --count 320, --entries 256
 Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of unattended: --days 7, --seed 1
+Options of simulator: --seeds 15
 Options of docker: --runs 300
 Options of weight: --runs 9, --nodes 15, --idle 120
 Options of page: --nodes 5, --seconds 20`;
