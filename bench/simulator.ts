@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import * as testing from '@hedgerow/core/testing';
-import { claimsRunDir } from '../tests/sim/claimsRunDir.ts';
+import { claimsRunDir } from '../packages/node-agent/src/testing/claimsRunDir.ts';
 import { releaseBuild } from '../tests/support/releases.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
 import { runOf } from './simulator/scripts.ts';

@@ -33,6 +33,7 @@ const shares = {
   smallPool: 0.6,
   sticky: 0.6,
   earlyOperator: 0.3,
+  filledIfSmall: 0.4,
 };
 
 type Feature = keyof typeof shares;
@@ -90,7 +91,7 @@ export function mainMix(seed: number): ReturnType<Preset> {
     zones: has('zones') ? 3 : 0,
     offlineBlocks: has('offlineBlocks') ? 1 + random.below(2) : 0,
     operator: has('earlyOperator') ? 'early' : 'late',
-    fillsPools: has('smallPool'),
+    fillsPools: has('smallPool') && has('filledIfSmall'),
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
   };
   const events = { faults: faultsOf(new Random(seed, 33)), actions };
