@@ -36,6 +36,9 @@ export function followAdvice(cluster: World<SimNode>, maxSteps?: number): void {
   let plans = cluster.nodes.length + sparePlans;
   let actedMs = cluster.nowMs;
   let refusal = '';
+  // The runbook for a damaged database begins by stopping that machine's containers.
+  for (const node of cluster.nodes)
+    if (node.isGone && !node.isDead && !node.isUp) bury(node, 'advice');
   while (wait(lookMs)) {
     const advising = cluster.nodes.filter((node) => planOf(node).length > 0);
     const problem = outOfService(cluster);
