@@ -20,7 +20,7 @@ import {
   quorumOf,
   silentHeartbeats,
 } from '../../register/index.ts';
-import { contactWith, isMissedFor, isSilent, missedMs } from '../members/index.ts';
+import { contactWith, isMissedFor, missedMs, silentMs } from '../members/index.ts';
 import { isSigned } from '../replication/index.ts';
 import type { Turn } from '../state/index.ts';
 import { changesOf } from './endsHeard.ts';
@@ -80,7 +80,8 @@ function isInPlace(turn: Turn, guarded: Guarded, change: Change): boolean {
     case 'reclaim':
       if (change.isPartial) return mayTakeBlocks(turn, guarded, change.records);
       // This bounds haste: the owner was not heard here either within the reclaim delay.
-      return isSilent(turn, owner);
+      // Only the proposer must reach most of its peers. Voters have other peers, and could outvote it indefinitely.
+      return silentMs(turn, owner) >= state.tuning.reclaimMs;
     case 'seal':
       return isOrdered(
         state.network,

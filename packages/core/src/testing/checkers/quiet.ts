@@ -1,6 +1,6 @@
 /** L4: no message storm. Traffic returns to the idle rate. */
 import type { Checker, Machine, World } from '../contract/index.ts';
-import { hasNoQuorum, hearsTooFew } from '../truth/index.ts';
+import { hasNoQuorum } from '../truth/index.ts';
 
 /** Writes of a node while nothing happens: blocks that were opened last, and are not used, may still go back to reserve. */
 const mostQuietWrites = 4;
@@ -131,9 +131,7 @@ function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number 
     const keepers = sets.flatMap(({ members }) => members.map((each) => each.member));
     const look = 2 * lookRounds * guardians;
     const isConcerned = owner === member || keepers.includes(member);
-    // In a partial mesh, one guardian can reach most of its peers and keep proposing a reclaim for which the others do not vote.
-    const isOutvoted = state.recoveries.get(owner)?.kind === 'reclaim' && hearsTooFew(cluster);
-    if (isConcerned && (isOutvoted || hasNoQuorum(cluster, owner)))
+    if (isConcerned && hasNoQuorum(cluster, owner))
       most += look * (lastedMs / (registerMaxMs * 0.5));
     const isOffered = outbox.some(({ to }) => to === member) && isDeaf(cluster, owner);
     if (isOffered) most += guardians * (1 + look) * (lastedMs / (heartbeatMs * 0.9));
