@@ -37,9 +37,8 @@ describe('bugs that the simulator found', () => {
       },
     };
     const checkers = () => [...allCheckers(), watch];
-    const { violation, cluster } = simulate(script, { ...options, checkers });
+    const { violation } = simulate(script, { ...options, checkers });
     expect(violation).toBe(undefined);
-    expect([...cluster.excused.keys()]).toContain('S15');
     expect(new Set(afterwards)).toEqual(new Set([true]));
   });
 

@@ -2,9 +2,9 @@
 
 import { type Base, type Checkpoint, decidedBy } from '../checkpoint/index.ts';
 import type { MemberId, Verify } from '../crypto/index.ts';
-import { type SignedEntry, verifyEntry } from '../entries/index.ts';
+import { entryId, type RecordId, type SignedEntry, verifyEntry } from '../entries/index.ts';
 import type { Admissions } from '../membership/admissions.ts';
-import { changesNothing, cutAt } from './adopt.ts';
+import { changesNothing, cutAt, lostEntries } from './adopt.ts';
 import { readOr } from './bodies.ts';
 import { CoreReplica } from './coreReplica.ts';
 import { type Cut, canFold, fold } from './fold.ts';
@@ -52,6 +52,17 @@ export function baseAt(replica: Replica, cut: Cut): Base | undefined {
 /** True if the replica would say the same of addresses, living members and guardians after taking this base. */
 export function isHarmless(replica: Replica, base: Base): boolean {
   return readOr(() => changesNothing(CoreReplica.coreOf(replica), base), false);
+}
+
+/** The entries that still matter, and that this checkpoint would drop with the logs of retired members. */
+export function strandedBy(replica: Replica, checkpoint: Checkpoint): readonly RecordId[] {
+  const core = CoreReplica.coreOf(replica);
+  const late = new Set<RecordId>();
+  for (const { publisher, id } of core.log.missing(cutOf(checkpoint.base)))
+    if (checkpoint.base.tombstones.has(publisher)) late.add(id);
+  if (late.size === 0) return [];
+  const lost = readOr(() => lostEntries(core, cutAt(core, checkpoint)), []);
+  return lost.map((entry) => entryId(entry)).filter((id) => late.has(id));
 }
 
 /** True if a base cuts every log at or after the replica's own checkpoint and keeps its tombstones, as each of its successors does. */

@@ -1,19 +1,47 @@
 /** Taking a checkpoint: it is stored first, and then the replica cuts its logs. After a crash in between, the next start loads it. */
 
 import type { Checkpoint } from '../../checkpoint/index.ts';
-import { adoptCheckpoint } from '../../replica/checkpoints.ts';
+import { adoptCheckpoint, strandedBy } from '../../replica/checkpoints.ts';
 import { checkpointTuning, type Input } from '../contract/index.ts';
 import { lower, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { tellPeers } from './notices.ts';
 import { writable } from './writable.ts';
 
+/** A retired member that keeps publishing delays a checkpoint by at most this many writes. */
+const maxRescues = 4;
+
 /** Stores a checkpoint, unless another is being taken. `isChecked`: this node has computed its base. */
 export function take(turn: Turn, checkpoint: Checkpoint, isChecked: boolean): void {
   const slice = writable(turn);
   if (slice.taking !== undefined || turn.env.nowMs < slice.retryAtMs) return;
-  slice.taking = { checkpoint, isChecked, isStored: false };
-  turn.effects.push({ type: 'persistCheckpoint', bytes: checkpoint.bytes });
+  slice.taking = { checkpoint, isChecked, isStored: false, isDeferred: true };
+  storeDue(turn);
+}
+
+function storeDue(turn: Turn): void {
+  const { taking } = writable(turn);
+  if (taking?.isDeferred !== true || rescueStranded(turn)) return;
+  taking.isDeferred = false;
+  turn.effects.push({ type: 'persistCheckpoint', bytes: taking.checkpoint.bytes });
+}
+
+/**
+ * Copies to this node's log what a retiring member published after the cut, such as a change of a pool. Otherwise the cut would undo
+ * it, and a crash would lose it. True while the checkpoint must wait for that write.
+ */
+function rescueStranded(turn: Turn): boolean {
+  const { state, env } = turn;
+  const { taking } = writable(turn);
+  if (taking === undefined || taking.checkpoint.base.tombstones.has(state.member)) return false;
+  const { checkpoint, rescues = 0 } = taking;
+  const intents = [...state.queue, ...(state.inFlight?.applied.map(({ intent }) => intent) ?? [])];
+  if (rescues > 0 && intents.some(({ kind }) => kind === 'republish')) return true;
+  const ids = rescues < maxRescues ? strandedBy(env.replica, checkpoint) : [];
+  if (ids.length === 0) return false;
+  taking.rescues = rescues + 1;
+  intend(turn, { kind: 'republish', ids });
+  return true;
 }
 
 /** A `persistCheckpoint` effect has ended. */
@@ -34,7 +62,9 @@ export function onCheckpointStored(
 export function switchDue(turn: Turn): void {
   const { state, env, effects } = turn;
   const slice = writable(turn);
+  storeDue(turn);
   if (slice.taking?.isStored !== true || state.inFlight !== undefined) return;
+  if (rescueStranded(turn)) return;
   const { checkpoint, isChecked } = slice.taking;
   const lost = adoptCheckpoint(env.replica, checkpoint);
   if (lost.length > 0) intend(turn, { kind: 'publish', entries: lost });

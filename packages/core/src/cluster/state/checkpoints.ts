@@ -48,7 +48,15 @@ export interface Checkpoints {
   offered?: Offered | undefined;
   /** A checkpoint on its way to the disk, or stored and waiting for the write in flight. */
   taking?:
-    | { readonly checkpoint: Checkpoint; readonly isChecked: boolean; isStored: boolean }
+    | {
+        readonly checkpoint: Checkpoint;
+        readonly isChecked: boolean;
+        isStored: boolean;
+        /** It is not stored until stranded entries are in this node's own log. */
+        isDeferred?: boolean;
+        /** How often such entries were published again. */
+        rescues?: number;
+      }
     | undefined;
   /** By the id of the base. */
   readonly computed: Map<string, Computed>;

@@ -4,7 +4,7 @@ import { equalBytes } from '../../crypto/index.ts';
 import { setText } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
-import type { Checker, Machine, World } from '../contract/index.ts';
+import type { Checker, Machine } from '../contract/index.ts';
 
 /** A cut or a restart replaces these objects, so the old ones keep what the node knew just before. */
 type Knowledge = Pick<Replica, 'view' | 'registers' | 'admissions' | 'pools'>;
@@ -38,22 +38,11 @@ export function checkpointKeeps(): Checker {
       const before = known.before.get(node);
       if (!isChecked || cluster.liars.size > 0 || !before || !replica) return undefined;
       const changed = differenceOf(before, replica);
-      if (changed === 'the pools' && retiresRunning(cluster, before, replica))
-        return void cluster.excuse(
-          'S15',
-          'a running member published after the cut that retires it',
-        );
+      if (changed === 'the pools' && isRetired(replica, node.member))
+        return void cluster.excuse('S15', 'a retired node drops its own log');
       return changed && `checkpoint ${generation} changes ${changed} on ${name}`;
     },
   };
-}
-
-/** What such a member has published after the cut is dropped with its log, and missing until a node has published it again. */
-function retiresRunning({ nodes }: World, before: Knowledge, after: Replica): boolean {
-  return nodes.some(
-    ({ isGone, member }) =>
-      !isGone && before.admissions.wasAdmitted(member) && isRetired(after, member),
-  );
 }
 
 function differenceOf(before: Knowledge, after: Knowledge): string | undefined {
