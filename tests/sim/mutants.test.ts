@@ -41,6 +41,7 @@ describe('mutants', () => {
     ['S6', 'logWithHoles', { lose: 0.1, reorder: 0.1 }],
     ['S8', 'sendBeforePersist', { crashBeforePersist: 20 }],
     ['L4', 'keepPlacesAfterFailure', { writeError: 0.3, diskFull: 6 }],
+    ['S1', 'restEndsAtOnce', { die: 20, forget: 60 }],
   ] as const;
   it.each(sample(foundAlone, 3))(
     'the checkers of %s alone find %s',

@@ -13,6 +13,7 @@ import { growing } from './growing.ts';
 import { guardians } from './guardians.ts';
 import { handover } from './handover.ts';
 import { inheriting } from './inheriting.ts';
+import { limits } from './limits.ts';
 import { names } from './names.ts';
 import { offline } from './offline.ts';
 import { ordering } from './ordering.ts';
@@ -48,6 +49,7 @@ export const mutants: readonly Mutant[] = [
   ...coalescing,
   ...checkpoints,
   ...bursts,
+  ...limits,
   ...names,
   ...handover,
 ];

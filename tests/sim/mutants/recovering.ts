@@ -102,15 +102,12 @@ export const recovering: readonly Mutant[] = [
       '',
     ),
   ),
-  shownIn(
-    'blocksRest',
-    mutant(
-      'restEndsAtOnce',
-      'a hold-down ends immediately',
-      'cluster/blocks/rests.ts',
-      'Math.max(restMs, leastRestMs(state))',
-      '0',
-    ),
+  mutant(
+    'restEndsAtOnce',
+    'a hold-down ends immediately',
+    'cluster/blocks/rests.ts',
+    'Math.max(restMs, leastRestMs(state))',
+    '0',
   ),
   shownIn(
     'wronglyForgotten',

@@ -18,6 +18,7 @@ import { keptByBase } from './keptByBase.ts';
 import { lateGrants } from './lateGrants.ts';
 import { lostMessages } from './lostMessages.ts';
 import { migrating } from './migrating.ts';
+import { nearLimits } from './nearLimits.ts';
 import { outdated } from './outdated.ts';
 import { owedToRetired } from './owedToRetired.ts';
 import { grownApart, restricted, wantedApart } from './pooling.ts';
@@ -201,6 +202,7 @@ export const situations = {
   ...outdated,
   ...fragments,
   ...lostMessages,
+  ...nearLimits,
   ...deciding,
   ...catchingUp,
   ...keptByBase,

@@ -18,9 +18,6 @@ const dense = {
   tuning: { heartbeatMs: 10_000, reclaimMs: 600_000, forgetRestMs: 60_000, withdrawAfterMs: 5_000 },
 } as const;
 
-/** No clones: at this pace one copy grants a block that the other uses, a known limit that S1 does not exempt. */
-const denseFaults = { seek: 200, clone: 0 } as const;
-
 /**
  * A run of another mix, for at most half an hour, with more fragments. In every fourth, some agents are of release 45f18412.
  * A mix that leaves its pools to the seed gets the dense ones.
@@ -29,7 +26,7 @@ export function withCoalescing(seed: number, { script, options }: Run): Run {
   if (!('faults' in script.events)) throw new Error('a mix has rates of faults');
   const random = new Random(seed, 13);
   const isDense = options.pools === undefined;
-  const faults = { ...fragmenting, ...script.events.faults, ...(isDense && denseFaults) };
+  const faults = { ...fragmenting, ...script.events.faults, ...(isDense && { seek: 200 }) };
   const featureLevels = random.chance(0.25) ? [1, 1, 1, 1, 0] : [1];
   const lastsMs = Math.min(script.lastsMs, isDense ? 900_000 : 1_800_000);
   return {

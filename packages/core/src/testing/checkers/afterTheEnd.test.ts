@@ -7,11 +7,11 @@ import { allCheckers } from './all.ts';
 const minute = 60_000;
 
 /** Five nodes, one of which is cut off and forgotten, with an address that its heir gives out by now. */
-function forgottenByMistake(): { cluster: Cluster; victim: SimNode; heir: SimNode } {
+function forgottenByMistake(now = true): { cluster: Cluster; victim: SimNode; heir: SimNode } {
   const cluster = new Cluster(7, 5, {
     pools: defaultPools,
     checkers: allCheckers,
-    tuning: { heartbeatMs: 5_000, reclaimMs: 10 * minute, forgetRestMs: minute },
+    tuning: { heartbeatMs: 5_000, reclaimMs: 10 * minute, forgetRestMs: 3 * minute },
   });
   cluster.runUntil(minute);
   const [heir, , victim] = cluster.nodes as [SimNode, SimNode, SimNode];
@@ -20,7 +20,7 @@ function forgottenByMistake(): { cluster: Cluster; victim: SimNode; heir: SimNod
   cluster.tried.add('wrongForget');
   cluster.wronglyForgotten.add(victim.member);
   victim.neglect.isLeftOn = true;
-  heir.take({ type: 'forget', member: victim.member, now: true });
+  heir.take({ type: 'forget', member: victim.member, now });
   cluster.runUntil(cluster.nowMs + minute);
   return { cluster, victim, heir };
 }
@@ -36,14 +36,42 @@ function freeAddress({ space }: Cluster): number {
   return space.addressesOf(space.blocks - 1).at(-1) as number;
 }
 
+/** An address in a block that the node has committed, as far as it knows. */
+function ownAddress({ cluster: { space }, disk }: SimNode): number {
+  const { pool = '', prefix = '' } =
+    disk.register.estate.holdings.find(({ use }) => use === 'committed') ?? {};
+  return space.addressesOf(space.range(pool, prefix).from).at(-1) as number;
+}
+
 describe('a member that was given up while it lived', () => {
   it('is excused for an address that it gives out before it can know', () => {
     const { cluster, victim, heir } = forgottenByMistake();
-    const address = freeAddress(cluster);
+    const address = ownAddress(victim);
     cluster.claimed(victim, address);
     cluster.claimed(heir, address);
     expect(cluster.violation?.invariant).not.toBe('S1');
     expect(cluster.excused.get('S1')).toBe(1);
+  });
+
+  it('is not excused for an address that was not taken from it', () => {
+    const { cluster, victim, heir } = forgottenByMistake();
+    for (const node of [victim, heir]) cluster.claimed(node, ownAddress(heir));
+    expect(cluster.violation?.invariant).toBe('S1');
+  });
+
+  it.each([
+    { waitMs: 0, jumps: undefined, limit: undefined },
+    { waitMs: 0, jumps: 'victim', limit: undefined },
+    { waitMs: 0, jumps: 'heir', limit: 'after a hold-down that a fast clock shortened' },
+    { waitMs: 3 * minute, jumps: undefined, limit: 'after the hold-down' },
+  ] as const)('is excused only once the hold-down has ended: %o', ({ waitMs, jumps, limit }) => {
+    const { cluster, ...nodes } = forgottenByMistake(false);
+    if (jumps !== undefined) nodes[jumps].changeClock(1, 3 * minute);
+    cluster.runUntil(cluster.nowMs + waitMs);
+    for (const node of [nodes.victim, nodes.heir]) cluster.claimed(node, ownAddress(nodes.victim));
+    expect(cluster.violation?.invariant === 'S1').toBe(limit === undefined);
+    const counted = [...cluster.excused].filter(([key]) => key.startsWith('S1: '));
+    expect(counted).toEqual(limit ? [[`S1: a running node was forgotten, ${limit}`, 1]] : []);
   });
 
   it('is not excused for one that it gives out once it knows, whether somebody has it or not', () => {
@@ -69,7 +97,7 @@ describe('a member that was given up while it lived', () => {
 
   it('excuses nobody else who has the same address', () => {
     const { cluster, victim, heir } = forgottenByMistake();
-    const address = freeAddress(cluster);
+    const address = ownAddress(victim);
     cluster.claimed(victim, address);
     cluster.claimed(heir, address);
     cluster.claimed(cluster.nodes[1] as SimNode, address);

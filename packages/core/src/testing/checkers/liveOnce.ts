@@ -1,64 +1,120 @@
 /** S1: no address is live on two nodes, except in two pods of one VM (S19). */
-import type { Holding } from '../../estate/types.ts';
+import type { Estate, Holding } from '../../estate/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wasGivenUp } from '../truth/index.ts';
 import { isVm } from './handedOver.ts';
+import { TakenBlocks } from './takenBlocks.ts';
+
+/** One container's use of an address. */
+interface Use {
+  readonly node: Machine;
+  readonly name: string | undefined;
+  readonly block: number;
+  /** Its member was already forgotten when it got the address. */
+  readonly isLate: boolean;
+  /** Another copy of its machine gave up the block. */
+  isClosedByCopy: boolean;
+}
 
 /**
- * Remembers which nodes have each live address. Three documented limits are counted, and are no violations: two copies of one
- * machine may have the same address, and so may a machine that was given up while it lived, and the one that got its space, and
- * a liar that goes on using what it gave away, and the one that it gave it to.
- * What such a machine gives out after it can know of its end is not excused: see `afterTheEnd`.
+ * Remembers which nodes have each live address, and checks that no hold-down ends early. A duplicate that a documented limit allows
+ * is no violation: `cluster.excused` counts it under `S1: <limit>`, and their total under `S1`. What a machine allocates after it can
+ * know of its removal is never excused: see `afterTheEnd`.
  */
 export function liveOnce(): Checker {
-  const live = new Map<number, readonly (readonly [Machine, string | undefined])[]>();
+  const live = new Map<number, readonly Use[]>();
+  const taken = new TakenBlocks();
+  /** The blocks that a copy gave up since the machine itself last wrote its register. */
+  const closedByCopy = new Map<Machine, ReadonlySet<number>>();
+
+  function noteCopies({ cluster, member }: Machine, before: Estate, after: Estate): void {
+    const copies = cluster.nodesOf(member);
+    if (copies.length < 2 || after.sealed) return;
+    const committed = ({ holdings }: Estate): readonly number[] =>
+      cluster.givenUp.blocksOf(holdings.filter(({ use }) => use === 'committed'));
+    const open = new Set(committed(after));
+    const closed = committed(before).filter((block) => !open.has(block));
+    for (const copy of copies) {
+      if (after.bootNonce.startsWith(`${copy.name}-`)) closedByCopy.delete(copy);
+      else closedByCopy.set(copy, new Set([...(closedByCopy.get(copy) ?? []), ...closed]));
+    }
+    for (const use of closed.length > 0 ? [...live.values()].flat() : [])
+      use.isClosedByCopy ||= closedByCopy.get(use.node)?.has(use.block) === true;
+  }
+
   return {
     invariant: 'S1',
     says: 'no address is live on two nodes',
+    stepped: (node, input) => void taken.stepped(node, input),
+    register(node, before, after) {
+      if (before === undefined) return undefined;
+      noteCopies(node, before, after);
+      return taken.changed(node, before, after);
+    },
     claimed(node, address, name) {
+      const { cluster, member } = node;
+      const block = address >> 8;
+      const isClosedByCopy = closedByCopy.get(node)?.has(block) === true;
+      const use = { node, name, block, isLate: wasGivenUp(cluster, member), isClosedByCopy };
       const others = live.get(address) ?? [];
-      live.set(address, [...others, [node, name]]);
-      if (others.length === 0 || isExcused(node, address)) return undefined;
-      for (const [other, otherName] of others) {
-        if (other !== node && name === otherName && isVm(name)) continue;
-        const problem = judged(node, other, address);
-        if (problem !== undefined) return problem;
+      live.set(address, [...others, use]);
+      for (const other of others) {
+        const text = cluster.space.textOf(address);
+        if (other.node === node) return `${node.name} allocates ${text} to two containers`;
+        if (name === other.name && isVm(name)) continue;
+        const what = `${text} is live on ${other.node.name} and on ${node.name}`;
+        const limit = limitOf(use, other, taken);
+        if (limit === undefined) return what;
+        cluster.excuse('S1', what);
+        cluster.excused.set(`S1: ${limit}`, (cluster.excused.get(`S1: ${limit}`) ?? 0) + 1);
       }
       return undefined;
     },
     freed(node, address) {
-      const left = (live.get(address) ?? []).filter(([each]) => each !== node);
+      const left = (live.get(address) ?? []).filter((each) => each.node !== node);
       if (left.length > 0) live.set(address, left);
       else live.delete(address);
     },
   };
 }
 
-/**
- * What a liar gave away twice may be live twice until somebody ruled about it: from then on whoever may use it must be the only
- * one.
- */
-function isExcused(node: Machine, address: number): boolean {
+/** The limit in guarantees.md that allows a new use of an address beside an earlier one. */
+function limitOf(use: Use, other: Use, taken: TakenBlocks): string | undefined {
+  const { node, block } = use;
+  if (node.member === other.node.member) return 'two copies of a machine allocate from one block';
+  if (use.isClosedByCopy || other.isClosedByCopy)
+    return 'one copy of a machine gave up a block that the other uses';
+  if ([node, other.node].some((each) => keepsWhatItGave(each, node, block)))
+    return 'a Byzantine member uses addresses that it granted';
+  if (isGrantedTwice(node, block)) return 'a Byzantine member granted addresses twice';
+  return limitOfForgotten(other, taken) ?? limitOfForgotten(use, taken);
+}
+
+/** Covers only a block that was taken from this node, and only once its hold-down has ended. */
+function limitOfForgotten({ node, block, isLate }: Use, taken: TakenBlocks): string | undefined {
+  const { cluster, member } = node;
+  if (!isLate && !wasGivenUp(cluster, member)) return undefined;
+  const own = taken.of(block).filter((each) => each.member === member);
+  // Force-forgotten machines can return with a grant among themselves.
+  const among = cluster.givenUp.members.has(member) ? taken.of(block) : [];
+  const loss = own[0] ?? among.findLast(({ by }) => by === 'census');
+  const end = loss && taken.endOf(cluster, loss);
+  if (end === undefined) return undefined;
+  if (loss?.by === 'census') return `a force-forgotten machine runs, ${end}`;
+  if (cluster.wronglyForgotten.has(member)) return `a running node was forgotten, ${end}`;
+  return `a forgotten node starts with offline blocks, ${end}`;
+}
+
+/** True for a block that was granted twice, unless this node has it by a record that a resolution upholds. */
+function isGrantedTwice(node: Machine, block: number): boolean {
   const { cluster, replica } = node;
-  const block = address >> 8;
   if (!cluster.tainted.has(block)) return false;
+  // `equivocate` taints the whole holding, and lists the part that it granted. A program's own fault may only taint.
+  const granted = [...cluster.keptBack];
+  if (granted.length > 0 && !granted.some((key) => key.endsWith(` ${block}`))) return false;
   const { pool = '' } = holdingOf(node, block) ?? {};
   const record = replica?.view.lookup(pool, cluster.space.prefixOf(block))?.record ?? '';
   return replica?.rulings.standing.includes(record) !== true;
-}
-
-function judged(node: Machine, other: Machine, address: number): string | undefined {
-  const { cluster, member, name } = node;
-  const text = cluster.space.textOf(address);
-  if (other === node) return `${name} allocates ${text} to two containers`;
-  const what = `${text} is live on ${other.name} and on ${name}`;
-  const isLimit =
-    other.member === member ||
-    [member, other.member].some((each) => wasGivenUp(cluster, each)) ||
-    [node, other].some((each) => keepsWhatItGave(each, node, address >> 8));
-  if (!isLimit) return what;
-  cluster.excuse('S1', what);
-  return undefined;
 }
 
 /**

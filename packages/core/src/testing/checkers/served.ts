@@ -1,7 +1,7 @@
 /** L2: a request for space succeeds if any reachable member has reserve. */
 import { covers, prefixOf, sizeOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
-import { withoutExcluded, withoutKept } from '../../cluster/blocks/index.ts';
+import { withoutExcluded } from '../../cluster/blocks/index.ts';
 import { blockKey, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -66,14 +66,22 @@ function reserveSomewhere(cluster: World, pool: string, asker: string): string |
     // A kept address is not free space: it moves only for a container that goes on waiting.
     const reserve = cluster.registers
       .of(member)
-      .map((estate) => withoutKept(state, estate))
       .flatMap((estate) => ofUse(withoutExcluded(state, estate).holdings, pool, 'reserve'))
+      .filter(({ prefix }) => !isAllKept(state, pool, prefix))
       .find(({ prefix }) => !cluster.isTainted(pool, prefix) && !hasStrays(state, prefix));
     if (reserve === undefined || hasNoQuorum(cluster, member)) continue;
     if (!givesWhatIsThere(cluster, member, asker))
       return `${name} has ${reserve.prefix} in reserve`;
   }
   return undefined;
+}
+
+/** True if every address of the prefix is kept for a name. It does not use the donor's own filter, which could hide too much. */
+function isAllKept({ names }: NodeState, pool: string, prefix: Cidr): boolean {
+  const kept = [...(names?.kept.values() ?? [])].filter(
+    (each) => each.pool === pool && covers(prefixOf(prefix), prefixOf(each.prefix)),
+  );
+  return kept.length >= sizeOf(prefixOf(prefix));
 }
 
 /** True if containers of an earlier membership on this machine hold the whole prefix: see the alarm `strays`. */

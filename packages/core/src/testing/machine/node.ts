@@ -109,6 +109,11 @@ export class SimNode implements Machine {
     return this.running !== undefined;
   }
 
+  /** @internal */
+  get clockGainMs(): number {
+    return this.clock.gainMs(this.cluster.nowMs);
+  }
+
   get state(): NodeState | undefined {
     return this.running?.state;
   }

@@ -5,6 +5,12 @@ export class Clock {
   private baseMs = 0;
   private baseLocalMs = 0;
   private rate = 1;
+  private baseGainMs = 0;
+
+  /** @internal The milliseconds that jumps and fast rates have added so far. Slow periods subtract nothing. */
+  gainMs(nowMs: number): number {
+    return this.baseGainMs + (nowMs - this.baseMs) * Math.max(0, this.rate - 1);
+  }
 
   /** The clock's reading at a virtual time, in milliseconds. */
   localMs(nowMs: number): number {
@@ -23,6 +29,7 @@ export class Clock {
    */
   change(nowMs: number, rate: number, aheadMs: number): void {
     this.baseLocalMs = this.localMs(nowMs) + aheadMs;
+    this.baseGainMs = this.gainMs(nowMs) + aheadMs;
     this.baseMs = nowMs;
     this.rate = rate;
   }

@@ -1,0 +1,133 @@
+/** The blocks that `forget` or a census took from a member, and their hold-downs. It relies on no timer of an agent. */
+import type { Input } from '../../cluster/contract/index.ts';
+import { isShut } from '../../estate/index.ts';
+import type { Estate, Holding } from '../../estate/types.ts';
+import type { Machine, World } from '../contract/index.ts';
+import { changedHoldings, newEntries } from '../truth/index.ts';
+
+/** One block that was taken from one member. */
+interface Taken {
+  readonly member: string;
+  readonly block: number;
+  readonly by: 'forget' | 'census';
+  readonly atMs: number;
+  /** `clockGainMs` of each node at that time. */
+  readonly gains: readonly number[];
+  /** The members that have had it in hold-down. */
+  readonly heirs: Set<string>;
+  isWaived: boolean;
+}
+
+/** One for each run. */
+export class TakenBlocks {
+  private all: Taken[] = [];
+  /** Those that no heir has released yet. */
+  private readonly held = new Set<Taken>();
+  /** The members for which an operator gave `--now`. */
+  private readonly waived = { forget: new Set<string>(), census: new Set<string>() };
+  private readonly holdDownMs = new Map<string, number>();
+
+  of(block: number): readonly Taken[] {
+    return this.all.filter((each) => each.block === block);
+  }
+
+  stepped({ member, state }: Machine, input: Input): void {
+    if (input.type === 'start' && state) this.holdDownMs.set(member, state.tuning.forgetRestMs);
+    if (input.type === 'forget' && input.now) this.waived.forget.add(input.member);
+    if (input.type === 'giveUp' && input.now)
+      for (const order of input.orders) this.waived.census.add(order.member);
+  }
+
+  /** A register changed. Returns a violation if that ends a hold-down early. */
+  changed(node: Machine, before: Estate, after: Estate): string | undefined {
+    if (after.sealed && !before.sealed) this.sealed(node, before, after);
+    if (before.sealed && !after.sealed) this.revived(node);
+    if (this.held.size === 0 && node.cluster.givenUp.members.size === 0) return undefined;
+    const { gone, come } = changedHoldings(before, after);
+    const inherited = come.filter(({ record }) => !gone.some((old) => old.record === record));
+    const from = [...node.cluster.givenUp.members].filter(
+      (member) => isShut(before, member) && (after.in[member] ?? 0) > (before.in[member] ?? 0),
+    );
+    if (from.length > 0) for (const holding of inherited) this.inherited(node, from, holding);
+    return come.map((holding) => this.arrived(node, holding)).find(Boolean);
+  }
+
+  /** Why the block may be used again. Undefined during its hold-down. */
+  endOf({ nodes, nowMs }: World, { isWaived, atMs, gains, heirs }: Taken): string | undefined {
+    if (isWaived) return 'with --now';
+    const lengths = [...this.holdDownMs].flatMap(([member, ms]) =>
+      heirs.size === 0 || heirs.has(member) ? [ms] : [],
+    );
+    const leftMs = atMs + Math.min(...lengths) - nowMs;
+    if (leftMs <= 0) return 'after the hold-down';
+    // A second heir learns the remainder through any chain of guardians, each of which counts by its own clock.
+    const gainedMs = nodes
+      .filter(({ member }) => heirs.size > 1 || heirs.has(member))
+      .reduce((sum, { index, clockGainMs = 0 }) => sum + clockGainMs - (gains[index] ?? 0), 0);
+    return gainedMs >= leftMs ? 'after a hold-down that a fast clock shortened' : undefined;
+  }
+
+  private sealed({ cluster, member }: Machine, before: Estate, after: Estate): void {
+    const { givenUp, registers } = cluster;
+    const isNow = this.waived.forget.has(member);
+    const resting = givenUp.blocksOf(
+      newEntries(before, after).flatMap(({ rest, record }) => (rest ? [record.body] : [])),
+    );
+    for (const block of givenUp.blocksOf(before.holdings.filter(({ use }) => use === 'committed')))
+      this.add(cluster, member, block, 'forget', isNow && !resting.includes(block));
+    const promised = registers
+      .all()
+      .flatMap(({ holdings, outbox }) => [
+        ...holdings,
+        ...outbox.map(({ record, promisedTo }) => ({ ...record.body, promisedTo })),
+      ])
+      .filter(({ promisedTo }) => promisedTo?.member === member);
+    for (const block of givenUp.blocksOf(promised))
+      this.add(cluster, member, block, 'forget', isNow);
+  }
+
+  /** A census gave a sealed register back to its owner. */
+  private revived({ member }: Machine): void {
+    this.all = this.all.filter((each) => each.member !== member);
+    for (const each of this.held) if (each.member === member) this.held.delete(each);
+  }
+
+  private inherited({ cluster }: Machine, from: readonly string[], holding: Holding): void {
+    const waived = from.filter((each) => holding.use !== 'resting' && this.waived.census.has(each));
+    // The same write can accept an ordinary grant.
+    if (holding.use !== 'resting' && waived.length === 0) return;
+    for (const block of cluster.givenUp.blocksOf([holding])) {
+      for (const each of this.of(block)) each.isWaived ||= waived.includes(each.member);
+      for (const member of from) this.add(cluster, member, block, 'census', waived.length > 0);
+    }
+  }
+
+  private arrived({ cluster, member, name }: Machine, holding: Holding): string | undefined {
+    const { from, to } = cluster.space.range(holding.pool, holding.prefix);
+    for (const taken of this.held) {
+      if (taken.block < from || taken.block >= to || cluster.givenUp.has(member, taken.block))
+        continue;
+      if (holding.use === 'resting') taken.heirs.add(member);
+      // Only a handover commits a block that was not reserve first. S19 judges that.
+      if (holding.use !== 'reserve') continue;
+      this.held.delete(taken);
+      const isUnknown = cluster.tainted.has(taken.block) || cluster.liars.has(member);
+      if (isUnknown || !taken.heirs.has(member) || this.endOf(cluster, taken)) continue;
+      return `${name} ends the hold-down of ${holding.prefix} ${Math.round(cluster.nowMs - taken.atMs)} ms after it was taken from ${taken.member}`;
+    }
+    return undefined;
+  }
+
+  private add(
+    { nodes, nowMs }: World,
+    member: string,
+    block: number,
+    by: Taken['by'],
+    isWaived: boolean,
+  ): void {
+    const gains = nodes.map(({ clockGainMs = 0 }) => clockGainMs);
+    const taken = { member, block, by, atMs: nowMs, gains, heirs: new Set<string>(), isWaived };
+    this.all.push(taken);
+    this.held.add(taken);
+  }
+}

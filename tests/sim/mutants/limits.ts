@@ -1,0 +1,64 @@
+// Mutants that an exemption wider than its documented limit would hide.
+import { type Mutant, mutant, shownIn } from './types.ts';
+
+const take = 'cluster/checkpoints/take.ts';
+
+export const limits: readonly Mutant[] = [
+  shownIn(
+    'changedDuringVote',
+    mutant(
+      'storeBeforeRescue',
+      'a checkpoint is stored before the late entries of a retiring member are saved',
+      take,
+      ' || rescueStranded(turn)',
+      '',
+    ),
+  ),
+  shownIn(
+    'changedDuringStore',
+    mutant(
+      'cutBeforeRescue',
+      'a cut drops what a retiring member published while the checkpoint was stored',
+      take,
+      'if (rescueStranded(turn)) return;',
+      '',
+    ),
+  ),
+  {
+    name: 'outvoteReclaim',
+    says: 'a guardian that reaches few of its peers does not vote for a reclaim',
+    situation: 'reclaimAmongFew',
+    patches: [
+      { file: 'cluster/guarding/othersChanges.ts', search: 'silentMs }', replace: 'isSilent }' },
+      {
+        file: 'cluster/guarding/othersChanges.ts',
+        search: 'silentMs(turn, owner) >= state.tuning.reclaimMs',
+        replace: 'isSilent(turn, owner)',
+      },
+    ],
+  },
+  shownIn(
+    'copyStaysOff',
+    mutant(
+      'releaseUsedBlock',
+      'a node returns a block to its reserve while containers use it',
+      'cluster/blocks/usage.ts',
+      'block.isCounted = true;',
+      `block.isCounted = true;
+    if (block.used > 4 && block.phase === 'open') {
+      block.phase = 'withdrawn';
+      state.queue.push({ kind: 'change', change: { kind: 'release', pool: block.pool, block: block.prefix } });
+    }`,
+    ),
+  ),
+  shownIn(
+    'reserveBesideKept',
+    mutant(
+      'keptHidesReserve',
+      'one kept address makes all reserve unavailable',
+      'cluster/blocks/kept.ts',
+      'let { holdings } = estate;',
+      "let holdings = estate.holdings.filter(({ use }) => use !== 'reserve');",
+    ),
+  ),
+];
