@@ -167,6 +167,9 @@ export function signStatement(
   return signRegister(signer, { network, owner: carrier, certificate });
 }
 
+/** Each trial of a checkpoint reads the same entries again. */
+const parsed = new WeakMap<Uint8Array, Statement>();
+
 /** The statement in an entry and the member that signed it. Undefined for anything malformed or forged. */
 export function readStatement(
   { body: { network, certificate } }: SignedRegister,
@@ -175,7 +178,10 @@ export function readStatement(
   try {
     const [writer, body, signature] = envelopeShape.parse(decode(certificate, { strict: true }));
     if (!verify(writer, signingBytes(network, body), signature)) return undefined;
-    return { writer, statement: statementShape.parse(decode(body, { strict: true })) };
+    const statement =
+      parsed.get(certificate) ?? statementShape.parse(decode(body, { strict: true }));
+    parsed.set(certificate, statement);
+    return { writer, statement };
   } catch {
     return undefined;
   }
