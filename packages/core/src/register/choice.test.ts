@@ -14,6 +14,7 @@ import {
   sent,
   setOf,
   start,
+  timeout,
   value,
   write,
 } from './testGuardians.ts';
@@ -235,4 +236,15 @@ describe('a guardian that lacks what a write starts from', () => {
     }
     expect(guardians.answer('d', 'c', message)).toMatchObject({ type: 'accepted' });
   });
+});
+
+it('a proposer that alone shows its write waits for a late guardian, because another may be rolled back', () => {
+  const guardians = new Guardians(four);
+  const written = guardians.run(start(opened('a', 'n', four), write('v')), 'a', 'b', 'c');
+  expect(value(written)).toBe('v');
+  const reading = start({ ...opened('a', 'restarted', four), highest: 20 }, read);
+  const rolledBack = new Guardians(four).replies(reading, 'c');
+  let step = giveAll(reading, [...guardians.replies(reading, 'a', 'd'), ...rolledBack]);
+  for (let round = 0; round < 3; round += 1) step = timeout(step.state);
+  expect(value(guardians.run(step, 'a', 'b', 'd'))).toBe('v');
 });

@@ -235,3 +235,30 @@ it('a refusal says what the donor has left, and who has more than it', () => {
   // Its register has 1,023 blocks beside the one that is open; the set shows it with a quarter of the pool.
   expect(full).toMatchObject({ message: { hint: { left: 1_023, better: ['c'] } } });
 });
+
+it('grants space only once its record is in the set', () => {
+  const record = granted('10.0.4.0/22', 'b');
+  const node = running({ member: 'b', past: { holdings: [pieceOf(record)] } });
+  const message: Message = {
+    type: 'request',
+    pool: 'default',
+    length: 26,
+    needed: true,
+    inCounter: 0,
+  };
+  expect(node.hears('c', message)).toEqual(['c: refusal no-reserve']);
+  node.learns(record);
+  expect(node.hears('c', message).join()).toContain('c: grant 1');
+});
+
+it('refuses a member that a census has fenced, and does not suspect a rollback', () => {
+  const node = running({ past: { shut: ['b'], out: { b: 1 } } });
+  const message: Message = {
+    type: 'request',
+    pool: 'default',
+    length: 26,
+    needed: true,
+    inCounter: 0,
+  };
+  expect(node.hears('b', message)).toEqual(['b: refusal not-ready']);
+});

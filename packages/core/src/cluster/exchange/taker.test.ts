@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { Cidr } from '../../address/types.ts';
 import { fakeSigner } from '../../crypto/index.ts';
-import { signRecord } from '../../entries/names.ts';
+import { recordId, signRecord } from '../../entries/names.ts';
 import type { RecordBody, SignedRecord } from '../../entries/types.ts';
 import type { Message } from '../contract/index.ts';
+import { TestCluster } from '../reducer/testCluster.ts';
 import { announced, ended, granted } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 
@@ -174,4 +175,55 @@ it('what comes back acknowledges the grant that gave it away, whose taker may be
   const back = granted(record.body.prefix, 'a', record.body);
   expect(donor.hears('b', grant(1, back))).toContain('b: ack 1');
   expect(donor.estate.outbox).toEqual([]);
+});
+
+it('accepts a grant although another member has published a forgery with the same body', () => {
+  const node = taker();
+  const { body } = granted(blocks[1], 'b');
+  node.learns(signRecord(fakeSigner('c'), body));
+  expect(node.replica.view.status(recordId(body))).toBe('pending');
+  expect(node.hears('a', grant(2))).toContain('a: ack 2');
+});
+
+it('refuses a replayed grant whose space was reclaimed, before the view shows the reclaim', () => {
+  const node = running({ member: 'b', past: { in: { a: 1 } } });
+  const record = granted(blocks[0], 'b');
+  node.learns(record);
+  node.hears('a', grant(2, record));
+  expect([node.holds, node.alarms]).toEqual([[], ['dispute']]);
+});
+
+it('drops an invalid grant of a departed donor without an alarm', () => {
+  const node = taker();
+  node.learns(ended('a'), granted(blocks[1], 'c'));
+  expect(node.hears('a', grant(2))).toEqual([]);
+  expect(node.estate.in).toEqual({ a: 1 });
+});
+
+it('accepts a grant while it is leaving', () => {
+  const node = taker();
+  node.take({ type: 'leave' });
+  expect(node.hears('a', grant(2))).toContain('a: ack 2');
+});
+
+it('does not acknowledge a repeated grant that only its guardians have stored', () => {
+  const cluster = new TestCluster([...'abcde']);
+  const node = cluster.of('b');
+  const inCounter = node.estate.in.a ?? 0;
+  node.isDiskSlow = true;
+  const message: Message = {
+    type: 'request',
+    pool: 'default',
+    length: 26,
+    needed: true,
+    inCounter,
+  };
+  cluster.does('a', { type: 'message', from: 'b', message });
+  expect(node.estate.in.a).toBe(inCounter + 1);
+  const ack = `a: ack ${inCounter + 1}`;
+  const { outbox } = cluster.of('a').estate;
+  expect(outbox).toHaveLength(1);
+  for (const { counter, record } of outbox)
+    expect(node.hears('a', grant(counter, record))).not.toContain(ack);
+  expect(node.store()).toContain(ack);
 });

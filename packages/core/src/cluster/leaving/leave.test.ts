@@ -8,10 +8,13 @@ import {
   supernet,
 } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
+import { firstEstate } from '../../estate/index.ts';
+import { bornRecord } from '../../register/index.ts';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { grown } from '../../testing/run/lossFixtures.ts';
+import { rulesOf } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { announced, founder, pool } from '../reducer/testEntries.ts';
+import { announced, ended, founder, granted, pool } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 
 /** Lets a node leave, ends its process at the first moment when this is so, and starts it again. */
@@ -162,4 +165,35 @@ it.each([
   else node.waits(15_000);
   node.waits(1_000);
   expect(new Set(receivers())).toEqual(new Set([comes ? 'f' : 'b']));
+});
+
+it('a new member does not seal its register before it has guardians', () => {
+  const node = running({ member: 'b' });
+  node.learns(...announced('a', 'b', 'c'));
+  node.meets('a', 'c');
+  node.take({ type: 'leave' });
+  // The other two never answer, so every attempt to move the register fails.
+  for (let second = 0; second < 120; second += 1) node.waits(1_000);
+  expect(node.estate.sealed).toBe(undefined);
+});
+
+it('a guardian stays while a sealed register has a grant to deliver', () => {
+  const leavesWith = (...recipients: readonly string[]): boolean => {
+    const node = new TestNode({ member: 'b' });
+    const outbox = recipients.map((to) => ({ to, counter: 1, record: granted('10.0.1.0/26', to) }));
+    const value = { ...firstEstate('x', []), sealed: true as const, outbox };
+    const record = bornRecord(
+      rulesOf(node.turn()),
+      'x',
+      { member: 'b', store: 'sb' },
+      { version: 1, mark: '', value },
+      2,
+    );
+    node.knows(...announced('a', 'b'), ended('x'));
+    node.start({ isAlone: true, acceptors: [record] });
+    node.take({ type: 'leave' });
+    for (let second = 0; second < 10; second += 1) node.waits(1_000);
+    return node.turn().state.hasLeft;
+  };
+  expect([leavesWith(), leavesWith('a')]).toEqual([true, false]);
 });

@@ -2,10 +2,14 @@ import { describe, expect, it, vi } from 'vitest';
 import { fakeSigner, type MemberId } from '../../crypto/index.ts';
 import { signAdmission, signOrder } from '../../entries/index.ts';
 import type { Change, Estate } from '../../estate/index.ts';
+import { setOf } from '../../register/fixtures.ts';
 import type { Ask } from '../../register/index.ts';
 import type { Effect, Message } from '../contract/index.ts';
+import { rulesOf } from '../guarding/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
-import { founder, network, pool } from '../reducer/testEntries.ts';
+import { founder, granted, guarded, network, pool } from '../reducer/testEntries.ts';
+import { running } from '../reducer/testNode.ts';
+import { told as decidedWith } from './testCase.ts';
 
 const minute = 60_000;
 const tuning = { heartbeatMs: 10_000, reclaimMs: 5 * minute };
@@ -117,4 +121,29 @@ describe('a node that does not keep a register', () => {
     expect(cluster.of(taker).estate.in.a).toBe(inCounter + 1);
     expect(cluster.of(guardian).kept('a')?.outbox).toEqual([]);
   });
+});
+
+it('a node pauses before it repeats a forwarded read whose answer has not changed', () => {
+  const record = granted('10.0.1.0/26', 'b');
+  const node = running({ member: 'b', past: { in: { x: 1 } } });
+  const guardian = { member: 'g', store: 'sg' };
+  node.learns(record, guarded('x', setOf(2, 'g')));
+  node.meets('g');
+  node.waits(10 * minute);
+  const { ballot, cell } = decidedWith({ outbox: [{ to: 'b', counter: 1, record }] });
+  const rules = rulesOf(running({ member: 'g' }).turn());
+  const digest = rules.digest('x', 2, cell);
+  const signature = rules.sign({ kind: 'vote', owner: 'x', epoch: 2, ballot, digest, guardian });
+  const result = {
+    outcome: 'read',
+    epoch: 2,
+    ballot,
+    cell,
+    votes: [{ guardian, signature }],
+  } as const;
+  const asksAfter = (message: Message): boolean =>
+    [...node.hears('g', message), ...node.waits(1)].includes('g: errand');
+  const answer: Message = { type: 'errandDone', owner: 'x', result };
+  expect(asksAfter({ type: 'collect', owner: 'x' })).toBe(true);
+  expect([asksAfter(answer), asksAfter(answer)]).toEqual([true, false]);
 });

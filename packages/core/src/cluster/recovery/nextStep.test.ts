@@ -4,10 +4,11 @@ import type { Holding, OutboxEntry } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import { announced, ended, granted, guarded, pieceOf, root } from '../reducer/testEntries.ts';
-import { running, type TestNode } from '../reducer/testNode.ts';
+import { running, TestNode } from '../reducer/testNode.ts';
 import type { RecoveryCase } from '../state/index.ts';
 import { nextStep } from './nextStep.ts';
 import { nextFor, opened, owner, told } from './testCase.ts';
+import { writable } from './writable.ts';
 
 const reclaimMs = 10_000;
 const heartbeatMs = 1_000;
@@ -203,4 +204,54 @@ it('who only looks how far a silent member had accepted drops that from its own 
   expect(nextFor(node.turn(), 'lookUp', told({ in: { a: 1 } }))).toBe('done');
   const change = { kind: 'acknowledged', to: owner, counter: 1 };
   expect(node.queue).toEqual([{ kind: 'change', change }]);
+});
+
+it('an heir publishes its own grant that the silent owner had accepted', () => {
+  const record = granted('10.0.1.0/26', owner);
+  const node = running({ past: { out: { x: 1 }, outbox: [{ to: owner, counter: 1, record }] } });
+  node.learns(guarded(owner, setOf(2, 'a', 'h', 'i')));
+  nextFor(node.turn(), 'reclaim', told({ in: { a: 1 } }));
+  expect(node.queue).toContainEqual({ kind: 'publish', entries: [record] });
+});
+
+it('a guardian stops settling grants when the owner returns', () => {
+  const node = heir();
+  node.learns(ended('z'));
+  node.hears(owner, { type: 'collect', owner: 'nobody' });
+  expect(nextFor(node.turn(), 'settle', told({ outbox: [onItsWay('z')] }))).toBe('done');
+});
+
+it('a recipient collects the grant of a forgotten owner that is still connected', () => {
+  const node = heir();
+  node.learns(ended(owner));
+  node.meets(owner);
+  nextFor(node.turn(), 'collect', told({ outbox: [onItsWay('a')] }));
+  expect(node.queue).toMatchObject([{ change: { kind: 'accept', from: owner } }]);
+});
+
+it('a guardian publishes a grant that a dead recipient had accepted', () => {
+  const node = heir();
+  const entry = onItsWay('z');
+  writable(node.turn().state).accepted.set('z', { [owner]: 1 });
+  nextFor(node.turn(), 'settle', told({ outbox: [entry] }));
+  expect(node.queue).toEqual([{ kind: 'publish', entries: [entry.record] }]);
+});
+
+it('a guardian settles other grants while its own has to wait', () => {
+  const node = heir();
+  const other = onItsWay('z');
+  node.learns(other.record);
+  writable(node.turn().state).accepted.set('z', { [owner]: 1 });
+  const early = { to: 'a', counter: 2, record: granted('10.0.130.0/26', 'a', before.body) };
+  expect(nextFor(node.turn(), 'settle', told({ outbox: [early, other] }))).toBe(
+    'write acknowledged',
+  );
+});
+
+it('a guardian that has left does not try to accept a grant', () => {
+  const node = new TestNode({ past: { holdings: [], sealed: true } });
+  node.knows(before, guarded(owner, setOf(2, 'a', 'h', 'i')), ended('a'));
+  node.clock.nowMs += 3_600_000;
+  const next = nextFor(node.turn(), 'settle', told({ outbox: [onItsWay('a')] }));
+  expect([next, node.queue]).toEqual(['wait: the last grant that a accepted', []]);
 });

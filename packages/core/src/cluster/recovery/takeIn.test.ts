@@ -76,3 +76,9 @@ describe('what a dead member left behind', () => {
     expect(turn.state.queue).toEqual([]);
   });
 });
+
+it('a record that lost a dispute is not published again with other votes', () => {
+  vi.spyOn(turn.env.replica.view, 'status').mockReturnValue('fallen');
+  expect(ensureInSet(turn, look(2))).toBe(true);
+  expect(turn.state.queue).toEqual([]);
+});

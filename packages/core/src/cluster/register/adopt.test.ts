@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Estate } from '../../estate/index.ts';
 import { setOf } from '../../register/fixtures.ts';
 import type { DecidedCell } from '../../register/index.ts';
+import { givenBack } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
 import type { Turn } from '../state/index.ts';
@@ -78,4 +79,13 @@ describe('a register that was last written by a start', () => {
   it('that this store knows nothing of shows that its disk went back: it keeps nothing for others any more', () => {
     expect(alarms('unknown')).toEqual(['abstains']);
   });
+});
+
+it('a rolled-back owner votes in the register that a census returns to it', () => {
+  const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
+  node.start();
+  finds(node, { bootNonce: 'unknown' });
+  expect(node.alarms).toEqual(['abstains']);
+  node.learns(givenBack('a', 2, 'b'));
+  expect(node.isBooted).toBe(true);
 });

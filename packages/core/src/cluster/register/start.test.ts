@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { setOf } from '../../register/fixtures.ts';
+import { bornRecord } from '../../register/index.ts';
 import type { Message } from '../contract/index.ts';
 import { defaultTuning } from '../contract/index.ts';
+import { rulesOf } from '../guarding/index.ts';
+import { bornCell } from '../proposing/index.ts';
 import { alarmsOf, areBlocksConfirmed, waitingOf } from '../reducer/report.ts';
 import { announced, ended, granted, guarded, network } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
@@ -193,4 +196,24 @@ describe('blocks that lie in the run directory at a start', () => {
       'alarm strays',
     ]);
   });
+});
+
+it('a disk from just before the first reconfiguration needs confirmation by another member', () => {
+  const node = before('b');
+  const guardian = { member: 'a', store: 'sa' };
+  node.start({
+    acceptors: [bornRecord(rulesOf(node.turn()), 'a', guardian, bornCell(node.register))],
+  });
+  node.waits(60_000);
+  expect([node.isBooted, node.blocks]).toEqual([false, []]);
+  node.hears('b', hello({ taken: 2 }));
+  expect(node.isBooted).toBe(true);
+});
+
+it('a start without a quorum still compares its set with its peers', () => {
+  const node = new TestNode({ past: { guardians: setOf(2, 'b', 'c', 'd') } });
+  node.start();
+  node.meets('b');
+  expect(node.waits(2 * defaultTuning.syncMs)).toContain('b: syncHash');
+  expect(node.isBooted).toBe(false);
 });

@@ -1,0 +1,19 @@
+import { expect, it } from 'vitest';
+import type { Message } from '../contract/index.ts';
+import { TestCluster } from '../reducer/testCluster.ts';
+
+it('a requester reads its register again before it reports a rollback', () => {
+  const cluster = new TestCluster([...'abc']);
+  const node = cluster.of('b');
+  const message: Message = {
+    type: 'refusal',
+    pool: 'default',
+    reason: 'rolled-back',
+    message: '',
+    hint: { left: 0, better: [] },
+    acknowledged: (node.estate.in.a ?? 0) + 1,
+  };
+  cluster.does('b', { type: 'message', from: 'a', message });
+  expect(node.alarms).toEqual([]);
+  expect(node.hears('a', message)).toContain('alarm rolled-back');
+});

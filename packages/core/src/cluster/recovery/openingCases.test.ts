@@ -1,0 +1,78 @@
+import { expect, it } from 'vitest';
+import type { Estate } from '../../estate/index.ts';
+import { certificateOf, proofOf, setOf } from '../../register/fixtures.ts';
+import { type AcceptorRecord, bornRecord } from '../../register/index.ts';
+import { rulesOf } from '../guarding/index.ts';
+import { announced, ended, granted, guarded, network } from '../reducer/testEntries.ts';
+import { running, TestNode } from '../reducer/testNode.ts';
+import { dropRecovery } from './cases.ts';
+import { kindOf, owner, told } from './testCase.ts';
+import { watchKept } from './watchKept.ts';
+
+const tuning = { heartbeatMs: 1_000, reclaimMs: 10_000 };
+const set = setOf(2, 'a', 'h', 'i');
+
+function grantTo(to: string): Partial<Estate> {
+  return { out: { [to]: 1 }, outbox: [{ to, counter: 1, record: granted('10.0.1.0/26', to) }] };
+}
+
+/** A running guardian that stores this estate of the owner. */
+function guardian(estate: Partial<Estate>, more: Partial<AcceptorRecord<Estate>> = {}): TestNode {
+  const node = new TestNode({ tuning });
+  const record = bornRecord(
+    rulesOf(node.turn()),
+    owner,
+    { member: 'a', store: 'sa' },
+    told(estate).cell,
+    set.epoch,
+  );
+  node.knows(guarded(owner, set));
+  node.start({ isAlone: true, acceptors: [{ ...record, set, ...more }] });
+  return node;
+}
+
+/** The kind of case that the node opens for the owner after so many more heartbeats. */
+function caseAfter(node: TestNode, heartbeats: number): string | undefined {
+  node.clock.nowMs += heartbeats * tuning.heartbeatMs;
+  dropRecovery(node.turn());
+  watchKept(node.turn());
+  return kindOf(node.turn());
+}
+
+it('a guardian stops watching an owner once a later epoch is proven', () => {
+  const node = guardian(grantTo('a'));
+  expect(caseAfter(node, 5)).toBe('collect');
+  node.knows(
+    proofOf(network, certificateOf({ network, owner, set, next: setOf(3, 'h', 'i', 'j') })),
+  );
+  expect(caseAfter(node, 1)).toBe(undefined);
+});
+
+it('a guardian that has stopped voting acts on its copy only once per reclaim delay', () => {
+  const node = guardian(grantTo('a'), { abstains: 'rolled back' });
+  expect([caseAfter(node, 10), caseAfter(node, 5)]).toEqual(['collect', undefined]);
+});
+
+it('a guardian that missed the seal reads the register', () => {
+  const node = guardian({});
+  expect(caseAfter(node, 10)).toBe(undefined);
+  node.knows(ended(owner));
+  expect(caseAfter(node, 10)).toBe('settle');
+});
+
+it('a guardian acts on an unpublished seal although the owner is in contact', () => {
+  expect(caseAfter(guardian(grantTo('a')), 0)).toBe(undefined);
+  expect(caseAfter(guardian({ ...grantTo('a'), sealed: true }), 0)).toBe('collect');
+});
+
+it('a guardian that reaches few members still settles the grants of a dead owner', () => {
+  const node = guardian(grantTo('z'));
+  node.knows(...announced('a', 'h', 'i', owner), ended('z'));
+  expect([caseAfter(node, 5), caseAfter(node, 5)]).toEqual([undefined, 'settle']);
+});
+
+it('a donor reads the register of a dead recipient once per reclaim delay', () => {
+  const node = running({ tuning, past: grantTo(owner) });
+  node.knows(guarded(owner, set));
+  expect([10, 5, 5].map((each) => caseAfter(node, each))).toEqual(['lookUp', undefined, 'lookUp']);
+});
