@@ -3,6 +3,7 @@ import type { Faults, Outcome, Shrunk } from '@hedgerow/core/testing';
 import { loadTesting } from './load.ts';
 import { situations } from './situations.ts';
 import type { Mutant } from './types.ts';
+import { failureUnder } from './unitTest.ts';
 
 /** What became of a mutant. */
 export interface Kill {
@@ -92,6 +93,8 @@ const passed = new Map<string, boolean>();
 
 /** Hunts one mutant. It is dead when there is a message. What the original breaks as well does not count. */
 export async function kill(mutant: Mutant, options: KillOptions): Promise<Kill> {
+  if (mutant.test !== undefined)
+    return { mutant, seeds: 0, ...nothing, message: await failureUnder(mutant, mutant.test) };
   const testing = await loadTesting(mutant);
   const { situation } = mutant;
   if (situation !== undefined) {

@@ -1,4 +1,4 @@
-// Builds core's testing folder with one mutant in it, in memory, and loads it: the sources stay untouched.
+// Builds core's testing folder, or a test file, with one mutant in it: the sources stay untouched.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -23,11 +23,12 @@ export function mutated(mutant: Mutant, file: string): string {
   return text;
 }
 
-/** `@hedgerow/core/testing` with this mutant, or as it is. */
-export async function loadTesting(mutant: Mutant | undefined): Promise<typeof testing> {
+/** One module that contains `entry` and all its imports except vitest. The path is relative to packages/core/src. */
+export async function bundle(entry: string, mutant: Mutant | undefined): Promise<string> {
   const files = new Set(mutant?.patches.map(({ file }) => file));
   const result = await build({
-    entryPoints: [join(core, 'testing/index.ts')],
+    entryPoints: [join(core, entry)],
+    conditions: ['hedgerow-source'],
     bundle: true,
     write: false,
     format: 'esm',
@@ -36,8 +37,12 @@ export async function loadTesting(mutant: Mutant | undefined): Promise<typeof te
     plugins: [
       {
         name: 'mutant',
-        setup({ onLoad }) {
-          onLoad({ filter: /\.ts$/ }, ({ path }) => {
+        setup({ onLoad, onResolve }) {
+          onResolve({ filter: /^vitest$/ }, ({ path }) => ({
+            path: import.meta.resolve(path),
+            external: true,
+          }));
+          onLoad({ filter: new RegExp(`/(${[...files].join('|')})$`) }, ({ path }) => {
             const file = path.slice(core.length + 1);
             if (mutant === undefined || !files.has(file)) return undefined;
             return { contents: mutated(mutant, file), loader: 'ts' };
@@ -46,10 +51,15 @@ export async function loadTesting(mutant: Mutant | undefined): Promise<typeof te
       },
     ],
   });
+  return result.outputFiles[0]?.text ?? '';
+}
+
+/** `@hedgerow/core/testing` with this mutant, or as it is. */
+export async function loadTesting(mutant: Mutant | undefined): Promise<typeof testing> {
   const folder = mkdtempSync(join(tmpdir(), 'hedgerow-mutant-'));
   try {
     const path = join(folder, 'testing.mjs');
-    writeFileSync(path, result.outputFiles[0]?.contents ?? '');
+    writeFileSync(path, await bundle('testing/index.ts', mutant));
     return (await import(pathToFileURL(path).href)) as typeof testing;
   } finally {
     rmSync(folder, { recursive: true, force: true });

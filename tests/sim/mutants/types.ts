@@ -8,9 +8,14 @@ export interface Mutant {
   readonly patches: readonly Patch[];
   /** Where it shows: what random runs do not do, or nobody there looks at. */
   readonly situation?: Situation;
+  /** A test that must fail under this mutant. It takes precedence over a situation. */
+  readonly test?: UnitTest;
   /** Why no run can tell it from the original, if that is so. */
   readonly equivalent?: string;
 }
+
+/** A file, relative to packages/core/src, and a part of the full name of exactly one test in it. The file cannot use `vi.mock`. */
+export type UnitTest = readonly [file: string, name: string];
 
 /** `search` stands exactly once in the file. Paths are relative to packages/core/src. */
 interface Patch {
