@@ -12,7 +12,7 @@ const PATTERNS = {
     'tests/system/crash.test.ts',
     'tests/sim/{apart,deadMembers,generated,guide,hubs,longLived,newcomer,partialMesh}.test.ts',
     'tests/sim/{guardianSituations,lostGuardians}.test.ts',
-    'tests/sim/{quarantine,regressions*,replaced,replica,scattered,unforgotten,wiped}.test.ts',
+    'tests/sim/{quarantine,replaced,replica,scattered,unforgotten,wiped}.test.ts',
   ],
   system: [
     '**/*.system.test.ts',

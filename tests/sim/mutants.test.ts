@@ -5,6 +5,7 @@ import { mutants } from './mutants/all.ts';
 import { kill } from './mutants/kill.ts';
 import { endLoading, loadTesting, mutated } from './mutants/load.ts';
 import { situations } from './mutants/situations.ts';
+import { regressions } from './regressions/all.ts';
 
 afterAll(endLoading);
 
@@ -14,7 +15,8 @@ describe('mutants', () => {
     expect(new Set(mutants.map(({ name }) => name)).size).toBe(mutants.length);
   });
 
-  it.each(mutants.map((each) => [each.name, each] as const))('%s fits the source', (_, mutant) => {
+  const patched = [...mutants, ...regressions];
+  it.each(patched.map((each) => [each.name, each] as const))('%s fits the source', (_, mutant) => {
     for (const { file } of mutant.patches) expect(mutated(mutant, file)).not.toBe('');
   });
 

@@ -1,0 +1,17 @@
+import { census } from './census.ts';
+import { checkpoints } from './checkpoints.ts';
+import { grants } from './grants.ts';
+import { leaving } from './leaving.ts';
+import { recovery } from './recovery.ts';
+import { registers } from './registers.ts';
+import type { Regression } from './regression.ts';
+
+/** The bugs that the simulator has found. */
+export const regressions: readonly Regression[] = [
+  ...grants,
+  ...registers,
+  ...recovery,
+  ...leaving,
+  ...census,
+  ...checkpoints,
+];

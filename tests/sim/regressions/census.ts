@@ -1,0 +1,111 @@
+// Fixed bugs in the census.
+import type { Regression } from './regression.ts';
+
+export const census: readonly Regression[] = [
+  {
+    name: 'grantInFencingWrite',
+    says: 'a member is granted space in the write that fences it',
+    fix: '173f3635',
+    patches: [
+      {
+        file: 'cluster/commit/fold.ts',
+        search: "intent.kind === 'grant' && shut.has(intent.to)",
+        replace: 'false',
+      },
+    ],
+    test: ['cluster/commit/fold.test.ts', 'give nothing to a member that the same write shuts out'],
+  },
+  {
+    name: 'censusMissesPool',
+    says: 'a census ignores a pool addition that only guardians know of',
+    fix: 'c44d7b57',
+    patches: [
+      {
+        file: 'cluster/census/heir.ts',
+        search: 'if (publishAdditions(turn, census))',
+        replace: 'if (false)',
+      },
+    ],
+    test: ['cluster/census/additions.test.ts', 'a census takes over a pool'],
+  },
+  {
+    name: 'censusIgnoresMove',
+    says: 'a census keeps trying to return the register of a member that is no longer stuck',
+    fix: 'ec99d4af',
+    patches: [
+      {
+        file: 'cluster/census/heir.ts',
+        search: 'if (overrides.length < missing.length) return startRound(census, []);',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/census/rounds.test.ts',
+      'a census returns no register to a member that is no longer stuck, and starts a new round',
+    ],
+  },
+  {
+    name: 'censusWriteStorm',
+    says: 'a census retries a failed write in every step',
+    fix: '6a8fd969',
+    patches: [
+      {
+        file: 'cluster/census/witness.ts',
+        search: 'env.nowMs >= counting.fencesAtMs',
+        replace: 'true',
+      },
+    ],
+    test: [
+      'cluster/census/rounds.test.ts',
+      'a guardian with a full disk pauses before it tries to fence again',
+    ],
+  },
+  {
+    name: 'censusWaitsAfterHeir',
+    says: 'a census pauses when the heir is the last to answer',
+    fix: '66718122',
+    patches: [
+      {
+        file: 'cluster/census/heir.ts',
+        search: 'if (isWhole) census.nextAtMs = turn.env.nowMs;',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/census/rounds.test.ts',
+      'a census continues at once when the heir answers last',
+    ],
+  },
+  {
+    name: 'noSyncBeforeBoot',
+    says: 'a node that cannot start never compares its set, which blocks a census',
+    fix: '4c290142',
+    patches: [
+      {
+        file: 'cluster/reducer/routes.ts',
+        search: 'if (turn.env.nowMs - startedAtMs >= tuning.syncMs) syncNow(turn);',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/register/start.test.ts',
+      'a start without a quorum still compares its set with its peers',
+    ],
+  },
+  {
+    name: 'abstainsAgain',
+    says: 'a rolled-back owner stops voting in each register that a census returns',
+    fix: '3981bc59',
+    patches: [
+      {
+        file: 'cluster/register/adopt.ts',
+        search: 'if (bootNonce === turn.state.register.value.estate.bootNonce) return;',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/register/adopt.test.ts',
+      'a rolled-back owner votes in the register that a census returns to it',
+    ],
+  },
+];

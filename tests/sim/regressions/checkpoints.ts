@@ -1,0 +1,61 @@
+// Fixed bugs in checkpoints and retirement.
+import { existing, type Regression } from './regression.ts';
+
+export const checkpoints: readonly Regression[] = [
+  { ...existing('checkpointAsIfJoining'), fix: '326832e3' },
+  {
+    name: 'retiredCountsAsAccepted',
+    says: 'a grant that a take-back published counts as accepted by its retired recipient',
+    fix: '7d38c949',
+    patches: [{ file: 'cluster/recovery/endGrants.ts', search: ' && owner !== to', replace: '' }],
+    test: ['cluster/exchange/generations.test.ts', 'keeps one that is only published'],
+  },
+  {
+    name: 'votedBaseDisplaced',
+    says: 'counting signatures recomputes bases, which displaces the one with votes',
+    fix: '37d50672',
+    patches: [
+      {
+        file: 'cluster/checkpoints/compute.ts',
+        search: 'writable(turn).voters.get(proposal.id) ?? ',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/checkpoints/compute.test.ts',
+      'the voters of a base stay known after other proposals have displaced it',
+    ],
+  },
+  {
+    name: 'retiredRepeatsHello',
+    says: 'a retired node sends a hello at every heartbeat',
+    fix: 'de2a6dc3',
+    patches: [
+      {
+        file: 'cluster/reducer/connections.ts',
+        search: ' && !isRetired(turn.env.replica, turn.state.member)',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/reducer/connections.test.ts',
+      'an unconfirmed start stops repeating its hello once it is retired',
+    ],
+  },
+  {
+    name: 'retiredRepeatsNotice',
+    says: 'a retired node announces its checkpoint at every heartbeat',
+    fix: 'de2a6dc3',
+    patches: [
+      {
+        file: 'cluster/checkpoints/notices.ts',
+        search: 'id === undefined || isRetired(env.replica, state.member)',
+        replace: 'id === undefined',
+      },
+    ],
+    test: [
+      'cluster/checkpoints/notices.test.ts',
+      'a node announces its checkpoint unless it is retired',
+    ],
+  },
+];

@@ -1,0 +1,212 @@
+// Fixed bugs in granting, accepting and opening space.
+import { existing, type Regression } from './regression.ts';
+
+export const grants: readonly Regression[] = [
+  {
+    ...existing('staleProvesRollback'),
+    fix: '20c7a26d',
+    test: [
+      'cluster/exchange/donor.test.ts',
+      'a counter below an acknowledged one may be of an old request',
+    ],
+  },
+  {
+    ...existing('lastBlocksCirculate'),
+    fix: '76f04afa',
+    test: ['cluster/exchange/donor.test.ts', 'keeps them from who only fills up a reserve'],
+  },
+  { ...existing('waitForDraining'), fix: '2defd884' },
+  {
+    ...existing('acceptSpent'),
+    fix: '31c740d7',
+    test: ['cluster/exchange/taker.test.ts', 'the record was accepted before'],
+  },
+  { ...existing('dropBeforeInSet'), fix: 'd046eac5' },
+  {
+    name: 'acceptSpentInForce',
+    says: 'an accepted grant is accepted again while the view still shows it in force',
+    fix: 'c2a86a4d',
+    patches: [
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: "isPublished(turn, record) ? 'void'",
+        replace:
+          "isPublished(turn, record) && env.replica.view.lookup(record.body.pool, record.body.prefix)?.version !== record.body.version ? 'void'",
+      },
+    ],
+    test: [
+      'cluster/exchange/taker.test.ts',
+      'refuses a replayed grant whose space was reclaimed, before the view shows the reclaim',
+    ],
+  },
+  {
+    name: 'forgeryBlocksGrant',
+    says: 'a forged record with the body of a valid grant makes that grant count as spent',
+    fix: 'b53a9075',
+    patches: [
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: "isPublished(turn, record) ? 'void'",
+        replace: "env.replica.view.status(recordId(record.body)) !== undefined ? 'void'",
+      },
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: 'type Grant =',
+        replace: "import { recordId } from '../../entries/names.ts';\ntype Grant =",
+      },
+    ],
+    test: [
+      'cluster/exchange/taker.test.ts',
+      'accepts a grant although another member has published a forgery with the same body',
+    ],
+  },
+  {
+    name: 'ackBeforeOwnDisk',
+    says: 'a repeated grant is acknowledged when only the guardians have stored its acceptance',
+    fix: '253df52e',
+    patches: [
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: 'const stored = acceptedFrom(turn.state, from);',
+        replace: 'const stored = accepted;',
+      },
+    ],
+    test: [
+      'cluster/exchange/taker.test.ts',
+      'does not acknowledge a repeated grant that only its guardians have stored',
+    ],
+  },
+  {
+    name: 'resendStorm',
+    says: 'every early grant triggers a request for the missing ones',
+    fix: 'e9c5a11c',
+    patches: [
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: 'partner.askedAgainAtMs = env.nowMs;',
+        replace: '',
+      },
+    ],
+    test: ['cluster/exchange/taker.test.ts', 'is asked for once in a while'],
+  },
+  {
+    name: 'republishDoubles',
+    says: 'the list of entries to republish grows with every failed write',
+    fix: 'd376d95e',
+    patches: [
+      {
+        file: 'cluster/writes/queue.ts',
+        search: '[...new Set([...other.ids, ...intent.ids])]',
+        replace: '[...other.ids, ...intent.ids]',
+      },
+    ],
+    test: ['cluster/writes/queue.test.ts', 'waits as one intent, each entry once'],
+  },
+  {
+    name: 'returnedSpaceRefused',
+    says: 'returning space is refused until its first recipient acknowledges it',
+    fix: 'c3de446f',
+    patches: [
+      { file: 'cluster/exchange/taker.ts', search: 'dropPassedOn(turn, record);', replace: '' },
+    ],
+    test: ['cluster/exchange/taker.test.ts', 'what comes back acknowledges the grant'],
+  },
+  {
+    name: 'grantUnpublished',
+    says: 'space is granted although its record is not in the replicated set',
+    fix: '9da46f63',
+    patches: [
+      {
+        file: 'cluster/blocks/disputes.ts',
+        search: 'view.status(record) !== undefined',
+        replace: 'true',
+      },
+    ],
+    test: ['cluster/exchange/donor.test.ts', 'grants space only once its record is in the set'],
+  },
+  {
+    name: 'grantToDeparted',
+    says: 'a donor handles the request of a forgotten member',
+    fix: '36b28cad',
+    patches: [
+      {
+        file: 'cluster/exchange/donor.ts',
+        search: 'env.replica.registers.isGone(to) || ',
+        replace: '',
+      },
+    ],
+    test: ['cluster/exchange/donor.test.ts', 'the asker is gone for good'],
+  },
+  {
+    name: 'grantDuringCensus',
+    says: 'a donor handles the request of a member that a census has fenced',
+    fix: '385bf9de',
+    patches: [
+      { file: 'cluster/exchange/donor.ts', search: ' || isGivenUp(state, to)', replace: '' },
+    ],
+    test: [
+      'cluster/exchange/donor.test.ts',
+      'refuses a member that a census has fenced, and does not suspect a rollback',
+    ],
+  },
+  {
+    name: 'departedDonorAccused',
+    says: 'a grant that waited while its donor was force-forgotten raises a dispute',
+    fix: 'ceddf227',
+    patches: [
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: 'if (env.replica.registers.isGone(from)) return;',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/exchange/taker.test.ts',
+      'drops an invalid grant of a departed donor without an alarm',
+    ],
+  },
+  {
+    name: 'doubtWithoutRead',
+    says: 'a requester reports a rollback without reading its register again',
+    fix: '97838038',
+    patches: [
+      {
+        file: 'cluster/exchange/doubt.ts',
+        search: 'if (proposing === undefined) return true;',
+        replace: 'if (proposing === undefined || isRead) return true;',
+      },
+    ],
+    test: [
+      'cluster/exchange/doubt.test.ts',
+      'a requester reads its register again before it reports a rollback',
+    ],
+  },
+  {
+    name: 'openAfterRuling',
+    says: 'a delayed commit opens a block that a dispute resolution has taken away',
+    fix: '2c29e704',
+    patches: [
+      {
+        file: 'cluster/commit/carryOut.ts',
+        search:
+          'if (containing(estateOf(state).holdings, pool, prefixOf(block)) === undefined) return;',
+        replace: '',
+      },
+    ],
+    test: ['cluster/commit/carryOut.test.ts', 'commit of what the register has let go of'],
+  },
+  {
+    name: 'openWhileYielding',
+    says: 'a block opens while the write that yields it is in progress',
+    fix: '2c29e704',
+    patches: [
+      {
+        file: 'cluster/blocks/open.ts',
+        search: ' || isYielding(state, pool.name, prefix)',
+        replace: '',
+      },
+    ],
+    test: ['cluster/blocks/rulings.test.ts', 'is never opened, and the register lets go of it'],
+  },
+  { ...existing('fullBeforeLastResort'), fix: '7e38bd01' },
+];

@@ -1,0 +1,110 @@
+// Fixed bugs in leaving a cluster.
+import type { Regression } from './regression.ts';
+
+export const leaving: readonly Regression[] = [
+  {
+    name: 'leaverRefusesGrants',
+    says: 'a leaving node accepts no grants, so two of them wait for each other',
+    fix: '2c2f1b94',
+    patches: [
+      {
+        file: 'cluster/exchange/taker.ts',
+        search: 'if (estateOf(state).sealed) return;',
+        replace: 'if (state.isLeaving) return;',
+      },
+    ],
+    test: ['cluster/exchange/taker.test.ts', 'accepts a grant while it is leaving'],
+  },
+  {
+    name: 'takeBackAccuses',
+    says: 'a hello to a departed member counts grants that were taken back',
+    fix: '2c2f1b94',
+    patches: [
+      {
+        file: 'cluster/reducer/connections.ts',
+        search: 'given: registers.isGone(member) ? 0 : ',
+        replace: 'given: ',
+      },
+    ],
+    test: [
+      'cluster/reducer/connections.test.ts',
+      'a hello to a departed member counts no grants, because some may have been taken back',
+    ],
+  },
+  {
+    name: 'guardianLeavesEarly',
+    says: 'a guardian leaves while a sealed register still has grants to deliver',
+    fix: '4c0d83ae',
+    patches: [
+      {
+        file: 'cluster/leaving/leave.ts',
+        search: 'return canVote && ',
+        replace: 'return false && ',
+      },
+    ],
+    test: [
+      'cluster/leaving/leave.test.ts',
+      'a guardian stays while a sealed register has a grant to deliver',
+    ],
+  },
+  {
+    name: 'leftGuardianCollects',
+    says: 'a guardian that has left tries to accept the grant of a dead owner instead of returning it',
+    fix: '0b01dc67',
+    patches: [{ file: 'cluster/recovery/ours.ts', search: ' || isOwnSealed(turn)', replace: '' }],
+    test: [
+      'cluster/recovery/nextStep.test.ts',
+      'a guardian that has left does not try to accept a grant',
+    ],
+  },
+  {
+    name: 'fewPeersNoSettling',
+    says: 'a guardian that reaches few members never settles the grants of a dead owner',
+    fix: '0b01dc67',
+    patches: [
+      { file: 'cluster/recovery/watchKept.ts', search: ' || isLongDead(turn, owner)', replace: '' },
+    ],
+    test: [
+      'cluster/recovery/openingCases.test.ts',
+      'a guardian that reaches few members still settles the grants of a dead owner',
+    ],
+  },
+  {
+    name: 'leaveUnguarded',
+    says: 'a new member seals its register before it has guardians',
+    fix: '5cca3d7c',
+    patches: [
+      { file: 'cluster/leaving/leave.ts', search: ' && !isAboutToBeGuarded(turn)', replace: '' },
+    ],
+    test: [
+      'cluster/leaving/leave.test.ts',
+      'a new member does not seal its register before it has guardians',
+    ],
+  },
+  {
+    name: 'unguardedNeverAsked',
+    says: 'a member that left without guardians is never asked what it accepted',
+    fix: '23135bb7',
+    patches: [
+      {
+        file: 'cluster/recovery/cases.ts',
+        search: "(kind === 'lookUp' ? ownStore(turn, owner) : undefined)",
+        replace: 'undefined',
+      },
+    ],
+    test: ['cluster/recovery/cases.test.ts', 'may ask the own store of one that left'],
+  },
+  {
+    name: 'leaversSwapSpace',
+    says: 'two leaving members grant each other the same space forever',
+    fix: 'ab11f3b5',
+    patches: [
+      {
+        file: 'cluster/leaving/leave.ts',
+        search: 'inReach.filter(([, peer]) => !peer.isLeaving)',
+        replace: 'inReach',
+      },
+    ],
+    test: ['cluster/leaving/leave.test.ts', 'who takes space and leaves as well says so'],
+  },
+];

@@ -1,0 +1,252 @@
+// Fixed bugs in recovering the space of dead members.
+import type { Regression } from './regression.ts';
+
+export const recovery: readonly Regression[] = [
+  {
+    name: 'reclaimWithoutVotes',
+    says: 'an owner publishes a reclaim without its votes, and then drops it',
+    fix: '2b3fd7a0',
+    patches: [
+      {
+        file: 'cluster/replication/published.ts',
+        search: "return body.kind !== 'reclaim' || certificate !== undefined;",
+        replace: 'return true;',
+      },
+    ],
+    test: ['cluster/recovery/takeIn.test.ts', 'is not published without votes'],
+  },
+  {
+    name: 'heirLosesVotes',
+    says: 'an heir does not keep the votes for a reclaim until they are published',
+    fix: 'd73756f7',
+    patches: [
+      {
+        file: 'estate/change.ts',
+        search: 'isProven ? toPublish(next, [record]) : next',
+        replace: 'next',
+      },
+    ],
+    test: ['estate/recovery.test.ts', 'stays beside the estate until the set has it'],
+  },
+  {
+    name: 'formerGuardianWatches',
+    says: 'a replaced guardian keeps watching the owner',
+    fix: '6b615cc2',
+    patches: [
+      {
+        file: 'cluster/guarding/acceptors.ts',
+        search: ' || proven > kept.record.set.epoch',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/recovery/openingCases.test.ts',
+      'a guardian stops watching an owner once a later epoch is proven',
+    ],
+  },
+  {
+    name: 'lookUpEveryHeartbeat',
+    says: 'a donor reads the register of a dead recipient at every heartbeat',
+    fix: 'a3e8773e',
+    patches: [
+      {
+        file: 'cluster/recovery/watchKept.ts',
+        search: ' && isOnceMore(turn, missed)',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/recovery/openingCases.test.ts',
+      'a donor reads the register of a dead recipient once per reclaim delay',
+    ],
+  },
+  {
+    name: 'heirAwaitsOwnRecord',
+    says: 'an heir waits for a grant that it must publish itself',
+    fix: 'ff0156d3',
+    patches: [
+      {
+        file: 'cluster/recovery/nextStep.ts',
+        search: 'noteAccepted(turn, read);',
+        replace: "if (recovery.kind === 'lookUp') noteAccepted(turn, read);",
+      },
+    ],
+    test: [
+      'cluster/recovery/nextStep.test.ts',
+      'an heir publishes its own grant that the silent owner had accepted',
+    ],
+  },
+  {
+    name: 'settleAfterReturn',
+    says: 'a guardian keeps settling grants after the owner has returned',
+    fix: 'b69e21a3',
+    patches: [
+      {
+        file: 'cluster/recovery/nextStep.ts',
+        search: 'isBack(turn, recovery.owner) ? undefined : others()',
+        replace: 'others()',
+      },
+    ],
+    test: [
+      'cluster/recovery/nextStep.test.ts',
+      'a guardian stops settling grants when the owner returns',
+    ],
+  },
+  {
+    name: 'abstainerWatches',
+    says: 'a guardian that has stopped voting acts on its outdated copy at every heartbeat',
+    fix: 'b69e21a3',
+    patches: [
+      {
+        file: 'cluster/recovery/watchKept.ts',
+        search: 'record?.abstains === undefined || isDueAgain(turn, owner)',
+        replace: 'true',
+      },
+    ],
+    test: [
+      'cluster/recovery/openingCases.test.ts',
+      'a guardian that has stopped voting acts on its copy only once per reclaim delay',
+    ],
+  },
+  {
+    name: 'forgottenDelivers',
+    says: 'a recipient expects a forgotten but connected donor to deliver its grants',
+    fix: '36b28cad',
+    patches: [
+      {
+        file: 'cluster/recovery/ours.ts',
+        search: 'const isIts = isBack(turn, owner)',
+        replace: 'const isIts = turn.state.peers.get(owner)?.connected === true',
+      },
+    ],
+    test: [
+      'cluster/recovery/nextStep.test.ts',
+      'a recipient collects the grant of a forgotten owner that is still connected',
+    ],
+  },
+  {
+    name: 'pendingRepublished',
+    says: 'a pending reclaim is published again with each new set of votes',
+    fix: '3b9ea668',
+    patches: [
+      {
+        file: 'cluster/replication/published.ts',
+        search: ' || replica.view.isVouched(record)',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/recovery/takeIn.test.ts',
+      'is not published again for the votes of another look',
+    ],
+  },
+  {
+    name: 'fallenRepublished',
+    says: 'a record that lost a dispute is published again with each new set of votes',
+    fix: '6846ca68',
+    patches: [{ file: 'cluster/replication/published.ts', search: ' || hasFallen', replace: '' }],
+    test: [
+      'cluster/recovery/takeIn.test.ts',
+      'a record that lost a dispute is not published again with other votes',
+    ],
+  },
+  {
+    name: 'acceptedByDeadStays',
+    says: 'a grant that a dead member accepted is settled only once that member is forgotten',
+    fix: 'f72a1ba5',
+    patches: [
+      {
+        file: 'cluster/recovery/endGrants.ts',
+        search: 'if (counter <= accepted) return true;',
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/recovery/nextStep.test.ts',
+      'a guardian publishes a grant that a dead recipient had accepted',
+    ],
+  },
+  {
+    name: 'ownWaitBlocksOthers',
+    says: 'a guardian that waits for its own grant settles no other grant in that register',
+    fix: 'f72a1ba5',
+    patches: [
+      {
+        file: 'cluster/recovery/nextStep.ts',
+        search: "if (own?.kind === 'write') return own;",
+        replace: 'if (own !== undefined) return own;',
+      },
+    ],
+    test: [
+      'cluster/recovery/nextStep.test.ts',
+      'a guardian settles other grants while its own has to wait',
+    ],
+  },
+  {
+    name: 'missedSealNotRead',
+    says: 'a guardian that missed a seal never reads the register',
+    fix: '44ec4d33',
+    patches: [{ file: 'cluster/recovery/watchKept.ts', search: 'isBehind || ', replace: '' }],
+    test: [
+      'cluster/recovery/openingCases.test.ts',
+      'a guardian that missed the seal reads the register',
+    ],
+  },
+  {
+    name: 'unpublishedSealIgnored',
+    says: 'guardians ignore a sealed register until the seal is published',
+    fix: 'a26b66ce',
+    patches: [
+      {
+        file: 'cluster/recovery/watchKept.ts',
+        search: ' || estate.sealed === true;',
+        replace: ';',
+      },
+    ],
+    test: [
+      'cluster/recovery/openingCases.test.ts',
+      'a guardian acts on an unpublished seal although the owner is in contact',
+    ],
+  },
+  {
+    name: 'reclaimNotTakenBack',
+    says: 'an owner never takes back a reclaim whose heir departed before accepting it',
+    fix: 'e9daf826',
+    patches: [
+      {
+        file: 'cluster/recovery/watchKept.ts',
+        search: '=> withOwnVotes(turn, record)',
+        replace: '=> record',
+      },
+    ],
+    test: [
+      'cluster/recovery/takeBack.test.ts',
+      'an owner takes back a reclaim whose heir was forgotten before accepting it',
+    ],
+  },
+  {
+    name: 'futileMoveContinues',
+    says: 'a reconfiguration that gets no votes blocks all other recovery of the register',
+    fix: '97838038',
+    patches: [
+      {
+        file: 'cluster/recovery/work.ts',
+        search: 'if (isInVain(recovery))',
+        replace: 'if (false)',
+      },
+    ],
+    test: ['cluster/recovery/work.test.ts', 'a change of guardians that nobody votes for'],
+  },
+  {
+    name: 'sameAnswerStorm',
+    says: 'a forwarded read is repeated without a pause although its answer is unchanged',
+    fix: '33934f0c',
+    patches: [
+      { file: 'cluster/recovery/errands.ts', search: ' && errand.seen !== digest', replace: '' },
+    ],
+    test: [
+      'cluster/recovery/errands.test.ts',
+      'a node pauses before it repeats a forwarded read whose answer has not changed',
+    ],
+  },
+];

@@ -1,0 +1,177 @@
+// Fixed bugs in registers, reconfigurations and starts.
+import type { Regression } from './regression.ts';
+
+export const registers: readonly Regression[] = [
+  {
+    name: 'loneWriteDropped',
+    says: 'a proposer discards a possibly decided write after one timeout',
+    fix: 'ac98a5db',
+    patches: [
+      { file: 'register/proposer.ts', search: 'state.tries >= lonePatience', replace: 'true' },
+    ],
+    test: [
+      'register/choice.test.ts',
+      'a proposer that alone shows its write waits for a late guardian, because another may be rolled back',
+    ],
+  },
+  {
+    name: 'ownAcceptorConfirms',
+    says: 'a disk from just before the first reconfiguration starts without confirmation',
+    fix: '565e7e11',
+    patches: [
+      {
+        file: 'cluster/register/start.ts',
+        search: 'const isOwn = isKeptAlone(state) &&',
+        replace: 'const isOwn = state.register.self !== undefined &&',
+      },
+    ],
+    test: [
+      'cluster/register/start.test.ts',
+      'a disk from just before the first reconfiguration needs confirmation by another member',
+    ],
+  },
+  {
+    name: 'writeBeforeConfirmed',
+    says: 'an unconfirmed start writes to its own register',
+    fix: 'e464a17a',
+    patches: [
+      {
+        file: 'cluster/commit/commit.ts',
+        search: 'mayWriteOwn(state) && !awaitsConfirmation(state)',
+        replace: 'mayWriteOwn(state)',
+      },
+      {
+        file: 'cluster/commit/commit.ts',
+        search: '(self !== undefined && !awaitsConfirmation(state))',
+        replace: '(self !== undefined)',
+      },
+      {
+        file: 'cluster/commit/commit.ts',
+        search: 'register.self !== undefined && !awaitsConfirmation(state)',
+        replace: 'register.self !== undefined',
+      },
+    ],
+    test: ['cluster/register/start.test.ts', 'writes nothing to the register before the word'],
+  },
+  {
+    name: 'stopBeforeReady',
+    says: 'a reconfiguration that resumes after another epoch does not wait for the next guardians',
+    fix: '88c4c8c5',
+    patches: [
+      { file: 'register/decideFrom.ts', search: 'if (!goal.ready)', replace: 'if (false)' },
+      { file: 'register/decideFrom.ts', search: ' && goal.ready && ', replace: ' && ' },
+    ],
+    test: ['register/decideFrom.test.ts', 'enlists the next ones first'],
+  },
+  {
+    name: 'earlierStartIsClone',
+    says: 'a guardian remembers a disconnected start, and reports it as a clone of the next one',
+    fix: 'de60a2a2',
+    patches: [
+      { file: 'cluster/reducer/connections.ts', search: 'onOwnerLost(turn, member);', replace: '' },
+    ],
+    test: ['cluster/guarding/signs.test.ts', 'when the last connection to the first is gone'],
+  },
+  {
+    name: 'unseededStay',
+    says: 'a proposer never asks the previous guardians for a missing seed',
+    fix: '465e7315',
+    patches: [
+      {
+        file: 'cluster/proposing/proposing.ts',
+        search: 'if (epoch !== set.epoch || guardians.size === 0) return;',
+        replace: 'return;',
+      },
+    ],
+    test: ['cluster/proposing/proposing.test.ts', 'send it back to the ones before'],
+  },
+  {
+    name: 'provenStopIgnored',
+    says: 'a proven reconfiguration still needs a quorum of the previous guardians',
+    fix: 'fdcdab9e',
+    patches: [{ file: 'register/promises.ts', search: 'stops ?? []', replace: '[]' }],
+    test: ['register/proposerMoves.test.ts', 'goes on from what one guardian of the old set has'],
+  },
+  {
+    name: 'stopNotRebuilt',
+    says: 'a proven reconfiguration value is not rebuilt from the value before it',
+    fix: '8900988a',
+    patches: [
+      {
+        file: 'register/seed.ts',
+        search: 'successor(rules, cell, { changes: [], mark: cell.mark, next }) ?? cell',
+        replace: 'cell',
+      },
+    ],
+    test: ['register/proposerMoves.test.ts', 'is worked out again from the cell before it'],
+  },
+  {
+    name: 'seedDroppedAtSeal',
+    says: 'guardians delete the seed of the next epoch once the owner is sealed',
+    fix: '74574645',
+    patches: [
+      {
+        file: 'cluster/guarding/over.ts',
+        search: '> epoch + 1;',
+        replace:
+          '> (registers.isGone(owner) && !registers.isOverridden(owner) ? epoch : epoch + 1);',
+      },
+    ],
+    test: ['cluster/guarding/over.test.ts', 'stays where its owner was sealed'],
+  },
+  {
+    name: 'everyReadWrites',
+    says: 'a read that finds nothing new causes a disk write',
+    fix: '2f7b60df',
+    patches: [
+      {
+        file: 'cluster/register/adopt.ts',
+        search: 'if (!isKnown) register.decided',
+        replace: 'register.decided',
+      },
+    ],
+    test: [
+      'cluster/register/own.test.ts',
+      'a read that finds what is known already writes nothing',
+    ],
+  },
+  {
+    name: 'helpAfterAnswer',
+    says: 'a proposer resends its value to a guardian that has already answered',
+    fix: '2b3fd7a0',
+    patches: [
+      {
+        file: 'register/refusals.ts',
+        search: 'if (isHelp(because) && hasAnswered(state, guardian)) return still(state);',
+        replace: '',
+      },
+    ],
+    test: ['register/proposerMoves.test.ts', 'does not help a guardian that has answered already'],
+  },
+  {
+    name: 'outdatedDrawAwaited',
+    says: 'an owner waits forever for an outdated draw of guardians',
+    fix: 'c8dc1c24',
+    patches: [
+      {
+        file: 'cluster/register/guardians.ts',
+        search: 'register.drawn = [];\n  if (members === undefined) return;',
+        replace: 'if (members === undefined) return;\n  register.drawn = [];',
+      },
+    ],
+    test: ['../../../tests/sim/lostGuardians.test.ts', 'an owner abandons a draw'],
+  },
+  {
+    name: 'contradictedNoAdvice',
+    says: 'a start that a member contradicts gets no recovery advice',
+    fix: 'ead8b938',
+    patches: [
+      {
+        file: 'cluster/reducer/remedies.ts',
+        search: 'state.register.doubtedBy.size > 0',
+        replace: 'false',
+      },
+    ],
+    situation: 'rolledBackWithoutGuardians',
+  },
+];
