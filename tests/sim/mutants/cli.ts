@@ -3,6 +3,7 @@
 // `--again` starts with the seed that found each mutant last time, which is several times faster.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { sourceCommit } from '../report/commit.ts';
 import { type MutantResult, withMutants } from '../report/protocolMutants.ts';
 import { mutants } from './all.ts';
 import { type Kill, kill } from './kill.ts';
@@ -23,6 +24,7 @@ const { values, positionals } = parseArgs({
 const RESULTS = new URL('../report/mutants.json', import.meta.url);
 const PAGE = new URL('../report/README.md', import.meta.url);
 
+const commit = values.record ? sourceCommit() : undefined;
 const chosen = mutants.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
 const events: number[] = [];
 const survivors: string[] = [];
@@ -68,7 +70,7 @@ function record({ name, says, equivalent }: Mutant, found: Kill): void {
   // Shrinking takes most of the time, so a run without it keeps the last length.
   const last = found.seed === undefined ? undefined : before.find((each) => each.name === name);
   const events = found.events ?? last?.events;
-  known.set(name, { name, says, equivalent, ...found, events, mutant: undefined });
+  known.set(name, { name, says, equivalent, ...found, events, commit, mutant: undefined });
   const results = mutants.flatMap((each) => known.get(each.name) ?? []);
   const text = `${JSON.stringify(results, undefined, 2)}\n`;
   writeFileSync(RESULTS, text);

@@ -2,6 +2,8 @@
 import { existing, type Regression } from './regression.ts';
 
 export const checkpoints: readonly Regression[] = [
+  { ...existing('storeBeforeRescue'), fix: 'ccafea15' },
+  { ...existing('cutBeforeRescue'), fix: 'ccafea15' },
   { ...existing('checkpointAsIfJoining'), fix: '326832e3' },
   {
     name: 'retiredCountsAsAccepted',

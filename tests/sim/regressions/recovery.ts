@@ -1,7 +1,8 @@
 // Fixed bugs in recovering the space of dead members.
-import type { Regression } from './regression.ts';
+import { existing, type Regression } from './regression.ts';
 
 export const recovery: readonly Regression[] = [
+  { ...existing('outvoteReclaim'), fix: 'b49caee4' },
   {
     name: 'reclaimWithoutVotes',
     says: 'an owner publishes a reclaim without its votes, and then drops it',

@@ -14,6 +14,8 @@ export interface MutantResult {
   /** Played instead of random runs. */
   readonly situation?: string;
   readonly events?: number;
+  /** The source that it ran on. Absent in results that 0.1.2 shipped. */
+  readonly commit?: string;
 }
 
 const TITLE = '## Protocol mutants';
@@ -29,17 +31,18 @@ export function mutantsSection(mutants: readonly MutantResult[]): string {
     `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. The checkers detect ${killed.length} of ${mutants.length}:`,
     `${killed.length - played.length} in random runs, and ${played.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${alike.length} are equivalent to the original code.`,
     'A violation counts only if the original code passes the same run. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
+    'The reverted fixes in `tests/sim/regressions` are further mutants, which their own tests must kill.',
     '',
-    table(['mutant', 'bug', 'seeds needed', 'detected by', 'events'], mutants.map(rowOf)),
+    table(['mutant', 'bug', 'seeds needed', 'detected by', 'events', 'commit'], mutants.map(rowOf)),
   ].join('\n');
 }
 
 function rowOf({ name, says, equivalent, ...found }: MutantResult): readonly string[] {
-  const { message, seeds, situation, invariant, events } = found;
+  const { message, seeds, situation, invariant, events, commit = '0.1.2 or earlier' } = found;
   const seedsNeeded = message === undefined ? `not in ${seeds}` : `${seeds}`;
   const missed = equivalent === undefined ? '**survived**' : `equivalent: ${equivalent}`;
   const by = message === undefined ? missed : (invariant ?? `situation ${situation}`);
-  return [name, says, situation === undefined ? seedsNeeded : '-', by, `${events ?? '-'}`];
+  return [name, says, situation === undefined ? seedsNeeded : '-', by, `${events ?? '-'}`, commit];
 }
 
 /** The page with this section in place of the one that it has, or at its end. */
