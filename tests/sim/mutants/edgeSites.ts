@@ -243,7 +243,16 @@ function keptThoughRequested(all: Testing): string | undefined {
   const [prefix] = marksOf(edge);
   if (prefix === undefined) return 'the situation does not come about: there is no offline block';
   const requested = prefix.replace(/(\d+)\/\d+$/, (_, last) => `${Number(last) + 5}/32`);
+  const { member: from, disk } = at(cluster, 1);
   at(cluster, 1).take({ type: 'wanted', pool: 'default', requested });
+  // An agent of 0.1.2 asks for the block without `isRequested`.
+  const inCounter = disk.register.estate.in[edge.member] ?? 0;
+  const wanted = { pool: 'default', block: prefix, length: Number(prefix.split('/')[1]) };
+  edge.take({
+    type: 'message',
+    from,
+    message: { type: 'request', ...wanted, needed: true, inCounter },
+  });
   for (let ms = 0; ms < 10_000; ms += 10) {
     wait(cluster, 10);
     const block = [...(edge.state?.blocks.values() ?? [])].find((each) => each.prefix === prefix);

@@ -220,7 +220,10 @@ function aloneAndRestored(all: Testing): string | undefined {
       .findLast(({ use }) => use === 'reserve')
       ?.prefix.replace(/\d+$/, '26') ?? '';
   const block = lastReserve();
+  // The block moves between two heartbeats, so that the disk's copy is from before any coalescing.
+  wait(cluster, 3_000);
   if (!move(other, block) || !move(owner, block)) return `${absent}: ${block} does not move`;
+  if (heldBy(owner, 'coalesce').length > 0) return `${absent}: it has coalesced already`;
   const { length } = owner.disk.history;
   upgrade(cluster.nodes);
   wait(cluster, minute);

@@ -23,7 +23,7 @@ export function mutated(mutant: Mutant, file: string): string {
   return text;
 }
 
-/** One module that contains `entry` and all its imports except vitest. The path is relative to packages/core/src. */
+/** One module that contains `entry` and all its imports except vitest, Yjs and Zod. The path is relative to packages/core/src. */
 export async function bundle(entry: string, mutant: Mutant | undefined): Promise<string> {
   const files = new Set(mutant?.patches.map(({ file }) => file));
   const result = await build({
@@ -37,7 +37,13 @@ export async function bundle(entry: string, mutant: Mutant | undefined): Promise
     plugins: [
       {
         name: 'mutant',
-        setup({ onLoad, onResolve }) {
+        setup({ onLoad, onResolve, resolve }) {
+          // These are large, and Yjs must be loaded only once.
+          onResolve({ filter: /^(yjs|zod)$/ }, async ({ path, kind, resolveDir, pluginData }) => {
+            if (pluginData) return undefined;
+            const found = await resolve(path, { kind, resolveDir, pluginData: true });
+            return { path: pathToFileURL(found.path).href, external: true };
+          });
           onResolve({ filter: /^vitest$/ }, ({ path }) => ({
             path: import.meta.resolve(path),
             external: true,
