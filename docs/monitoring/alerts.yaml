@@ -232,7 +232,7 @@ groups:
           description: |-
             Containers of a forgotten member may still run, so no node allocates from the affected blocks.
             1. Stop the containers and the agent of the forgotten member, or power it off.
-            2. If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`.
+            2. If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`, then `hedgerow addr release ADDRESS --force` on this node.
             3. If the probe fails, remove the cause that the message names. The agent tries again at each heartbeat.
           runbook: docs/runbooks/full-pool.md#addresses-in-hold-down
       - alert: HedgerowRoutesFail

@@ -101,6 +101,13 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     await must(a, scripts.end);
     await must(a, scripts.hostLocal);
     expect(await a.migration()).toMatchObject({ state: 'ended' });
+    for (const machine of machines) {
+      const shown = await until('the migration has ended there', async () => {
+        const text = await must(machine, 'hedgerow migration status');
+        return text.includes('ended:') && text;
+      });
+      expect(shown).toMatch(/m1 +its host has 10\.244\.1\.1\n.*exclude\+=ADDRESS/s);
+    }
 
     await must(a, scripts.begin);
     await must(a, scripts.undoHostLocal);

@@ -78,8 +78,15 @@ describe.skipIf(blocked)('foreign machines on the LAN', () => {
     // The table is read before the first block opens, and nothing is probed by default.
     await untilForeign('203.0.113.2', '2001:db8:35::2');
     expect(await foreign()).toHaveLength(2);
-    expect((await add('c0', 'lan', ['203.0.113.2'])).answer).toMatchObject({ code: 103 });
-    expect((await node.cli('doctor')).stdout).toMatch(/other machines use: 203\.0\.113\.2 /);
+    expect((await add('c0', 'lan', ['203.0.113.2'])).answer).toMatchObject({
+      code: 103,
+      msg: expect.stringMatching(/uses it without an allocation.*addr show/),
+    });
+    expect((await node.cli('addr', 'show', '203.0.113.2')).stdout).toContain('another machine');
+    expect((await node.cli('addr', 'show', host.address)).stdout).toContain("a member's host");
+    expect((await node.cli('doctor')).stdout).toMatch(
+      /other machines use: 203\.0\.113\.2 .*addr release ADDRESS --force/s,
+    );
     expect(readFileSync(node.place.logFile, 'utf8')).toMatch(/other machines use: 2001:db8:35::2 /);
 
     // The entry of a container that ended on another node does not block its address.

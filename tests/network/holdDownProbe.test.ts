@@ -146,6 +146,13 @@ describe.skipIf(blocked)('the probe before a hold-down ends', () => {
       expect(blind.failed[0]).toContain('EPERM');
       expect(blind.blocks.length).toBeGreaterThan(2);
 
+      // An exclusion does not end the protection. The unit's case later treats that address as a printer's.
+      const [onLink = '', isPrinter] = [live[0], sandbox === 'unit'];
+      const release = (...flags: string[]) => heir.node.cli('addr', 'release', onLink, ...flags);
+      expect((await release('--force')).stderr).toContain(`pool set lan exclude+=${onLink}`);
+      if (isPrinter)
+        expect((await heir.node.cli('pool', 'set', 'lan', `exclude+=${onLink}`)).code).toBe(0);
+
       // The routes to the forgotten member are long gone when the heir starts again.
       await agent.kill();
       await inside(heir.host, ['nft', 'delete', 'table', 'inet', 't']);
@@ -162,8 +169,14 @@ describe.skipIf(blocked)('the probe before a hold-down ends', () => {
       const { stdout } = await heir.node.cli('status');
       expect(stdout).toContain(`still answer: ${live[0]}.`);
       expect(stdout).not.toContain('usable in');
+      expect(stdout).toContain('addr release ADDRESS --force');
+      expect((await agent.status()).foreign).toBeUndefined();
+      expect((await heir.node.cli('addr', 'show', onLink)).stdout).toContain('extended hold-down');
 
-      for (const container of containers) await ip(container, ['link', 'set', 'eth0', 'down']);
+      expect((await release()).stderr).toContain('is in hold-down');
+      if (isPrinter) expect((await release('--force')).stdout).toContain('no longer extends');
+      for (const container of containers.slice(isPrinter ? 1 : 0))
+        await ip(container, ['link', 'set', 'eth0', 'down']);
       await until('all are released', async () => (await holdDownsOf(agent)).blocks.length === 0);
       expect(await holdDownsOf(agent)).toEqual({ blocks: [], failed: [], answering: [] });
     },

@@ -98,7 +98,7 @@ function refused(
 ): CniResult<never> {
   const wish = chains.flat().find(({ pool, requested }) => pool.name === error.pool && !requested);
   const shortage = wish && patience?.shortageOf(place, wish);
-  return refusalOf(port, place, error, chains[0]?.[0]?.excluded, shortage);
+  return refusalOf(port, place, error, chains, shortage);
 }
 
 /** For each chosen pool its wish, then those of its fallbacks. */

@@ -2,6 +2,7 @@
 import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
 import { publishBlock, publishPool } from '@hedgerow/core/claims';
+import { wishId } from '@hedgerow/core/internal/noSpace';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
 import { createTestNode, type TestNode } from '../testPort.ts';
@@ -86,4 +87,18 @@ test.each([
 ])('%j works with %j', (ipam, beside) => {
   const node = withPool(createTestNode(ipv4Block), 'bare=10.3.0.0/16,gateway=none', '10.3.1.0/26');
   expect(ips(add(node, 'c', ipam, beside))).toEqual(['10.244.0.4/16']);
+});
+
+test.each([
+  ['', /^pool full: .* pool lan on any node, and no address was available in pool first$/],
+  [',sticky=1h', /pool lan .* pool first .*just released takes about 2 s/],
+])('a refusal names every pool that was tried: first%s', (sticky, message) => {
+  const node = createTestNode();
+  publishPool(node.files, node.place, must(parsePoolSpec(`first=10.9.0.0/24${sticky}`)), 0);
+  node.onSleep = () => {
+    const full = { shortage: { kind: 'full', checkedMs: node.clock.passedMs, wish: wishId([]) } };
+    node.writeAgent({ pools: { first: full, lan: full } });
+  };
+  const ipam = { pools: ['first'], fallbackPools: { first: ['lan'] }, waitMs: 5_000 };
+  expect(add(node, 'c', ipam).answer?.msg).toMatch(message);
 });

@@ -1,17 +1,17 @@
 /** Why an ADD found no address, in the words of CNI and with all that is known about the reason. */
-import type { Prefix } from '@hedgerow/core/address';
 import {
   type Attachment,
   type AttachRefusal,
   claimsOf,
   heldAlready,
   heldBy,
+  type PoolWish,
   podOf,
   type RunPlace,
   rebootAdvice,
   whyNoSpace,
 } from '@hedgerow/core/claims';
-import { noSpaceMessage } from '@hedgerow/core/internal/noSpace';
+import { noSpaceMessage, noSpaceNotes } from '@hedgerow/core/internal/noSpace';
 import { type CniError, cniError } from '../contract/errors.ts';
 import type { Port } from '../port.ts';
 
@@ -38,20 +38,25 @@ export function orHeld(
   );
 }
 
-/** `excluded`: what the network would not take. `shortage`: what the agent found on other nodes. */
+/** `chains`: each wish with its fallbacks. `shortage`: what the agent found on other nodes. */
 export function refusalOf(
   port: Port,
   place: RunPlace,
   refused: AttachRefusal,
-  excluded: readonly Prefix[] = [],
+  chains: readonly (readonly PoolWish[])[] = [],
   shortage?: string,
 ): Refused {
   if (refused.advice !== undefined) return cniError('tryAgain', refused.message, refused.advice);
   switch (refused.code) {
     case 'no-space': {
       const { pool = '', message } = refused;
-      const why = whyNoSpace(port, place, pool, excluded);
-      return cniError('tryAgain', noSpaceMessage(port, place, pool, message, shortage), why);
+      const why = whyNoSpace(port, place, pool, chains[0]?.[0]?.excluded ?? []);
+      const notes = noSpaceNotes(chains, pool, shortage);
+      return cniError(
+        'tryAgain',
+        noSpaceMessage(port, place, pool, message, shortage) + notes,
+        why,
+      );
     }
     case 'cancelled':
       return cniError('tryAgain', refused.message, 'nothing was allocated; repeat the ADD');

@@ -112,7 +112,7 @@ export function explainReserved(pool: BookPool, block: Prefix, reason: ReservedR
     return 'this network excludes it; request another, or change the exclusions';
   const whole = `pool ${pool.name} (${formatPrefix(pool.prefix)})`;
   if (reason === 'pool-excluded')
-    return `${whole} excludes it for all networks, or \`hedgerow status\` reports another machine on it; request another`;
+    return `a container or machine uses it without an allocation, or ${whole} excludes it for all networks; \`hedgerow addr show ADDRESS\` says which; request another`;
   if (reason === 'outside-range')
     return `it is outside the ranges of ${whole}, which are ${pool.ranges?.map(formatSpan).join(', ')}; request another, or add it to the static area with \`hedgerow pool set ${pool.name} static+=ADDRESS\``;
   if (reason === 'gateway' && pool.gateway === 'none')

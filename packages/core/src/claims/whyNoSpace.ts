@@ -5,6 +5,7 @@ import { prefixesOf } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
 import { withheldSpans } from '../book/automatic.ts';
 import { blockOf, reservedReason } from '../book/index.ts';
+import type { PoolWish } from './claimWish.ts';
 import { readAgent } from './enter.ts';
 import { isRunning } from './heard.ts';
 import type { Host } from './host.ts';
@@ -69,6 +70,24 @@ export function noSpaceMessage(
   const file = agent.ok ? agent.value : undefined;
   const isBlocked = file !== undefined && (!file.ready || file.pools[pool]?.isBlocked === true);
   return isBlocked ? `this node cannot open a block of pool ${pool}` : message;
+}
+
+/** What follows `noSpaceMessage`: the pools that were tried before `name`, and why a retry may help. `chains`: each wish with its fallbacks. */
+export function noSpaceNotes(
+  chains: readonly (readonly PoolWish[])[],
+  name: string,
+  shortage?: string,
+): string {
+  const isLast = ({ pool }: PoolWish): boolean => pool.name === name;
+  const chain = chains.find((each) => each.some(isLast)) ?? [];
+  if (chain.some(({ requested }) => requested !== undefined)) return '';
+  const earlier = chain.slice(0, chain.findIndex(isLast)).map(({ pool }) => pool.name);
+  const tried =
+    earlier.length === 0 ? '' : `, and no address was available in pool ${earlier.join(' or ')}`;
+  const mayLag = shortage === 'full' && chain.some(({ pool }) => pool.stickyMs);
+  return mayLag
+    ? `${tried} (a sticky address that another node has just released takes about 2 s to become available)`
+    : tried;
 }
 
 /**

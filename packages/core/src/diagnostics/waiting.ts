@@ -371,15 +371,15 @@ export const waits: Catalogue<WaitingArguments> = {
       'Containers of a forgotten member may still run, so no node allocates from the affected blocks.',
     steps: [
       'Stop the containers and the agent of the forgotten member, or power it off.',
-      'If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`.',
+      'If another machine rightly has an address that answers, run `hedgerow pool set NAME exclude+=ADDRESS`, then `hedgerow addr release ADDRESS --force` on this node.',
       'If the probe fails, remove the cause that the message names. The agent tries again at each heartbeat.',
     ],
     runbook: 'docs/runbooks/full-pool.md#addresses-in-hold-down',
     messages: {
       contact: () =>
         'the hold-down is extended, because a forgotten member or its containers were still running at the last check. Stop them; it ends two heartbeats later',
-      answers: ({ addresses, count }) =>
-        `addresses of a forgotten member still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays held until its addresses stop answering. Stop the containers of that member`,
+      answers: ({ pool, addresses, count }) =>
+        `addresses of a forgotten member still answer: ${addresses.join(', ')}${count > addresses.length ? ` and ${count - addresses.length} more` : ''}. Each block stays held until its addresses stop answering. Stop the containers of that member. Only for an address of another machine, such as a printer, run \`hedgerow pool set ${pool} exclude+=ADDRESS\`, then \`hedgerow addr release ADDRESS --force\` on this node`,
       'probe-failed': ({ detail }) =>
         `addresses of a forgotten member stay held, because the probe for its containers failed (${detail}). Remove the cause. If you cannot, make sure that those containers have all stopped, and restart this agent with \`holdDownProbe\` off: the hold-down starts again, and ends without a probe`,
     },

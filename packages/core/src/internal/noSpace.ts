@@ -1,4 +1,5 @@
 /** Waiting for a block, and the wording of a failed allocation: what the plugin and the agent share. */
+export { chainOf } from '../claims/choose.ts';
 export { Patience, type Pause } from '../claims/patience.ts';
 export { shorten } from '../claims/shorten.ts';
 export { type BlockStock, blockStock, freeForWish } from '../claims/stock.ts';
@@ -10,4 +11,4 @@ export {
   ticketsPath,
 } from '../claims/tickets.ts';
 export { type FoundWish, wishId } from '../claims/wanted.ts';
-export { agentSocketPath, noSpaceMessage } from '../claims/whyNoSpace.ts';
+export { agentSocketPath, noSpaceMessage, noSpaceNotes } from '../claims/whyNoSpace.ts';

@@ -29,7 +29,9 @@ import {
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import {
   agentSocketPath,
+  chainOf,
   noSpaceMessage,
+  noSpaceNotes,
   Patience,
   type Pause,
 } from '@hedgerow/core/internal/noSpace';
@@ -206,7 +208,7 @@ function attempt(
     // Another caller or node has taken an earlier choice.
     if (earlier.delete(held.error.pool ?? '')) return attempt(ground, asked, patience, earlier);
     const shortage = () => lacking && patience.shortageOf(place, lacking);
-    const refusal = () => whyNot(ground, place, held.error, asked.excluded, shortage());
+    const refusal = () => whyNot(ground, place, held.error, wishes.value, shortage());
     return { ok: false, pause, refusal };
   }
   const given = held.value.flatMap(({ address, pool: name }) => {
@@ -277,15 +279,20 @@ async function whyNot(
   { host }: Ground,
   place: RunPlace,
   refused: AttachRefusal,
-  excluded: readonly Prefix[],
+  wishes: readonly PoolWish[],
   shortage: string | undefined,
 ): Promise<Refused> {
   const { code, message, pool = '' } = refused;
   switch (code) {
     case 'no-space': {
       const listens = await answers(agentSocketPath(place.root));
+      const excluded = wishes[0]?.excluded ?? [];
+      const notes = noSpaceNotes(wishes.map(chainOf), pool, shortage);
       const why = whyNoSpace({ ...host, isListening: () => listens }, place, pool, excluded);
-      return refuse(code, `${noSpaceMessage(host, place, pool, message, shortage)}: ${why}`);
+      return refuse(
+        code,
+        `${noSpaceMessage(host, place, pool, message, shortage)}${notes}: ${why}`,
+      );
     }
     case 'tidied':
       return refuse(code, `${message}: ${rebootAdvice}`);

@@ -72,6 +72,7 @@ export const blockSchema: z.ZodType<BlockReport> = z.object({
 export const releaseSchema: z.ZodType<ReleaseReport> = z.object({
   address: z.string(),
   pool: z.string(),
+  probeExempt: z.literal(true).exactOptional(),
   foreignMac: z.string().exactOptional(),
   holder,
 });

@@ -84,6 +84,7 @@ export const migrationSchema: z.ZodType<MigrationReport> = z.object({
       isGone: z.boolean(),
       own: z.array(z.string()),
       held: z.array(z.string()),
+      heldByHost: z.array(z.string()).exactOptional(),
     }),
   ),
 });

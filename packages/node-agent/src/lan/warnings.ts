@@ -36,6 +36,7 @@ function withheldText(pool: string, machines: readonly ForeignStatus[]): string 
   const more = machines.length > maxNamed ? ` and ${machines.length - maxNamed} more` : '';
   return (
     `pool ${pool} has addresses that other machines use: ${list.join(', ')}${more}. This node does not allocate them. ` +
+    'An address is usable 24 h after its last answer or, if its machine is gone, after `hedgerow addr release ADDRESS --force`. ' +
     `To exclude them on all nodes, run: hedgerow pool set ${pool} ${named.map(({ address }) => `exclude+=${address}`).join(' ')}`
   );
 }

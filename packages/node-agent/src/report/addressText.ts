@@ -63,12 +63,13 @@ function holdText(detail: AddressDetail): string {
   if (holder !== undefined) {
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
   }
-  if (reserved !== undefined) return `no container: ${reserved}`;
+  const also = reserved === undefined ? '' : `; also, ${reserved}`;
   if (detail.holdDownExtended)
-    return 'no container on this node; in an extended hold-down, because containers of its forgotten owner may still run (see hedgerow status)';
+    return `no container on this node; in an extended hold-down, because containers of its forgotten owner may still run (see hedgerow status)${also}`;
   if (holdDownLeftMs !== undefined) {
-    return `no container on this node; in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten`;
+    return `no container on this node; in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten${also}`;
   }
+  if (reserved !== undefined) return `no container: ${reserved}`;
   if (keptLeftMs !== undefined) {
     return `no container; reserved for its previous holder for another ${timeText(keptLeftMs)}`;
   }
@@ -90,7 +91,15 @@ function holderRows(holder: AddressHolder): readonly (readonly [string, string])
 }
 
 /** Text of `addr release`: one line. */
-export function releaseText({ address, pool, holder, foreignMac }: ReleaseReport): string {
+export function releaseText({
+  address,
+  pool,
+  holder,
+  foreignMac,
+  probeExempt,
+}: ReleaseReport): string {
+  if (probeExempt)
+    return `${address} no longer extends the hold-down of its block; keep it excluded from pool ${pool}`;
   if (foreignMac !== undefined)
     return `released ${address} of pool ${pool}; it is withheld again if ${foreignMac} answers for it`;
   return `released ${address} of pool ${pool}, which ${containerText(holder)} held`;

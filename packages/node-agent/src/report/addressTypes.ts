@@ -109,6 +109,8 @@ export interface ReleaseReport {
   readonly pool: string;
   /** The MAC address of the foreign machine for which the address was withheld. If present, the strings of `holder` are empty. */
   readonly foreignMac?: string;
+  /** The address is excluded and in hold-down, and the probe now skips it. The strings of `holder` are empty. */
+  readonly probeExempt?: true;
   readonly holder: AddressHolder;
 }
 

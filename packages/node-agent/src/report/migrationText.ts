@@ -35,14 +35,20 @@ export function migrationText(report: MigrationReport): string {
 }
 
 function rowOf(member: MigratingMember, isOpen: boolean): readonly string[] {
-  const { stage, isConfirmed, isGone, own, held } = member;
+  const { stage, isConfirmed, isGone, own, heldByHost } = member;
+  const held = heldByContainers(member);
   const facts = [
     ...(isGone ? ['no longer a member'] : isOpen ? [stages[stage]] : []),
     ...(isConfirmed || isGone ? [] : ['has not confirmed the fence']),
     ...(own.length === 0 ? [] : [`allocates in ${listed(own)}`]),
     ...(held.length === 0 ? [] : [`old containers hold ${listed(held)}`]),
+    ...(heldByHost === undefined ? [] : [`its host has ${listed(heldByHost)}`]),
   ];
   return [nameOf(member), facts.join('; ')];
+}
+
+function heldByContainers({ held, heldByHost }: MigratingMember): readonly string[] {
+  return held.filter((address) => !heldByHost?.includes(address));
 }
 
 function adviceFor({ pool, state, members }: MigrationReport): readonly string[] {
@@ -53,8 +59,8 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
   const behind = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
   const resumed = names(({ stage, held }) => stage === 'importing' && held.length > 0);
   const gone = names(({ isGone }) => isGone);
-  const isHeld = members.some(({ held, isGone }) => held.length > 0 && !isGone);
-  if (state === 'ended' && !isHeld && gone === '') return [];
+  const isHeld = members.some((each) => heldByContainers(each).length > 0 && !each.isGone);
+  const isOnHost = members.some(({ heldByHost, isGone }) => heldByHost !== undefined && !isGone);
   const next =
     behind === '' ? 'When no other machine uses' : `Import on ${behind}. When no machine uses`;
   const lines: readonly (readonly [boolean, string])[] = [
@@ -70,6 +76,10 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
     [
       isHeld,
       'Held addresses are released when their containers end, or by "hedgerow migration release ADDRESS" on their node.',
+    ],
+    [
+      state === 'ended' && isOnHost,
+      `A host's address, such as the gateway on a bridge, stays fenced while the host has it. If it is permanent, run "hedgerow pool set ${pool} exclude+=ADDRESS", then "hedgerow migration release ADDRESS" on its node.`,
     ],
     [state === 'ended' && gone !== '', `If the containers of ${gone} have ended, run ${end}.`],
   ];

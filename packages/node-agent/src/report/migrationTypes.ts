@@ -78,4 +78,6 @@ export interface MigratingMember {
   readonly own: readonly Cidr[];
   /** Addresses of its old containers, fenced until these end. */
   readonly held: readonly string[];
+  /** Those of `held` that the member's host has, such as the gateway on a bridge. Absent if there are none. */
+  readonly heldByHost?: readonly string[];
 }

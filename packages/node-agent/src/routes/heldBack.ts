@@ -120,6 +120,11 @@ export function isGiven(pool: Pool, address: Address): boolean {
   return whyKept(pool, address) === undefined;
 }
 
+/** True for an address that only the pool's `exclude` keeps from containers. */
+export function isExcluded(pool: Pool, address: Address): boolean {
+  return whyKept(pool, address) === 'pool-excluded';
+}
+
 function whyKept(pool: Pool, address: Address): ReservedReason | 'outside' | undefined {
   const book = bookPool(pool);
   if (!contains(book.prefix, address)) return 'outside';

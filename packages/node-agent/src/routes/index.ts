@@ -1,5 +1,6 @@
 export { desiredRoutes } from './desired.ts';
 export {
+  isExcluded,
   isGiven,
   maxHeldBack,
   type Neighbourhood,

@@ -20,18 +20,24 @@ const maxTold = 3;
 /**
  * One sentence for each network, route or address of this host that a pool meets; none when all is well.
  * `migrating` names the pools that are being migrated: the old allocator's bridges and routes are expected inside them.
+ * `migrated` names those whose migration has ended: an imported network may keep its bridge.
  */
 export function overlapWarnings(
   pools: readonly Pool[],
   { networks, routers }: Pick<Neighbourhood, 'networks' | 'routers'>,
   routes: readonly HostRoute[],
   migrating: readonly string[] = [],
+  migrated: readonly string[] = [],
 ): readonly string[] {
   return pools.flatMap((pool) => {
     const prefix = prefixOf(pool.prefix);
     const near = networks.filter((network) => overlaps(prefix, network.prefix));
     const isOld = (inner: Prefix): boolean =>
       migrating.includes(pool.name) && covers(prefix, inner);
+    const isKept = (network: HostNetwork): boolean =>
+      migrated.includes(pool.name) &&
+      isContainerBridge(network, routers) &&
+      covers(prefix, network.prefix);
     const found =
       pool.routes === 'none'
         ? [
@@ -41,7 +47,9 @@ export function overlapWarnings(
         : [
             ...near
               .filter((network) => !(isContainerBridge(network, routers) && isOld(network.prefix)))
-              .map((network) => networkText(pool, network, routers))
+              .flatMap((network) =>
+                isKept(network) ? keptBridge(pool, network) : networkText(pool, network, routers),
+              )
               .slice(0, maxTold),
             ...routes
               .filter((route) => overlaps(prefix, route.prefix) && !isOld(route.prefix))
@@ -70,7 +78,7 @@ function networkText(
   const { device, prefix } = found;
   const network = `overlaps ${formatPrefix(prefix)}, the network of ${device} on this host`;
   const meaning =
-    'containers could get addresses that are in use there, and no routes between nodes are installed for them';
+    'containers could get addresses that are in use there, and this host installs no routes between nodes inside that network';
   if (device.startsWith('docker')) {
     return `${network}: ${meaning}. Choose another prefix for Docker ("bip" in /etc/docker/daemon.json) or for the pool`;
   }
@@ -86,6 +94,16 @@ function networkText(
     `${network}: ${meaning}. Choose another prefix for one of them; or, if containers are meant to be on ` +
     `that network itself (macvlan), run: hedgerow pool set ${name} routes=none gateway=ROUTER${exclude}`
   );
+}
+
+/** Excluding the bridge's address confirms that the bridge is meant to stay. */
+function keptBridge(pool: Pool, { device, prefix, address }: HostNetwork): readonly string[] {
+  if (pool.exclude?.some((each) => contains(prefixOf(each), address))) return [];
+  return [
+    `overlaps ${formatPrefix(prefix)}, the network of ${device} on this host, so this host cannot reach containers of other nodes inside that network. ` +
+      `If an imported network uses the bridge, exclude its gateway: hedgerow pool set ${pool.name} exclude+=${formatAddress(address)}. ` +
+      `If another allocator uses it, import that network. If it is unused, remove it: ip link delete ${shellWord(device)}`,
+  ];
 }
 
 function routeText({ prefix, way }: HostRoute): string {

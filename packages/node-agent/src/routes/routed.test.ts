@@ -84,6 +84,15 @@ test('the bridge and routes of the old allocator are expected while their pool i
   expect(before).not.toMatch(/another prefix/);
 });
 
+test('a bridge that outlasts the migration needs only its gateway excluded', () => {
+  const near = { networks: [network('cni0', '10.244.1.1/24', true)], routers: [] };
+  const after = (spec: string) => overlapWarnings(pools(spec), near, [], [], ['default']);
+  const [warning] = after('default=10.244.0.0/16');
+  expect(warning).toContain('pool set default exclude+=10.244.1.1');
+  expect(warning).not.toMatch(/migration begin|no routes/);
+  expect(after('default=10.244.0.0/16,exclude=10.244.1.1')).toEqual([]);
+});
+
 test('a migration hides no overlap with the LAN, with docker0 or with a wider route', () => {
   const networks = [
     network('br0', '10.244.1.7/24', true),

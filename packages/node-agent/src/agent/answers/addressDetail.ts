@@ -15,9 +15,10 @@ import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressDetail, ForeignStatus, ReleaseReport } from '../../report/index.ts';
+import { isExcluded } from '../../routes/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
 import type { Parts } from '../parts/index.ts';
-import { type Held, heldInForce, placeOf, restMsOf } from '../parts/index.ts';
+import { type Held, heldInForce, placeOf, restMsOf, withoutHostsHere } from '../parts/index.ts';
 
 interface Located {
   readonly address: Address;
@@ -32,8 +33,6 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   const written = formatAddress(address);
   if (pool === undefined) return ok({ address: written });
   const place = placeIn(pool, address);
-  const open = bookPool(pool);
-  const reason = reservedReason(open, place.block, address);
   const state = blockState(nodeFiles, placeOf(parts), pool.name, place.block);
   const holder = parts.runDirectory.holder(place);
   const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
@@ -42,18 +41,13 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   const keptFor = keptAt(parts.shell.state, pool.name, formatPrefix(place.block))?.key;
   const heldMs = holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [place.block]);
   const owner = ownerIn(parts, pool, address);
-  const foreign = parts.foreign.reports.find((each) => each.address === written);
-  const held = heldOf(parts, address);
+  const reserved = whyReserved(parts, pool, place);
   return ok({
     address: written,
     pool: pool.name,
     block: formatPrefix(place.block),
     ...(typeof state === 'string' ? { blockState: state } : {}),
-    ...(foreign && { reserved: `another machine uses it (${foreign.mac} on ${foreign.device})` }),
-    ...(held && {
-      reserved: `it is held, because it is live in ${held.where} without an allocation`,
-    }),
-    ...(reason === undefined ? {} : { reserved: explainReserved(open, place.block, reason) }),
+    ...(reserved === undefined ? {} : { reserved }),
     ...(holder === undefined ? {} : { holder }),
     ...(holder === undefined && restLeftMs > 0 ? { restLeftMs: Math.round(restLeftMs) } : {}),
     ...(holder === undefined && keptLeftMs > 0 ? { keptLeftMs: Math.round(keptLeftMs) } : {}),
@@ -64,6 +58,24 @@ export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
     ...(keptFor === undefined ? {} : { keptFor }),
     ...(owner === undefined ? {} : { owner }),
   });
+}
+
+/** Separates the causes that a plugin sees as one exclusion. */
+function whyReserved(
+  parts: Parts,
+  pool: Pool,
+  { block, address }: AddressPlace,
+): string | undefined {
+  const open = bookPool(pool);
+  const reason = reservedReason(open, block, address);
+  if (reason === 'pool-excluded') return `pool ${pool.name} excludes it for all networks`;
+  if (reason !== undefined) return explainReserved(open, block, reason);
+  const held = heldOf(parts, address);
+  if (held) return `it is held, because it is live in ${held.where} without an allocation`;
+  const foreign = parts.foreign.reports.find((each) => each.address === formatAddress(address));
+  if (foreign) return `another machine uses it (${foreign.mac} on ${foreign.device})`;
+  const isOfHost = withoutHostsHere(parts, [block], []).some((each) => isExcluded(each, address));
+  return isOfHost ? "a member's host or a router uses it" : undefined;
 }
 
 /** An address that follows its name is kept on whichever node owns it. */
@@ -93,6 +105,9 @@ export function releaseAddress(
     const foreign = parts.foreign.reports.find((each) => each.address === formatAddress(address));
     if (foreign !== undefined) return releaseForeign(parts, foreign, isForced);
     if (unheld !== undefined) return unheld;
+    const { block } = placeIn(pool, address);
+    if (holdDownLeftMs(parts.shell.state, pool.name, parts.env.nowMs, [block]) !== undefined)
+      return exemptFromProbe(parts, pool, address, isForced);
     const owner = ownerIn(parts, pool, address);
     if (owner === undefined || owner.isSelf) return released;
     const where = `${owner.prefix} belongs to ${owner.name || owner.member}: run the command on that node`;
@@ -143,6 +158,26 @@ function releaseUnclaimed(
   if (!isForced) return refuse('in-use', `${used} ${advice}`);
   kernel.release(text);
   return ok({ address: text, pool, holder: noHolder });
+}
+
+/** Lets a hold-down end although this address answers. It must be excluded, so that no container gets it afterwards. */
+function exemptFromProbe(
+  parts: Parts,
+  pool: Pool,
+  address: Address,
+  isForced: boolean,
+): Result<ReleaseReport> {
+  const text = formatAddress(address);
+  const used = `${text} is in hold-down, because a container of a forgotten member may still use it.`;
+  const sure = 'If you are sure that it belongs to another machine, such as a printer,';
+  if (!isExcluded(pool, address))
+    return refuse(
+      'in-use',
+      `${used} ${sure} first run: hedgerow pool set ${pool.name} exclude+=${text}`,
+    );
+  if (!isForced) return refuse('in-use', `${used} ${sure} add \`force\`.`);
+  parts.probeExempt.set(text, address);
+  return ok({ address: text, pool: pool.name, probeExempt: true, holder: noHolder });
 }
 
 const noHolder = {

@@ -10,7 +10,9 @@ vi.mock('../../lan/probe.ts', () => ({
     all.filter(({ text }) => !['10.2.0.5', '10.3.255.255'].includes(text)),
   probe: async (all: ProbeTarget[]) =>
     all
-      .filter(({ text, via }) => text === '10.1.31.7' || via === '10.0.0.3')
+      .filter(
+        ({ text, via }) => text === '10.1.31.7' || (via === '10.0.0.3' && text === '10.8.0.9'),
+      )
       .map(({ text }) => text),
 }));
 vi.mock('../../routes/networks.ts', async (original) => ({
@@ -25,7 +27,13 @@ vi.mock('@hedgerow/core/internal/recovery', () => ({
   dueForProbe: ({ register }: Parts['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
 }));
-afterEach(() => void vi.useRealTimers());
+const info = vi.fn();
+const probeExempt: Parts['probeExempt'] = new Map();
+afterEach(() => {
+  vi.useRealTimers();
+  info.mockClear();
+  probeExempt.clear();
+});
 
 /** The result for a prefix that was committed with the fields `before`, and is in hold-down after a restart of the agent. */
 async function probed(prefix: string, pool: object = {}, before: object = {}): Promise<unknown> {
@@ -49,10 +57,11 @@ async function probed(prefix: string, pool: object = {}, before: object = {}): P
       state: { store },
       env: { replica: { members, ids: () => [] } },
       routes: { setTemporary: vi.fn() },
-      log: { info: vi.fn(), warn: vi.fn() },
+      probeExempt,
+      log: { info, warn: vi.fn() },
       options: {},
     } as unknown as Parts);
-    await vi.advanceTimersByTimeAsync(1_000);
+    await vi.advanceTimersByTimeAsync(2_000);
     stop();
   }
   const { answered, failure } = dispatch.mock.lastCall?.[0] ?? {};
@@ -81,4 +90,28 @@ it('probes behind the target of a handover after the promise has ended', async (
   expect(await probed('10.8.0.9/32')).toContain('is unknown');
   const promisedTo = { member: 'target', id: '1' };
   expect(await probed('10.8.0.9/32', {}, { promisedTo })).toEqual(['10.8.0.9']);
+});
+
+it('probes an excluded address, unless it has another route', async () => {
+  expect(await probed('10.1.31.0/28', { exclude: ['10.1.31.7/32'] })).toEqual(['10.1.31.7']);
+  expect(await probed('10.2.0.0/28', { exclude: ['10.2.0.5/32'] })).toEqual([]);
+});
+
+it.each([
+  ['holds while the address is excluded', ['10.1.31.7/32'], 'resting', []],
+  ['ends with the exclusion', [], 'resting', ['10.1.31.7']],
+  ['does not apply to a later hold-down', ['10.1.31.7/32'], 'committed', ['10.1.31.7']],
+])('an exemption %s', async (_, exclude, use, answered) => {
+  probeExempt.set('10.1.31.7', prefixOf('10.1.31.7/32'));
+  expect(await probed('10.1.31.0/28', { exclude }, { use })).toEqual(answered);
+});
+
+it.each([
+  ['10.1.31.0/28', /continues: 10.1.31.7 answered the probe on lo$/],
+  ['10.1.30.0/28', /ends: no address answered the probe on lo$/],
+  ['10.2.0.0/28', /continues, because the probe failed/],
+  ['10.8.0.8/32', /ends: no address answered the probe via 10.0.0.3.*misses macvlan/],
+])('logs the result for %s once', async (prefix, result) => {
+  await probed(prefix, {}, { promisedTo: { member: 'target', id: '1' } });
+  expect(info.mock.calls).toEqual([[{ pool: 'p' }, expect.stringMatching(result)]]);
 });

@@ -7,6 +7,7 @@ import {
   contains,
   enclosingPrefix,
   lastAddress,
+  overlaps,
   parseAddress,
   prefixOf,
   sizeNumber,
@@ -24,7 +25,7 @@ import {
   routedAsExpected,
   targetOf,
 } from '../../lan/index.ts';
-import { type Neighbourhood, neighbourhood, onlyRouted } from '../../routes/index.ts';
+import { isExcluded, type Neighbourhood, neighbourhood, onlyRouted } from '../../routes/index.ts';
 import { type Parts, withoutHostsHere } from '../parts/index.ts';
 import { type FormerHosts, trackFormerHosts } from './formerHosts.ts';
 
@@ -38,8 +39,11 @@ const sampleSize = 256;
 interface Subject {
   readonly holding: Holding;
   readonly targets: readonly ProbeTarget[];
+  /** The targets that the pool excludes. They may belong to another network, so another route to them is no failure. */
+  readonly excluded: ReadonlySet<string>;
   readonly answered: Set<string>;
-  isReached: boolean;
+  /** How the targets were reached: `on DEVICE` or `via HOST`. */
+  readonly ways: Set<string>;
   failure?: string;
 }
 
@@ -48,6 +52,8 @@ interface Round {
   readonly pool: Pool;
   readonly subjects: readonly Subject[];
   readonly hosts: FormerHosts;
+  /** The last result that was logged for each prefix. */
+  readonly logged: Map<string, string>;
   readonly signal: AbortSignal;
 }
 
@@ -57,15 +63,18 @@ export function probeHoldDowns(parts: Parts): () => void {
   if (options.holdDownProbe === 'off') return () => undefined;
   const stop = new AbortController();
   const formerHosts = trackFormerHosts(parts);
+  const logged = new Map<string, string>();
   let running: Promise<void> | undefined;
   const look = (): void => {
     const hosts = parts.routes === undefined ? {} : formerHosts();
-    if (shell.state.rests.size === 0) return;
+    pruneExemptions(parts);
+    if (shell.state.rests.size === 0) return logged.clear();
     const due = running === undefined ? dueForProbe(shell.state, env.nowMs) : [];
     if (due.length === 0) return;
-    const pool = withoutHostsHere(parts, [], []).find(({ name }) => name === due[0]?.pool);
+    const pool = parts.pools.find(({ name }) => name === due[0]?.pool);
     if (pool === undefined) return;
-    const round = { parts, pool, subjects: subjectsOf(pool, due), hosts, signal: stop.signal };
+    const subjects = subjectsOf(parts, pool, due);
+    const round = { parts, pool, subjects, hosts, logged, signal: stop.signal };
     running = run(round).finally(() => {
       running = undefined;
     });
@@ -77,9 +86,22 @@ export function probeHoldDowns(parts: Parts): () => void {
   };
 }
 
-function subjectsOf(pool: Pool, due: readonly Holding[]): readonly Subject[] {
+/** An exemption ends with the address's exclusion or hold-down. */
+function pruneExemptions({ probeExempt, pools, shell }: Parts): void {
+  for (const [text, address] of probeExempt) {
+    const isHeld = shell.state.register.value.estate.holdings.some(
+      ({ use, prefix }) => use === 'resting' && contains(prefixOf(prefix), address),
+    );
+    if (!isHeld || !pools.some((pool) => isExcluded(pool, address))) probeExempt.delete(text);
+  }
+}
+
+function subjectsOf(parts: Parts, pool: Pool, due: readonly Holding[]): readonly Subject[] {
   const subjects: Subject[] = [];
-  const book = bookPool(pool);
+  // A container keeps an address that is excluded later, and the exclusion can be removed again.
+  const pools = [{ ...pool, exclude: [] }];
+  const book = bookPool(withoutHostsHere({ ...parts, pools }, [], [])[0] ?? pool);
+  const exclusions = (pool.exclude ?? []).map(prefixOf);
   let total = 0;
   for (const holding of due.filter((each) => each.pool === pool.name)) {
     const prefix = prefixOf(holding.prefix);
@@ -98,8 +120,15 @@ function subjectsOf(pool: Pool, due: readonly Holding[]): readonly Subject[] {
         // A container keeps its address when the ranges are narrowed.
         return reason === undefined || reason === 'outside-range';
       })
-      .map((address) => targetOf(address, ''));
-    subjects.push({ holding, targets, answered: new Set(), isReached: false });
+      .map((address) => targetOf(address, ''))
+      .filter(({ text }) => !parts.probeExempt.has(text));
+    const near = exclusions.filter((each) => overlaps(each, prefix));
+    const excluded = new Set(
+      targets
+        .filter(({ address }) => near.some((each) => contains(each, address)))
+        .map(({ text }) => text),
+    );
+    subjects.push({ holding, targets, excluded, answered: new Set(), ways: new Set() });
   }
   return subjects;
 }
@@ -112,16 +141,30 @@ async function run(round: Round): Promise<void> {
   if (round.signal.aborted) return;
   for (const subject of round.subjects) {
     const { pool, prefix } = subject.holding;
-    const { answered, isReached } = subject;
-    if (isReached && sizeNumber(prefixOf(prefix)) > mostInPrefix)
+    const { answered, ways } = subject;
+    if (ways.size > 0 && sizeNumber(prefixOf(prefix)) > mostInPrefix)
       subject.failure = `${prefix} has more than ${mostInPrefix} addresses, so it can never be probed`;
     const failed = subject.failure === undefined ? undefined : { failure: subject.failure };
-    if (failed === undefined && !isReached) {
-      const why = 'this host has no link or route of its own to it';
-      log.info({ pool }, `the hold-down of ${prefix} ends without a probe: ${why}`);
-    }
+    const result = `the hold-down of ${prefix} ${resultText(subject)}`;
+    if (round.logged.get(prefix) !== result) log.info({ pool }, result);
+    round.logged.set(prefix, result);
     shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], ...failed });
   }
+}
+
+function resultText({ targets, answered, ways, failure }: Subject): string {
+  if (failure !== undefined) return `continues, because the probe failed: ${failure}`;
+  if (targets.length === 0) return 'ends: it has no address to probe';
+  if (ways.size === 0)
+    return 'ends without a probe: this host has no link or route of its own to it';
+  const what = `the probe ${[...ways].join(' and ')}`;
+  const [first, ...more] = answered;
+  if (first !== undefined)
+    return `continues: ${first}${more.length > 0 ? ` and ${more.length} more` : ''} answered ${what}`;
+  const limit = [...ways].every((way) => way.startsWith('via'))
+    ? '. This host has no address on that network, so the probe misses macvlan and ipvlan containers'
+    : '';
+  return `ends: no address answered ${what}${limit}`;
 }
 
 async function probeAll(round: Round): Promise<void> {
@@ -167,7 +210,9 @@ async function probeLinks(round: Round, near: Neighbourhood): Promise<void> {
   );
   for (const { text } of targets) astray.delete(text);
   for (const subject of round.subjects) {
-    const text = subject.targets.find((each) => astray.has(each.text))?.text;
+    const text = subject.targets.find(
+      (each) => astray.has(each.text) && !subject.excluded.has(each.text),
+    )?.text;
     if (text !== undefined)
       subject.failure = `${text} is on the network of ${astray.get(text)}, but \`ip route get ${text}\` shows another route`;
   }
@@ -182,7 +227,7 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
       holding: { prefix, record },
     } = subject;
     const former = [...(hosts[prefix] ?? []), ...(hosts[record] ?? [])];
-    if (former.length === 0 && !subject.isReached && targets.length > 0)
+    if (former.length === 0 && subject.ways.size === 0 && targets.length > 0)
       subject.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
     const hops = former.flatMap((told) => hopOf(told, prefix, near) ?? []);
     const wanted = { routes: hops.map((via) => ({ prefix, via })), unroutable: [] };
@@ -195,9 +240,12 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
         route === undefined ? [] : all.map((target) => ({ ...target, via: route.via })),
       );
       const routed = new Set(await routedAsExpected(targets));
-      const astray = targets.find((target) => !routed.has(target));
+      const astray = targets.find(
+        (target) =>
+          !routed.has(target) && !subjects.some(({ excluded }) => excluded.has(target.text)),
+      );
       if (astray !== undefined) throw new Error(`cannot route ${astray.text} via ${astray.via}`);
-      record(round, targets, await probe(targets, [], round.signal));
+      record(round, [...routed], await probe([...routed], [], round.signal));
     }
   } finally {
     await parts.routes?.setTemporary([]);
@@ -215,10 +263,11 @@ function hopOf(told: readonly string[], prefix: string, near: Neighbourhood): st
 }
 
 function record(round: Round, probed: readonly ProbeTarget[], answered: readonly string[]): void {
-  const [reached, live] = [new Set(probed.map(({ text }) => text)), new Set(answered)];
+  const [reached, live] = [new Map(probed.map((each) => [each.text, each])), new Set(answered)];
   for (const subject of round.subjects) {
     for (const { text } of subject.targets) {
-      subject.isReached ||= reached.has(text);
+      const way = reached.get(text);
+      if (way !== undefined) subject.ways.add(way.via ? `via ${way.via}` : `on ${way.device}`);
       if (live.has(text)) subject.answered.add(text);
     }
   }

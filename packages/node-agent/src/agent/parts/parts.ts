@@ -1,5 +1,7 @@
 /** What a running agent is made of: all that its rooms share. */
+
 import type { EventEmitter } from 'node:events';
+import type { Address } from '@hedgerow/core/address';
 import type { ClusterEvent, Env, Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Genesis } from '@hedgerow/core/membership';
@@ -72,6 +74,8 @@ export interface Parts {
   foreign: Foreign;
   /** The survey that finds them. `refresh`: the networks of this host may have changed. */
   lan: { readonly refresh: () => void; readonly forget: (address: string) => void };
+  /** Excluded addresses in hold-down that an operator has confirmed as other machines'. The probe skips them. */
+  readonly probeExempt: Map<string, Address>;
   /** Addresses that are live on this host without a claim; replaced after each look. */
   held: readonly Held[];
   /** The watch that finds them. `mayReuse`: a reading of the last moment will do. `release`: on an operator's confirmation. */
@@ -121,6 +125,7 @@ export function nothingYet(): Pick<
   | 'routeProblems'
   | 'hostWarnings'
   | 'lan'
+  | 'probeExempt'
   | 'kernel'
   | 'blind'
   | 'answerLook'
@@ -141,6 +146,7 @@ export function nothingYet(): Pick<
     hostWarnings: [],
     lan: { refresh: () => undefined, forget: () => undefined },
     kernel: { look: async () => undefined, release: () => undefined, stop: () => undefined },
+    probeExempt: new Map(),
     blind: new Map(),
     answerLook: async () => undefined,
     withheld: new Map(),

@@ -142,11 +142,11 @@ async function look(parts: Parts): Promise<readonly string[] | undefined> {
     const networks = near.networks.filter(
       (network) => !pools.some((pool) => isPodBridge(network, pool)),
     );
-    const migrating = [...(parts.shell.state.fences ?? [])].flatMap(([pool, fence]) =>
-      isInForce(fence) ? [pool] : [],
-    );
+    const fences = [...(parts.shell.state.fences ?? [])];
+    const migrating = fences.flatMap(([pool, fence]) => (isInForce(fence) ? [pool] : []));
+    const migrated = fences.flatMap(([pool, { state }]) => (state === 'ended' ? [pool] : []));
     return [
-      ...overlapWarnings(pools, { ...near, networks }, routes, migrating),
+      ...overlapWarnings(pools, { ...near, networks }, routes, migrating, migrated),
       ...(await strayWarnings(pools)),
     ];
   } catch (error) {

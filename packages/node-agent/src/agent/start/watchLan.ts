@@ -132,7 +132,10 @@ function surveyOf(
 
 function standings(parts: Parts): (pool: string, address: Address) => Standing {
   const { holdings } = parts.shell.state.register.value.estate;
-  const owned = holdings.map(({ prefix }) => prefixOf(prefix));
+  // In a hold-down, a container of the forgotten member may answer. The hold-down probe reports that.
+  const owned = holdings
+    .filter(({ use }) => use !== 'resting')
+    .map(({ prefix }) => prefixOf(prefix));
   let pools: readonly Pool[] | undefined;
   return (name, address) => {
     if (!owned.some((prefix) => contains(prefix, address))) return 'other';

@@ -1,5 +1,11 @@
 /** The migrations of pools, read from the parts of a running agent. Changes nothing. */
-import { formatAddress, formatPrefix, type Prefix, sizeNumber } from '@hedgerow/core/address';
+import {
+  covers,
+  formatAddress,
+  formatPrefix,
+  type Prefix,
+  sizeNumber,
+} from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
   type Fence,
@@ -9,7 +15,9 @@ import {
   stageOf,
   within,
 } from '@hedgerow/core/internal/fence';
+import { addressesOfHost } from '../../leaks/index.ts';
 import type { MigratingMember, MigrationReport } from '../../report/index.ts';
+import { toldIn } from '../../routes/index.ts';
 import type { Parts } from '../parts/index.ts';
 
 type Known = Pick<Parts, 'env' | 'shell'>;
@@ -51,8 +59,25 @@ export function migrationOf({ env, shell }: Known, pool: string): MigrationRepor
       name: env.replica.members.get(member)?.name ?? '',
       isGone: hasDeparted(member),
       ...progressOf(fence, member),
+      ...(prefix && heldByHost({ env, shell }, prefix, fence, member)),
     })),
   };
+}
+
+function heldByHost(
+  { env, shell }: Known,
+  pool: Prefix,
+  fence: Fence,
+  member: MemberId,
+): Pick<MigratingMember, 'heldByHost'> {
+  const [held = [], body] = [fence.held.get(member), env.replica.members.get(member)];
+  if (held.length === 0) return {};
+  const announced = body === undefined ? [] : toldIn({ prefix: formatPrefix(pool) }, body);
+  const local = new Set(member === shell.state.member ? addressesOfHost() : []);
+  const found = held.filter(
+    (each) => local.has(formatAddress(each)) || announced.some((told) => covers(told, each)),
+  );
+  return found.length === 0 ? {} : { heldByHost: found.map(formatAddress) };
 }
 
 function progressOf(
