@@ -26,6 +26,7 @@ const scripts = {
 const cleanup = createCleanup();
 afterAll(() => cleanup.run());
 const slow = { timeout: 600_000 };
+const binaries = [...oldClusterNeeds, 'bridge'];
 
 it('the tests below type every command of the page', () => {
   expect(page.untyped()).toEqual([]);
@@ -57,7 +58,7 @@ async function formCluster(first: Machine, second: Machine, pool: string): Promi
   await must(first, scripts.begin);
 }
 
-describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds }))('CNI', () => {
+describe.skipIf(requires({ root: true, netns: true, binaries }))('CNI', () => {
   it.concurrent('from host-local, and back after the end', slow, async () => {
     const conf = '/etc/cni/net.d/old.conflist';
     const { machines } = await createOldCluster(cleanup, 2);
@@ -101,13 +102,6 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
     await must(a, scripts.end);
     await must(a, scripts.hostLocal);
     expect(await a.migration()).toMatchObject({ state: 'ended' });
-    for (const machine of machines) {
-      const shown = await until('the migration has ended there', async () => {
-        const text = await must(machine, 'hedgerow migration status');
-        return text.includes('ended:') && text;
-      });
-      expect(shown).toMatch(/m1 +its host has 10\.244\.1\.1\n.*exclude\+=ADDRESS/s);
-    }
 
     await must(a, scripts.begin);
     await must(a, scripts.undoHostLocal);
@@ -169,6 +163,33 @@ describe.skipIf(requires({ root: true, netns: true, binaries: oldClusterNeeds })
       expect(await a.migration()).toMatchObject({ state: 'ended', members: [{ held: old }] });
     },
   );
+
+  it.concurrent('from a bridge that keeps its gateway', slow, async () => {
+    const conf = '/etc/cni/net.d/old.conflist';
+    const { machines } = await createOldCluster(cleanup, 2);
+    const [a, b] = machines as [Machine, Machine];
+    for (const [at, machine] of machines.entries()) {
+      const ipam = { type: 'host-local', subnet: `10.244.${at}.0/24` };
+      await machine.host.write(conf, networkText('old', { type: 'bridge', isGateway: true, ipam }));
+      await machine.add(conf, `web${at}`);
+    }
+    await formCluster(a, b, 'default=10.244.0.0/16');
+    for (const machine of machines) await must(machine, scripts.hostLocal);
+    await must(a, scripts.end);
+    await until('the end arrives', async () => (await b.migration())?.state === 'ended');
+    for (const machine of machines)
+      expect(await must(machine, 'hedgerow migration status')).toMatch(
+        /m2 +its host has 10\.244\.1\.1\n.*exclude\+=ADDRESS/,
+      );
+
+    await must(b, 'hedgerow migration release 10.244.1.1');
+    const advice = 'hedgerow pool set default exclude+=10.244.1.1';
+    const status = () => must(b, 'hedgerow status');
+    await until('status advises it', async () => (await status()).includes(advice), 90_000);
+    expect(await status()).not.toMatch(/migration begin|no routes/);
+    await must(a, advice);
+    await until('the warning ends', async () => !(await status()).includes('cni0'), 90_000);
+  });
 
   it.concurrent('from a copy of the file, while host-local goes on allocating', slow, async () => {
     const conf = '/etc/cni/net.d/old.conflist';

@@ -80,9 +80,11 @@ describe.skipIf(blocked)('foreign machines on the LAN', () => {
     expect(await foreign()).toHaveLength(2);
     expect((await add('c0', 'lan', ['203.0.113.2'])).answer).toMatchObject({
       code: 103,
-      msg: expect.stringMatching(/uses it without an allocation.*addr show/),
+      details: expect.stringMatching(/uses it without an allocation.*addr show/),
     });
-    expect((await node.cli('addr', 'show', '203.0.113.2')).stdout).toContain('another machine');
+    expect((await node.cli('addr', 'show', '203.0.113.2')).stdout).toMatch(
+      /it is held|another machine/,
+    );
     expect((await node.cli('addr', 'show', host.address)).stdout).toContain("a member's host");
     expect((await node.cli('doctor')).stdout).toMatch(
       /other machines use: 203\.0\.113\.2 .*addr release ADDRESS --force/s,

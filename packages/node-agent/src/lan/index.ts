@@ -5,4 +5,3 @@ export { formatMachines, type Machine, parseMachines } from './machines.ts';
 export { type ProbeTarget, probe, routedAsExpected } from './probe.ts';
 export { createSurvey, type Findings, type Standing, type Survey } from './survey.ts';
 export { targetOf } from './table.ts';
-export { foreignWarnings } from './warnings.ts';

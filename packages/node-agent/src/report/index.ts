@@ -36,6 +36,7 @@ export { disputesText, ruledText } from './disputeText.ts';
 export type { DisputeReport, DisputesReport, NamedMember, RulingPlan } from './disputeTypes.ts';
 export { entryText } from './entryText.ts';
 export { fileErrorText } from './fileErrorText.ts';
+export { foreignWarnings } from './foreignText.ts';
 export { hostWarningsOf } from './hostWarnings.ts';
 export type { EntryCode, JournalEntry, News } from './journalTypes.ts';
 export { acceptedLossText, lossPlanText } from './lossText.ts';

@@ -10,7 +10,6 @@ import {
   containerMacs,
   createSurvey,
   type Findings,
-  foreignWarnings,
   hostKernel,
   type Link,
   linksOf,
@@ -18,7 +17,7 @@ import {
   type Standing,
   type Survey,
 } from '../../lan/index.ts';
-import type { AddressHolder, ForeignStatus } from '../../report/index.ts';
+import { type AddressHolder, type ForeignStatus, foreignWarnings } from '../../report/index.ts';
 import { isGiven } from '../../routes/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import {

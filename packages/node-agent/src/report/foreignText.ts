@@ -1,6 +1,7 @@
 /** What `status` and `doctor` say about foreign machines. */
-import type { ForeignStatus } from '../report/index.ts';
-import type { ArpProxy } from './links.ts';
+import type { ForeignStatus } from './types.ts';
+
+type ArpProxy = Pick<ForeignStatus, 'pool' | 'device' | 'mac'>;
 
 /** A warning names at most this many machines. */
 const maxNamed = 8;
