@@ -10,7 +10,6 @@ import {
   containerMacs,
   createSurvey,
   type Findings,
-  foreignWarnings,
   hostKernel,
   type Link,
   linksOf,
@@ -18,7 +17,7 @@ import {
   type Standing,
   type Survey,
 } from '../../lan/index.ts';
-import type { AddressHolder, ForeignStatus } from '../../report/index.ts';
+import { type AddressHolder, type ForeignStatus, foreignWarnings } from '../../report/index.ts';
 import { isGiven } from '../../routes/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import {
@@ -132,7 +131,10 @@ function surveyOf(
 
 function standings(parts: Parts): (pool: string, address: Address) => Standing {
   const { holdings } = parts.shell.state.register.value.estate;
-  const owned = holdings.map(({ prefix }) => prefixOf(prefix));
+  // In a hold-down, a container of the forgotten member may answer. The hold-down probe reports that.
+  const owned = holdings
+    .filter(({ use }) => use !== 'resting')
+    .map(({ prefix }) => prefixOf(prefix));
   let pools: readonly Pool[] | undefined;
   return (name, address) => {
     if (!owned.some((prefix) => contains(prefix, address))) return 'other';

@@ -1,6 +1,7 @@
 /** What `status` and `doctor` say about foreign machines. */
-import type { ForeignStatus } from '../report/index.ts';
-import type { ArpProxy } from './links.ts';
+import type { ForeignStatus } from './types.ts';
+
+type ArpProxy = Pick<ForeignStatus, 'pool' | 'device' | 'mac'>;
 
 /** A warning names at most this many machines. */
 const maxNamed = 8;
@@ -36,6 +37,7 @@ function withheldText(pool: string, machines: readonly ForeignStatus[]): string 
   const more = machines.length > maxNamed ? ` and ${machines.length - maxNamed} more` : '';
   return (
     `pool ${pool} has addresses that other machines use: ${list.join(', ')}${more}. This node does not allocate them. ` +
+    'An address is usable 24 h after its last answer or, if its machine is gone, after `hedgerow addr release ADDRESS --force`. ' +
     `To exclude them on all nodes, run: hedgerow pool set ${pool} ${named.map(({ address }) => `exclude+=${address}`).join(' ')}`
   );
 }
