@@ -23,7 +23,7 @@ export const forgetAfter: FaultEvent = {
       cluster.after(observeEveryMs(afterMs), observe);
     };
     observe();
-    return `all nodes run with --forget-after ${afterMs} ms`;
+    return `all nodes forget members that are unreachable for ${afterMs} ms`;
   },
 };
 
