@@ -49,6 +49,7 @@ export interface AgentStatus {
     readonly gone?: boolean;
   }[];
   readonly waiting: readonly Diagnostic[];
+  readonly foreign?: readonly object[];
   readonly checkpoint?: { readonly id?: string };
   readonly recovery?: readonly { readonly action: string }[];
   readonly alarms: readonly Diagnostic[];

@@ -21,7 +21,7 @@ export interface MutantResult {
 const TITLE = '## Protocol mutants';
 
 /** The section, title and all, without a line break at its end. */
-export function mutantsSection(mutants: readonly MutantResult[]): string {
+function mutantsSection(mutants: readonly MutantResult[]): string {
   const alike = mutants.filter(({ equivalent }) => equivalent !== undefined);
   const killed = mutants.filter(({ message }) => message !== undefined);
   const played = killed.filter(({ situation }) => situation !== undefined);

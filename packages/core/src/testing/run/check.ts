@@ -14,7 +14,8 @@ type ByChance = Extract<Script['events'], { readonly faults: object }>;
 /** Draws the script and the cluster of a seed, as `mainMix` of `@hedgerow/node-agent/testing` does. */
 export type Preset = (seed: number) => {
   /** What happens. */
-  readonly script: Omit<Script, 'events'> & Record<'events', ByChance>;
+  readonly script: Omit<Script, 'events'> &
+    Record<'events', Extract<Script['events'], Record<'faults', object>>>;
   /** The cluster that it happens to. */
   readonly options: ClusterOptions;
 };
