@@ -209,4 +209,19 @@ export const grants: readonly Regression[] = [
     test: ['cluster/blocks/rulings.test.ts', 'is never opened, and the register lets go of it'],
   },
   { ...existing('fullBeforeLastResort'), fix: '7e38bd01' },
+  {
+    name: 'fencedRequestsNeverEnd',
+    says: 'a node keeps requesting unfenced blocks after the ADD has stopped waiting',
+    patches: [
+      {
+        file: 'cluster/supply/wishes.ts',
+        search: " && state.fences?.get(pool)?.state !== 'open'",
+        replace: '',
+      },
+    ],
+    test: [
+      'cluster/supply/unfenced.test.ts',
+      'a node requests unfenced blocks only while an ADD waits',
+    ],
+  },
 ];

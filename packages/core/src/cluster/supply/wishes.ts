@@ -33,9 +33,7 @@ export function noteWish(
   excluded: readonly Cidr[],
   atMs: number,
 ): void {
-  const { wishes } = writable(state);
-  if (excluded.length === 0) wishes.delete(pool);
-  else wishes.set(pool, { excluded: excluded.map(prefixOf), atMs });
+  writable(state).wishes.set(pool, { excluded: excluded.map(prefixOf), atMs });
 }
 
 /** What the wish of a pool cannot use. A wish that was given up is forgotten. */
@@ -43,6 +41,8 @@ export function excludedOf(state: NodeState, pool: string, nowMs: number): reado
   const wish: Wish | undefined = state.wishes.get(pool);
   if (wish === undefined) return [];
   if (nowMs - wish.atMs < wishMs) return wish.excluded;
+  // Request rounds back off, so they may outlast the ADD. Requests under a fence do not.
+  if (wish.excluded.length === 0 && state.fences?.get(pool)?.state !== 'open') return [];
   writable(state).wishes.delete(pool);
   writable(state).wanted.delete(pool);
   return [];
