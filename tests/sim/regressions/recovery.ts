@@ -250,4 +250,16 @@ export const recovery: readonly Regression[] = [
       'a node pauses before it repeats a forwarded read whose answer has not changed',
     ],
   },
+  {
+    name: 'survivorWithoutAdvice',
+    says: 'the only survivor of a partial mesh has no guardians, cannot start, and gives no advice',
+    patches: [
+      {
+        file: 'cluster/reducer/connections.ts',
+        search: 'if (isStarting || isDoubtful) dialAllIfIsolated(turn);',
+        replace: '',
+      },
+    ],
+    test: ['cluster/reducer/remedies.test.ts', 'the only survivor of a partial mesh'],
+  },
 ];

@@ -6,7 +6,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import type { Message } from '../contract/index.ts';
 import { donorGone, endPause, resendNow } from '../exchange/index.ts';
 import { latestKept, onOwnerLost } from '../guarding/index.ts';
-import { connected, disconnected, estranged } from '../members/index.ts';
+import { connected, disconnected, estranged, isReachable, knownMembers } from '../members/index.ts';
 import { compareNames } from '../names/index.ts';
 import { forgetsMayWork } from '../recovery/index.ts';
 import { isKeptAlone, learnCounters, memberBack } from '../register/index.ts';
@@ -36,6 +36,20 @@ export function askForGreetings(turn: Turn): void {
   const isDoubtful = register.doubt !== undefined && isKeptAlone(turn.state);
   // No member answers a retired node.
   if ((isStarting || isDoubtful) && !isRetired(turn.env.replica, turn.state.member)) greetAll(turn);
+  if (isStarting || isDoubtful) dialAllIfIsolated(turn);
+}
+
+/**
+ * Without guardians, any member can confirm this node. In a large cluster only a dialed member counts as unreachable, so the node must
+ * dial all of them before it can advise an operator. Its neighbours get one heartbeat to answer first.
+ */
+function dialAllIfIsolated(turn: Turn): void {
+  const { state, env } = turn;
+  if (!isLargeCluster(state) || !isKeptAlone(state) || isRetired(env.replica, state.member)) return;
+  if (env.nowMs - state.startedAtMs < state.tuning.heartbeatMs) return;
+  const others = knownMembers(turn).filter((member) => member !== state.member);
+  if (others.some((member) => isReachable(state, member))) return;
+  for (const member of others) send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
 }
 
 /** Exchanges `hello` with all connected members again. */
