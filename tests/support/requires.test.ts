@@ -41,6 +41,8 @@ describe('requires', () => {
     process.env['TESTS_MAY_NOT_SKIP'] = '1';
     try {
       expect(() => requires({ binaries: ['no-such-program'] })).toThrow('needs no-such-program');
+      expect(() => requires({ binaries: ['micromamba'] }, bare)).toThrow('needs micromamba');
+      expect(() => requires({ netns: true }, bare)).toThrow('needs network namespaces');
       expect(requires({ asked: 'NOBODY_SETS_THIS' })).toContain('NOBODY_SETS_THIS=1');
     } finally {
       if (before === undefined) delete process.env['TESTS_MAY_NOT_SKIP'];

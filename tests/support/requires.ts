@@ -66,19 +66,16 @@ const PACKAGES: Readonly<Record<string, string>> = {
  * The reason why these needs are not met here, or undefined. Use: `describe.skipIf(requires({ root: true }))`.
  * Prints the reason; throws it in CI.
  */
-export function requires(needs: Needs): string | undefined {
-  const reason = missing(needs, machine());
+export function requires(needs: Needs, here: Machine = machine()): string | undefined {
+  const reason = missing(needs, here);
   if (reason === undefined) return undefined;
-  // A machine that forbids namespaces even to root is no fault of the packages that CI installs; nor is it asked for everything.
-  const isExcused = [NO_NETNS, NO_CONDA].includes(reason) || reason.startsWith(NOT_ASKED);
-  const isFatal = process.env['TESTS_MAY_NOT_SKIP'] === '1' && !isExcused;
+  const isFatal = process.env['TESTS_MAY_NOT_SKIP'] === '1' && !reason.startsWith(NOT_ASKED);
   if (isFatal) throw new Error(`CI must not skip this: ${reason}`);
   process.stderr.write(`skipped: ${reason}\n`);
   return reason;
 }
 
 const NO_NETNS = 'needs network namespaces, which this machine forbids';
-/** Debian has no package of it, so CI cannot install it. */
 const NO_CONDA = 'needs micromamba, to download programs from conda-forge';
 const NOT_ASKED = 'runs when asked to, by';
 
