@@ -102,7 +102,9 @@ export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News 
   const { pool, prefix, owner, kind } = body;
   if (kind !== 'grant' && kind !== 'reclaim') return undefined;
   const from =
-    writer === owner ? 'from a member that left or was forgotten' : `from ${nameOf(writer)}`;
+    writer === owner
+      ? 'from a member that was unreachable, left or was forgotten'
+      : `from ${nameOf(writer)}`;
   const message = `${nameOf(owner)} now owns ${prefix} of ${pool}, ${from}`;
   return { level: 'info', code: 'space', message, member: owner, pool, prefix };
 }

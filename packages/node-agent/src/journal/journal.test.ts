@@ -149,6 +149,16 @@ describe('changes are told', () => {
     ]);
   });
 
+  test('a reclaim does not say that the former owner is gone, because it may only have been unreachable', () => {
+    const { journal, lines } = opened();
+    const body = { kind: 'reclaim', pool: 'default', prefix: '10.0.1.0/24', owner: '12D3b' };
+    journal.records([{ body, writer: '12D3b' } as SignedRecord], () => 'birch');
+    for (const nowMs of [1000, 12_000]) journal.look(calm, nowMs);
+    expect(lines).toContain(
+      'info space: birch now owns 10.0.1.0/24 of default, from a member that was unreachable, left or was forgotten',
+    );
+  });
+
   test('a thousand at once are thirty lines, and whoever asks later gets those after a number', () => {
     const { journal, lines } = opened();
     const peers = Array.from({ length: 1000 }, (_, at) => ({
