@@ -16,7 +16,7 @@ const PATTERNS = {
   ],
   system: [
     '**/*.system.test.ts',
-    'tests/{browser,callers,conformance,kubernetes,network,packages,redteam}/**',
+    'tests/{browser,callers,chaos,conformance,kubernetes,network,packages,redteam}/**',
     'tests/cni/{arm64,fileSystems,interrupted,upheaval}.test.ts',
     'tests/system/{firstNode,forgetAfter,largeCluster}.test.ts',
     'tests/system/{authorities,demo,diskFull,forgotten,lifecycle,monitoring,revoked}.test.ts',

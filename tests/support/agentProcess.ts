@@ -50,7 +50,11 @@ export interface AgentStatus {
   }[];
   readonly waiting: readonly Diagnostic[];
   readonly checkpoint?: { readonly id?: string };
-  readonly recovery?: readonly { readonly action: string }[];
+  readonly recovery?: readonly {
+    readonly action: string;
+    readonly members: readonly string[];
+    readonly commands: readonly string[];
+  }[];
   readonly alarms: readonly Diagnostic[];
 }
 

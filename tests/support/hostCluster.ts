@@ -151,7 +151,9 @@ async function ownedTwice(members: readonly HostNode[]): Promise<readonly string
 }
 
 /** Waits until each of these members is guarded by all others and by nobody else, and hears them all. */
-export async function untilGuardedByAllOthers(members: readonly HostNode[]): Promise<void> {
+export async function untilGuardedByAllOthers(
+  members: readonly Pick<HostNode, 'agent'>[],
+): Promise<void> {
   await until('all are guarded by all others', async () => {
     const all = await Promise.all(members.map(({ agent }) => agent.status()));
     return all.every(

@@ -1,14 +1,14 @@
 // A donor whose disk is full: nothing leaves it that it could not store, it says so, and it goes on by itself
 // when there is room again.
 
-import { rmSync, statfsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 import { mustRun } from '../support/run.ts';
+import { fillUp, mountSmallDisk } from '../support/smallDisk.ts';
 import { createHome, createNode } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -81,9 +81,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
     async function moveToSmallDisk(stateDir: string): Promise<string> {
       const copy = `${stateDir}.copy`;
       await mustRun('cp', ['-a', stateDir, copy]);
-      const options = 'size=1m,mode=0700';
-      await mustRun('mount', ['-t', 'tmpfs', '-o', options, 'hedgerow-test', stateDir]);
-      cleanup.add(`mount ${stateDir}`, () => mustRun('umount', ['-l', stateDir]));
+      await mountSmallDisk(cleanup, stateDir, '1m');
       await mustRun('cp', ['-a', `${copy}/.`, stateDir]);
       return stateDir;
     }
@@ -93,15 +91,4 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['mount', 'umount'
 /** The parts of `map --json` that are compared. */
 interface Map {
   readonly pools: readonly { readonly shares: readonly { readonly name: string }[] }[];
-}
-
-/** Fills a file system to its last block; the file that does it. */
-function fillUp(directory: string): string {
-  const ballast = join(directory, 'ballast');
-  for (let free = 1; free > 0; ) {
-    const { bavail, bsize } = statfsSync(directory);
-    free = bavail;
-    if (free > 0) writeFileSync(ballast, Buffer.alloc(bavail * bsize), { flag: 'a' });
-  }
-  return ballast;
 }

@@ -1,0 +1,89 @@
+// A black-box run of five real agents under faults. The seed fixes the order, victims and lengths of the faults. It does not fix
+// how the processes interleave, so a failure may need several runs to repeat.
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Random } from '@hedgerow/core/testing';
+import { untilGuardedByAllOthers } from '../support/hostCluster.ts';
+import type { Needs } from '../support/requires.ts';
+import { checkEveryAddress, checkService } from './checks.ts';
+import { addMachines, type Cluster, together } from './cluster.ts';
+import type { Fault } from './faults.ts';
+import type { Machine } from './machine.ts';
+import { recover } from './operator.ts';
+import { underLoad } from './workload.ts';
+
+export const needs: Needs = {
+  root: true,
+  netns: true,
+  binaries: ['ip', 'nft', 'nsenter', 'ping', 'ps', 'ptp', 'setpriv', 'sysctl'],
+};
+
+interface Plan {
+  readonly seed: number;
+  readonly faults: readonly Fault[];
+  readonly passes?: number;
+  readonly longestOutageMs?: number;
+}
+
+/** Three heartbeats, after which a guardian counts as lost. */
+const shortestOutageMs = 3_000;
+
+/** Strikes with each fault once per pass, two at a time. Rejects when a check fails. */
+export async function runChaos(
+  cluster: Cluster,
+  { seed, faults, passes = 1, longestOutageMs = 12_000 }: Plan,
+): Promise<void> {
+  const random = new Random(seed);
+  await complete(cluster);
+  for (let pass = 0; pass < passes; pass++) {
+    const left = shuffled(faults, random);
+    while (left.length > 0) await round(cluster, left.splice(0, 2), random, longestOutageMs);
+  }
+  await checkEveryAddress(cluster);
+  await recover(cluster);
+  cluster.note('every address is in use');
+}
+
+/** Brings the cluster to five machines that guard each other. */
+async function complete(cluster: Cluster): Promise<void> {
+  await addMachines(cluster);
+  await untilGuardedByAllOthers([...cluster.machines]);
+}
+
+async function round(
+  cluster: Cluster,
+  faults: readonly Fault[],
+  random: Random,
+  longestOutageMs: number,
+): Promise<void> {
+  const victims = shuffled([...cluster.machines], random);
+  const steps: (() => Promise<void>)[] = [];
+  const strike = async (fault: Fault): Promise<void> => {
+    const [victim, second] = victims.splice(0, 2) as [Machine, Machine];
+    const own = new Random(random.bits());
+    await sleep(own.below(3_000));
+    cluster.note(`${fault.name} strikes ${victim.name}`);
+    await fault({
+      cluster,
+      random: own,
+      victim,
+      second,
+      outage: () => sleep(shortestOutageMs + own.below(longestOutageMs - shortestOutageMs)),
+      afterwards: (step) => steps.push(step),
+    });
+    cluster.note(`${fault.name} is over`);
+  };
+  await underLoad(cluster, random.bits(), async () => {
+    await together(cluster, faults.map(strike));
+    await recover(cluster);
+    for (const step of steps) await step();
+    await complete(cluster);
+    await checkService(cluster);
+    cluster.note(`in service; containers: ${JSON.stringify(cluster.ledger.counts)}`);
+  });
+}
+
+function shuffled<T>(items: readonly T[], random: Random): T[] {
+  const left = [...items];
+  return items.flatMap(() => left.splice(random.below(left.length), 1));
+}
