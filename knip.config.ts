@@ -18,7 +18,7 @@ const config: KnipConfig = {
         // Started by .ci/run.
         'scripts/setup/hasSuite.mjs',
         // Started by scripts/tasks.mjs.
-        'scripts/{package/prepare,release/main}.ts',
+        'scripts/{package/prepare,release/main,test/soak}.ts',
         // Loaded by vitest.
         'scripts/test/progressReporter.mjs',
         // Started by the build, as programs of their own.

@@ -5,8 +5,9 @@ import { basename, dirname, join } from 'node:path';
 import { build, buildPrograms, checkTypes } from './build/build.mjs';
 import { undoGlobalLink } from './setup/globalLink.mjs';
 import { root } from './setup/paths.mjs';
-import { Failure, loud, say } from './setup/progress.mjs';
+import { Failure, loud } from './setup/progress.mjs';
 import { setUp, setUpTool } from './setup/setUp.mjs';
+import { BY_NAME, WHOLE } from './test/expectations.mjs';
 import { runTests } from './test/runTests.mjs';
 
 /** Programs of the tree that run on the build. */
@@ -84,15 +85,12 @@ async function prepare(tools) {
   return run(tools, 'scripts/package/prepare.ts', []);
 }
 
-/** The soak tier's test files and, unless `args` select some of those, all mutants and the long red team. */
-async function soak(tools, args) {
-  const codes = [await runTests(tools, 'soak', args)];
-  if (args.length > 0) return codes[0];
-  codes.push(await run(tools, PROGRAMS['sim:mutants'], ['--shrink', '0']));
-  codes.push(await run(tools, PROGRAMS.redteam, ['--check']));
-  const [tests, mutants, redTeam] = codes.map((code) => (code === 0 ? 'passed' : 'FAILED'));
-  say(`soak: tests ${tests}, mutants ${mutants}, red team ${redTeam}`);
-  return firstFailure(codes);
+/** Options for vitest may select single tests, so a run with them is not recorded. */
+function soak(tools, args) {
+  const isForVitest = args.some((arg) => arg.startsWith('-') && arg !== '--fresh');
+  return isForVitest
+    ? runTests(tools, 'soak', args)
+    : runProgram(tools, 'scripts/test/soak.ts', args);
 }
 
 /** Type-checks the source: the three packages and the live map. */
@@ -101,16 +99,20 @@ async function typecheck({ env }) {
   return runAll(env, [['tsc', ['-p', 'packages/node-agent/page/tsconfig.json']]]);
 }
 
+/** Two lists of commands of about the same duration run side by side. */
 async function check(tools) {
   const source = await typecheck(tools);
-  const rest = await runAll(tools.env, [
-    LINT,
-    ['tsc', ['-p', 'tests/tsconfig.json']],
-    ['knip', ['--no-progress']],
-    // The structure rules that need nothing but the sources.
-    ['vitest', ['run', 'tests/tidy/tidy.test.ts', 'tests/tidy/architecture.test.ts']],
+  const vitest = (...args) => ['vitest', ['run', '--reporter=minimal', '--maxWorkers=1', ...args]];
+  const rest = await Promise.all([
+    runAll(tools.env, [vitest(...WHOLE)]),
+    runAll(tools.env, [
+      vitest(...Object.keys(BY_NAME), '-t', Object.values(BY_NAME).join('|')),
+      LINT,
+      ['tsc', ['-p', 'tests/tsconfig.json']],
+      ['knip', ['--no-progress']],
+    ]),
   ]);
-  return firstFailure([source, rest]);
+  return firstFailure([source, ...rest]);
 }
 
 /** Runs every command, also after one has failed. */

@@ -45,9 +45,9 @@ export async function quiet(command, args, options = {}) {
   throw new Failure(`${tail}\n\n\`${line}\` ended with ${ended}; its last lines are above.`);
 }
 
-/** Runs a program on this terminal and returns its exit code. Passes SIGTERM and SIGHUP on. */
+/** Runs a program, by default on this terminal, and returns its exit code. Passes SIGTERM and SIGHUP on. */
 export async function loud(command, args, options = {}) {
-  const child = spawn(command, args, { ...options, stdio: 'inherit' });
+  const child = spawn(command, args, { stdio: 'inherit', ...options });
   // Ctrl-C reaches the whole foreground group: wait for the child to clean up. The others reach only us.
   const onSignal = (signal) => {
     if (signal !== 'SIGINT') child.kill(signal);

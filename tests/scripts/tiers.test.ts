@@ -1,8 +1,11 @@
 // No test file falls between the tiers.
 
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { root } from '../../scripts/setup/paths.mjs';
+import { BY_NAME, WHOLE } from '../../scripts/test/expectations.mjs';
 import { testFiles, tierOf } from '../../scripts/test/tiers.mjs';
 import { sample } from '../support/sample.ts';
 
@@ -33,4 +36,11 @@ it('the soak tier runs all cases of a file that samples them', () => {
   expect(sample([1, 2, 3, 4, 5], 2)).toEqual([1, 3, 5]);
   vi.stubEnv('TEST_TIER', 'soak');
   expect(sample([1, 2, 3, 4, 5], 2)).toEqual([1, 2, 3, 4, 5]);
+});
+
+it('the tests that `npm run check` selects exist, because vitest ignores a filter that matches nothing', () => {
+  const files = testFiles();
+  expect(WHOLE.filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([]);
+  for (const [file, name] of Object.entries(BY_NAME))
+    expect(readFileSync(join(root, file), 'utf8')).toContain(name);
 });

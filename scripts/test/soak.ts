@@ -1,0 +1,83 @@
+// `npm run test:soak [-- [--fresh] WORD...]`: the soak tier's test files, all mutants and the long red team, or the parts whose
+// names contain a word. A part that has passed on the same tree does not run again, except with `--fresh`.
+
+import { execFileSync } from 'node:child_process';
+import { rmSync, statSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
+import { mutants } from '../../tests/sim/mutants/all.ts';
+import { fingerprint } from '../setup/fingerprint.mjs';
+import { cache, root } from '../setup/paths.mjs';
+import { say } from '../setup/progress.mjs';
+import { type Part, type Phase, runResumably } from './resumableRun.ts';
+import { testFiles } from './tiers.mjs';
+
+const MUTANTS_PER_PART = 10;
+/** They change what the tests do. */
+const VARIABLES = ['CHAOS_SEED', 'DEBIAN_13', 'TESTS_MAY_NOT_SKIP', 'WHOLE_DEBIAN'];
+
+/** A hash of every file that git does not ignore, committed or not, and of the settings. */
+function inputs(): string {
+  const args = ['ls-files', '-z', '--cached', '--others', '--exclude-standard'];
+  const files = execFileSync('git', args, { cwd: root, encoding: 'utf8' })
+    .split('\0')
+    .map((path) => join(root, path))
+    .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
+  const settings = VARIABLES.map((name) => process.env[name]);
+  return fingerprint(files.sort(), [process.version, process.getuid?.(), ...settings]).slice(0, 16);
+}
+
+function program(name: string, ...args: readonly string[]): Part {
+  return { name, command: process.execPath, args: [...process.execArgv, ...args] };
+}
+
+function mutantParts(): readonly Part[] {
+  return Array.from({ length: Math.ceil(mutants.length / MUTANTS_PER_PART) }, (_, at) => {
+    const first = at * MUTANTS_PER_PART;
+    const names = mutants.slice(first, first + MUTANTS_PER_PART).map(({ name }) => name);
+    const title = `mutants ${first + 1}-${first + names.length}`;
+    return program(title, 'tests/sim/mutants/cli.ts', '--again', '--shrink', '0', ...names);
+  });
+}
+
+function allPhases(): readonly Phase[] {
+  const files = testFiles('soak').map(
+    (name): Part => ({ name, command: 'vitest', args: ['run', name] }),
+  );
+  const computing = files.filter(({ name }) => /^tests\/(sim|model)\//.test(name));
+  return [
+    { width: Math.min(8, availableParallelism()), parts: [...computing, ...mutantParts()] },
+    // These spend much of their time waiting for agents.
+    { width: 4, parts: files.filter((file) => !computing.includes(file)) },
+    // It measures latencies, so it runs alone.
+    { width: 1, parts: [program('redteam', 'tests/redteam/main.ts', '--check')] },
+  ];
+}
+
+const words = process.argv.slice(2).filter((word) => word !== '--fresh');
+const phases = allPhases().map(({ width, parts }) => ({
+  width,
+  parts: parts.filter(
+    ({ name }) => words.length === 0 || words.some((word) => name.includes(word)),
+  ),
+}));
+if (phases.every(({ parts }) => parts.length === 0)) {
+  say(
+    `No part of the soak tier matches ${words.join(' ')}. Name a test file, "mutants" or "redteam".`,
+  );
+  process.exit(2);
+}
+
+const key = inputs();
+const folder = join(cache, 'soak', key);
+if (process.argv.includes('--fresh')) rmSync(folder, { recursive: true, force: true });
+const interrupt = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => interrupt.abort());
+process.env['TEST_TIER'] = 'soak';
+const hasPassed = await runResumably(phases, {
+  folder,
+  signal: interrupt.signal,
+  isCurrent: () => inputs() === key,
+  say: (line) => say(`soak, ${(process.uptime() / 60).toFixed(1)} min: ${line}`),
+});
+process.exitCode = hasPassed ? 0 : 1;
