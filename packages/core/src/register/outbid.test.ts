@@ -18,3 +18,22 @@ it('an owner comes after a guardian that lifts the counters a thousand times', (
   }
   expect([value(step), timeouts]).toEqual(['v', 0]);
 });
+
+it('an owner gets its write through although a guardian prepares during each of its pauses', () => {
+  const set = setOf(1, 'a', 'b', 'c', 'd');
+  const guardians = new Guardians(set);
+  let counter = 0;
+  const interfere = (seen: number): void => {
+    counter = Math.max(counter, seen) + 4;
+    const ballot = { counter, proposer: 'd', bootNonce: 'm' };
+    for (const to of ['a', 'b', 'c', 'd'])
+      guardians.answer('d', to, { owner, epoch: 1, type: 'prepare', has: '', ballot });
+  };
+  // The first prepare is lost, which uses up the one retry without a pause.
+  let step = start(opened(owner, 'n', set), write('v'));
+  for (let timeouts = 0; timeouts < 6 && step.outcome === undefined; timeouts += 1) {
+    interfere(step.state.highest);
+    step = guardians.run(timeout(step.state), 'a', 'b', 'c');
+  }
+  expect(step.outcome?.kind).toBe('decided');
+});

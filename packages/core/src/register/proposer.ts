@@ -31,6 +31,9 @@ export const patience = 6;
  */
 export const lonePatience = 3;
 
+const triesBeforeLead = 3;
+const ownerLead = 1_024;
+
 type AnswerOf<V, C, T> = Extract<Answer<V, C>, { type: T }>;
 
 /**
@@ -170,7 +173,18 @@ function onTimeout<V, C>(rules: Rules<V, C>, state: ProposerState<V, C>): Propos
     return finish(bare, { kind: 'unreachable', reason: reasonOf(state) });
   const next = { ...unhelped, tries };
   const isOutbid = 'outbid' in phase && phase.outbid.length > 0;
-  return phase.kind === 'waiting' || isOutbid ? prepare(rules, next) : askAll(rules, next);
+  return phase.kind === 'waiting' || isOutbid
+    ? prepare(rules, withLead(next))
+    : askAll(rules, next);
+}
+
+/**
+ * The counter that a proposer learned before a pause is outdated if a guardian has read the register since. An owner's pauses only
+ * grow, so it would lose every round. After a few tries it therefore skips more ballots than guardians use in a pause.
+ */
+function withLead<V, C>(state: ProposerState<V, C>): ProposerState<V, C> {
+  const isStarved = state.member === state.owner && state.tries > triesBeforeLead;
+  return isStarved ? { ...state, highest: state.highest + ownerLead } : state;
 }
 
 function mayGiveUp<V, C>({ goal, phase, member, owner }: ProposerState<V, C>): boolean {
