@@ -1,4 +1,5 @@
 // Which addresses are probed, on a mocked network. tests/network/holdDownProbe.test.ts sends real packets.
+import { EventEmitter } from 'node:events';
 import { prefixOf } from '@hedgerow/core/address';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ProbeTarget } from '../../lan/index.ts';
@@ -24,6 +25,14 @@ vi.mock('../parts/index.ts', () => ({ withoutHostsHere: ({ pools }: Parts) => po
 vi.mock('@hedgerow/core/internal/recovery', () => ({
   dueForProbe: ({ register }: Parts['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
+}));
+vi.mock('@hedgerow/core/entries', async (original) => ({
+  ...(await original<object>()),
+  recordId: () => 'r',
+}));
+vi.mock('@hedgerow/core/register', async (original) => ({
+  ...(await original<object>()),
+  decodeProof: () => ({ ok: true, value: { owner: 'former' } }),
 }));
 afterEach(() => void vi.useRealTimers());
 
@@ -51,6 +60,7 @@ async function probed(prefix: string, pool: object = {}, before: object = {}): P
       routes: { setTemporary: vi.fn() },
       log: { info: vi.fn(), warn: vi.fn() },
       options: {},
+      events: new EventEmitter(),
     } as unknown as Parts);
     await vi.advanceTimersByTimeAsync(1_000);
     stop();
@@ -81,4 +91,33 @@ it('probes behind the target of a handover after the promise has ended', async (
   expect(await probed('10.8.0.9/32')).toContain('is unknown');
   const promisedTo = { member: 'target', id: '1' };
   expect(await probed('10.8.0.9/32', {}, { promisedTo })).toEqual(['10.8.0.9']);
+});
+
+it('probes behind the former owner although a checkpoint drops the record at once', async () => {
+  vi.useFakeTimers();
+  const [dispatch, events] = [vi.fn(), new EventEmitter()];
+  const holding = { pool: 'p', prefix: '10.8.0.9/32', record: 'r', use: 'resting' };
+  const body = { kind: 'reclaim', owner: 'heir', predecessors: [] };
+  const entries = [{ type: 'ownership', body, certificate: new Uint8Array(1) }];
+  const members = new Map([['former', { nodeAddresses: ['10.0.0.3'] }]]);
+  const state = {
+    member: 'heir',
+    rests: new Map([[holding.prefix, 0]]),
+    tuning: { heartbeatMs: 1_000 },
+    register: { value: { estate: { holdings: [holding] } } },
+  };
+  const stop = probeHoldDowns({
+    pools: [{ name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool' }],
+    shell: { state, dispatch },
+    state: { store: { note: () => ({ ok: true }), putNotes: () => ({ ok: true }) } },
+    env: { replica: { members, ids: () => entries.keys(), get: (at: number) => entries[at] } },
+    routes: { setTemporary: vi.fn() },
+    options: {},
+    events,
+  } as unknown as Parts);
+  events.emit('ownership', entries);
+  entries.length = 0;
+  await vi.advanceTimersByTimeAsync(1_000);
+  stop();
+  expect(dispatch.mock.lastCall?.[0]).toMatchObject({ answered: ['10.8.0.9'] });
 });

@@ -13,6 +13,7 @@ import {
   sizeOf,
 } from '@hedgerow/core/address';
 import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
+import type { SignedRecord } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
 import { dueForProbe } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
@@ -71,7 +72,16 @@ export function probeHoldDowns(parts: Parts): () => void {
     });
   };
   const timer = setInterval(look, Math.min(1_000, shell.state.tuning.heartbeatMs)).unref();
+  // The timer may be too late: a checkpoint that waited for the `forget` drops these records within a second.
+  const onRecords = (records: readonly SignedRecord[]): void => {
+    const isHeir = records.some(
+      ({ body }) => body.owner === shell.state.member && body.kind !== 'grant',
+    );
+    if (isHeir && parts.routes !== undefined) formerHosts();
+  };
+  parts.events.on('ownership', onRecords);
   return () => {
+    parts.events.off('ownership', onRecords);
     clearInterval(timer);
     stop.abort();
   };
