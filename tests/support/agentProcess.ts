@@ -51,7 +51,11 @@ export interface AgentStatus {
   readonly waiting: readonly Diagnostic[];
   readonly foreign?: readonly object[];
   readonly checkpoint?: { readonly id?: string };
-  readonly recovery?: readonly { readonly action: string }[];
+  readonly recovery?: readonly {
+    readonly action: string;
+    readonly members: readonly string[];
+    readonly commands: readonly string[];
+  }[];
   readonly alarms: readonly Diagnostic[];
 }
 

@@ -3,6 +3,13 @@ import type { Regression } from './regression.ts';
 
 export const registers: readonly Regression[] = [
   {
+    name: 'ownerStarves',
+    says: 'an outbid owner retries with a ballot that guardians have passed during its pause',
+    fix: '22abcf1b',
+    patches: [{ file: 'register/proposer.ts', search: 'withLead(next)', replace: 'next' }],
+    test: ['register/outbid.test.ts', 'although a guardian prepares during each of its pauses'],
+  },
+  {
     name: 'loneWriteDropped',
     says: 'a proposer discards a possibly decided write after one timeout',
     fix: 'ac98a5db',

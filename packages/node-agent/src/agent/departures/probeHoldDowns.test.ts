@@ -1,4 +1,5 @@
 // Which addresses are probed, on a mocked network. tests/network/holdDownProbe.test.ts sends real packets.
+import { EventEmitter } from 'node:events';
 import { prefixOf } from '@hedgerow/core/address';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ProbeTarget } from '../../lan/index.ts';
@@ -34,6 +35,14 @@ afterEach(() => {
   info.mockClear();
   probeExempt.clear();
 });
+vi.mock('@hedgerow/core/entries', async (original) => ({
+  ...(await original<object>()),
+  recordId: () => 'r',
+}));
+vi.mock('@hedgerow/core/register', async (original) => ({
+  ...(await original<object>()),
+  decodeProof: () => ({ ok: true, value: { owner: 'former' } }),
+}));
 
 /** The result for a prefix that was committed with the fields `before`, and is in hold-down after a restart of the agent. */
 async function probed(prefix: string, pool: object = {}, before: object = {}): Promise<unknown> {
@@ -60,6 +69,7 @@ async function probed(prefix: string, pool: object = {}, before: object = {}): P
       probeExempt,
       log: { info, warn: vi.fn() },
       options: {},
+      events: new EventEmitter(),
     } as unknown as Parts);
     await vi.advanceTimersByTimeAsync(2_000);
     stop();
@@ -114,4 +124,35 @@ it.each([
 ])('logs the result for %s once', async (prefix, result) => {
   await probed(prefix, {}, { promisedTo: { member: 'target', id: '1' } });
   expect(info.mock.calls).toEqual([[{ pool: 'p' }, expect.stringMatching(result)]]);
+});
+
+it('probes behind the former owner although a checkpoint drops the record at once', async () => {
+  vi.useFakeTimers();
+  const [dispatch, events] = [vi.fn(), new EventEmitter()];
+  const holding = { pool: 'p', prefix: '10.8.0.9/32', record: 'r', use: 'resting' };
+  const body = { kind: 'reclaim', owner: 'heir', predecessors: [] };
+  const entries = [{ type: 'ownership', body, certificate: new Uint8Array(1) }];
+  const members = new Map([['former', { nodeAddresses: ['10.0.0.3'] }]]);
+  const state = {
+    member: 'heir',
+    rests: new Map([[holding.prefix, 0]]),
+    tuning: { heartbeatMs: 1_000 },
+    register: { value: { estate: { holdings: [holding] } } },
+  };
+  const stop = probeHoldDowns({
+    pools: [{ name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool' }],
+    shell: { state, dispatch },
+    state: { store: { note: () => ({ ok: true }), putNotes: () => ({ ok: true }) } },
+    env: { replica: { members, ids: () => entries.keys(), get: (at: number) => entries[at] } },
+    routes: { setTemporary: vi.fn() },
+    probeExempt,
+    log: { info, warn: vi.fn() },
+    options: {},
+    events,
+  } as unknown as Parts);
+  events.emit('ownership', entries);
+  entries.length = 0;
+  await vi.advanceTimersByTimeAsync(1_000);
+  stop();
+  expect(dispatch.mock.lastCall?.[0]).toMatchObject({ answered: ['10.8.0.9'] });
 });
