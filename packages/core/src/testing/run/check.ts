@@ -40,8 +40,8 @@ export interface CheckOptions
 
 /** What it takes besides the options of a cluster. */
 const ownNames: Readonly<Record<Exclude<keyof CheckOptions, keyof ClusterOptions>, true>> = {
-  preset: true,
   seeds: true,
+  preset: true,
   nodes: true,
   lastsMs: true,
   script: true,
