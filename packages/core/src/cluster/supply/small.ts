@@ -5,7 +5,7 @@
  * Example: 51 addresses and 12 members. At the default of 16 free addresses each, three members would open the whole pool.
  */
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, hasOpen } from '../blocks/index.ts';
+import { capacityOf } from '../blocks/index.ts';
 import { isScarce } from '../exchange/index.ts';
 import type { Turn } from '../state/index.ts';
 import { writable } from './writable.ts';
@@ -38,5 +38,11 @@ export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   if (capacityOf(pool).blocks === 0 || isScarce(state, pool.name, env.nowMs))
     onDemand?.add(pool.name);
   else if (!state.small?.has(pool.name)) onDemand?.delete(pool.name);
-  else if (wasRefused || hasOpen(state, pool)) onDemand?.add(pool.name);
+  else if (wasRefused || hasOpened(state, pool)) onDemand?.add(pool.name);
+}
+
+/** A block that is still opening does not count, because plugins cannot use it yet. */
+function hasOpened({ blocks }: Turn['state'], { name }: Pool): boolean {
+  for (const { pool, phase } of blocks.values()) if (pool === name && phase === 'open') return true;
+  return false;
 }
