@@ -157,7 +157,6 @@ export class Libp2pTransport implements Transport {
 
   tellKeys(told: Uint8Array, to?: MemberId): void {
     const members = to === undefined ? this.connected() : [to];
-    // What is lost is told again at the next connection.
     const protocol = keyProtocol(this.#options.network);
     for (const member of members) {
       // A revoked node can connect while the old key is accepted, and must not learn the new one.

@@ -8,7 +8,7 @@ export { planAddition } from './addition.ts';
 export { listAuthorities, planAuthorities } from './authorities.ts';
 export { listDisputes, planRuling } from './disputes.ts';
 export { planGrowth } from './growth.ts';
-export { changeKey } from './keyChange.ts';
+export { changeKey, repeatKeys } from './keyChange.ts';
 export { hearRevocation, listMembers, planRevocation, publishMembership } from './members.ts';
 export { listPools, planPool } from './pools.ts';
 export { pruneTokens } from './pruneTokens.ts';

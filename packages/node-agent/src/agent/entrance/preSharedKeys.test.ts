@@ -127,3 +127,16 @@ describe('the key of a token that a member is given', () => {
     expect(keys.keys).toHaveLength(1);
   });
 });
+
+it('answers only a member that tells an earlier generation', () => {
+  const [{ keys: first }, { keys: second }] = [node(), node(other)];
+  must(first.change(false));
+  meet(first, second);
+  const open = second.told as Uint8Array;
+  expect(first.laterThan(open)).toBe(undefined);
+  must(first.change(true));
+  const ended = first.laterThan(open) as Uint8Array;
+  expect(second.laterThan(ended)).toBe(undefined);
+  second.hear(operator.member, ended);
+  expect(second.keys).toHaveLength(1);
+});

@@ -93,6 +93,13 @@ export class PreSharedKeys {
     return kept.ok;
   }
 
+  /** This node's keys, if a member has told those of an earlier generation. It may have missed the end of a rotation. */
+  laterThan(told: Uint8Array): Uint8Array | undefined {
+    const read = readKeyRing(told, this.#parts.state.store.identity.network, verify);
+    const own = this.#signed;
+    return read && own && read.ring.generation < own.ring.generation ? own.told : undefined;
+  }
+
   /** Adds a new key; with `isEnd` the one before is refused from now on. */
   change(isEnd: boolean): Result<void> {
     const { state } = this.#parts;

@@ -91,6 +91,8 @@ export async function openTransport(
       whyNot: (peer) => whyNot(entrance, peer),
       onKeys: (from, told) => {
         if (preSharedKeys.hear(from, told)) transport.tellKeys(told);
+        const later = preSharedKeys.laterThan(told);
+        if (later !== undefined) transport.tellKeys(later, from);
       },
       onAsked,
       onAskedAlarms,

@@ -8,7 +8,7 @@ import { recordId, type SignedRecord } from '@hedgerow/core/entries';
 import { checkAbsolute } from '../../config/absolute.ts';
 import { endAddNotes } from '../../rundir/index.ts';
 import { openState } from '../../store/index.ts';
-import { hearRevocation } from '../admitting/index.ts';
+import { hearRevocation, repeatKeys } from '../admitting/index.ts';
 import { agentHandle, createOutlet } from '../answers/index.ts';
 import type { Agent, AgentOptions } from '../contract/index.ts';
 import {
@@ -72,6 +72,7 @@ const watches = [
   watchUnreachable,
   watchIsolation,
   probeHoldDowns,
+  repeatKeys,
 ];
 
 /**

@@ -1,0 +1,26 @@
+// A pause or a partition can be long enough to lose the notice of a key rotation, and too short to end a connection.
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, expect, it } from 'vitest';
+import { allowedMs } from '../../packages/node-agent/src/transport/roundTrips.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { createHostCluster, type HostNode } from '../support/hostCluster.ts';
+import { requires } from '../support/requires.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+afterAll(() => cleanup.run());
+
+it.skipIf(requires({ root: true, netns: true, binaries: ['ip'] }))(
+  'a rotation ends although a member missed its notice',
+  async () => {
+    const { members } = await createHostCluster(cleanup, 2);
+    const [{ node }, { agent }] = members as [HostNode, HostNode];
+    process.kill(agent.pid, 'SIGSTOP');
+    await node.json('key', 'rotate');
+    // The length of the fault: the sender gives the notice up.
+    await sleep(allowedMs(2) + 200);
+    process.kill(agent.pid, 'SIGCONT');
+    const ended = await until('the rotation ends', () => node.json('key', 'rotate', '--end'));
+    expect(ended).toMatchObject({ keys: 1, lacking: [] });
+  },
+);
