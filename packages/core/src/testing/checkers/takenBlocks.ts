@@ -63,7 +63,10 @@ export class TakenBlocks {
     // A second heir learns the remainder through any chain of guardians, each of which counts by its own clock.
     const gainedMs = nodes
       .filter(({ member }) => heirs.size > 1 || heirs.has(member))
-      .reduce((sum, { index, clockGainMs = 0 }) => sum + clockGainMs - (gains[index] ?? 0), 0);
+      .reduce(
+        (sum, { index, clockGainMs }) => sum + (clockGainMs?.() ?? 0) - (gains[index] ?? 0),
+        0,
+      );
     return gainedMs >= leftMs ? 'after a hold-down that a fast clock shortened' : undefined;
   }
 
@@ -125,7 +128,7 @@ export class TakenBlocks {
     by: Taken['by'],
     isWaived: boolean,
   ): void {
-    const gains = nodes.map(({ clockGainMs = 0 }) => clockGainMs);
+    const gains = nodes.map(({ clockGainMs }) => clockGainMs?.() ?? 0);
     const taken = { member, block, by, atMs: nowMs, gains, heirs: new Set<string>(), isWaived };
     this.all.push(taken);
     this.held.add(taken);

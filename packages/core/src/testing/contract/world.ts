@@ -73,7 +73,7 @@ export interface Machine {
   /** How many offline blocks of each pool its agent keeps, from the next start. Default: none. */
   offlineBlocks?: number;
   /** @internal The milliseconds that jumps and fast rates have added to its monotonic clock. */
-  readonly clockGainMs?: number;
+  readonly clockGainMs?: () => number;
   /** How far its wall clock is ahead of virtual time, in milliseconds. Default: 0. */
   wallErrorMs?: number;
   /** The feature level that it announces at its next start. Default: 0, as an agent of 45f18412. */

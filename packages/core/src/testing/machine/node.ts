@@ -112,9 +112,7 @@ export class SimNode implements Machine {
   }
 
   /** @internal */
-  get clockGainMs(): number {
-    return this.clock.gainMs(this.cluster.nowMs);
-  }
+  readonly clockGainMs?: () => number = () => Clock.gainMs(this.clock, this.cluster.nowMs);
 
   get state(): NodeState | undefined {
     return this.running?.state;
