@@ -41,7 +41,7 @@ export function excludedOf(state: NodeState, pool: string, nowMs: number): reado
   const wish: Wish | undefined = state.wishes.get(pool);
   if (wish === undefined) return [];
   if (nowMs - wish.atMs < wishMs) return wish.excluded;
-  // Request rounds back off, so they may outlast the ADD. Requests under a fence do not.
+  // Request rounds back off, so they may outlast the ADD. Under a fence nothing backs off, so the request must expire.
   if (wish.excluded.length === 0 && state.fences?.get(pool)?.state !== 'open') return [];
   writable(state).wishes.delete(pool);
   writable(state).wanted.delete(pool);

@@ -93,7 +93,7 @@ export class PreSharedKeys {
     return kept.ok;
   }
 
-  /** This node's keys, if a member has told those of an earlier generation. It may have missed the end of a rotation. */
+  /** This node's keys, if a member has sent those of an earlier generation. That member may have missed the end of a rotation. */
   laterThan(told: Uint8Array): Uint8Array | undefined {
     const read = readKeyRing(told, this.#parts.state.store.identity.network, verify);
     const own = this.#signed;
