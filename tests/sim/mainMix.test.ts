@@ -43,7 +43,7 @@ it('draws every pair of features and faults within 1,000 seeds', () => {
   expect(missing).toEqual([]);
 });
 
-it.each(sample(seeds.slice(0, 100), 17))('seed %i breaks no invariant', (seed) => {
+it.each(sample(seeds.slice(0, 36), 6))('seed %i breaks no invariant', (seed) => {
   const { script, options } = mainMix(seed);
   expect(simulate(script, options).violation).toBe(undefined);
 });

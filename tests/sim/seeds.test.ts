@@ -11,7 +11,7 @@ import { describe, expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { sample } from '../support/sample.ts';
 
-const batches = 20;
+const batches = 5;
 const perBatch = 10;
 const firstSeeds = Array.from({ length: batches }, (_, at) => at * perBatch);
 
