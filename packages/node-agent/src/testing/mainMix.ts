@@ -42,7 +42,11 @@ type Feature = keyof typeof shares;
 const frequent: Faults = {
   ...{ forget: 0.5, forgetUnsafe: 0.3, rule: 0.5, upgrade: 0.8, join: 0.4, partition: 0.4 },
   ...{ moveName: 0.4, migrateVm: 0.4, seek: 0.3, migrate: 0.2, growPool: 0.2, wrongForget: 0.25 },
+  ...{ leave: 0.2, churn: 0.25 },
 };
+
+/** Higher rates per hour. A departure must come early to end in a checkpoint, and `forget` must meet a node that is unreachable. */
+const highRates: Faults = { leave: 24, churn: 24, forget: 120, wrongForget: 1_200 };
 
 /** Events per node and hour, least and most. Announcements fill the set, so that checkpoints fall due. */
 const workload: Readonly<Record<string, readonly [number, number]>> = {
@@ -103,7 +107,8 @@ function faultsOf(random: Random): Faults {
   const density = random.scaled(0.03, 0.3);
   const faults: Partial<Record<FaultName, number>> = {};
   for (const name of faultNames) {
-    const { unit, most } = faultTable[name];
+    const { unit } = faultTable[name];
+    const most = highRates[name] ?? faultTable[name].most;
     const rate =
       unit === 'share'
         ? random.scaled(most / 100, most / 2)
