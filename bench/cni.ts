@@ -1,4 +1,4 @@
-// The CNI plugin beside its last release, host-local and whereabouts, in one run:
+// The CNI plugin beside release 0.1.1, host-local and whereabouts, in one run:
 //   npm run bench -- --only cni [--whereabouts PATH] [--quick] [--write]
 
 import * as fs from 'node:fs';
@@ -7,7 +7,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { releaseBuild } from '../tests/support/releases.ts';
 import { mustRun } from '../tests/support/run.ts';
 import { thisBuild } from '../tests/support/testNode.ts';
 import { type Allocator, hedgerowAlone, hostLocal } from './cni/allocators.ts';
@@ -22,8 +21,9 @@ import { type Extent, ours, type Results } from './cni/results.ts';
 import { whereabouts } from './cni/whereabouts.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
 import { cniTitle } from './readme.ts';
+import { buildOfVersion } from './releases.ts';
 
-const releaseCommit = '45f18412';
+const release = '0.1.1';
 const hostLocalPath = '/usr/lib/cni/host-local';
 const samplesFile = fileURLToPath(new URL('../.cache/bench/cni.json', import.meta.url));
 
@@ -94,11 +94,11 @@ async function measure(): Promise<Results> {
   const base = fs.mkdtempSync(join(fs.existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'hedgerow-'));
   cleanup.add(base, () => fs.rmSync(base, { recursive: true }));
   const { results, versions } = await describeRun(base);
-  progress(`building the spawner and the release ${releaseCommit}`);
+  progress(`building the spawner and the release ${release}`);
   const caller = await createCaller(cleanup, base);
   const builds = [
     [ours, thisBuild],
-    [results.release, await releaseBuild(releaseCommit)],
+    [results.release, await buildOfVersion(release)],
   ] as const;
   const pair = builds.map(([name, build]) => hedgerowAlone(caller, name, build.hedgerowIpam));
   const peers = [hostLocal(caller, hostLocalPath)];
@@ -138,7 +138,7 @@ async function describeRun(base: string): Promise<{ results: Results; versions: 
     machine: `${machine(base)}; ${circumstances()}`,
     versions,
     extent: options.quick ? quick : full,
-    release: `${ours} ${releaseCommit}`,
+    release: `${ours} ${release}`,
     executableKb: Math.round(fs.statSync(thisBuild.hedgerowIpam).size / 1000),
     latencies: [],
     bursts: [],
@@ -168,5 +168,5 @@ function publish(results: Results): void {
   if (!options.write) return;
   section.write();
   for (const [name, svg] of Object.entries(plotsOf(results)))
-    fs.writeFileSync(new URL(`../docs/images/${name}`, import.meta.url), svg);
+    fs.writeFileSync(new URL(`images/${name}`, import.meta.url), svg);
 }

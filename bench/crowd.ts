@@ -109,7 +109,7 @@ function kindsOf({ tally, cluster }: Crowd): string {
   return `| ${cells.join(' | ')} |`;
 }
 
-/** The same join in the last release, and this build's figures as ratios to it. */
+/** The same join in release 0.1.1, and this build's figures as ratios to it. */
 async function besideRelease(ours: Formed): Promise<string> {
   const { count, linkMs } = ours;
   progress(`${count} nodes of ${release}, links of ${linkMs} ms`);
@@ -129,9 +129,9 @@ function draw(name: string, title: string, unit: string, valueIn: (each: Formed)
       .filter((each) => each.linkMs === linkMs)
       .map((each) => [each.count, valueIn(each)] as const),
   }));
-  const file = fileURLToPath(new URL(`../docs/images/${name}.svg`, import.meta.url));
+  const file = fileURLToPath(new URL(`images/${name}.svg`, import.meta.url));
   if (values.write) writeFileSync(file, plot(title, unit, lines));
-  section.print(`![${title}](../images/${name}.svg)\n`);
+  section.print(`![${title}](images/${name}.svg)\n`);
 }
 
 const section = createSection('Simultaneous joins, simulated');
@@ -150,7 +150,7 @@ for (const linkMs of lengths) {
     if (linkMs === lengths[0] || count <= mostByLength) join(count, linkMs);
 }
 section.print(`
-Release ${release} [forwards no batches](../explanation/protocol/replicated-set.md#synchronization). Its code ran the same joins, with the same model of gossipsub and the same counting.
+Release ${release} [forwards no batches](../docs/explanation/protocol/replicated-set.md#synchronization). Its code ran the same joins, with the same model of gossipsub and the same counting.
 Each cell has the release's figure, and in parentheses the ratio of this build to it. Each row is one run; the slowest node and the moment of convergence vary most between runs.
 
 | nodes | latency, ms | half served, ms | all served, ms | converged, ms | messages per node | KB per node |

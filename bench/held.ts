@@ -1,14 +1,14 @@
-// What held addresses cost the agent: CPU time and the longest turn of its event loop, beside the last release. Run with
+// What held addresses cost the agent: CPU time and the longest turn of its event loop, beside release 0.1.1. Run with
 //   npm run bench -- --only held [--held 1000,10000] [--idle 60] [--write]
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
-import { releaseBuild } from '../tests/support/releases.ts';
 import { type Programs, thisBuild } from '../tests/support/testNode.ts';
 import { prepare, type Reading, type Subject } from './held/subject.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { buildOfVersion } from './releases.ts';
 
 const { values } = parseArgs({
   options: {
@@ -17,7 +17,7 @@ const { values } = parseArgs({
     write: { type: 'boolean', default: false },
   },
 });
-const release = '45f18412';
+const release = '0.1.1';
 const rounds = 3;
 const sizes = values.held.split(',').map(Number);
 
@@ -75,7 +75,7 @@ async function measure(start: () => Promise<Subject>): Promise<ReadonlyMap<strin
 
 const builds: Readonly<Record<string, Programs>> = {
   'this build': thisBuild,
-  [release]: await releaseBuild(release),
+  [release]: await buildOfVersion(release),
 };
 const cleanup = createCleanup();
 const home = mkdtempSync('/dev/shm/hedgerow-held-');
@@ -100,8 +100,8 @@ try {
   section.print(`Each column is the agent of a one-node cluster, with /26 blocks and a pod name for each address. A cell gives the agent's CPU time, and in parentheses
 its longest turn of the event loop, both in ms. A turn is measured as CPU time of the main thread, including serialization and garbage collection. For the rows from
 \`status\` to the sweep, these are the median and the maximum of ${rounds} requests. The longest turn of a start includes loading the program. An idle minute includes one
-leak check, and a sweep [if one is due](run-directory.md#sweeps). Kernel time counts too. On a busy virtual machine, some runs have one or two turns
-that take up to 100 ms longer, at varying places and often inside a single file operation, so repeat a run before you trust one long turn.
+leak check, and a sweep [if one is due](../docs/reference/run-directory.md#sweeps). Kernel time counts too, so on a virtual machine a single file operation
+can add up to 100 ms to a turn.
 
 Machine: ${conditions}.
 

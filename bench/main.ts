@@ -12,7 +12,7 @@ interface Part {
 
 /** What one measures, and how long that takes on two idle processors. */
 const parts: Readonly<Record<string, Part>> = {
-  cni: { file: 'cni.ts', what: 'the plugin beside its last release and its peers: five minutes' },
+  cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.1 and its peers: five minutes' },
   held: { file: 'held.ts', what: 'an agent with 1,000 and 10,000 addresses held: two minutes' },
   cluster: {
     file: 'cluster.ts',
@@ -24,7 +24,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   crowd: {
     file: 'crowd.ts',
-    what: 'hundreds of simulated nodes that join at once, beside 45f18412: ten minutes',
+    what: 'hundreds of simulated nodes that join at once, beside 0.1.1: ten minutes',
     // A thousand nodes have five million entries between them.
     flags: ['--max-old-space-size=12000', '--max-semi-space-size=256'],
   },
@@ -58,14 +58,14 @@ const parts: Readonly<Record<string, Part>> = {
   },
   simulator: {
     file: 'simulator.ts',
-    what: 'simulated seeds per CPU minute, beside 43d9bbca: a minute',
+    what: 'simulated seeds per CPU minute, beside 0.1.2: a minute',
   },
   sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
   weight: {
     file: 'weight.ts',
-    what: 'start-up CPU and idle memory beside 45f18412: three minutes',
+    what: 'start-up CPU and idle memory beside 0.1.1: three minutes',
   },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
 };
@@ -74,7 +74,7 @@ const names = Object.keys(parts);
 const help = `Usage: npm run bench [-- --write] [--only ${names.join('|')}] [options of that one]
 
 Runs benchmarks and prints tables. Progress goes to standard error.
-  --write   rewrites the measured sections of docs/reference/benchmarks.md, their plots, and the figures in the README
+  --write   rewrites the measured sections of bench/README.md and their plots, then docs/reference/benchmarks.md and the figures in README.md
   --only    one of:
 ${names.map((name) => `              ${name.padEnd(11)}${parts[name]?.what}`).join('\n')}
 Options of cni: --whereabouts PATH (of its executable; adds it, on a real API server), --quick (a short run),

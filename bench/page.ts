@@ -4,14 +4,16 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, loadavg, release, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { withFigures } from './readme.ts';
+import { summaryOf } from './summary.ts';
 
-const path = fileURLToPath(new URL('../docs/reference/benchmarks.md', import.meta.url));
+const path = fileURLToPath(new URL('README.md', import.meta.url));
+const summaryPath = fileURLToPath(new URL('../docs/reference/benchmarks.md', import.meta.url));
 const readmePath = fileURLToPath(new URL('../README.md', import.meta.url));
 
 /** A section in the making: printed as it grows, and written into the page when asked to. */
 export interface Section {
   print(line: string): void;
-  /** Puts the section in place of the one with its title, or at the end, and updates the figures in the README. */
+  /** Puts the section in place of the one with its title, or at the end, and updates the summary and the README. */
   write(): void;
 }
 
@@ -39,6 +41,7 @@ export function createSection(title: string): Section {
       const trimmed = [head, ...sections].map((each) => each.trimEnd());
       const page = `${trimmed.join('\n\n')}\n`;
       writeFileSync(path, page);
+      writeFileSync(summaryPath, summaryOf(page));
       writeFileSync(readmePath, withFigures(readFileSync(readmePath, 'utf8'), page));
     },
   };

@@ -1,9 +1,8 @@
-// The three figures that the README repeats from the benchmark page.
+// The three figures that the README repeats from the benchmark report.
+import { cellOf, type Row, rowsOf } from './tables.ts';
 
 /** The title of the section that bench/cni.ts writes. */
 export const cniTitle = 'The CNI plugin beside its peers';
-
-type Row = Readonly<Record<string, string | undefined>>;
 
 /** The README with the figures of this page. Throws if the page lacks one. */
 export function withFigures(readme: string, page: string): string {
@@ -15,18 +14,10 @@ export function withFigures(readme: string, page: string): string {
 /** None while the section is not measured. */
 function pluginFigures(rows: readonly Row[]): string {
   if (!rows.some((row) => 'allocator' in row)) return '';
-  const find = (column: string, wanted: Row): Row | undefined =>
-    rows.findLast(
-      (row) => column in row && Object.entries(wanted).every(([key, cell]) => row[key] === cell),
-    );
-  const cell = (column: string, wanted: Row): string => {
-    const found = find(column, wanted)?.[column];
-    if (found !== undefined) return found;
-    throw new Error(`The benchmark page has no "${column}" for ${JSON.stringify(wanted)}.`);
-  };
+  const cell = (column: string, wanted: Row): string => cellOf(rows, column, wanted);
   const add = (allocator: string): string => cell('ADD p50', { allocator, held: '0' });
   const peers = ['host-local', 'whereabouts']
-    .filter((allocator) => find('ADD p50', { allocator }) !== undefined)
+    .filter((allocator) => rows.some((row) => row['allocator'] === allocator))
     .map((allocator) => `${allocator}: ${add(allocator)} ms`);
   // The last row is that of the largest burst.
   const size = cell('ADDs at once', { allocator: 'Hedgerow' });
@@ -47,15 +38,4 @@ function memoryFigure(page: string): string {
     [];
   if (resident === undefined) throw new Error('The benchmark page has no resident memory.');
   return `- An idle agent in a cluster of ${nodes} uses ${resident} MB.\n`;
-}
-
-/** The rows of all tables, with their cells by heading. */
-function rowsOf(page: string): readonly Row[] {
-  return (page.match(/(?:^\|.*\n)+/gm) ?? []).flatMap((table) => {
-    const [headings = [], , ...rows] = table
-      .trimEnd()
-      .split('\n')
-      .map((line) => line.split('|').map((cell) => cell.trim()));
-    return rows.map((cells) => Object.fromEntries(headings.map((name, at) => [name, cells[at]])));
-  });
 }

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import * as testing from '@hedgerow/core/testing';
 import { claimsRunDir } from '../packages/node-agent/src/testing/claimsRunDir.ts';
-import { releaseBuild } from '../tests/support/releases.ts';
 import { circumstances, createSection, machine, progress } from './page.ts';
+import { buildOfVersion } from './releases.ts';
 import { runOf } from './simulator/scripts.ts';
 
-const release = '43d9bbca';
+const release = '0.1.2';
 /** Seeds that run first and are not counted, while V8 compiles the code. */
 const warmUps = 4;
 
@@ -25,7 +25,7 @@ interface Sample {
 }
 
 async function releasedBuild(): Promise<Build> {
-  const { tree } = await releaseBuild(release);
+  const { tree } = await buildOfVersion(release);
   return {
     name: release,
     testing: await import(join(tree, 'packages/core/src/testing/index.ts')),

@@ -18,7 +18,7 @@ const linkMs = 1;
 const afterwards = new Afterwards();
 
 const section = createSection('Thousands of nodes, simulated');
-section.print(`A node joins every 1.7 s and requests a block at once. Simultaneous joins would give each node a different replicated set for a while, and 5,000 such sets
+section.print(`A node joins every 1.7 s and requests a block at once. The latency is ${linkMs} ms. Simultaneous joins would give each node a different replicated set for a while, and 5,000 such sets
 do not fit in memory. So at most two changes spread at a time, and others wait 15 ms for each. All checkers are on; those that compare whole sets take samples.
 
 Machine: ${machine(tmpdir())};

@@ -1,4 +1,4 @@
-// What the agent and the command line cost beside release 45f18412. Both builds are measured in turns, so that load affects them alike.
+// What the agent and the command line cost beside release 0.1.1. Both builds are measured in turns, so that load affects them alike.
 //   npm run bench -- --only weight [--runs 9] [--nodes 15] [--idle 120] [--write]
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -8,9 +8,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
-import { releaseBuild } from '../tests/support/releases.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../tests/support/testNode.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
+import { buildOfVersion } from './releases.ts';
 
 const { values } = parseArgs({
   options: {
@@ -20,7 +20,7 @@ const { values } = parseArgs({
     write: { type: 'boolean', default: false },
   },
 });
-const release = '45f18412';
+const release = '0.1.1';
 const patienceMs = 120_000;
 const cleanup = createCleanup();
 
@@ -101,7 +101,7 @@ const section = createSection('Start-up and memory');
 try {
   const conditions = circumstances();
   const home = createHome(cleanup);
-  const old = await prepare('old', (await releaseBuild(release)).hedgerow, home);
+  const old = await prepare('old', (await buildOfVersion(release)).hedgerow, home);
   const today = await prepare('new', hedgerow, home);
   const builds = [old, today];
   progress('starts and commands');
@@ -123,7 +123,7 @@ try {
     return `| ${label} | ${now.toFixed(0)} | ${before.toFixed(0)} | ${(now / before).toFixed(2)} |`;
   };
   section.print(`\`npm run bench -- --only weight\` runs this build and ${release} in turns. CPU is user and system time, as the median of ${values.runs} runs
-after one that fills the [code cache](../explanation/decisions/startUp.md). An empty Node script takes ${median(empty).toFixed(0)} ms.
+after one that fills the [code cache](../docs/explanation/decisions/startUp.md). An empty Node script takes ${median(empty).toFixed(0)} ms.
 A start lasts until the agent of a one-node cluster is ready. Memory is the median of all agents, ${values.idle} s after the last one joined.
 
 Machine: ${machine(home)};

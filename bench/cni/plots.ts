@@ -3,7 +3,7 @@
 import { type Group, plot, type Row } from './plot.ts';
 import { type Bursts, count, figure, percentile, type Results } from './results.ts';
 
-/** SVG documents by their file name in docs/images. */
+/** SVG documents by their file name in bench/images. */
 export function plotsOf({ extent, latencies, bursts }: Results): Readonly<Record<string, string>> {
   const names = [...new Set(latencies.map(({ allocator }) => allocator))];
   const row = (name: string, ms: readonly number[], percent: number, text: string): Row => {

@@ -1,5 +1,6 @@
 // The text and tables of the section.
 
+import { table } from '../tables.ts';
 import { subnet } from './caller.ts';
 import { clusterSize } from './cluster.ts';
 import { count, figure, ours, percentile, type Results } from './results.ts';
@@ -11,7 +12,7 @@ const enough = 100;
 export function report(results: Results): string {
   const { command, machine, versions, release } = results;
   const head = `\`${command}\` measured this section in one run.
-Times are milliseconds. "${release}" is the last release.
+Times are milliseconds. "${release}" is that release, and "Hedgerow" the measured build.
 
 Machine: ${machine}.
 Peers: ${versions.join('; ')}.`;
@@ -40,7 +41,7 @@ function singleCalls({ extent, latencies }: Results): string {
 A call is timed from \`fork\` until the process is reaped. Each ADD is followed by its DEL. The allocators take turns, and each stops after ${samples} samples
 or about ${seconds} s. An asterisk marks the maximum of fewer than ${enough} samples.
 
-![The time of one ADD, by allocator and number of addresses held](../images/cni-add.svg)
+![The time of one ADD, by allocator and number of addresses held](images/cni-add.svg)
 
 ${table(['held', '<allocator', ...times, `ADD p50 ÷ ${ours}'s`, 'samples'], rows)}`;
 }
@@ -81,7 +82,7 @@ All processes start first, and then their input ends at the same moment. Times c
 Each round has an empty network. For Hedgerow that is a node that has just joined and has never allocated, so its agent must open blocks during the burst.
 No further round begins after ${extent.repeatLimitMs / 1000} s. Calls that still run after ${extent.burstLimitMs / 1000} s are killed, and count as unfinished.
 
-![The time of ADDs in a burst, by allocator](../images/cni-burst.svg)
+![The time of ADDs in a burst, by allocator](images/cni-burst.svg)
 
 ${table(['ADDs at once', '<allocator', ...counts, 'p50', 'p99', 'slowest'], rows)}`;
 }
@@ -107,7 +108,7 @@ function outages({ outages: all }: Results): string {
   return `### With the daemon down
 
 One container starts, and the daemon is killed. Containers then start one at a time until an ADD fails, and the first container stops. Hedgerow allocates from
-the blocks that are open; [\`--offline-blocks\`](../how-to/edge-sites.md) keeps more of them open. host-local has no daemon.
+the blocks that are open; [\`--offline-blocks\`](../docs/how-to/edge-sites.md) keeps more of them open. host-local has no daemon.
 
 ${table(['<allocator', '<killed', '<ADD', '<DEL'], rows)}`;
 }
@@ -135,11 +136,4 @@ function percentiles(ms: readonly number[]): readonly string[] {
     figure(percentile(ms, 50)),
     figure(percentile(ms, 99)) + (ms.length < enough ? '\\*' : ''),
   ];
-}
-
-/** A heading that begins with `<` is aligned left. */
-function table(headings: readonly string[], rows: readonly (readonly string[])[]): string {
-  const rule = headings.map((heading) => (heading.startsWith('<') ? '---' : '---:'));
-  const names = headings.map((heading) => heading.replace(/^</, ''));
-  return [names, rule, ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }

@@ -64,7 +64,7 @@ export interface Results {
   readonly machine: string;
   readonly versions: readonly string[];
   readonly extent: Extent;
-  /** The name of the last release in the tables. */
+  /** The name of the compared release in the tables. */
   readonly release: string;
   readonly executableKb: number;
   readonly latencies: Latency[];

@@ -1,13 +1,13 @@
-// The same simultaneous joins in the last release. Its simulator models gossipsub less closely than this one, in two ways that change the
+// The same simultaneous joins in release 0.1.1. Its simulator models gossipsub less closely than this one, in two ways that change the
 // count of messages. Both are corrected here, so that the builds differ only in their protocol code.
 import { join } from 'node:path';
 import type { Machine } from '../../packages/core/src/testing/index.ts';
 import { Relay } from '../../packages/core/src/testing/world/relay.ts';
-import { releaseBuild } from '../../tests/support/releases.ts';
+import { buildOfVersion } from '../releases.ts';
 import type { Crowd } from './crowd.ts';
 
-/** The commit of the release. The private members that are named below are those of its simulator. */
-export const release = '45f18412';
+/** The version of the release. The private members that are named below are those of its simulator. */
+export const release = '0.1.1';
 
 type Methods<Name extends string> = Record<Name, (...given: Machine[]) => void>;
 
@@ -18,7 +18,7 @@ interface ReleasedLinks {
 
 /** A crowd that runs the release's code. */
 export async function releasedCrowd(count: number, linkMs: number): Promise<Crowd> {
-  const { tree } = await releaseBuild(release);
+  const { tree } = await buildOfVersion(release);
   const released: { Crowd: typeof Crowd } = await import(join(tree, 'bench/crowd/crowd.ts'));
   const crowd = new released.Crowd(count, linkMs);
   const links = crowd.cluster.links as unknown as ReleasedLinks;

@@ -8,7 +8,7 @@ import { sectionAt } from './anchors.ts';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
 it('every link to a heading leads to one', () => {
-  const patterns = ['*.md', 'docs/**/*.md', 'packages/*/*.md', 'tests/**/*.md'];
+  const patterns = ['*.md', 'bench/*.md', 'docs/**/*.md', 'packages/*/*.md', 'tests/**/*.md'];
   const pages = globSync(patterns, { cwd: root, exclude: ['docs/api/**', '**/node_modules'] });
   const links = pages.flatMap((page) =>
     Array.from(

@@ -1,12 +1,13 @@
-// The README repeats three figures of the benchmark page.
+// The README and the manual take their figures from the benchmark report.
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { withFigures } from '../../bench/readme.ts';
+import { summaryOf } from '../../bench/summary.ts';
 
 const read = (path: string): string =>
   readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
-const [readme, page] = [read('README.md'), read('docs/reference/benchmarks.md')];
+const [readme, page] = [read('README.md'), read('bench/README.md')];
 
 it('the README has the figures of the benchmark page', () => {
   expect(readme).toBe(withFigures(readme, page));
@@ -36,3 +37,24 @@ it('new figures on the page reach the README', () => {
 it('a figure that the page lacks is an error', () => {
   expect(() => withFigures(readme, '')).toThrow('The benchmark page has no');
 });
+
+it('the manual has the figures of the report', async () => {
+  await expect(summaryOf(page)).toMatchFileSnapshot('../../docs/reference/benchmarks.md');
+});
+
+it('new figures in the report reach the manual', () => {
+  const changed = page.replace(/(?<=^\| 0 \| Hedgerow \| )\S+/m, '98.76');
+  expect(summaryOf(changed)).toContain('| one ADD with 0 addresses held, median ms | 98.76 |');
+});
+
+it('the manual has no column for a peer that was not measured', () => {
+  const changed = page.replaceAll(/^.*\| whereabouts \|.*\n/gm, '');
+  expect(summaryOf(changed)).toContain('| measure | Hedgerow | host-local |\n');
+});
+
+it.each(['ADD p50', '## Agents by cluster size', 'Machine: '])(
+  'a report without "%s" has no summary',
+  (text) => {
+    expect(() => summaryOf(page.replaceAll(text, ''))).toThrow('The benchmark page has no');
+  },
+);
