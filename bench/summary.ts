@@ -41,7 +41,9 @@ function peers(report: string): string {
     ),
     ...valuesOf(rows, 'ADDs at once').flatMap((size) => [
       line(`${size} ADDs at once, slowest success in ms`, ['slowest'], { 'ADDs at once': size }),
-      line('failed / unfinished, in all rounds', ['failed', 'unfinished'], { 'ADDs at once': size }),
+      line('failed / unfinished, in all rounds', ['failed', 'unfinished'], {
+        'ADDs at once': size,
+      }),
     ]),
   ];
   const fewest = Math.min(

@@ -12,7 +12,7 @@ import {
 /** As the parser has them. */
 export type Command = ReturnType<typeof createProgram>;
 type Option = Command['options'][number];
-/** An option's line in a table. */
+/** An option's line in a list. */
 type Row = readonly [flags: string, description: string, standard: string];
 
 /** Where the page lies. */
@@ -58,15 +58,17 @@ Other options, such as \`--yes\`, \`--adopt\` or \`--alone\`, apply to one invoc
 export function commandsPage(): string {
   const codes = Object.values(exitCodes).map(({ code, means }) => [`${code}`, means]);
   const root = program();
-  const rows = new Map(leaves(root).map((command) => [command, ownRows(command, root)]));
-  const shared = sharedRows([...rows.values()].flat());
+  const shared = sharedRows(leaves(root).flatMap((command) => ownRows(command, root)));
   return [
     head,
     `## Exit codes\n\n${markdown(['code', 'meaning'], codes)}`,
     `## Configuration\n\n${configuration}`,
-    `## Options of all commands\n\n${optionTable(root.options.map(rowOf))}`,
-    `## Shared options\n\nEach command below names those that it accepts.\n\n${optionTable(shared)}`,
-    ...Array.from(rows, ([command, own]) => section(command, own, shared)),
+    `## Options of all commands\n\n${optionList(root.options.map(rowOf))}`,
+    `## Shared options\n\nEach command below names those that it takes.\n\n${optionList(shared)}`,
+    ...root.commands.flatMap((group) => {
+      const entries = leaves(group).map((each) => entry(each, ownRows(each, root), shared));
+      return entries.length > 0 ? [`## ${nameOf(group)}\n`, ...entries] : [];
+    }),
   ].join('\n');
 }
 
@@ -77,8 +79,8 @@ function leaves(command: Command): readonly Command[] {
   return [...own, ...commands.flatMap(leaves)].filter((each) => each.name() !== 'help');
 }
 
-function section(command: Command, rows: readonly Row[], shared: readonly Row[]): string {
-  const name = nameOf(command);
+function entry(command: Command, rows: readonly Row[], shared: readonly Row[]): string {
+  const name = nameOf(command).replace(/^hedgerow /, '');
   const words = command.registeredArguments.map((each) => {
     const dots = each.variadic ? '...' : '';
     return each.required ? `<${each.name()}${dots}>` : `[${each.name()}${dots}]`;
@@ -87,13 +89,9 @@ function section(command: Command, rows: readonly Row[], shared: readonly Row[])
   const isShared = (row: Row): boolean => shared.some((other) => isSame(row, other));
   const named = rows.filter(isShared).map(([flags]) => flags.replace(/ <.*>/, ''));
   const own = rows.filter((row) => !isShared(row));
-  return [
-    `## ${name}\n`,
-    ...(words.length > 0 ? [`${code([name, ...words].join(' '))}\n`] : []),
-    `${help.charAt(0).toUpperCase()}${help.slice(1)}.\n`,
-    ...(named.length > 0 ? [`[Shared options](#shared-options): ${named.join(', ')}.\n`] : []),
-    ...(own.length > 0 ? [optionTable(own)] : []),
-  ].join('\n');
+  const usage = code([name, ...words].join(' '));
+  const takes = named.length > 0 ? ` [Takes](#shared-options) ${named.join(', ')}.` : '';
+  return `**${usage}**: ${help}.${takes}\n${own.length > 0 ? `\n${optionList(own)}` : ''}`;
 }
 
 function ownRows(command: Command, root: Command): readonly Row[] {
@@ -127,8 +125,12 @@ function withoutPoolKeys(help: string): string {
   );
 }
 
-function optionTable(rows: readonly Row[]): string {
-  return markdown(['option', 'description', 'default'], rows);
+function optionList(rows: readonly Row[]): string {
+  return rows
+    .map(
+      ([flags, what, standard]) => `- ${flags}: ${what}${standard && ` (default: ${standard})`}\n`,
+    )
+    .join('');
 }
 
 function code(text: string): string {

@@ -81,12 +81,16 @@ In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`co
 \`impact\`, \`steps\` and \`runbook\`. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
 \`args\` holds their ids. The severity is \`critical\` (act now), \`warning\` (act if it lasts) or \`info\` (normally no action).`;
 
+/** An impact that all codes share stands once, above the table. */
 function codeTable(entries: readonly Rendered[]): string {
+  const [first, ...others] = new Set(entries.map(({ impact }) => impact));
+  const isShared = others.length === 0;
   const rows = entries.map(({ code, title, severity, impact, runbook }) => {
     const link = posix.relative('docs/reference', runbook);
-    return `| [\`${code}\`](${link}) | ${severity} | ${title}. ${impact} |`;
+    return `| [\`${code}\`](${link}) | ${severity} | ${title}.${isShared ? '' : ` ${impact}`} |`;
   });
-  return ['| code | severity | meaning |', '| --- | --- | --- |', ...rows].join('\n');
+  const lead = isShared ? [`${first}\n`] : [];
+  return [...lead, '| code | severity | meaning |', '| --- | --- | --- |', ...rows].join('\n');
 }
 
 function entryText({ code, title, severity, impact, steps, runbook, samples }: Rendered): string {

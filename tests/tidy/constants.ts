@@ -22,6 +22,8 @@ const units: Readonly<Record<string, number>> = {
   '%': 0.01,
   ms: 1,
   s: 1_000,
+  seconds: 1_000,
+  m: 60_000,
   min: 60_000,
   minutes: 60_000,
   h: 3_600_000,
@@ -35,7 +37,8 @@ const units: Readonly<Record<string, number>> = {
 /** The figures in a text, in order: times in milliseconds, sizes in bytes and percentages as shares. Link targets and code have none. */
 export function figuresIn(text: string): readonly number[] {
   const prose = text.replaceAll(/\]\([^)]*\)|`[^`]*`/g, '');
-  const figure = /(\d+(?:,\d{3})*(?:\.\d+)?) ?(%|(?:ms|s|min|minutes|h|hours|d|days|[KM]iB)\b)?/g;
+  const figure =
+    /(\d+(?:,\d{3})*(?:\.\d+)?) ?(%|(?:ms|s|seconds|m|min|minutes|h|hours|d|days|[KM]iB)\b)?/g;
   return Array.from(
     prose.matchAll(figure),
     ([, digits = '', unit = '']) => Number(digits.replaceAll(',', '')) * (units[unit] ?? 1),

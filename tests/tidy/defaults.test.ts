@@ -4,6 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { defaultTuning as tuning } from '@hedgerow/core/cluster';
 import { describe, expect, it } from 'vitest';
 import { allOptions, defaultOf } from '../../packages/node-agent/src/config/index.ts';
+import { observeEveryMs } from '../../packages/node-agent/src/forgetting/unattended.ts';
+import { type Command, program } from '../api/commandsPage.ts';
 import { constant, figuresIn } from './constants.ts';
 
 const docs = fileURLToPath(new URL('../../docs/', import.meta.url));
@@ -16,6 +18,16 @@ const numberOf = (value: Value): number => (typeof value === 'number' ? value : 
 const optionHelp = (key: string): string =>
   allOptions.flatMap((option) => (option.key === key ? (defaultOf(option) ?? []) : [])).join('');
 const optionDefault = (key: string): number => figuresIn(optionHelp(key))[0] ?? Number.NaN;
+
+/** The default of a duration that only the command line takes. */
+function flagDefault(words: string, flag: string): number {
+  let command: Command | undefined = program();
+  for (const word of words.split(' '))
+    command = command?.commands.find((each) => each.name() === word);
+  const option = command?.options.find(({ long }) => long === flag);
+  const text = option?.defaultValue ?? option?.description.split('(default: ')[1];
+  return figuresIn(String(text))[0] ?? Number.NaN;
+}
 
 const cooldown = 'book/candidates.ts defaultRestMs';
 const maxCooldown = 'pool/bounds.ts maxRestMs';
@@ -49,24 +61,22 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     '`--checkpoint-entries`': [optionDefault('checkpoint-entries')],
     '`--checkpoint-interval`': [optionDefault('checkpoint-interval')],
   },
-  'reference/cni.md': { '`waitMs`': [maxWaitMs, waitMs, burstWaitMs] },
+  'reference/cni.md': {
+    '`waitMs`': [maxWaitMs, waitMs, burstWaitMs],
+    '6 ': ['contract/input.ts maxInputBytes'],
+  },
+  'how-to/monitoring.md': {
+    '`peer`': ['journal/conditions.ts peerPatienceMs'],
+    '`waiting`': ['journal/conditions.ts waitingPatienceMs'],
+  },
   'reference/limits.md': {
-    'block size': [2 ** constant('pool/pool.ts maxBlockBits'), block],
-    'items of `range`': ['pool/ranges.ts maxRanges'],
-    exclusions: ['pool/exclusions.ts maxExcluded'],
-    '`cooldown`': [maxCooldown, cooldown],
-    '`sticky`': [maxSticky],
+    'block size': [2 ** constant('pool/pool.ts maxBlockBits')],
+    'items of `static`': ['pool/ranges.ts maxRanges'],
+    exclusions: ['pool/exclusions.ts maxExcluded', 'pool/settings.ts maxUnmerged'],
     'addresses that [follow': ['claims/namesFile.ts maxNames'],
-    '`quota`': [tuning.quota],
-    '`low-free`': [tuning.lowFree],
-    '`high-free`': [tuning.highFree],
     '`offline-blocks`': ['contract/tuning.ts maxOfflineBlocks'],
-    heartbeat: [tuning.heartbeatMs],
     'unreachable guardian': [3 * tuning.heartbeatMs],
-    'reclaim delay': [tuning.reclaimMs],
-    'hold-down': [minHoldDown, tuning.forgetRestMs],
-    'wait of an ADD': [maxWaitMs, waitMs, burstWaitMs],
-    'ticket of': ['rundir/waiters.ts leaseMs'],
+    'hold-down': [minHoldDown],
     'time until an empty block': [tuning.withdrawAfterMs],
     'pause between': [tuning.roundPauseMs, tuning.roundPauseMaxMs],
     'repeat of': [tuning.resendMs, tuning.resendMaxMs],
@@ -82,6 +92,10 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'members that one register': [traded],
     'counters of retired': ['exchange/prune.ts retiredKept'],
     'holdings in a register': ['messages.ts mostHoldings', 'messages.ts maxCounted'],
+    'counters of departed': ['exchange/prune.ts atOnce'],
+    'merged prefixes, for the reclaim': ['estate/recovery.ts mostPrefixes'],
+    'pieces per': ['estate/coalesce.ts mostPieces', 'exchange/coalesce.ts atOnce'],
+    'prefixes in a census': ['messages.ts maxCounted'],
     'grant rate': [tuning.grantsPerMinute, tuning.grantBurst],
     'grants to one peer': ['exchange/donor.ts mostAtFullPace'],
     'donors per round': ['asker.ts maxAskedInCrowd', 'asker.ts maxAskedInStock'],
@@ -95,7 +109,10 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'census timeout': ['census/patience.ts leastMs', 'census/patience.ts eachMs'],
     'registers of departed': ['guarding/over.ts mostEnded', 'guarding/over.ts endedDelays'],
     'one dispute': ['clusterShape.ts maxUpheld', 'clusterShape.ts maxYielding'],
-    'probe before': ['departures/probeHoldDowns.ts mostAddresses'],
+    'probe before': [
+      'departures/probeHoldDowns.ts mostAddresses',
+      'departures/probeHoldDowns.ts mostInPrefix',
+    ],
     'logs per member': ['replica/limits.ts maxLogs'],
     'logs in the cluster': ['replica/limits.ts maxVectorClients'],
     'one entry': ['entries/entryCodec.ts maxEntryBytes'],
@@ -104,7 +121,6 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'one checkpoint': ['checkpoint/codec.ts maxCheckpointBytes'],
     'kept in a checkpoint': ['replica/fold.ts keptSets', 'replica/fold.ts keptProofs'],
     'round trip': ['transport/roundTrips.ts maxRoundTripMs'],
-    'full mesh': [tuning.meshUpTo],
     'connections per member': ['transport/doorkeeper.ts maxPerMember'],
     'direct message': ['codec/fields.ts maxFrameBytes'],
     'gossip message': ['transport/gossip.ts maxGossipBytes'],
@@ -144,18 +160,57 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['has traded with #', traded],
   ['`quota` \\(default #', tuning.quota],
   ['limited to #(?= lines per minute)', 'journal/journal.ts maxOfCode'],
+  ['announces up to #(?= host addresses)', 'machine/host.ts maxTold'],
+  ['It checks every #', 'start/announcing.ts lookMs'],
+  ['host announces up to #', 'hostPrefixes.ts maxHostAddresses'],
+  ['proto #', 'routes/kernel.ts routeProtocol'],
+  ['datagrams? to port #', 'lan/probe.ts discardPort'],
+  ['answers again after #', 'lan/machines.ts confirmMs'],
+  ['It probes #', 'lan/survey.ts maxProbes'],
+  ['then every second \\(#', 'lan/survey.ts fullLookMs'],
+  ['limited to #(?= prefixes per pool)', 'routes/heldBack.ts maxHeldBack'],
+  ['tries its guardians for #', 'supply/offlineUse.ts patienceMs'],
+  ['Event repeats every #', 'controller/events.ts repeatMs'],
+  ['polls only #', 'controller/alarms.ts batch'],
+  ['every living member, #', 'census/heir.ts mostAsked'],
+  ['`key rotate` confirms #', 'entrance/rollCall.ts calledEachSecond'],
+  ['only counts, for up to #', 'status/about.ts maxBlocks'],
+  ['any container in a pool of up to #', 'exchange/quota.ts oneNodePool'],
+  ['up to #(?=, or up to .* with a static area)', 'pool/blockSize.ts mostInSingles'],
+  ['up to #(?= with a static area)', 'pool/blockSize.ts mostInSinglesWithStatic'],
+  ['Below #(?= addresses, `init`)', 'report/scattered.ts smallPool'],
+  ['After #(?= the node reports `words`)', 'reducer/report.ts silentAfterMs'],
+  ['waiting code `space` for #', 'supply/search.ts keepMs'],
+  ['`details` has at most #', 'contract/answer.ts maxDetails'],
+  ['the ADD waits up to #', 'claims/patience.ts otherNodeMs'],
+  ['half of `waitMs` and at most #', 'claims/patience.ts releaseMs'],
+  ['at least #(?= ADDs wait)', 'verbs/waiter.ts burstSize'],
+  ['removes the library.s after #', 'rundir/waiters.ts leaseMs'],
+  ['JSON body of up to #', 'api/requestBody.ts maxBodyBytes'],
+  ['node holds at most #', 'start/watchKernel.ts maxHeld'],
+  ['consecutive checks, at least #', 'leaks/collector.ts apartMs'],
+  ['together forget at most #', constant('forgetting/policy.ts mostPercent') / 100],
+  ['allows one more, up to #', constant('forgetting/policy.ts mostPercentReplaced') / 100],
+  ['operator dials up to #', 2 * constant('forgetting/unattended.ts mostDials')],
+  ['dials up to \\d+ members every #', observeEveryMs(tuning.reclaimMs)],
+  ['the join token, valid for #(?=. The manager)', flagDefault('kubernetes manage', '--ttl')],
+  ["the command's `--timeout` \\(default #", flagDefault('leave', '--timeout')],
+  ['keeps trying after `--timeout` \\(default #', flagDefault('forget', '--timeout')],
+  ['(the same number,|fill N blocks,|its agent runs,) for #', tuning.forgetRestMs / 2],
 ];
 
 const generated = ['api/**', 'reference/{benchmarks,cli,diagnostics}.md'];
-const pages = globSync('**/*.md', { cwd: docs, exclude: generated }).map((page) => ({
-  page,
-  text: read(page)
-    .replaceAll(/\]\([^)]*\)/g, ']')
-    .replaceAll(/\s+/g, ' '),
-}));
+const pages = ['../README.md', ...globSync('**/*.md', { cwd: docs, exclude: generated })].map(
+  (page) => ({
+    page,
+    text: read(page)
+      .replaceAll(/\]\([^)]*\)/g, ']')
+      .replaceAll(/\s+/g, ' '),
+  }),
+);
 
 it.each(phrases)('every "%s" has the value of the code', (phrase, value) => {
-  const figure = '(?<figure>\\d+(,\\d{3})*( ?(%|s|min|hours|h|days)(?![a-z]))?)';
+  const figure = '(?<figure>\\d+(,\\d{3})*( ?(%|s|min|minutes|hours|h|days|KiB)(?![a-z]))?)';
   const pattern = new RegExp(phrase.replace('#', figure), 'g');
   const found = pages.flatMap(({ page, text }) =>
     Array.from(text.matchAll(pattern), (match) => ({
