@@ -123,7 +123,7 @@ export class SimRegisters implements Registers<Machine> {
       );
     }
     const order = latest && (set.epoch - latest.epoch || compareBallots(ballot, latest.ballot));
-    if (latest !== undefined && order !== undefined) {
+    if (latest !== undefined && order !== undefined && !this.replaces(owner, set, latest)) {
       const isOlder = version < latest.version;
       if (order > 0 ? isOlder : version > latest.version) {
         return this.cluster.violated(
@@ -137,6 +137,17 @@ export class SimRegisters implements Registers<Machine> {
     register.latest = { epoch: set.epoch, ballot, version, estate: value, sets };
     const [node] = this.cluster.nodesOf(owner);
     if (node !== undefined) this.change(node, value, latest?.estate);
+  }
+
+  /** True if a census gave the register back in an epoch that force-forgotten guardians had reached without its owner's knowledge. */
+  private replaces(owner: string, set: GuardianSet, { epoch, sets: [lost] }: Decided): boolean {
+    if (set.epoch > epoch || lost === undefined || set.members.length > 1) return false;
+    const { cluster } = this;
+    const givenBack = cluster.nodesOf(owner)[0]?.replica?.registers.givenBack(owner);
+    const left = lost.members.filter(({ member }) => !cluster.givenUp.members.has(member));
+    if (givenBack?.epoch !== set.epoch || left.length >= quorumOf(lost)) return false;
+    cluster.excuse('linearizable', 'a change of guardians that only force-forgotten members knew');
+    return true;
   }
 
   /** Another estate counts for this node's member. */
