@@ -60,4 +60,19 @@ export const checkpoints: readonly Regression[] = [
       'a node announces its checkpoint unless it is retired',
     ],
   },
+  {
+    name: 'censusBehindOneSponsor',
+    says: 'a node that is behind force-forgets the only members that it knows, if one sponsor admitted all voters',
+    patches: [
+      {
+        file: 'cluster/state/checkpoints.ts',
+        search: 'state.checkpoints?.offered !== undefined',
+        replace: 'isSetOutdated(state)',
+      },
+    ],
+    test: [
+      'cluster/checkpoints/checkpoints.test.ts',
+      'prevents a force-forget although one sponsor admitted all its voters',
+    ],
+  },
 ];

@@ -19,7 +19,7 @@ import {
 import { longestPauseMs } from '../recovery/index.ts';
 import { isStuck } from '../register/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
-import { estateOf, isSetOutdated } from '../state/index.ts';
+import { estateOf, mayBeOutdated } from '../state/index.ts';
 import { areOrdered } from './orders.ts';
 
 /** Why these members cannot be given up now, in words. */
@@ -36,7 +36,7 @@ export function unsafeProblem(
   if (state.quarantined) return notForgotten('quarantined', {});
   if (isOwnSealed(turn)) return notForgotten('ended', {});
   // It would poll only the members that it knows, and inherit space that others own by now.
-  if (isSetOutdated(state)) return notForgotten('behind', {});
+  if (mayBeOutdated(state)) return notForgotten('behind', {});
   if (state.censuses.taken !== undefined) return notForgotten('census-running', {});
   if (!state.booted && !isStuck(turn, owners) && !isLast(turn, owners)) {
     return notForgotten('starting', {});

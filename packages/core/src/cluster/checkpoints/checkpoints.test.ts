@@ -155,6 +155,26 @@ describe('a checkpoint', () => {
     expect(statusOf(cluster, 'a').id).toBe(statusOf(cluster, 'e').id);
   });
 
+  it('prevents a force-forget although one sponsor admitted all its voters', () => {
+    const cluster = upgraded([...'abcd']);
+    cluster.down('a');
+    for (const member of 'efghijkl') {
+      cluster.join(member);
+      announce(cluster, member);
+    }
+    cluster.down('b', 'c', 'd');
+    age(cluster, 'e');
+    cluster.up('a');
+    cluster.pass(700_000);
+    const node = cluster.of('a');
+    const { state, env } = node.turn();
+    Object.assign(state.checkpoints?.offered ?? {}, { independent: 1 });
+    expect(remediesOf(state, env).map(({ action }) => action)).not.toContain('force-forget');
+    const order = (member: string) => signGiveUp(network, fakeSigner('a'), { member, heir: 'a' });
+    const orders = [order('b'), order('c'), order('d')] as const;
+    expect(JSON.stringify(node.take({ type: 'giveUp', now: true, orders }))).toContain('is behind');
+  });
+
   it('is taken only after the disk has stored it', () => {
     const cluster = upgraded(five);
     const node = cluster.of('e');

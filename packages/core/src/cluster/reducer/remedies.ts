@@ -14,7 +14,7 @@ import { canBeForgotten, isCensusRunning, isStranded } from '../census/index.ts'
 import type { Env } from '../contract/index.ts';
 import { isOwnSealed, knownMembers, missedMs, seemsAlive } from '../members/index.ts';
 import { abstainingOf, awaitsConfirmation, missingGuardians } from '../register/index.ts';
-import { estateOf, isSetOutdated, type NodeState } from '../state/index.ts';
+import { estateOf, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
 
 /** A node between two steps. */
 interface Node {
@@ -72,7 +72,7 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   const plain = isBlocked ? [] : due.filter((member) => canBeForgotten(node, member));
   const needsCensus = isBlocked || plain.length < due.length || fenced.length + stranded.length > 0;
   // A census must name every unreachable member, including one that has only just stopped answering.
-  if (!needsCensus || silent.length < absent.length)
+  if (!needsCensus || silent.length < absent.length || mayBeOutdated(state))
     return [...reconnect, ...step('forget', plain)];
 
   const first = isBlocked ? [] : absent.filter((member) => canBeForgotten(node, member));

@@ -90,3 +90,8 @@ export function isSetOutdated(state: {
 }): boolean {
   return (state.checkpoints?.offered?.independent ?? 0) > 1;
 }
+
+/** True while this node has not taken an offered checkpoint. Even one without independent voters may be genuine: one sponsor may have admitted them all. */
+export function mayBeOutdated(state: Parameters<typeof isSetOutdated>[0]): boolean {
+  return state.checkpoints?.offered !== undefined;
+}

@@ -14,7 +14,7 @@ export type {
   RecoveryKind,
 } from './cases.ts';
 export type { Checkpoints, Computed, Download, Offered, Report } from './checkpoints.ts';
-export { isSetOutdated } from './checkpoints.ts';
+export { isSetOutdated, mayBeOutdated } from './checkpoints.ts';
 export type { Durable } from './durable.ts';
 export type { Handovers, Standing } from './handovers.ts';
 export { isAwaitedHere, isKept, type Names } from './names.ts';
