@@ -329,9 +329,9 @@ describe('beside a Docker that answers, and no agent', () => {
     engine = await startEngine(engineSocket);
   });
 
-  /** Until it was asked twice more from now on. */
+  /** Waits for two whole looks. The engine counts a look midway: the first may have begun earlier, and the last has not ended. */
   async function twoLooks(): Promise<void> {
-    const until = engine.looks + 3;
+    const until = engine.looks + 4;
     while (engine.looks < until) await sleep(5);
   }
 
