@@ -74,6 +74,7 @@ export default defineConfig({
   test: {
     expect: { poll: { timeout: 60_000 } },
     globalSetup: ['tests/support/leftovers.ts'],
+    setupFiles: ['tests/support/propertySeed.ts'],
     sequence: { sequencer: ClusterFirst },
     testTimeout: 600_000,
     hookTimeout: 480_000,

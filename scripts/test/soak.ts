@@ -10,11 +10,17 @@ import { fingerprint } from '../setup/fingerprint.mjs';
 import { cache, root } from '../setup/paths.mjs';
 import { say } from '../setup/progress.mjs';
 import { type Part, type Phase, runResumably } from './resumableRun.ts';
-import { testFiles } from './tiers.mjs';
+import { isReseeded, testFiles } from './tiers.mjs';
 
 const MUTANTS_PER_PART = 10;
 /** They change what the tests do. */
-const VARIABLES = ['CHAOS_SEED', 'DEBIAN_13', 'TESTS_MAY_NOT_SKIP', 'WHOLE_DEBIAN'];
+const VARIABLES = [
+  'CHAOS_SEED',
+  'DEBIAN_13',
+  'PROPERTY_SEED',
+  'TESTS_MAY_NOT_SKIP',
+  'WHOLE_DEBIAN',
+];
 
 /** A hash of every file that git does not ignore, committed or not, and of the settings. */
 function inputs(): string {
@@ -41,12 +47,21 @@ function mutantParts(): readonly Part[] {
 }
 
 function allPhases(): readonly Phase[] {
-  const files = testFiles('soak').map(
-    (name): Part => ({ name, command: 'vitest', args: ['run', name] }),
-  );
+  const all = testFiles('soak');
+  const properties: Part = {
+    name: 'properties',
+    command: 'vitest',
+    args: ['run', ...all.filter(isReseeded)],
+  };
+  const files = all
+    .filter((name) => !isReseeded(name))
+    .map((name): Part => ({ name, command: 'vitest', args: ['run', name] }));
   const computing = files.filter(({ name }) => /^tests\/(sim|model)\//.test(name));
   return [
-    { width: Math.min(8, availableParallelism()), parts: [...computing, ...mutantParts()] },
+    {
+      width: Math.min(8, availableParallelism()),
+      parts: [properties, ...computing, ...mutantParts()],
+    },
     // These spend much of their time waiting for agents.
     { width: 4, parts: files.filter((file) => !computing.includes(file)) },
     // It measures latencies, so it runs alone.
@@ -63,7 +78,7 @@ const phases = allPhases().map(({ width, parts }) => ({
 }));
 if (phases.every(({ parts }) => parts.length === 0)) {
   say(
-    `No part of the soak tier matches ${words.join(' ')}. Name a test file, "mutants" or "redteam".`,
+    `No part of the soak tier matches ${words.join(' ')}. Name a test file, "properties", "mutants" or "redteam".`,
   );
   process.exit(2);
 }

@@ -31,13 +31,21 @@ export function tierOf(file) {
 
 /**
  * The test files that a tier runs, or all of them without a tier. The soak tier also runs every
- * file that samples its cases in its own tier (see tests/support/sample.ts).
+ * file that samples its cases in its own tier (see tests/support/sample.ts), and the property tests.
  */
 export function testFiles(tier) {
   const patterns = ['packages/*/{src,page}/**/*.test.ts', 'tests/*/**/*.test.ts'];
   const all = globSync(patterns, { cwd: root, exclude: ['**/node_modules'] }).sort();
   if (tier === undefined) return all;
-  return all.filter((file) => tierOf(file) === tier || (tier === 'soak' && isSampled(file)));
+  return all.filter(
+    (file) => tierOf(file) === tier || (tier === 'soak' && (isSampled(file) || isReseeded(file))),
+  );
+}
+
+/** True if the soak tier runs this file only to give its properties new seeds (see tests/support/propertySeed.ts). */
+export function isReseeded(file) {
+  if (tierOf(file) === 'soak' || isSampled(file)) return false;
+  return readFileSync(join(root, file), 'utf8').includes("from 'fast-check'");
 }
 
 function isSampled(file) {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
 import { root } from '../../scripts/setup/paths.mjs';
 import { BY_NAME, WHOLE } from '../../scripts/test/expectations.mjs';
-import { testFiles, tierOf } from '../../scripts/test/tiers.mjs';
+import { isReseeded, testFiles, tierOf } from '../../scripts/test/tiers.mjs';
 import { sample } from '../support/sample.ts';
 
 afterEach(() => vi.unstubAllEnvs());
@@ -36,6 +36,12 @@ it('the soak tier runs all cases of a file that samples them', () => {
   expect(sample([1, 2, 3, 4, 5], 2)).toEqual([1, 3, 5]);
   vi.stubEnv('TEST_TIER', 'soak');
   expect(sample([1, 2, 3, 4, 5], 2)).toEqual([1, 2, 3, 4, 5]);
+});
+
+it('the soak tier repeats the property tests of other tiers', () => {
+  const repeated = testFiles('soak').filter(isReseeded);
+  expect(repeated).toContain('packages/core/src/codec/message.test.ts');
+  expect(repeated).not.toContain('tests/sim/generated.test.ts');
 });
 
 it('the tests that `npm run check` selects exist, because vitest ignores a filter that matches nothing', () => {
