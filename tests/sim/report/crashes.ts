@@ -53,7 +53,7 @@ export function crashSection(coverage: Coverage): readonly string[] {
     '## Crash coverage',
     '',
     "Crashes in those runs, by the input or message that caused the node's last write, and by crash point. A cause that no crash",
-    'followed has no row.',
+    'followed has no row. Several kinds of faults kill or reboot a node, so the sums exceed those of the fault table.',
     '',
     table(
       ['cause', ...names],

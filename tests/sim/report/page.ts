@@ -20,7 +20,7 @@ export function runSection(commit: string, results: readonly SeedResult[]): read
   return [
     '## Runs',
     '',
-    `At commit ${commit}, ${results.length} seeds of the main mix (${seedsText(results)}) ran ${sum('steps')} steps in ${Math.round(sum('simulatedMs') / 3_600_000)} simulated cluster hours.`,
+    `At commit ${commit}, ${results.length} seeds of the main mix (${seedsText(results)}) ran ${sum('steps')} steps in ${Math.round(sum('simulatedMs') / 3_600_000)} simulated cluster hours. Faults strike in the first 10 minutes of each.`,
     `**Failures on the first run: ${failures.length}.**`,
     '',
     ...(failures.length > 0 ? [...failures, ''] : []),
@@ -32,6 +32,7 @@ export function runSection(commit: string, results: readonly SeedResult[]): read
     '',
     'Some faults provoke [stated limits](../../../docs/explanation/guarantees.md#what-can-duplicate-an-address) on purpose. The checkers exempt what such a',
     'limit affects, and count it. The row S1 counts all duplicate addresses, and the rows below it count them by limit.',
+    'A row without an invariant counts the times that a liveness check passed over such a register.',
     '',
     counts('excused', 'exemption', 'times'),
     '',

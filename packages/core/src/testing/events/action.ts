@@ -1,7 +1,7 @@
 /** Actions as people write and read them: the numbers of an event by their names. */
 import type { Action, Argument, EventName, FaultEvent } from '../contract/index.ts';
 import { allFaultEvents } from './all.ts';
-import { listNodes } from './listed.ts';
+import { listNodes, listText } from './listed.ts';
 
 /**
  * Creates a script action: this event at this virtual time, in milliseconds. `args` has its arguments by name; `true` means 1, and a
@@ -50,6 +50,7 @@ export function actionText(
   const words = args.flatMap((value, at) => {
     const argument = known?.[at];
     if (known !== undefined && !argument?.name) return [];
+    if (name === 'partition' && argument?.name === 'apart') return [`apart=${listText(value)}`];
     return [argument === undefined ? `${value}` : `${argument.name}=${value}`];
   });
   return [`${(atMs / 1_000).toFixed(3)}s`, name, ...words].join(' ');

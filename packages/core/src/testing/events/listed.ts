@@ -14,3 +14,9 @@ export function listNodes(numbers: readonly number[]): number {
 export function isListed(list: number, index: number): boolean {
   return Math.floor(list / 2 ** index) % 2 === 1;
 }
+
+/** A list as `action` takes it: `[0,2]`. */
+export function listText(list: number): string {
+  const all = Array.from({ length: mostListed }, (_, index) => index);
+  return `[${all.filter((index) => isListed(list, index))}]`;
+}

@@ -23,6 +23,7 @@ export const partition: FaultEvent = {
       cluster.nodes.slice(at + 1).map((other) => [one, other] as const),
     );
     const apart = pairs.filter(([one, other]) => side[one.index] !== side[other.index]);
+    if (apart.length === 0) return undefined;
     for (const [one, other] of apart) {
       links.cut(one, other);
       links.cut(other, one);
@@ -37,7 +38,7 @@ export const partition: FaultEvent = {
       }
     });
     const names = cluster.nodes.filter((node) => side[node.index]).map((node) => node.name);
-    return `partition of ${names.join(' ') || 'nobody'} from the others for ${lastsMs} ms`;
+    return `partition of ${names.join(' ')} from the others for ${lastsMs} ms`;
   },
 };
 

@@ -67,6 +67,11 @@ describe('check', () => {
     ['seeds is 0, not a whole number of at least 1', { seeds: 0 }],
     ['seeds is an empty list, so nothing would run', { seeds: [] }],
     ['seed is "2", not a whole number of at least 0', { seeds: [1, '2'] }],
+    ['checkers must be a function', { checkers: [] }],
+    [
+      'the pools have more than',
+      { pools: [{ name: 'p', prefix: 'fd00::/64', blockLength: 122, subnet: 'pool' }] },
+    ],
     ['no option is named fautls: seeds, ', { fautls: {} }],
     ['no event is named crush: ', { actions: [{ atMs: 0, name: 'crush', args: [] }] }],
   ])('refuses what would seem to be survived: %s', (message, options) => {

@@ -14,7 +14,7 @@ import type {
   FaultShape,
   Script,
 } from '../contract/index.ts';
-import { liesIn } from '../contract/index.ts';
+import { liesIn, Space } from '../contract/index.ts';
 import { byHook } from './hooks.ts';
 
 type Kind = 'whole number' | 'number' | `number of ${string}`;
@@ -54,6 +54,9 @@ const optionKinds: Readonly<Record<keyof ClusterOptions, readonly [Kind, number]
 /** Names of all options of a cluster. */
 export const optionNames: readonly string[] = Object.keys(optionKinds);
 
+/** The most entries of a Map. */
+const maxBlocks = 2 ** 24;
+
 const hooks = Object.keys(byHook([]));
 
 /** Promises that the simulator looks after by itself, whichever checkers there are. */
@@ -84,6 +87,10 @@ export function checkClusterOptions(
   // A pool inside the spare addresses can grow.
   const apart = pools.filter((pool) => pool.prefix === spare?.prefix || !liesIn(spare, pool));
   if (spare !== undefined) must(checkPools([...apart, spare]));
+  if (new Space(pools, spare).blocks > maxBlocks && checkers.length > 0)
+    throw new Error(
+      `the pools have more than ${maxBlocks} blocks, and the checkers track each one: use a longer prefix, such as a /112 for a /64`,
+    );
   mustKnow('tuning', Object.keys(tuning), [...Object.keys(defaultTuning), 'restMs']);
   for (const [name, value] of Object.entries(tuning)) mustBe('number', name, value);
   checkCheckpoints(options);

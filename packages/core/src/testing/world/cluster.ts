@@ -86,6 +86,8 @@ export class Cluster implements World<SimNode> {
     mustBe('whole number', 'seed', seed);
     mustBe('whole number', 'nodes', size, 1);
     const pools = options.pools ?? defaultPools;
+    if (options.checkers != null && typeof options.checkers !== 'function')
+      throw new Error('checkers must be a function, because each run needs new ones: () => [...]');
     const checkers = options.checkers?.() ?? [];
     checkClusterOptions({ ...options, pools }, checkers);
     this.seed = seed;
