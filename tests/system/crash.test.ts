@@ -111,8 +111,14 @@ async function expectSound(
   });
   for (const agent of [first, second]) expect(agent.status().alarms).toEqual([]);
   expect(committed(second).length).toBeGreaterThan(4);
-  const open = [donor, asker].map(openBlocks);
-  expect(open).toEqual([first, second].map((agent) => committed(agent).map(directoryName).sort()));
+  // A committed block opens only after a scan of the host.
+  await until('the committed blocks are open', () => {
+    const open = [donor, asker].map(openBlocks);
+    expect(open).toEqual(
+      [first, second].map((agent) => committed(agent).map(directoryName).sort()),
+    );
+    return true;
+  });
   await Promise.all([first.stop(), second.stop()]);
   const estates = [donor, asker].map(({ options }) => readEstate(options.stateDir));
   const owners = countOwners(estates, '10.81.0.0/26');
