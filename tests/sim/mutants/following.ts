@@ -206,6 +206,31 @@ function freeAddressIsSlow(all: Testing): string | undefined {
     : cluster.violation?.message;
 }
 
+/** In a full pool a container takes a kept address. Then a free one appears on another node, and the next container must wait for that. */
+function freeAfterLastResort(all: Testing, linkMs: number, count: number): string | undefined {
+  const pool = { ...lan, prefix: '10.32.0.0/28', stickyMs: 600 * minute };
+  const { cluster, old, next } = stage(all, { pools: [pool], linkMs });
+  const names = Array.from({ length: 9 }, (_, index) => `vm${index}`);
+  for (const name of names) start(old, name);
+  fill(old, 13);
+  for (const name of names) stop(cluster, name);
+  wait(cluster, minute);
+  const startNow = (): string | undefined => {
+    const before = next.containers.running.length;
+    next.containers.add();
+    for (let ms = 0; ms < 5_000 && next.containers.running.length === before; ms += 10)
+      wait(cluster, 10);
+    return next.containers.running[before]?.addresses.join();
+  };
+  for (let each = 0; each < count; each += 1)
+    if (startNow() === undefined) return 'a full pool withholds a kept address';
+  const free = old.containers.running.at(-1)?.addresses.join();
+  old.containers.del(old.containers.running.length - 1);
+  return (startNow() ?? free) === free
+    ? cluster.violation?.message
+    : 'a name lost its address although one was free';
+}
+
 function expiredOrDropped(all: Testing): string | undefined {
   const { cluster, old, next, address } = stage(all);
   const other = start(old, 'other');
@@ -239,6 +264,8 @@ export const following = {
   holderLeft,
   keptUntilFull,
   lastResortAwaited,
+  freeAfterSlowLastResort: (all: Testing) => freeAfterLastResort(all, 60, 1),
+  freeAfterLastResorts: (all: Testing) => freeAfterLastResort(all, 10, 7),
   freeAddressIsSlow,
   expiredOrDropped,
 };

@@ -82,6 +82,22 @@ export const names: readonly Mutant[] = [
     '.filter(() => false)',
   ),
   one(
+    'freeAfterSlowLastResort',
+    'lastResortTwice',
+    'two kept addresses are fetched for one container',
+    'cluster/names/awaited.ts',
+    'fetching(turn, names, pool) >=',
+    '0 >=',
+  ),
+  one(
+    'freeAfterLastResorts',
+    'lastResortInherited',
+    'the wait of earlier containers counts for the next one',
+    'cluster/names/awaited.ts',
+    ' || isServed',
+    '',
+  ),
+  one(
     'freeAddressIsSlow',
     'lastResortBeforeOffer',
     'a kept address is taken while a free one is on its way',

@@ -224,4 +224,6 @@ export const grants: readonly Regression[] = [
       'a node requests unfenced blocks only while an ADD waits',
     ],
   },
+  existing('lastResortTwice'),
+  existing('lastResortInherited'),
 ];

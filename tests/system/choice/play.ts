@@ -15,6 +15,9 @@ type Chains = readonly (readonly TestPool[])[];
 /** An ADD waits this long for another node's address, and then takes the next choice. */
 const otherNodeMs = 2_000;
 
+/** A node whose kept address takes this long fetches a second one, which the next container may get. */
+const secondFetchMs = 1_200;
+
 /** Each attempt needs pools of its own. */
 export const attempts = 3;
 
@@ -46,6 +49,7 @@ class Run {
   readonly steps: Allowed['step'][] = [];
   /** True while an answer is judged that came after the wait for another node. */
   isLate = false;
+  #followsSlowFetch = false;
   readonly #cluster: Cluster;
   readonly #network: Network;
   /** What each pool had before it grew. */
@@ -104,7 +108,8 @@ class Run {
     const outcome = host ? await callerOf[caller](host, this.#network, request) : 'no such node';
     const got = typeof outcome === 'string' ? outcome : outcome.given.map((each) => each.address);
     const tookMs = Math.round(performance.now() - beganMs);
-    this.isLate = tookMs >= otherNodeMs;
+    this.isLate = tookMs >= otherNodeMs || this.#followsSlowFetch;
+    this.#followsSlowFetch = tookMs >= secondFetchMs && allowed.some(({ step }) => step === 'kept');
     this.history.push(
       `${caller} on n${node}, ${requested ?? name ?? 'no name'}: ${got} (${tookMs} ms)`,
     );

@@ -11,7 +11,7 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Input, NameBinding, Piece } from '../contract/index.ts';
 import { seemsAlive } from '../members/index.ts';
-import { type Names, type Turn, unusableIn } from '../state/index.ts';
+import { backlogOf, type Names, type Turn, unusableIn } from '../state/index.ts';
 import { hasOnlyKept, isOfferPending, seek } from '../supply/index.ts';
 import { isFollowing, keyOf, refresh } from './table.ts';
 import { writable } from './writable.ts';
@@ -20,6 +20,8 @@ import { writable } from './writable.ts';
 const awaitedMs = 1_500;
 const askAgainMs = 200;
 const lastResortMs = 2_000;
+/** After this many milliseconds another kept address is tried. Below `awaitedMs`, or the same one would be chosen again. */
+const fetchMs = 1_200;
 
 /** A container waits for a certain address, or for any. */
 export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
@@ -44,10 +46,22 @@ export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' 
   // The previous one may still be on its way.
   for (const each of names.awaited.values())
     if (each.isLastResort && env.nowMs - each.sinceMs < askAgainMs) return;
+  if (fetching(turn, names, pool) >= backlogOf(state, pool.name, env.nowMs)) return;
   const oldest = releasedFirst(turn, names, pool, excluded);
   if (oldest === undefined) return;
   waitFor(turn, names, oldest, true);
   refresh(turn, names, false);
+}
+
+/** The kept addresses that are on their way. One too many would go to the next container, even if a free address exists by then. */
+function fetching({ state, env }: Turn, names: Names, { name }: Pool): number {
+  return [...names.awaited].filter(
+    ([key, { pool, isLastResort, sinceMs }]) =>
+      pool === name &&
+      isLastResort &&
+      env.nowMs - sinceMs < fetchMs &&
+      state.blocks.get(key)?.phase !== 'open',
+  ).length;
 }
 
 /** True if the last survey found a free address that is only in its cooldown. */
@@ -91,12 +105,14 @@ function releasedFirst(
     .find(isUsable);
 }
 
-/** A block has opened. If it is ordinary free space, the pool is not full. */
+/** A block has opened. If it is ordinary free space, the pool is not full. If it serves the only waiting ADD, the next one starts its own wait. */
 export function onSpaceArrived({ state, env }: Turn, block: Piece): void {
   const { names } = writable(state);
   const shortage = names?.shortages.get(block.pool);
-  if (shortage !== undefined && names?.awaited.has(keyOf(block)) === false)
-    names.shortages.set(block.pool, { ...shortage, sinceMs: env.nowMs });
+  const awaited = names?.awaited.get(keyOf(block));
+  const isServed = awaited?.isLastResort && backlogOf(state, block.pool, env.nowMs) <= 1;
+  if (shortage !== undefined && (awaited === undefined || isServed))
+    names?.shortages.set(block.pool, { ...shortage, sinceMs: env.nowMs });
 }
 
 /** Requests the awaited blocks again, and forgets those that no container waits for any more. */
