@@ -144,7 +144,7 @@ export const offline: readonly Mutant[] = [
     'offlineNotReopened',
     'an offline block that was closed stays out of use',
     marks,
-    'if (kept.some((each) => isSame(each, block))) openAgain(turn, block);',
+    'if (!state.isLeaving && kept.some((each) => isSame(each, block))) openAgain(turn, block);',
     'if (false);',
   ),
 ];

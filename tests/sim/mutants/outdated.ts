@@ -1,5 +1,5 @@
 // Situations in which a node acts on outdated knowledge for a moment that random runs seldom hit.
-import { at, clusterOf, minute, type Testing, tuning, wait } from './stage.ts';
+import { at, clusterOf, minute, separate, type Testing, tuning, wait } from './stage.ts';
 
 /** Containers took addresses after the last count, so blocks look empty when they are due to be withdrawn. */
 function countOutdated(all: Testing): string | undefined {
@@ -25,5 +25,22 @@ function gossipMissed(all: Testing): string | undefined {
   return deaf.replica?.mark() === author.replica?.mark() ? undefined : 'a lost update stays lost';
 }
 
+/** A node with an offline block is told to leave while it cannot know whether it was forgotten. */
+function leavesWhileIsolated(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 1, 5, { offlineBlocks: 1 });
+  const node = at(cluster, 2);
+  for (const other of cluster.nodes) if (other !== node) separate(cluster, node, other);
+  wait(cluster, minute);
+  cluster.tried.add('forgetAfter');
+  node.take({ type: 'isolated', afterMs: minute });
+  if (node.state?.register.doubt === undefined) return 'the situation does not come about';
+  const take = node.take.bind(node);
+  let opened = 0;
+  node.take = (input) => (input.type === 'published' && ++opened > 9 ? undefined : take(input));
+  node.take({ type: 'leave' });
+  wait(cluster, minute);
+  return opened > 0 ? 'a leaving node opens its block again' : cluster.violation?.message;
+}
+
 /** By name. */
-export const outdated = { countOutdated, gossipMissed } as const;
+export const outdated = { countOutdated, gossipMissed, leavesWhileIsolated } as const;

@@ -107,4 +107,16 @@ export const leaving: readonly Regression[] = [
     ],
     test: ['cluster/leaving/leave.test.ts', 'who takes space and leaves as well says so'],
   },
+  {
+    name: 'leaverReopensOffline',
+    says: 'an isolated node that leaves withdraws and reopens its offline block without end',
+    patches: [
+      {
+        file: 'cluster/supply/offlineMarks.ts',
+        search: '!state.isLeaving && kept',
+        replace: 'kept',
+      },
+    ],
+    situation: 'leavesWhileIsolated',
+  },
 ];

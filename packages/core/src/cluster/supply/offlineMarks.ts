@@ -82,7 +82,8 @@ function settleWithdrawn(turn: Turn, { withdrawn }: Offline, kept: readonly Piec
   for (const [key, block] of [...withdrawn]) {
     withdrawn.delete(key);
     if (state.blocks.get(key)?.phase !== 'withdrawn') continue;
-    if (kept.some((each) => isSame(each, block))) openAgain(turn, block);
+    // A node that is cut off keeps its marks even while it leaves, and would withdraw the block again at once.
+    if (!state.isLeaving && kept.some((each) => isSame(each, block))) openAgain(turn, block);
     else release(turn, block);
   }
 }
