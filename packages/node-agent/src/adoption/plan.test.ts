@@ -125,3 +125,9 @@ it('names the namespace and the cause of a refusal', () => {
     `REFUSE  ${address}: in use in /run/netns/web, but --ippools was not given`,
   );
 });
+
+it("holds the pool's gateway in an unlisted container, unless new containers use that gateway", () => {
+  const facts = { ...before, cluster: cluster(undefined, [], { gateway: address }) };
+  expect(planSteps(facts, [])).toMatchObject([{ address, state: 'hold' }]);
+  expect(planSteps({ ...facts, gateways: [address] }, [])).toEqual([]);
+});

@@ -157,8 +157,11 @@ function judgeAllocated(facts: Facts, each: Foreign, holder: Holder, pool: PoolR
 
 function unlistedStep(facts: Facts, address: string): Step | undefined {
   const pool = poolOf(facts.cluster, address);
-  if (pool === undefined || isReserved(pool, address)) return undefined;
   const netns = facts.here.get(address);
+  const needsLease = isIn(facts.space, address) && !facts.gateways?.includes(address);
+  // An old allocator may have leased the pool's gateway. Unless it is held, the agent concludes that this allocator still runs.
+  const isLeasedGateway = pool?.gateway === address && netns !== undefined && needsLease;
+  if (pool === undefined || (isReserved(pool, address) && !isLeasedGateway)) return undefined;
   const holder = facts.allocator.holder(address);
   if (holder.ok && holder.value !== undefined) return undefined;
   const owner = { address, network: '', container: '', interface: '' };
@@ -167,8 +170,7 @@ function unlistedStep(facts: Facts, address: string): Step | undefined {
     return { ...step, ...hold(facts, address, 'an interface of the host has it') };
   const where = `in use in ${netns || 'a network namespace of this machine'}`;
   const verdict = hold(facts, address, `${where}, without a lease`);
-  const needsLease = isIn(facts.space, address) && !facts.gateways?.includes(address);
-  if (verdict.state === 'held' || facts.whyUnlisted === undefined || !needsLease)
+  if (verdict.state === 'held' || facts.whyUnlisted === undefined || !needsLease || isLeasedGateway)
     return { ...step, ...verdict };
   return { ...step, state: 'refused', reason: `${where}, but ${facts.whyUnlisted}` };
 }
