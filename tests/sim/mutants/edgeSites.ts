@@ -44,6 +44,17 @@ function restart(node: SimNode): void {
   wait(node.cluster, 20_000);
 }
 
+/** L7 alone judges a node that is cut off after a reboot, before and after its `--forget-after` has passed. */
+function rebootedUntilIsolated(all: Testing): string | undefined {
+  const { cluster, edge } = stage(all);
+  reboot(edge, 1_000);
+  wait(cluster, minute);
+  cluster.tried.add('forgetAfter');
+  edge.take({ type: 'isolated', afterMs: minute });
+  wait(cluster, minute);
+  return cluster.violation?.message;
+}
+
 /** How many of so many new containers get an address. */
 function started({ containers, cluster }: SimNode, count: number = 1): number {
   const before = containers.running.length;
@@ -275,4 +286,5 @@ export const edgeSites = {
   downgraded,
   wipedOffline,
   closedAndReopened,
+  rebootedUntilIsolated,
 };

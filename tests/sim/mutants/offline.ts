@@ -10,6 +10,14 @@ const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant 
 
 export const offline: readonly Mutant[] = [
   one(
+    'rebootedUntilIsolated',
+    'offlineOpenedLate',
+    'a node that is cut off waits ten minutes before it opens its offline blocks',
+    use,
+    'patienceMs = 5_000',
+    'patienceMs = 600_000',
+  ),
+  one(
     'rebootedAlone',
     'offlineNotFilled',
     'a node opens no block just to have its offline blocks',

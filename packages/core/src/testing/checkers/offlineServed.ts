@@ -1,6 +1,7 @@
 /** L7: a node gets its offline blocks, and opens them after a reboot without reaching any member. */
 import { withoutExcluded } from '../../cluster/blocks/index.ts';
 import { phaseOf } from '../../cluster/index.ts';
+import { isIsolated } from '../../cluster/register/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
@@ -38,6 +39,8 @@ export function offlineServed(): Checker {
 function isEntitled(node: Machine, state: NodeState): boolean {
   const { blocks = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
   if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
+  // `--forget-after` has passed without a quorum.
+  if (isIsolated(state)) return false;
   if (state.offline?.count === 0 || blocks.length === 0 || confirmedAtMs === undefined)
     return false;
   if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
