@@ -119,4 +119,12 @@ export const leaving: readonly Regression[] = [
     ],
     situation: 'leavesWhileIsolated',
   },
+  {
+    name: 'leaverAwaitsOwnSeal',
+    says: 'a node that restarted before it stored its seal never ends its leave once its guardians have left',
+    patches: [
+      { file: 'cluster/leaving/leave.ts', search: 'isSealed && !state.booted', replace: 'false' },
+    ],
+    test: ['cluster/leaving/leave.test.ts', 'a leave ends if only the set proves its seal'],
+  },
 ];

@@ -197,3 +197,11 @@ it('a guardian stays while a sealed register has a grant to deliver', () => {
   };
   expect([leavesWith(), leavesWith('a')]).toEqual([true, false]);
 });
+
+it('a leave ends if only the set proves its seal', () => {
+  const node = new TestNode({ member: 'b', past: { bootNonce: 'start0' } });
+  node.knows(...announced('a', 'b'), ended('b'));
+  node.start({ isLeaving: true });
+  for (let second = 0; second < 10; second += 1) node.waits(1_000);
+  expect(node.turn().state).toMatchObject({ booted: false, hasLeft: true });
+});

@@ -39,6 +39,9 @@ export function leaveDue(turn: Turn): void {
   if (!state.isLeaving || state.hasLeft || state.quarantined) return;
   // The guardians of a retired member have deleted its register, and no member listens to it.
   if (isRetired(turn.env.replica, state.member)) return endLeaving(turn);
+  // The set may prove a seal that this node never stored, and whose guardians have left since.
+  const isSealed = turn.env.replica.registers.isGone(state.member);
+  if (isSealed && !state.booted && !hasBlocks(state)) return farewell(turn);
   // A start that finds its register sealed by an earlier one never boots: the farewell is all that is left to do.
   if (!state.booted && !(state.register.isRead && estateOf(state).sealed)) return;
   shutAll(turn, 'leaving');

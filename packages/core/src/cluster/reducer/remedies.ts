@@ -30,7 +30,8 @@ export function remediesOf(state: NodeState, env: Node['env']): readonly Remedy[
   // The alarm `checkpoint` says what to do first.
   if (isSetOutdated(state)) return [];
   // A node that has left owns nothing and can inherit nothing: the members that stay have the plan.
-  return isOwnSealed(node) || isCensusRunning(node) ? [] : clusterRemedies(node);
+  const hasLeft = isOwnSealed(node) || env.replica.registers.isGone(state.member);
+  return hasLeft || isCensusRunning(node) ? [] : clusterRemedies(node);
 }
 
 /** Milliseconds until the plan of a blocked node says how to remove its unreachable members. Undefined for any other plan. */
