@@ -2,7 +2,7 @@
  * What a lying member, or a stranger, can send. The node that lies goes on working honestly beside it: the
  * lies are sent in its name. Unless said otherwise an attack must change nothing where it arrives (S8).
  */
-import { prefixOf } from '../../address/index.ts';
+import { covers, prefixOf } from '../../address/index.ts';
 import type { Input } from '../../cluster/contract/index.ts';
 import { entryId, recordId, signRecord } from '../../entries/names.ts';
 import type { RecordBody, SignedRecord } from '../../entries/types.ts';
@@ -130,12 +130,18 @@ export const oversize: FaultEvent = {
     const honest = theft(cluster, liar, target.member, kind);
     if (honest === undefined) return undefined;
     const many = Array.from({ length: 17 }, (_, at) => String(at).repeat(64).slice(0, 64));
+    const single = prefixOf(honest.prefix).family === 4 ? '10.32.0.0/32' : 'fd00::/128';
+    // As a block of the pool it would make a valid grant, which is the fault `equivocate`.
+    const isBlock = cluster.space.all.some(
+      ({ prefix, blockLength }) =>
+        blockLength === prefixOf(single).length && covers(prefixOf(prefix), prefixOf(single)),
+    );
     const wrong: readonly Partial<RecordBody>[] = [
       { version: 2 ** 52 },
       { predecessors: many },
       { predecessors: [] },
       { prefix: '0.0.0.0/0' },
-      { prefix: `${prefixOf(honest.prefix).family === 4 ? '10.32.0.0/32' : 'fd00::/128'}` },
+      { prefix: isBlock ? '::1/128' : single },
       { pool: 'x'.repeat(63) },
       { network: `sha256:${'0'.repeat(64)}` },
     ];
