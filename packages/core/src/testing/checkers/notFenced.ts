@@ -8,8 +8,19 @@ export function notFenced(): Checker {
     invariant: 'S10',
     says: 'once a migration has begun, no node allocates an address that the old allocator may use',
     claimed({ name, cluster }, address) {
-      const objection = OldAllocator.of(cluster)?.objection(address);
-      return objection && `${name} allocates ${cluster.space.textOf(address)}, and ${objection}`;
+      const old = OldAllocator.of(cluster);
+      const objection = old?.objection(address);
+      if (old === undefined || objection === undefined) return undefined;
+      // A stated limit: the end of a migration does not check a machine that is no member.
+      const ended = cluster.nodes.filter(
+        ({ state }) => state?.fences?.get(old.pool.name)?.state === 'ended',
+      );
+      const members = old.living.filter(
+        ({ node }) => !ended.some(({ replica }) => replica?.registers.isGone(node.member)),
+      );
+      if (old.objection(address, members) === undefined)
+        return void cluster.excuse('S10', 'the old allocator runs on a forgotten machine');
+      return `${name} allocates ${cluster.space.textOf(address)}, and ${objection}`;
     },
     settled: stillFenced,
   };

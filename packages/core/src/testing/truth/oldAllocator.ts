@@ -62,8 +62,8 @@ export class OldAllocator {
   }
 
   /** Why Hedgerow must not allocate this address now, or undefined. */
-  objection(address: number): string | undefined {
-    for (const machine of this.isGuarded ? this.living : []) {
+  objection(address: number, machines: readonly OldMachine[] = this.living): string | undefined {
+    for (const machine of this.isGuarded ? machines : []) {
       const { from, to } = this.numbersOf(machine);
       const { name } = machine.node;
       if (machine.containers.has(address)) return `an old container on ${name} has it`;
