@@ -1,16 +1,20 @@
 /** S10: an address that the old allocator has allocated, or may still allocate, is not allocated on any node. */
 import type { Checker, World } from '../contract/index.ts';
 import { OldAllocator } from '../truth/index.ts';
+import { isSecondPod } from './handedOver.ts';
 
 /** Compares each allocation with the old allocator itself, not with what any node knows of it. */
 export function notFenced(): Checker {
   return {
     invariant: 'S10',
     says: 'once a migration has begun, no node allocates an address that the old allocator may use',
-    claimed({ name, cluster }, address) {
+    claimed(machine, address, pod) {
+      const { name, cluster } = machine;
       const old = OldAllocator.of(cluster);
       const objection = old?.objection(address);
       if (old === undefined || objection === undefined) return undefined;
+      if (isSecondPod(machine, address, pod))
+        return void cluster.excuse('S10', "a VM's second pod");
       // A stated limit: the end of a migration does not check a machine that is no member.
       const ended = cluster.nodes.filter(
         ({ state }) => state?.fences?.get(old.pool.name)?.state === 'ended',
