@@ -116,9 +116,13 @@ describe('beside an agent', () => {
 
   it('stops waiting when the caller does', async () => {
     const exclude = ['10.9.0.0/24'];
-    const signal = AbortSignal.timeout(50);
+    const caller = new AbortController();
+    const { signal } = caller;
     const wish = { attachment: 'e', pools: ['lan'], exclude, signal, waitMs: 600_000 };
-    expect(await docker.allocate(wish)).toMatchObject({ error: { code: 'aborted' } });
+    // The first attempt is synchronous, so the call waits before the agent can report a full pool.
+    const waiting = docker.allocate(wish);
+    caller.abort();
+    expect(await waiting).toMatchObject({ error: { code: 'aborted' } });
   });
 });
 
