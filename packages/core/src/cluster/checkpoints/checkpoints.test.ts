@@ -48,6 +48,21 @@ function statusOf(cluster: TestCluster, member: string) {
 const generations = (cluster: TestCluster, members: readonly string[]) =>
   members.map((member) => statusOf(cluster, member).generation);
 
+/** The node `a` returns after all members that it knew were replaced. */
+function afterTurnover() {
+  const cluster = upgraded([...'abcd']);
+  cluster.down('a');
+  for (const member of 'efghijkl') {
+    cluster.join(member);
+    announce(cluster, member);
+  }
+  cluster.down('b', 'c', 'd');
+  age(cluster, 'e');
+  cluster.up('a');
+  cluster.pass(700_000);
+  return cluster;
+}
+
 describe('a checkpoint', () => {
   it('needs quorums that share two members, except among three', () => {
     expect([3, 4, 5, 6, 7, 100].map(checkpointQuorum)).toEqual([2, 3, 4, 4, 5, 51]);
@@ -126,16 +141,7 @@ describe('a checkpoint', () => {
   });
 
   it('keeps a node that is behind from force-forgetting the members that it knew', () => {
-    const cluster = upgraded([...'abcd']);
-    cluster.down('a');
-    for (const member of 'efghijkl') {
-      cluster.join(member);
-      announce(cluster, member);
-    }
-    cluster.down('b', 'c', 'd');
-    age(cluster, 'e');
-    cluster.up('a');
-    cluster.pass(700_000);
+    const cluster = afterTurnover();
     const node = cluster.of('a');
     const { state, env } = node.turn();
     expect(alarmsOf(state).map(({ cause }) => cause)).toEqual(['unconfirmed']);
@@ -156,16 +162,7 @@ describe('a checkpoint', () => {
   });
 
   it('prevents a force-forget although one sponsor admitted all its voters', () => {
-    const cluster = upgraded([...'abcd']);
-    cluster.down('a');
-    for (const member of 'efghijkl') {
-      cluster.join(member);
-      announce(cluster, member);
-    }
-    cluster.down('b', 'c', 'd');
-    age(cluster, 'e');
-    cluster.up('a');
-    cluster.pass(700_000);
+    const cluster = afterTurnover();
     const node = cluster.of('a');
     const { state, env } = node.turn();
     Object.assign(state.checkpoints?.offered ?? {}, { independent: 1 });

@@ -103,3 +103,9 @@ it('every promise has a checker that says what it is', () => {
   for (const { invariant, says } of allCheckers()) expect([invariant, says]).not.toContain('');
   expect(allFaultEvents.length).toBeGreaterThan(50);
 });
+
+it('accepts a /64 if no checker tracks its blocks', () => {
+  const pools = [{ name: 'p', prefix: 'fd00::/64', blockLength: 122, subnet: 'pool' } as const];
+  const checkers = () => [{ invariant: 'X', says: 'holds', stepped: () => undefined }];
+  expect(check({ seeds: 1, nodes: 1, lastsMs: 1_000, faults: {}, pools, checkers }).runs).toBe(1);
+});

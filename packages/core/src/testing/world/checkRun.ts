@@ -87,7 +87,8 @@ export function checkClusterOptions(
   // A pool inside the spare addresses can grow.
   const apart = pools.filter((pool) => pool.prefix === spare?.prefix || !liesIn(spare, pool));
   if (spare !== undefined) must(checkPools([...apart, spare]));
-  if (new Space(pools, spare).blocks > maxBlocks && checkers.length > 0)
+  const tracksBlocks = checkers.some(({ invariant }) => invariant === 'S3');
+  if (tracksBlocks && new Space(pools).blocks > maxBlocks)
     throw new Error(
       `the pools have more than ${maxBlocks} blocks, and the checkers track each one: use a longer prefix, such as a /112 for a /64`,
     );
