@@ -226,4 +226,22 @@ export const grants: readonly Regression[] = [
   },
   existing('lastResortTwice'),
   existing('lastResortInherited'),
+  {
+    name: 'fullWhileWithdrawn',
+    says: 'a pool is called full while a free block returns to the reserve',
+    patches: [
+      {
+        file: 'cluster/exchange/stock.ts',
+        search: "block.phase === 'withdrawn' ? 0 : block.used",
+        replace: 'block.used',
+      },
+    ],
+    test: ['cluster/exchange/stock.test.ts', 'a withdrawn block counts as moving'],
+  },
+  {
+    name: 'fullWhileOpening',
+    says: 'a pool is called full while a free block is about to open',
+    patches: [{ file: 'cluster/exchange/stock.ts', search: ' + opening', replace: '' }],
+    test: ['cluster/exchange/stock.test.ts', 'a committed block counts as moving'],
+  },
 ];

@@ -20,7 +20,7 @@ import {
 import { type BlockStock, type Message, maxOffers, type Stock } from '../contract/index.ts';
 import { canTake } from '../register/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
-import { estateOf, isKept, isMarkedOffline, send } from '../state/index.ts';
+import { blockKey, estateOf, isKept, isMarkedOffline, send } from '../state/index.ts';
 import { partnerOf } from './partners.ts';
 
 type Survey = Extract<Message, { type: 'survey' }>;
@@ -55,7 +55,7 @@ export function stockOf(
   const usable = withoutExcluded(state, grantable(state, env.replica.view, estate));
   const spare = withoutKept(state, usable);
   const area = usableBlocks(bookPool(pool), excluded);
-  const count = ({ holdings }: Estate, use: 'resting' | 'reserve'): bigint =>
+  const count = ({ holdings }: Estate, use: 'resting' | 'reserve' | 'committed'): bigint =>
     ofUse(holdings, pool.name, use).reduce(
       (sum, { prefix }) => sum + sizeIn(prefixOf(prefix), area),
       0n,
@@ -67,12 +67,17 @@ export function stockOf(
     ({ record }) => env.replica.view.status(record) === undefined,
   );
   const arriving = count({ ...estate, holdings: unstored }, 'reserve');
+  // Likewise, a committed block opens only once this node has stored that decision.
+  const unopened = usable.holdings.filter(
+    (each) => !state.blocks.has(blockKey(each.pool, each.prefix)),
+  );
+  const opening = mayGrant ? count({ ...estate, holdings: unopened }, 'committed') : 0n;
   const owned = estate.holdings
     .filter((holding) => holding.pool === pool.name)
     .reduce((sum, { prefix }) => sum + sizeOf(prefixOf(prefix)), 0n);
   return {
     ...counts,
-    moving: bounded(arriving + BigInt(counts.moving)),
+    moving: bounded(arriving + opening + BigInt(counts.moving)),
     reserve: mayGrant ? blocksFor(spare, pool, excluded, maxOffers) : [],
     idle: idle.slice(0, maxOffers),
     held: bounded(waiting + BigInt(counts.held)),
@@ -117,7 +122,9 @@ function stockInBlocks(
   const cooldowns: number[] = [];
   for (const block of turn.state.blocks.values()) {
     if (block.pool !== pool.name || block.phase === 'lost' || block.phase === 'borrowed') continue;
-    const { prefix, used } = block;
+    const { prefix } = block;
+    // Only an empty block is withdrawn, and its last count may be older than that.
+    const used = block.phase === 'withdrawn' ? 0 : block.used;
     const now = byPrefix.get(prefix) ?? {
       prefix,
       used,
