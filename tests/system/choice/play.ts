@@ -1,6 +1,10 @@
 // Plays a scenario on a real cluster, and compares each answer with what the reference allocator allows.
 
+import { globSync, readFileSync } from 'node:fs';
+import { must } from '@hedgerow/core';
+import { parseAddress } from '@hedgerow/core/address';
 import type { AddressDetail } from '@hedgerow/node-agent';
+import { addressName } from '../../../packages/core/src/claims/layout.ts';
 import { until } from '../../support/until.ts';
 import { callerOf, type Network, type Outcome } from './callers.ts';
 import { type Cluster, changePool, createNetwork } from './cluster.ts';
@@ -158,7 +162,10 @@ class Run {
           const { keptFor, keptLeftMs } = await agent.ask<AddressDetail>(
             `/v1/address?address=${address}`,
           );
+          // The agent writes the plugins' list a moment after its API knows the name.
+          const state = listedState(agent.place.runDir, address);
           return (
+            state === (isNamed ? (hasEnded ? 'released' : 'used') : undefined) &&
             (keptFor !== undefined) === isNamed &&
             (keptLeftMs !== undefined) === (isNamed && hasEnded)
           );
@@ -166,6 +173,14 @@ class Run {
       }
     }
   }
+}
+
+function listedState(runDir: string, address: string): string | undefined {
+  const name = addressName(must(parseAddress(address)));
+  return globSync(`${runDir}/*/pools/*/names`)
+    .flatMap((path) => readFileSync(path, 'utf8').split('\n'))
+    .find((line) => line.startsWith(`${name} `))
+    ?.split(' ')[3];
 }
 
 function picked<T>(items: readonly T[], pick: number): T | undefined {
