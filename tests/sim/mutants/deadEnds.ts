@@ -1,5 +1,6 @@
 // Situations that once had no way out, or no advice that led there. Each ends with an operator who follows the advice of `status`.
 import type { Cluster, SimNode } from '@hedgerow/core/testing';
+import { lose } from './grantStage.ts';
 import { at, clusterOf, forget, minute, type Testing, wait } from './stage.ts';
 
 function kill(all: Testing, nodes: readonly SimNode[]): void {
@@ -119,6 +120,64 @@ function rolledBackWithoutGuardians(all: Testing): string | undefined {
   return afterAdvice(all, cluster);
 }
 
+/**
+ * Two of a leaving node's four guardians stop voting, and one of them leaves too. That one keeps running, because the node cannot
+ * replace it. The node needs a force-forget that names it, and has nothing else to wait for once its register is back.
+ */
+function departedGuardianRuns(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 6, 8);
+  const owner = at(cluster, 1);
+  const { epoch, members } = owner.disk.register.estate.guardians;
+  const lost = members.slice(0, 2).flatMap(({ member }) => cluster.nodesOf(member));
+  const key = `${owner.member} ${epoch}`;
+  for (const node of lost) {
+    node.crash('test', false);
+    const kept = node.disk.acceptors.get(key);
+    if (kept !== undefined)
+      (node.disk.acceptors as Map<string, typeof kept>).set(key, { ...kept, abstains: 'test' });
+  }
+  for (const node of lost) node.start();
+  cluster.tried.add('leave');
+  const leaver = lost[0] as SimNode;
+  for (const node of [owner, leaver]) {
+    node.isLeaving = true;
+    node.take({ type: 'leave' });
+  }
+  powerCycle([owner]);
+  wait(cluster, 3 * minute);
+  if (!leaver.isUp || !owner.replica?.registers.isGone(leaver.member))
+    return 'the situation does not come about: no guardian runs after it has left';
+  // The census gives the register back first. Its last round is slow, so the node is ready to leave before that ends.
+  let backMs: number | undefined;
+  lose(owner, (input) => {
+    if (owner.state?.booted !== true) return false;
+    backMs ??= cluster.nowMs;
+    const isAnswer = input.type === 'message' && input.message.type === 'censusAnswer';
+    return isAnswer && cluster.nowMs < backMs + 10_000;
+  });
+  all.followAdvice(cluster);
+  if (cluster.violation !== undefined) return cluster.violation.message;
+  const result = owner.forgotten.at(-1);
+  if (result?.outcome !== 'done')
+    return `the force-forget ends with: ${result?.message ?? 'no result'}`;
+  wait(cluster, minute);
+  return owner.isUp ? 'the node does not leave after its census' : undefined;
+}
+
+/** Both members of a cluster of two restart. Each needs the other's confirmation, so L2 must not exempt either. */
+function pairRestarts(all: Testing): string | undefined {
+  const cluster = clusterOf(all, 7, 2);
+  powerCycle(cluster.nodes);
+  wait(cluster, minute);
+  for (const node of cluster.nodes) node.take({ type: 'wanted', pool: 'default' });
+  wait(cluster, minute);
+  return all
+    .allCheckers()
+    .filter(({ invariant }) => invariant === 'L2')
+    .map((checker) => checker.settled?.(cluster))
+    .find((problem) => problem !== undefined);
+}
+
 /** By name. */
 export const deadEnds = {
   threeOfFive,
@@ -126,4 +185,6 @@ export const deadEnds = {
   sealedAndLost,
   heirLostWithItsRecords,
   rolledBackWithoutGuardians,
+  departedGuardianRuns,
+  pairRestarts,
 };

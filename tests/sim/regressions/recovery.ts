@@ -262,4 +262,24 @@ export const recovery: readonly Regression[] = [
     ],
     test: ['cluster/reducer/remedies.test.ts', 'the only survivor of a partial mesh'],
   },
+  {
+    name: 'runningMemberNamed',
+    says: 'the advised force-forget names a departed member that still runs, and no step stops it',
+    patches: [
+      { file: 'cluster/reducer/remedies.ts', search: ' || isReachable(state, each)', replace: '' },
+    ],
+    situation: 'departedGuardianRuns',
+  },
+  {
+    name: 'sealedDuringOwnCensus',
+    says: 'a leaving node seals its register during its own census, which then fails',
+    patches: [
+      {
+        file: 'cluster/leaving/leave.ts',
+        search: 'if (state.censuses.taken !== undefined) return;',
+        replace: '',
+      },
+    ],
+    situation: 'departedGuardianRuns',
+  },
 ];

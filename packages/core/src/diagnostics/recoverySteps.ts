@@ -76,7 +76,7 @@ export const recoveryActions: Readonly<Record<RecoveryAction, Wording>> = {
     commands: [],
   }),
   'power-off': (members) => ({
-    summary: `Power off ${names(members)}: they run, but cannot stay members after a force-forget that did not finish.`,
+    summary: `Power off ${names(members)}: they still run, and the force-forget must name them. They are no longer members, or an unfinished force-forget has fenced them.`,
     commands: [],
     risk: 'Their containers stop. The machines can return only as new members.',
   }),

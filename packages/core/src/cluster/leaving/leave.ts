@@ -49,6 +49,8 @@ export function leaveDue(turn: Turn): void {
   if (estateOf(state).sealed) return farewell(turn);
   if (handOver(turn) || estateOf(state).holdings.length > 0) return;
   if (estateOf(state).outbox.length > 0 || state.inFlight !== undefined) return;
+  // Members do not answer the census of a sealed node.
+  if (state.censuses.taken !== undefined) return;
   // Sealed last: a node that finds its register sealed, and blocks in its run directory, takes it for a forget by others.
   if (!hasBlocks(state) && !isAboutToBeGuarded(turn) && heldHere(state) === 0) seal(turn);
 }

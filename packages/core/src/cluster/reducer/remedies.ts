@@ -12,7 +12,7 @@ import type { RecoveryAction, Remedy } from '../../diagnostics/index.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { canBeForgotten, isCensusRunning, isStranded } from '../census/index.ts';
 import type { Env } from '../contract/index.ts';
-import { isOwnSealed, knownMembers, missedMs, seemsAlive } from '../members/index.ts';
+import { isOwnSealed, isReachable, knownMembers, missedMs, seemsAlive } from '../members/index.ts';
 import { abstainingOf, awaitsConfirmation, missingGuardians } from '../register/index.ts';
 import { estateOf, isSetOutdated, mayBeOutdated, type NodeState } from '../state/index.ts';
 
@@ -81,10 +81,12 @@ function clusterRemedies(node: Node): readonly Remedy[] {
   const named = new Set([...absent, ...fenced, ...stranded, ...departed]);
   // A census needs an order, which must name another member.
   if (named.size === 0 || named.has(state.member)) return [{ action: 'replace', members: [] }];
+  // An operator must confirm that all named members are off. A member that has left keeps running while it is a guardian.
+  const running = [...named].filter((each) => fenced.includes(each) || isReachable(state, each));
   return [
     ...check,
     ...step('reconnect', absent),
-    ...step('power-off', fenced),
+    ...step('power-off', running),
     ...step('forget', first),
     ...step('force-forget', [...named].sort()),
   ];
