@@ -54,4 +54,14 @@ export const advising: readonly Mutant[] = [
       'const stranded: MemberId[] = [];',
     ),
   ),
+  shownIn(
+    'pairRestarts',
+    mutant(
+      'neverConfirmed',
+      'a starting node without guardians waits for an operator although another member confirms its register',
+      'cluster/register/start.ts',
+      'if (register.doubtedBy.size > 0) return;',
+      'return;',
+    ),
+  ),
 ];

@@ -2,6 +2,7 @@
 import { covers, prefixOf, sizeOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { withoutExcluded } from '../../cluster/blocks/index.ts';
+import { awaitsConfirmation } from '../../cluster/register/index.ts';
 import { blockKey, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
@@ -26,12 +27,21 @@ export function served(): Checker {
           const donor = reserveSomewhere(cluster, pool, node.member);
           if (donor === undefined || hasNoQuorum(cluster, node.member)) continue;
           if (hasNoGuardians(cluster, node.member) || hasItsShare(cluster, state, pool)) continue;
+          if (isLastUnconfirmed(cluster, state)) continue;
           return `${node.name} still waits for a block of ${pool}, and ${donor}`;
         }
       }
       return unopened(cluster);
     },
   };
+}
+
+/** True for a starting node without guardians whose other members are all off. It waits for an operator, which L5 checks. */
+function isLastUnconfirmed(cluster: World, state: NodeState): boolean {
+  if (!awaitsConfirmation(state)) return false;
+  if (cluster.nodes.some(({ member, isUp }) => isUp && member !== state.member)) return false;
+  cluster.excuse('L2', 'no member is left to confirm a register without guardians');
+  return true;
 }
 
 /** Nobody gives it more of this pool. */
