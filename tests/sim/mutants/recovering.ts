@@ -167,4 +167,21 @@ export const recovering: readonly Mutant[] = [
       '      return work(rules, muted, []);',
     ),
   ),
+  shownIn(
+    'censusBeforeDrop',
+    mutant(
+      'takeBackAfterCensus',
+      'guardians take back a grant to a force-forgotten member after a census has taken its space',
+      'cluster/recovery/endGrants.ts',
+      'const isInSet = ensureInSet(turn, withVotes(entry.record));',
+      `const isInSet = ensureInSet(turn, withVotes(entry.record));
+      const { body } = entry.record;
+      if (env.replica.view.lookup(body.pool, body.prefix)?.record !== recordId(body) && isInSet) {
+        const record = signRecord(env.signer, successorOf(body, estate.member, 'take-back'));
+        const next = signRecord(env.signer, successorOf(record.body, state.member, 'reclaim'));
+        const onward = { to: state.member, counter: (estate.out[state.member] ?? 0) + 1, record: next };
+        return { kind: 'takeBack', to, counter, record, onward };
+      }`,
+    ),
+  ),
 ];

@@ -15,6 +15,7 @@ import { gossipBurst } from './gossipBurst.ts';
 import { handingOver } from './handingOver.ts';
 import { holdDowns } from './holdDowns.ts';
 import { keptByBase } from './keptByBase.ts';
+import { censusBeforeDrop } from './lateCensus.ts';
 import { lateGrants } from './lateGrants.ts';
 import { lostMessages } from './lostMessages.ts';
 import { migrating } from './migrating.ts';
@@ -192,6 +193,7 @@ export const situations = {
   gossipBurst,
   ...migrating,
   ...deadEnds,
+  censusBeforeDrop,
   ...edgeSites,
   ...holdDowns,
   ...following,

@@ -3,7 +3,8 @@ import { covers, prefixOf } from '../../address/index.ts';
 import { verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { changedHoldings, grantsToRetired, isCounterDropped, newEntries } from '../truth/index.ts';
+import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
+import { undeliverableGrants } from './undeliverable.ts';
 
 type Estate = Parameters<typeof changedHoldings>[1];
 
@@ -131,7 +132,7 @@ function inherit(known: Known, node: Machine, before: Estate, after: Estate): vo
   }
   if (!givenUp.isCensus(before, after)) return;
   for (const [donor, { to, record }] of [...givenUp.members].flatMap((each) =>
-    grantsToRetired(cluster, each),
+    undeliverableGrants(cluster, each),
   )) {
     for (const block of givenUp.blocksOf([record.body]))
       if (owners.get(block) === donor) owners.set(block, to);

@@ -3,7 +3,8 @@
 import type { RecordBody } from '../../entries/types.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
 import type { Machine, World } from '../contract/index.ts';
-import { changedHoldings, grantsToRetired, isCounterDropped, newEntries } from '../truth/index.ts';
+import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
+import { undeliverableGrants } from './undeliverable.ts';
 
 /** Whose register says so. */
 type Owner = Pick<Machine, 'cluster' | 'member'>;
@@ -59,6 +60,8 @@ export class OwnerCounts {
       if (by > 0 && node.cluster.liars.has(node.member)) taint(node.cluster, record.body);
       return;
     }
+    // A census has already removed this grant from the count. If the donor takes it back, the space has two owners.
+    if (by < 0 && node.cluster.givenUp.hasAll(to, record.body)) return;
     this.change(node, record.body.pool, record.body.prefix, by);
     // A liar gave the same addresses to two members. When one gives them back, the liar takes both grants for received,
     // and strikes out the other one, which nobody has taken: that loss is its own.
@@ -106,7 +109,7 @@ export class OwnerCounts {
       for (const { holdings, outbox } of registers.of(member)) {
         const waiting = outbox.filter((entry) => this.isWaiting(member, entry));
         const theirs = this.shutOut.filter(({ to }) => to === member);
-        const stranded = grantsToRetired(cluster, member).flatMap(([donor, entry]) =>
+        const stranded = undeliverableGrants(cluster, member).flatMap(([donor, entry]) =>
           this.isWaiting(donor, entry) ? [entry] : [],
         );
         const pieces = [...holdings, ...[...waiting, ...theirs, ...stranded].map(bodyOf)];
