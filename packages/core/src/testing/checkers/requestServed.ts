@@ -54,6 +54,8 @@ function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
   for (const owner of cluster.nodes) {
     const { name, member, state } = owner;
     if (state === undefined) {
+      // A force-forgotten member's register still lists the space that a census took.
+      if (cluster.givenUp.hasAll(member, { pool: pool.name, prefix: block })) continue;
       const [estate] = cluster.registers.of(member);
       if (estate && useIn(estate) === 'reserve' && hasGuardiansUp(owner))
         return `${name} is down and has it in reserve`;
