@@ -148,7 +148,9 @@ test('init, agent, token, join and the questions, one after the other', async ()
   expect((await hedgerow('status --wait ready --timeout 30s')).out).toMatch(/^alder {2}ready\n/);
   const watched = await hedgerow('status --watch', 'a', Promise.resolve('SIGINT'));
   expect(watched).toMatchObject({ code: 0, out: expect.stringMatching(/^alder {2}ready\n/) });
-  expect((await hedgerow('events')).out).toMatch(/info {3}this node is ready/);
+  await expect
+    .poll(async () => (await hedgerow('events')).out)
+    .toMatch(/info {3}this node is ready/);
   expect((await hedgerow('addr ls')).out).toMatch(/^no addresses/);
   const second = await hedgerow(`agent ${reach}`);
   expect(second).toMatchObject({ code: 1, err: expect.stringContaining('already') });
