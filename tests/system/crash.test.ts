@@ -35,7 +35,7 @@ afterAll(() => cleanup.run());
 interface Outcome {
   /** Commits of a life that was not cut short. */
   readonly commits: number | undefined;
-  readonly phase: Phase;
+  readonly phase: Phase | undefined;
 }
 
 async function startIn(undo: Cleanup, node: CrashNode): Promise<Agent> {
@@ -76,13 +76,7 @@ async function killAsker(killAt: string): Promise<Outcome> {
     const { donor, asker } = await createPair(home, `asker ${killAt}`);
     const agent = await startIn(undo, donor);
     const commits = await doom(home, asker, killAt, undo).ended;
-    const under = agent.status().waiting.filter(({ code }) => code === 'acknowledgement');
-    const outbox = under.map(({ message }) => /of (\S+) to/.exec(message)?.[1] ?? '');
-    const accepted = outbox.length === 0 ? [] : readEstate(asker.options.stateDir).holdings;
-    const phase = phaseOf(
-      outbox,
-      accepted.map(({ prefix }) => prefix),
-    );
+    const phase = phaseOfGrants(agent, asker);
     const revived = await startIn(undo, asker);
     await useBlocks(revived);
     await expectSound(donor, agent, asker, revived);
@@ -90,6 +84,17 @@ async function killAsker(killAt: string): Promise<Outcome> {
   } finally {
     await undo.run();
   }
+}
+
+/** Undefined if so many grants are unacknowledged that the donor's status only counts them. */
+function phaseOfGrants(donor: Agent, recipient: CrashNode): Phase | undefined {
+  const grants = donor.status().waiting.filter(({ code }) => code === 'acknowledgement');
+  if (grants.some(({ cause }) => cause === 'several')) return undefined;
+  const accepted = grants.length === 0 ? [] : readEstate(recipient.options.stateDir).holdings;
+  return phaseOf(
+    grants.map(({ args }) => String(args?.['prefix'])),
+    accepted.map(({ prefix }) => prefix),
+  );
 }
 
 function held(agent: Agent): readonly string[] {
@@ -154,7 +159,7 @@ async function killEverywhere(live: (killAt: string) => Promise<Outcome>): Promi
         throw new Error(`killed ${name}: ${error.message}`, { cause: error });
       });
       if (commits === undefined) killed += 1;
-      phases.set(phase, (phases.get(phase) ?? 0) + 1);
+      if (phase !== undefined) phases.set(phase, (phases.get(phase) ?? 0) + 1);
     }
   }
   // All of them come to their end, also when one fails: nothing is left running.
