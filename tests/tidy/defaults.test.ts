@@ -196,7 +196,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['the join token, valid for #(?=. The manager)', flagDefault('kubernetes manage', '--ttl')],
   ["the command's `--timeout` \\(default #", flagDefault('leave', '--timeout')],
   ['keeps trying after `--timeout` \\(default #', flagDefault('forget', '--timeout')],
-  ['(the same number,|fill N blocks,|its agent runs,) for #', tuning.forgetRestMs / 2],
+  ['have free, normally at least #', tuning.lowFree],
 ];
 
 const generated = ['api/**', 'reference/{benchmarks,cli,diagnostics}.md'];
