@@ -98,7 +98,7 @@ export interface OwnershipView {
   add(record: SignedRecord): ViewChange;
   /**
    * What `add` would make of this record, without adding it. `disputed`: it would be active and equivocate
-   * with an active record. Pending records that it would activate are not considered. A record that is already in the set answers for itself.
+   * with a record that is known. A record that is already in the set answers for itself.
    */
   assess(record: SignedRecord): 'active' | 'pending' | 'void' | 'disputed';
   /** The piece that contains this prefix or address (`a.b.c.d/32`), or undefined. O(prefix length). */

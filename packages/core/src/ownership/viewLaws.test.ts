@@ -148,9 +148,6 @@ test('adding tells exactly what changed, and assessing tells it before', () => {
       for (const record of records) {
         const id = recordId(record.body);
         const [was, before, known] = [view.assess(record), addressMap(view), view.status(id)];
-        const pending = records
-          .map(({ body }) => recordId(body))
-          .filter((other) => other !== id && view.status(other) === 'pending');
         const { changed, disputes } = view.add(record);
         const after = addressMap(view);
         const differ = [...after.keys()].filter((key) => after.get(key) !== before.get(key));
@@ -172,11 +169,8 @@ test('adding tells exactly what changed, and assessing tells it before', () => {
         if (was === 'void' || was === 'pending') expect(status).toBe(was);
         else expect(['active', 'dominated']).toContain(status);
         if (known === undefined && was === 'disputed') expect(disputes.length).toBeGreaterThan(0);
-        // `assess` compares with active records only. Adding can activate a pending one that conflicts.
-        const foreseeable = disputes.filter(
-          (each) => each.records.includes(id) && !each.records.some((one) => pending.includes(one)),
-        );
-        if (was === 'active') expect(foreseeable).toEqual([]);
+        if (was === 'active')
+          expect(disputes.filter((each) => each.records.includes(id))).toEqual([]);
         expect(view.assess(record) === 'disputed').toBe(
           view.disputes().some((each) => each.records.includes(id)),
         );
