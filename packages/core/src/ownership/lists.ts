@@ -10,6 +10,10 @@ export class Lists<K, T> {
     else list.push(item);
   }
 
+  get(key: K): readonly T[] {
+    return this.lists.get(key) ?? [];
+  }
+
   /** What was added under this key, and is no longer here. */
   take(key: K): readonly T[] {
     const list = this.lists.get(key) ?? [];

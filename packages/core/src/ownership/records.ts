@@ -169,6 +169,30 @@ export class Records {
     return { state, verdict: verdictOf(state) };
   }
 
+  /** Copies of the pending records that would become active with a previewed one, predecessors first. */
+  previewFollowers(state: RecordState): readonly RecordState[] {
+    const waiters = new Set(this.waiting.get(state.id));
+    const activated = new Map([[state.id, state]]);
+    for (const parent of activated.keys()) {
+      for (const follower of this.states.get(parent)?.followers ?? waiters) {
+        if (follower.standing !== 'pending' || activated.has(follower.id)) continue;
+        const { id, partition, prefix, version, owner, kind, predecessors } = follower;
+        const copy = new RecordState(id, partition, prefix, version, owner, kind);
+        const arriving = waiters.has(follower) ? [state] : [];
+        copy.predecessors = [...predecessors, ...arriving].map(
+          (each) => activated.get(each.id) ?? each,
+        );
+        copy.missing = follower.missing - arriving.length;
+        copy.inactive = copy.predecessors.filter(
+          (each) => each.standing !== 'active' && !activated.has(each.id),
+        ).length;
+        copy.writers = follower.writers;
+        if (verdictOf(copy) === 'active') activated.set(id, copy);
+      }
+    }
+    return [...activated.values()].slice(1);
+  }
+
   /** Keeps a new record, and says what follows at once. */
   private admit(id: RecordId, record: SignedRecord): Work[] {
     const waiters = this.waiting.take(id);

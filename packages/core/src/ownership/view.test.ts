@@ -193,6 +193,22 @@ describe('equivocation', () => {
 });
 
 describe('assessing', () => {
+  test.each([
+    ['10.0.128.0/18', 'ann', 'disputed'],
+    ['10.0.128.0/17', 'ann', 'active'],
+    ['10.0.128.0/18', 'eve', 'active'],
+  ])('counts waiting records: %s returns, %s merges the pool: %s', (returned, writer, verdict) => {
+    const view = viewOf(all);
+    const home = follow([upper], returned, 'ann');
+    view.add(by('bob', home));
+    view.add(by(writer, follow([all, home], '10.0.0.0/16', 'ann', { kind: 'coalesce' })));
+    expect(view.assess(by('ann', upper))).toBe(verdict);
+    view.add(by('eve', upper));
+    expect(view.assess(by('ann', upper))).toBe(verdict);
+    expect(view.status(recordId(home))).toBe('pending');
+    expect(view.add(by('ann', upper)).disputes.length > 0).toBe(verdict === 'disputed');
+  });
+
   test('tells what adding would do, and changes nothing', () => {
     const view = viewOf(all);
     const before = view.canonicalBytes();

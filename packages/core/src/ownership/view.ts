@@ -164,7 +164,17 @@ class View implements OwnershipView {
     const usual = claims.every(({ parent, region }) => {
       return state.partition.isUndisputed(region, state.standing === 'active' ? undefined : parent);
     });
-    return !usual && equivocates(state, claims) ? 'disputed' : 'active';
+    if (!usual && equivocates(state, claims)) return 'disputed';
+    // A record that waits for this one may claim the same addresses out of the same predecessor.
+    for (const follower of this.records.previewFollowers(state)) {
+      const later = claimsOf(follower);
+      follower.fallen = this.standing.isAgainst(follower, later);
+      const conflicts = later.some(({ parent, region }) =>
+        claims.some((own) => own.parent === parent && overlaps(own.region, region)),
+      );
+      if (conflicts && !follower.fallen) return 'disputed';
+    }
+    return 'active';
   }
 
   lookup(pool: string, prefix: Cidr): Ownership | undefined {
