@@ -244,4 +244,17 @@ export const grants: readonly Regression[] = [
     patches: [{ file: 'cluster/exchange/stock.ts', search: ' + opening', replace: '' }],
     test: ['cluster/exchange/stock.test.ts', 'a committed block counts as moving'],
   },
+  {
+    name: 'assessIgnoresWaiting',
+    says: 'a recipient accepts a grant that conflicts with a record that waits for it',
+    fix: '242de46a',
+    patches: [
+      {
+        file: 'ownership/view.ts',
+        search: "if (conflicts && !follower.fallen) return 'disputed';",
+        replace: '',
+      },
+    ],
+    test: ['ownership/view.test.ts', '10.0.128.0/18 returns, ann merges the pool'],
+  },
 ];
