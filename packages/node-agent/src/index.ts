@@ -25,59 +25,54 @@ export {
 } from './agent/index.ts';
 export type { AddressWish, Allocation, AllocationRefusal } from './allocator/index.ts';
 export type {
-  AdditionPlan,
   AddressDetail,
   AddressHolder,
   AddressReport,
+  DroppedName,
+  GcReport,
+  LeakReport,
+  PodUse,
+  ReleaseReport,
+} from './report/addressTypes.ts';
+export type {
   AuthoritiesPlan,
   AuthoritiesReport,
-  BlockAddress,
-  BlockReport,
-  BlockUse,
-  CheckpointReport,
-  Counts,
+  KeyChangeReport,
+  MemberReport,
+  RevocationPlan,
+  TokenReport,
+} from './report/admittingTypes.ts';
+export type { BlockAddress, BlockReport } from './report/blockTypes.ts';
+export type { CheckpointReport } from './report/checkpoint.ts';
+export type { Counts } from './report/counts.ts';
+export type {
   DisputeReport,
   DisputesReport,
-  DroppedName,
-  EntryCode,
+  NamedMember,
+  RulingPlan,
+} from './report/disputeTypes.ts';
+export type { EntryCode, JournalEntry } from './report/journalTypes.ts';
+export type { MigratingMember, MigrationReport, MigrationStep } from './report/migrationTypes.ts';
+export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse } from './report/nodeTypes.ts';
+export type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './report/poolTypes.ts';
+export type {
   ForeignStatus,
   ForgetReport,
-  GcReport,
-  GrowthPlan,
   GuardianStatus,
   HoldingStatus,
-  JournalEntry,
-  KeyChangeReport,
-  LeakReport,
   LeaveReport,
   LossReport,
   LostBlock,
   MapPiece,
   MapReport,
   MapShare,
-  MemberReport,
-  MigratingMember,
-  MigrationReport,
-  MigrationStep,
-  NamedMember,
-  NodeAlarm,
-  NodeReport,
-  NodeTold,
   OfflineStatus,
   PeerStatus,
-  PodUse,
   PoolMap,
-  PoolPlan,
-  PoolReport,
   PoolStatus,
-  PoolUse,
   RecoveryStatus,
-  ReleaseReport,
-  RevocationPlan,
-  RulingPlan,
   Status,
   StatusAdvice,
   StatusAlarm,
-  TokenReport,
-} from './report/index.ts';
+} from './report/types.ts';
 export type { TokenWish } from './token/index.ts';

@@ -1,7 +1,9 @@
 /** What the agent tells as it happens. It is told everything anew after each pause, so nothing is ever missed. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { type Change, History, type Past, type Snapshot } from '../../src/history/index.ts';
-import type { JournalEntry, UseTold } from '../../src/report/index.ts';
+import { History } from '../../src/history/history.ts';
+import type { Change, Past, Snapshot } from '../../src/history/types.ts';
+import type { JournalEntry } from '../../src/report/journalTypes.ts';
+import type { UseTold } from '../../src/report/nodeTypes.ts';
 import type { Told } from '../map/others.ts';
 import { type Move, movesIn } from './moves.ts';
 

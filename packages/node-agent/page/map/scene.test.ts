@@ -1,6 +1,6 @@
 import { formatPrefix, prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import type { Snapshot } from '../../src/history/index.ts';
+import type { Snapshot } from '../../src/history/types.ts';
 import { closeUp, frameOf, lengthAt, maxScale, onMap, onScreen } from './camera.ts';
 import { areasAt, cellsOf, type Scene, sceneOf, sharesOf } from './scene.ts';
 

@@ -1,5 +1,6 @@
 /** Who has addresses in a block of this node, or one address of it. */
-import type { AddressDetail, BlockReport } from '../../src/report/index.ts';
+import type { AddressDetail } from '../../src/report/addressTypes.ts';
+import type { BlockReport } from '../../src/report/blockTypes.ts';
 import { useAnswer } from '../feed/useAnswer.ts';
 import type { Block } from '../map/scene.ts';
 

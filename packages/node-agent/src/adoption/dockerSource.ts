@@ -10,7 +10,8 @@ import { formatPrefix, parseAddress, prefixOf, subtract } from '@hedgerow/core/a
 import type { Allocator } from '../allocator/index.ts';
 import { type DockerNetwork, readAllNetworks, readNetwork } from '../docker/index.ts';
 import { addressesOfHost, inSandboxes } from '../leaks/index.ts';
-import { fileErrorText, shellWord } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
+import { shellWord } from '../report/terminal.ts';
 import { duplicatesHere } from './duplicates.ts';
 import { type ClusterState, heldHere, placeOf, rangesIn, readCluster } from './fence.ts';
 import { addressIn } from './goJson.ts';

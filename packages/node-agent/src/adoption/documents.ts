@@ -3,8 +3,8 @@ import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { stringify } from 'yaml';
-import { type InputKind, readInputText } from '../input/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { type InputKind, readInputText } from '../input/inputFile.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { badFile, type Fields, isFields } from './goJson.ts';
 import { type KeyPath, parseYaml, withScalar, type Yaml } from './kubectlYaml.ts';
 

@@ -2,7 +2,8 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { callAgent } from '../api/index.ts';
 import { machineNamespaces } from '../leaks/index.ts';
-import type { MigratingMember, NodeReport } from '../report/index.ts';
+import type { MigratingMember } from '../report/migrationTypes.ts';
+import type { NodeReport } from '../report/nodeTypes.ts';
 import { migrationOf, readCluster } from './fence.ts';
 import { groupBy } from './groupBy.ts';
 import type { Machine } from './machine.ts';

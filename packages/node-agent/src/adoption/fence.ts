@@ -3,7 +3,8 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { callAgent } from '../api/index.ts';
-import type { MigrationReport, MigrationStep, PoolReport } from '../report/index.ts';
+import type { MigrationReport, MigrationStep } from '../report/migrationTypes.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
 import { readBootId } from '../rundir/index.ts';
 import type { PoolRange, Site } from './types.ts';
 

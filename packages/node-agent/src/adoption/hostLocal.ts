@@ -15,8 +15,8 @@ import {
   sizeOf,
 } from '@hedgerow/core/address';
 import * as z from 'zod';
-import { readInputText } from '../input/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { readInputText } from '../input/inputFile.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { readText } from './documents.ts';
 import {
   addressIn,

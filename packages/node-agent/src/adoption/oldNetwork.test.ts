@@ -9,7 +9,7 @@ import { formatPrefix } from '@hedgerow/core/address';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { afterAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
-import type { PoolReport } from '../report/index.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
 import { newIpam } from './newIpam.ts';
 import { type ReadOptions, readLeases, readOldNetwork, type Source } from './oldNetwork.ts';
 

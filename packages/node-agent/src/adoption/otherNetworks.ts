@@ -9,7 +9,7 @@ import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { coversAll } from '@hedgerow/core/internal/fence';
 import { spanOf, spansOverlap } from '@hedgerow/core/internal/pool';
 import type { Allocator } from '../allocator/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { readText } from './documents.ts';
 import { type ClusterState, migrationOf } from './fence.ts';
 import { addressIn, cidrIn } from './goJson.ts';

@@ -1,7 +1,8 @@
 import { ok, refuse } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
 import { expect, it } from 'vitest';
-import type { MigrationReport, PoolReport } from '../report/index.ts';
+import type { MigrationReport } from '../report/migrationTypes.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
 import { type Facts, planSteps } from './plan.ts';
 import { planText, refusalsIn } from './planText.ts';
 

@@ -5,7 +5,7 @@
 import { must } from '@hedgerow/core';
 import { contains, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Allocator, Holder } from '../allocator/index.ts';
-import type { PoolReport } from '../report/index.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
 import { type ClusterState, heldHere, stageIn } from './fence.ts';
 import type { Locate } from './machine.ts';
 import type { Foreign, Step } from './types.ts';

@@ -19,7 +19,7 @@ import {
   withoutSpans,
 } from '@hedgerow/core/internal/pool';
 import { parsePoolSpec } from '@hedgerow/core/pool';
-import type { PoolReport } from '../report/index.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
 import type { ClusterState } from './fence.ts';
 import type { Plan } from './types.ts';
 

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';
 import { lastingName } from '@hedgerow/core/internal/podNames';
 import * as z from 'zod';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { cidrIn } from './goJson.ts';
 import { groupBy } from './groupBy.ts';
 import type { Foreign, Step } from './types.ts';

@@ -5,7 +5,7 @@ import { formatAddress, prefixOf } from '@hedgerow/core/address';
 import { maxHeld } from '@hedgerow/core/internal/fence';
 import type { Allocator } from '../allocator/index.ts';
 import { addressesOfHost } from '../leaks/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { duplicatesHere } from './duplicates.ts';
 import { type ClusterState, rangesIn, readCluster } from './fence.ts';
 import type { Fields } from './goJson.ts';

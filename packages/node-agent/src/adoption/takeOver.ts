@@ -9,7 +9,8 @@
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { noteSandboxes } from '../leaks/index.ts';
-import { fileErrorText, type MigrationStep } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
+import type { MigrationStep } from '../report/migrationTypes.ts';
 import { adopt, releaseEnded } from './adopt.ts';
 import {
   type ClusterState,

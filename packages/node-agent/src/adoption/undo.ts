@@ -6,7 +6,8 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { mergePrefixes, prefixOf } from '@hedgerow/core/address';
-import { fileErrorText, type MigrationStep } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
+import type { MigrationStep } from '../report/migrationTypes.ts';
 import { rememberedRanges } from './dockerSource.ts';
 import { readText } from './documents.ts';
 import {

@@ -1,27 +1,25 @@
-export { renewMember } from './admitting/index.ts';
+export { renewMember } from './admitting/renewMember.ts';
+export type { Born } from './birth/born.ts';
+export { foundAside, foundingPath, settleFounding } from './birth/foundAside.ts';
 export {
   authorityKeyPath,
-  type Born,
   type Founded,
-  foundAside,
-  foundingPath,
   type InitOptions,
   initCluster,
   initWithKey,
-  type JoinOptions,
-  joinCluster,
-  settleFounding,
-} from './birth/index.ts';
+} from './birth/initCluster.ts';
+export { type JoinOptions, joinCluster } from './birth/joinCluster.ts';
+export type { Log } from './contract/log.ts';
 export type {
   Agent,
   AgentEvents,
   AgentOptions,
   AttachmentName,
-  Log,
   Prepared,
   Unsafe,
-} from './contract/index.ts';
-export { openLoss } from './loss/index.ts';
-export type { MachineIds } from './machine/index.ts';
-export { finishReplacing, joinAnew, livingHere, memberIn } from './returning/index.ts';
-export { createAgent } from './start/index.ts';
+} from './contract/types.ts';
+export { openLoss } from './loss/openLoss.ts';
+export type { MachineIds } from './machine/machine.ts';
+export { finishReplacing, joinAnew, memberIn } from './returning/joinAnew.ts';
+export { livingHere } from './returning/livingHere.ts';
+export { createAgent } from './start/createAgent.ts';

@@ -3,12 +3,12 @@ import * as z from 'zod';
 import type {
   AddressDetail,
   AddressHolder,
-  BlockReport,
   DroppedName,
   GcReport,
-  LossReport,
   ReleaseReport,
-} from '../report/index.ts';
+} from '../report/addressTypes.ts';
+import type { BlockReport } from '../report/blockTypes.ts';
+import type { LossReport } from '../report/types.ts';
 import { count } from './schemas.ts';
 
 const holder: z.ZodType<AddressHolder> = z.object({

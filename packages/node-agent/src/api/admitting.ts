@@ -8,7 +8,7 @@ import type {
   MemberReport,
   RevocationPlan,
   TokenReport,
-} from '../report/index.ts';
+} from '../report/admittingTypes.ts';
 import { maxTokenTtlMs, type TokenWish } from '../token/index.ts';
 import {
   authoritiesPlanSchema,

@@ -8,7 +8,7 @@ import type {
   MemberReport,
   RevocationPlan,
   TokenReport,
-} from '../report/index.ts';
+} from '../report/admittingTypes.ts';
 import { rulingSchema } from './disputes.ts';
 import { changeSchema } from './poolSchemas.ts';
 

@@ -1,6 +1,7 @@
 /** The shapes of answers about members that go, for the OpenAPI description. */
 import * as z from 'zod';
-import type { ForgetReport, LeaveReport, NamedMember } from '../report/index.ts';
+import type { NamedMember } from '../report/disputeTypes.ts';
+import type { ForgetReport, LeaveReport } from '../report/types.ts';
 import { count, waiting } from './schemas.ts';
 
 /** `GET` and `POST /v1/forget` */

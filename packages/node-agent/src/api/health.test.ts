@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import type { Status } from '../report/index.ts';
+import type { Status } from '../report/types.ts';
 import { startHealth } from './health.ts';
 import { testAgent } from './testAgent.ts';
 

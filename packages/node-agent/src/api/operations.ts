@@ -4,16 +4,13 @@ import * as z from 'zod';
 import type {
   AddressDetail,
   AddressReport,
-  BlockReport,
   DroppedName,
   GcReport,
-  LossReport,
-  MapReport,
-  NodeAlarm,
-  NodeReport,
   ReleaseReport,
-  Status,
-} from '../report/index.ts';
+} from '../report/addressTypes.ts';
+import type { BlockReport } from '../report/blockTypes.ts';
+import type { NodeAlarm, NodeReport } from '../report/nodeTypes.ts';
+import type { LossReport, MapReport, Status } from '../report/types.ts';
 import {
   addressDetailSchema,
   blockSchema,

@@ -2,14 +2,10 @@
 
 import { alarms } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
-import type {
-  AddressReport,
-  CheckpointReport,
-  MapReport,
-  MigrationReport,
-  Status,
-  StatusAlarm,
-} from '../report/index.ts';
+import type { AddressReport } from '../report/addressTypes.ts';
+import type { CheckpointReport } from '../report/checkpoint.ts';
+import type { MigrationReport } from '../report/migrationTypes.ts';
+import type { MapReport, Status, StatusAlarm } from '../report/types.ts';
 
 /** What every refusal of the API says. */
 interface ErrorAnswer {

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { commonOptions, nodeOptions } from '../config/index.ts';
-import { shellWord } from '../report/index.ts';
+import { shellWord } from '../report/terminal.ts';
 import { camelCase, valuesOf } from './options.ts';
 import type { Surroundings } from './surroundings.ts';
 

@@ -4,7 +4,7 @@
  */
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import { truthOf } from '../config/index.ts';
-import { printable } from '../report/index.ts';
+import { printable } from '../report/printable.ts';
 import type { CommandContext } from './commands/types.ts';
 import { exitCodeOf } from './exitCodes.ts';
 import type { Io } from './io.ts';

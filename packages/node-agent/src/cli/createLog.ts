@@ -6,7 +6,8 @@ import { isatty } from 'node:tty';
 import pino from 'pino';
 import type { Log } from '../agent/index.ts';
 import type { LogLevel } from '../config/index.ts';
-import { entryText, printableText } from '../report/index.ts';
+import { entryText } from '../report/entryText.ts';
+import { printableText } from '../report/printable.ts';
 import { sayOn } from './sayOn.ts';
 
 const stderr = 2;

@@ -1,8 +1,8 @@
 /** The token that `init` prints: made from the state on disk, because no agent runs yet. */
 import type { Result } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
-import { invitation, makeToken } from '../agent/admitting/index.ts';
-import { tokenDialOf } from '../agent/machine/index.ts';
+import { invitation, makeToken } from '../agent/admitting/tokens.ts';
+import { tokenDialOf } from '../agent/machine/told.ts';
 import type { Config } from '../config/index.ts';
 import { openState } from '../store/index.ts';
 import type { TokenWish } from '../token/index.ts';

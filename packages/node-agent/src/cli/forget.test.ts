@@ -8,7 +8,8 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
 import { createKey, keyToBytes, sealKey, signerOf, verify, writeKey } from '../keys/index.ts';
-import type { ForgetReport, MemberReport, Status } from '../report/index.ts';
+import type { MemberReport } from '../report/admittingTypes.ts';
+import type { ForgetReport, Status } from '../report/types.ts';
 import { envIn, type Ran, runCommand } from './testCli.ts';
 
 const plan: ForgetReport = {

@@ -5,8 +5,8 @@
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { readInputText } from '../input/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { readInputText } from '../input/inputFile.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import type { Io } from './io.ts';
 
 /** Where a token may come from: exactly one of them. */

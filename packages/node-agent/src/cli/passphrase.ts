@@ -1,8 +1,8 @@
 /** Passphrases of keys: out of a file, or typed without being shown. Never a word of a command, which others can read. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { decodeInput, readInputBytes } from '../input/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { decodeInput, readInputBytes } from '../input/inputFile.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import type { CommandContext } from './commands/types.ts';
 
 type Asking = Pick<CommandContext, 'command' | 'io'>;

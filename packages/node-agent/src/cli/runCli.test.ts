@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { durationText, parseDuration } from '@hedgerow/core/pool';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { version } from '../report/index.ts';
+import { version } from '../report/version.ts';
 import { decodeToken } from '../token/index.ts';
 import { envIn, type Ran, runCommand } from './testCli.ts';
 

@@ -2,7 +2,7 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { Agent, Log } from '../agent/index.ts';
 import type { Config } from '../config/index.ts';
-import { version } from '../report/index.ts';
+import { version } from '../report/version.ts';
 import { tidyMemory } from './tidyMemory.ts';
 
 /** What must end before the agent does. */

@@ -2,9 +2,9 @@
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { readInputBytes } from '../input/index.ts';
+import { readInputBytes } from '../input/inputFile.ts';
 import type { AgentKey } from '../keys/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import type { CommandContext } from './commands/types.ts';
 import type { Io } from './io.ts';
 import { passphraseOf } from './passphrase.ts';

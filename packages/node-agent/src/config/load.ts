@@ -6,8 +6,8 @@
 import { issueText, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { parseDuration } from '@hedgerow/core/pool';
 import { parse } from 'yaml';
-import { readInputText } from '../input/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { readInputText } from '../input/inputFile.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { allOptions, type OptionSpec, variableOf } from './options.ts';
 import { defaultConfigFile } from './places.ts';
 import { type Config, fileSchema, toConfig } from './schema.ts';

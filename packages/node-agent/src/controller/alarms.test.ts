@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { PeerStatus } from '../report/index.ts';
+import type { PeerStatus } from '../report/types.ts';
 import { createAlarmPoll } from './alarms.ts';
 
 function peer(member: string, more: Partial<PeerStatus>): PeerStatus {

@@ -1,7 +1,8 @@
 /** Collects the alarms of all members through the agent of this node. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { alarm } from '@hedgerow/core/internal/diagnostics';
-import type { NodeAlarm, PeerStatus, Status } from '../report/index.ts';
+import type { NodeAlarm } from '../report/nodeTypes.ts';
+import type { PeerStatus, Status } from '../report/types.ts';
 
 /** Alarms by node name. A node that is missing did not answer, so its alarms are unknown. */
 export type AlarmsByNode = ReadonlyMap<string, readonly NodeAlarm[]>;

@@ -10,7 +10,7 @@ import type { Order } from '@hedgerow/core/entries';
 import type { Log } from '../agent/index.ts';
 import { callAgent, type Encoded, type Endpoint } from '../api/index.ts';
 import { type KubernetesClient, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
-import type { PeerStatus, Status } from '../report/index.ts';
+import type { PeerStatus, Status } from '../report/types.ts';
 import { createAlarmPoll } from './alarms.ts';
 import { decide } from './decide.ts';
 import { createReporter, type Reporter } from './events.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Memory } from '../forgetting/index.ts';
+import type { Memory } from '../forgetting/policy.ts';
 import type { NodeFacts } from '../kubernetes/index.ts';
-import type { PeerStatus } from '../report/index.ts';
+import type { PeerStatus } from '../report/types.ts';
 import { type Decision, decide, type Look } from './decide.ts';
 
 const day = 24 * 3_600_000;

@@ -8,9 +8,9 @@ import {
   type Observation,
   uniquelyNamed,
   wasTracked,
-} from '../forgetting/index.ts';
+} from '../forgetting/policy.ts';
 import type { Nodes } from '../kubernetes/index.ts';
-import type { PeerStatus } from '../report/index.ts';
+import type { PeerStatus } from '../report/types.ts';
 
 /** One look. */
 export interface Look extends Observation {

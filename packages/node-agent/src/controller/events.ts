@@ -5,7 +5,8 @@
 import { ok, type Result } from '@hedgerow/core';
 import { adviceFor } from '@hedgerow/core/internal/diagnostics';
 import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
-import { type NodeAlarm, printable } from '../report/index.ts';
+import type { NodeAlarm } from '../report/nodeTypes.ts';
+import { printable } from '../report/printable.ts';
 import type { AlarmsByNode } from './alarms.ts';
 
 /** Nodes have no namespace, and the API accepts their Events only in `default`. */

@@ -3,7 +3,7 @@
  * before it is kept in the same object, so that it is written by the holder alone.
  */
 import { ok, type Result } from '@hedgerow/core';
-import type { Memory } from '../forgetting/index.ts';
+import type { Memory } from '../forgetting/policy.ts';
 import type { KubernetesClient } from '../kubernetes/index.ts';
 
 /** https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/lease-v1/ */

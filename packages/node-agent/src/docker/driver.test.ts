@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { must, ok } from '@hedgerow/core';
 import { encodeEntry, signAddition } from '@hedgerow/core/entries';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { silent } from '../agent/contract/index.ts';
+import { silent } from '../agent/contract/log.ts';
 import { type Agent, createAgent, initCluster } from '../agent/index.ts';
 import { type Allocator, openAllocator } from '../allocator/index.ts';
 import { loadAuthorityKey, signerOf } from '../keys/index.ts';

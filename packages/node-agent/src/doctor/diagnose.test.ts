@@ -1,7 +1,8 @@
 import { recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, test } from 'vitest';
-import type { NodeReport, Status } from '../report/index.ts';
+import type { NodeReport } from '../report/nodeTypes.ts';
+import type { Status } from '../report/types.ts';
 import { checkAgent } from './agentChecks.ts';
 import { checks, diagnose } from './diagnose.ts';
 import { doctorText } from './doctorText.ts';

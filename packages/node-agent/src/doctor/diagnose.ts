@@ -1,5 +1,5 @@
 /** Everything that is looked at, in one table. Pure: what is known of the host comes in as facts. */
-import type { RecoveryStatus } from '../report/index.ts';
+import type { RecoveryStatus } from '../report/types.ts';
 import {
   checkAgent,
   checkClocks,

@@ -1,5 +1,7 @@
 /** A diagnosis for people. */
-import { plural, recoveryLines, type Screen, type Tone, tint } from '../report/index.ts';
+
+import { recoveryLines } from '../report/recoveryText.ts';
+import { plural, type Screen, type Tone, tint } from '../report/terminal.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Diagnosed } from './findings.ts';
 

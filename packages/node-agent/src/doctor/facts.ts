@@ -1,7 +1,8 @@
 /** What is known of a host before anybody judges it: plain data, so that each check can be tried with any host. */
 import type { Pool } from '@hedgerow/core/pool';
 import type { Config } from '../config/index.ts';
-import type { NodeReport, Status } from '../report/index.ts';
+import type { NodeReport } from '../report/nodeTypes.ts';
+import type { Status } from '../report/types.ts';
 import type { ForwardChain } from './firewall/chains.ts';
 
 /** Everything that checks look at. */

@@ -1,7 +1,9 @@
 /** Collects what checks look at. Each part works whatever became of the others. */
 import { callAgent } from '../api/index.ts';
 import type { Config } from '../config/index.ts';
-import { hostWarningsOf, type NodeReport, version } from '../report/index.ts';
+import { hostWarningsOf } from '../report/hostWarnings.ts';
+import type { NodeReport } from '../report/nodeTypes.ts';
+import { version } from '../report/version.ts';
 import { checkStateDirectory, openState } from '../store/index.ts';
 import { endpointOf, tryConnect } from './connect.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';

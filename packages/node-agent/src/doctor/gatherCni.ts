@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { readInputBytes } from '../input/index.ts';
+import { readInputBytes } from '../input/inputFile.ts';
 import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
 import { runProgram } from './runProgram.ts';
 

@@ -1,5 +1,5 @@
 /** The host's side of the network: without it containers have addresses and reach nobody. */
-import { plural, shellWord } from '../report/index.ts';
+import { plural, shellWord } from '../report/terminal.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fine, problem, skipped, warning } from './findings.ts';
 

@@ -1,5 +1,6 @@
 /** Whether containers can start on this node, and whether unreachable members hold space. */
-import { plural, type Status } from '../report/index.ts';
+import { plural } from '../report/terminal.ts';
+import type { Status } from '../report/types.ts';
 import type { AgentFacts } from './facts.ts';
 import { type Finding, problem, warning } from './findings.ts';
 

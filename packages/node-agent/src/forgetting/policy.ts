@@ -6,7 +6,7 @@
  * cluster the observing agent reaches only some members; there a member's guardians refuse the order while they reach it.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { PeerStatus, Status } from '../report/index.ts';
+import type { PeerStatus, Status } from '../report/types.ts';
 
 /** What outlives the caller. It holds no clock time: time is added up between observations, so a clock jump forgets no member. */
 export interface Memory {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { PeerStatus } from '../report/index.ts';
+import type { PeerStatus } from '../report/types.ts';
 import { forgetInMs, observeEveryMs, unattendedOrders, type Watch } from './unattended.ts';
 
 const minute = 60_000;

@@ -5,7 +5,7 @@
  * count toward this node's hourly limit.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { PeerStatus } from '../report/index.ts';
+import type { PeerStatus } from '../report/types.ts';
 import {
   dueToForget,
   graceMs,

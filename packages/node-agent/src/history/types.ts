@@ -9,7 +9,7 @@ import type {
   RecoveryStatus,
   Status,
   StatusAlarm,
-} from '../report/index.ts';
+} from '../report/types.ts';
 
 /** Rows by their keys. */
 export type Rows<Row> = Readonly<Record<string, Row>>;

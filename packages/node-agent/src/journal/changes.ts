@@ -4,7 +4,9 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
 import { poolProperties } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
-import { type News, type Status, shortId } from '../report/index.ts';
+import type { News } from '../report/journalTypes.ts';
+import { shortId } from '../report/terminal.ts';
+import type { Status } from '../report/types.ts';
 
 /** Names of members, for people. */
 export type NameOf = (member: MemberId) => string;

@@ -1,7 +1,9 @@
 /** What lasts: somebody is not heard, something is waited for, an alarm stands. It has a beginning and an end. */
 
 import { identityOf } from '@hedgerow/core/internal/diagnostics';
-import { type News, type Status, shortId } from '../report/index.ts';
+import type { News } from '../report/journalTypes.ts';
+import { shortId } from '../report/terminal.ts';
+import type { Status } from '../report/types.ts';
 
 /** Something that lasts, while it does. */
 export interface Condition {

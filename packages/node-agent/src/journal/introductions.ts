@@ -4,7 +4,7 @@
  */
 
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Status } from '../report/index.ts';
+import type { Status } from '../report/types.ts';
 
 /** How long a member may be without a name before it is told by its id. */
 const patienceMs = 10_000;

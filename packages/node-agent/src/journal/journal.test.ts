@@ -1,7 +1,8 @@
 import type { SignedRecord } from '@hedgerow/core/entries';
 import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { describe, expect, test } from 'vitest';
-import type { JournalEntry, Status } from '../report/index.ts';
+import type { JournalEntry } from '../report/journalTypes.ts';
+import type { Status } from '../report/types.ts';
 import { Journal } from './journal.ts';
 
 const birch = { member: '12D3b', name: 'birch', connected: true, lastHeardMs: 5 };

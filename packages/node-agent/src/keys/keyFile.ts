@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { geteuid } from 'node:process';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { type AgentKey, keyFromBytes, keyToBytes } from './agentKey.ts';
 import { isSealed, seal, unseal } from './sealed.ts';
 

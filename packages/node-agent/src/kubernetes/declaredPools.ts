@@ -7,7 +7,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { covers, formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
 import { namesBlock, poolProperties } from '@hedgerow/core/internal/pool';
 import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
-import type { PoolReport } from '../report/index.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
 
 /** What to do for one declaration that is new or edited. */
 export interface PoolStep {

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { type AddressesSeen, addressesSeen, readLinks, readNetFile } from '../leaks/index.ts';
-import type { AddressHolder } from '../report/index.ts';
+import type { AddressHolder } from '../report/addressTypes.ts';
 
 /** Undefined where they cannot be known. */
 export type ContainerMacs = (

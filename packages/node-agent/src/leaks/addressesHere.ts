@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
-import { eachInTurns } from '../turns/index.ts';
+import { eachInTurns } from '../turns/turns.ts';
 import {
   hasOwnRoot,
   inodeOrProblem,

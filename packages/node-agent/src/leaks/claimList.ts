@@ -17,7 +17,7 @@ import {
   type RunPlace,
   recordPath,
 } from '@hedgerow/core/claims';
-import { inTurns, type Steps } from '../turns/index.ts';
+import { inTurns, type Steps } from '../turns/turns.ts';
 
 /** A claim, and the path of the namespace for which it was made. */
 export interface NamedClaim {

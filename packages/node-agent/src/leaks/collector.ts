@@ -27,8 +27,8 @@ import {
   recordPath,
   setAside,
 } from '@hedgerow/core/claims';
-import type { LeakReport } from '../report/index.ts';
-import { eachInTurns, nextTurn } from '../turns/index.ts';
+import type { LeakReport } from '../report/addressTypes.ts';
+import { eachInTurns, nextTurn } from '../turns/turns.ts';
 import { addressesHere } from './addressesHere.ts';
 import type { ClaimList, NamedClaim } from './claimList.ts';
 import { judge, type Look } from './judge.ts';

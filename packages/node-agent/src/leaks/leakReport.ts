@@ -1,7 +1,7 @@
 /** Tells of one claim what became of it. */
 import { formatAddress } from '@hedgerow/core/address';
 import { type Files, listAttachment, type RunPlace } from '@hedgerow/core/claims';
-import type { LeakReport } from '../report/index.ts';
+import type { LeakReport } from '../report/addressTypes.ts';
 import type { NamedClaim } from './claimList.ts';
 
 /** With the address that the claim holds now; call it before the claim is freed. */

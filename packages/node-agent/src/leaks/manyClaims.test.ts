@@ -1,7 +1,7 @@
 import { onlyInterface } from '@hedgerow/core/claims';
 import { expect, test } from 'vitest';
-import { stepsPerTurn } from '../turns/index.ts';
 import { CountedFiles } from '../turns/testTurns.ts';
+import { stepsPerTurn } from '../turns/turns.ts';
 import { createClaimList } from './claimList.ts';
 import { apartMs, createCollector } from './collector.ts';
 import { readSight } from './sights.ts';

@@ -3,7 +3,7 @@
  * so another container with the same interface name behind the same inode is in a later namespace.
  */
 import { onlyInterface } from '@hedgerow/core/claims';
-import { eachInTurns } from '../turns/index.ts';
+import { eachInTurns } from '../turns/turns.ts';
 import type { NamedClaim } from './claimList.ts';
 
 /** The container id of each claim that has one interface name behind one inode. */

@@ -1,7 +1,7 @@
 /** Looks at the network namespaces of this machine, through /proc and the file system. Never throws. */
 import { existsSync, lstatSync, readdirSync, readlinkSync, statfsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { eachInTurns } from '../turns/index.ts';
+import { eachInTurns } from '../turns/turns.ts';
 import type { Blind, Namespaces } from './types.ts';
 
 /** Linux, include/uapi/linux/magic.h: NSFS_MAGIC. */

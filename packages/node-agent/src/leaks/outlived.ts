@@ -5,7 +5,7 @@
  * has no two interfaces of one name. So of two containers with an `eth0` in `web` one is somewhere else, or nowhere.
  */
 import { onlyInterface } from '@hedgerow/core/claims';
-import { eachInTurns } from '../turns/index.ts';
+import { eachInTurns } from '../turns/turns.ts';
 import type { NamedClaim } from './claimList.ts';
 import type { Sight } from './sights.ts';
 

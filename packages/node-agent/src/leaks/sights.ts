@@ -3,7 +3,7 @@
  * not forget it. Losing it is harmless: what was never seen is never freed.
  */
 import { type Files, isClaimId, type RunPlace } from '@hedgerow/core/claims';
-import { eachInTurns } from '../turns/index.ts';
+import { eachInTurns } from '../turns/turns.ts';
 
 /** A namespace that was seen under its name. */
 export interface Sight {

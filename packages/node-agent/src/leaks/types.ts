@@ -1,5 +1,5 @@
 /** What leak collection must know of the machine, and what it tells. */
-import type { LeakReport } from '../report/index.ts';
+import type { LeakReport } from '../report/addressTypes.ts';
 
 /**
  * A directory in which names of network namespaces are kept. `id` says which directory of which file

@@ -17,7 +17,7 @@ import {
 import { firstEstate, type Holding } from '@hedgerow/core/estate';
 import { decodeGenesis } from '@hedgerow/core/membership';
 import { authorityKeyPath, type Born, initCluster, joinCluster } from '../agent/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { nodeFiles, readBlockNotes } from '../rundir/index.ts';
 import {
   databasePath,

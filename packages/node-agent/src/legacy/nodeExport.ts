@@ -2,8 +2,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Prefix, parseCidr, prefixOf } from '@hedgerow/core/address';
 import * as z from 'zod';
-import { readInputText } from '../input/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { readInputText } from '../input/inputFile.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 
 /** The first field of an export. */
 export const exportFormat = 'hedgerow/623671a-export/1';

@@ -4,7 +4,7 @@ import type { SignedRecord } from '@hedgerow/core/entries';
 import { expect, test } from 'vitest';
 import type { AgentEvents } from '../agent/index.ts';
 import { testAgent } from '../api/testAgent.ts';
-import type { Status } from '../report/index.ts';
+import type { Status } from '../report/types.ts';
 import { createMetrics, type Measured } from './metrics.ts';
 
 const events = new EventEmitter<AgentEvents>();

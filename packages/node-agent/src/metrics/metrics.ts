@@ -1,8 +1,9 @@
 /** What Prometheus reads of a running agent. Names and units are those of docs/reference/metrics.md, which a test compares. */
 import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Agent } from '../agent/index.ts';
-import type { Counts, Status } from '../report/index.ts';
-import { eachInTurns } from '../turns/index.ts';
+import type { Counts } from '../report/counts.ts';
+import type { Status } from '../report/types.ts';
+import { eachInTurns } from '../turns/turns.ts';
 import { podMetric } from './podMetric.ts';
 import { capacityOf, withheldOf } from './poolSpace.ts';
 

@@ -1,6 +1,6 @@
 /** The one metric that has a sample per pod. prom-client would format all samples in one turn of the event loop. */
-import type { PodUse } from '../report/index.ts';
-import { eachInTurns } from '../turns/index.ts';
+import type { PodUse } from '../report/addressTypes.ts';
+import { eachInTurns } from '../turns/turns.ts';
 
 const name = 'hedgerow_pod_addresses';
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { PoolReport, PoolStatus } from '../report/index.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
+import type { PoolStatus } from '../report/types.ts';
 import { capacityOf, withheldOf } from './poolSpace.ts';
 
 const shape = { name: 'p', prefix: '10.0.0.0/16', blockLength: 26 };

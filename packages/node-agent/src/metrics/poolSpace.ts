@@ -2,7 +2,8 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import { automaticIn, countSpans } from '@hedgerow/core/internal/pool';
-import type { PoolReport, PoolStatus } from '../report/index.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
+import type { PoolStatus } from '../report/types.ts';
 
 /** The addresses that this node may allocate automatically, free or in use. A disabled pool has none. */
 export function capacityOf({ holdings, free }: PoolStatus): number {

@@ -6,7 +6,7 @@
  * connections to their own source address. The table stays while the agent is down, as its routes do.
  */
 import { execFile } from 'node:child_process';
-import type { PoolReport } from '../report/index.ts';
+import type { PoolReport } from '../report/poolTypes.ts';
 
 type Routed = Pick<PoolReport, 'prefix' | 'routes' | 'grownFrom'>;
 

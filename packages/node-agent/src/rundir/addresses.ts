@@ -22,8 +22,8 @@ import {
   type RunPlace,
 } from '@hedgerow/core/claims';
 import { areas, parseAddressName } from '@hedgerow/core/internal/scans';
-import type { AddressReport } from '../report/index.ts';
-import type { Steps } from '../turns/index.ts';
+import type { AddressReport } from '../report/addressTypes.ts';
+import type { Steps } from '../turns/turns.ts';
 
 /** Asked about each block, and then about each address of an accepted block, as a prefix of full length. The rest is not read. */
 export type AddressFilter = (pool: string, prefix: Prefix) => boolean;

@@ -14,7 +14,7 @@ import {
   undoClaim,
 } from '@hedgerow/core/claims';
 import { type Namespaces, namespaceState, readSight } from '../leaks/index.ts';
-import type { AddressHolder, ReleaseReport } from '../report/index.ts';
+import type { AddressHolder, ReleaseReport } from '../report/addressTypes.ts';
 
 /** One address in its block. */
 export interface AddressPlace {

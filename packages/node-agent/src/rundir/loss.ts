@@ -27,7 +27,7 @@ import {
   unmarkedBlocks,
 } from '@hedgerow/core/claims';
 import type { AddressesSeen, Namespaces } from '../leaks/index.ts';
-import type { LossReport, LostBlock } from '../report/index.ts';
+import type { LossReport, LostBlock } from '../report/types.ts';
 import { type BlockContext, type BlockRef, lossOf } from './blocks.ts';
 
 /** What `createLoss` needs. */

@@ -8,8 +8,13 @@ import {
   writeOwners,
 } from '@hedgerow/core/claims';
 import type { ClaimList, Namespaces } from '../leaks/index.ts';
-import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../report/index.ts';
-import { atOnce, inTurns } from '../turns/index.ts';
+import type {
+  AddressHolder,
+  AddressReport,
+  PodUse,
+  ReleaseReport,
+} from '../report/addressTypes.ts';
+import { atOnce, inTurns } from '../turns/turns.ts';
 import { type AddressFilter, addressSteps } from './addresses.ts';
 import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
 import { podUseOf } from './podUse.ts';

@@ -11,7 +11,7 @@ import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import { addressesSeen, machineNamespaces, type Namespaces } from '../leaks/index.ts';
-import type { GcReport } from '../report/index.ts';
+import type { GcReport } from '../report/addressTypes.ts';
 import { type NoteStore, readBlockNotes } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
 import {

@@ -3,8 +3,8 @@ import { drainBlock, listAttachments, setAside, undrainBlock } from '@hedgerow/c
 import { expect, test } from 'vitest';
 import { createClaimList } from '../leaks/index.ts';
 import { TestMachine } from '../leaks/testMachine.ts';
-import { stepsPerTurn } from '../turns/index.ts';
 import { CountedFiles } from '../turns/testTurns.ts';
+import { stepsPerTurn } from '../turns/turns.ts';
 import { createRunAddresses } from './runAddresses.ts';
 import { createUpkeep } from './upkeep.ts';
 

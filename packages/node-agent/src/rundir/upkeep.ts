@@ -7,8 +7,8 @@ import {
   createCollector,
   type Namespaces,
 } from '../leaks/index.ts';
-import type { GcReport } from '../report/index.ts';
-import { inTurns, type Steps } from '../turns/index.ts';
+import type { GcReport } from '../report/addressTypes.ts';
+import { inTurns, type Steps } from '../turns/turns.ts';
 
 /** What the looks need. */
 export interface UpkeepContext {

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { loadKey } from '../keys/index.ts';
-import { fileErrorText } from '../report/index.ts';
+import { fileErrorText } from '../report/fileErrorText.ts';
 import { syncDirectory } from './createStore.ts';
 import { keyPath, openState } from './state.ts';
 import { databasePath } from './store.ts';

@@ -3,8 +3,8 @@ import { hasConfirmedQuorum, isIsolated } from '@hedgerow/core/internal/recovery
 import { type FaultEvent, type SimNode, tellForget } from '@hedgerow/core/testing';
 import { isApart } from '../agent/status/apart.ts';
 import { silentFor } from '../agent/status/silence.ts';
-import { observeEveryMs, unattendedOrders, type Watch } from '../forgetting/index.ts';
-import type { PeerStatus } from '../report/index.ts';
+import { observeEveryMs, unattendedOrders, type Watch } from '../forgetting/unattended.ts';
+import type { PeerStatus } from '../report/types.ts';
 
 /** Sets the option on all present and future nodes, until the faults end. */
 export const forgetAfter: FaultEvent = {

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { NodeTold, UseTold } from '../report/index.ts';
+import type { NodeTold, UseTold } from '../report/nodeTypes.ts';
 import { Inquiry } from './inquiry.ts';
 
 beforeEach(() => vi.useFakeTimers());

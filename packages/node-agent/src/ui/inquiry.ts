@@ -4,7 +4,7 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentHandle } from '../api/handle.ts';
-import type { PoolUse, UseTold } from '../report/index.ts';
+import type { PoolUse, UseTold } from '../report/nodeTypes.ts';
 
 const [everyMs, pauseMs] = [10_000, 500];
 /** What a member said is forgotten when it gave no answer so often since. */

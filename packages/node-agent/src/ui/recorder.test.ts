@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { AgentEvents } from '../agent/index.ts';
 import { testAgent } from '../api/testAgent.ts';
-import type { Change } from '../history/index.ts';
+import type { Change } from '../history/types.ts';
 import { Recorder, type Watched } from './recorder.ts';
 
 beforeEach(() => vi.useFakeTimers());

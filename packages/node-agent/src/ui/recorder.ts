@@ -4,7 +4,9 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentHandle } from '../api/handle.ts';
-import { type Change, difference, History, type Past, type Snapshot } from '../history/index.ts';
+import { difference } from '../history/changes.ts';
+import { History } from '../history/history.ts';
+import type { Change, Past, Snapshot } from '../history/types.ts';
 import { mapTables, statusTables } from './takeSnapshot.ts';
 
 /** What of an agent is looked at. */

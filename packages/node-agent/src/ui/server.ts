@@ -9,7 +9,7 @@ import { operations } from '../api/operations.ts';
 import { Router, send as sendBody } from '../api/router.ts';
 import { type ApiServer, addOperations } from '../api/server.ts';
 import { addStream } from '../api/stream.ts';
-import type { JournalEntry } from '../report/index.ts';
+import type { JournalEntry } from '../report/journalTypes.ts';
 import { admit, headers } from './guard.ts';
 import { Inquiry } from './inquiry.ts';
 import type { PageFile } from './page.ts';

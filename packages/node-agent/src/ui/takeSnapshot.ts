@@ -7,14 +7,10 @@ import {
   type NoticeRow,
   type Rows,
   type Snapshot,
-} from '../history/index.ts';
-import {
-  hostWarningsOf,
-  type MapReport,
-  type MemberReport,
-  type PeerStatus,
-  type Status,
-} from '../report/index.ts';
+} from '../history/types.ts';
+import type { MemberReport } from '../report/admittingTypes.ts';
+import { hostWarningsOf } from '../report/hostWarnings.ts';
+import type { MapReport, PeerStatus, Status } from '../report/types.ts';
 
 const minuteMs = 60_000;
 

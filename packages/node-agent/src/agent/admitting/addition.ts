@@ -7,8 +7,8 @@ import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import { largeBlockLength, namesBlock, withLiftableExclusions } from '@hedgerow/core/internal/pool';
 import { keystoneOf } from '@hedgerow/core/membership';
 import { checkPools, type Pool } from '@hedgerow/core/pool';
-import type { AdditionPlan } from '../../report/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { AdditionPlan } from '../../report/poolTypes.ts';
+import type { Parts } from '../parts/parts.ts';
 import { checkAuthority } from './authorities.ts';
 import { checkSettings } from './pools.ts';
 

@@ -3,8 +3,8 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { maxAuthorities } from '@hedgerow/core/entries';
 import { isMemberId } from '../../keys/index.ts';
-import type { AuthoritiesPlan, AuthoritiesReport } from '../../report/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { AuthoritiesPlan, AuthoritiesReport } from '../../report/admittingTypes.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** Refuses whose word does not count, as `not-authority`. */
 export function checkAuthority(current: readonly MemberId[], writer: MemberId): Result<void> {

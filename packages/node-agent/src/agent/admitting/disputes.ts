@@ -4,9 +4,14 @@ import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Contender, Dispute } from '@hedgerow/core/ownership';
 import { settlementOf } from '@hedgerow/core/replica';
-import type { DisputeReport, DisputesReport, NamedMember, RulingPlan } from '../../report/index.ts';
-import { findMember } from '../departures/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type {
+  DisputeReport,
+  DisputesReport,
+  NamedMember,
+  RulingPlan,
+} from '../../report/disputeTypes.ts';
+import { findMember } from '../departures/findMember.ts';
+import type { Parts } from '../parts/parts.ts';
 import { checkAuthority } from './authorities.ts';
 
 /** A member that lies can sign any number. */

@@ -1,7 +1,7 @@
 import { ok } from '@hedgerow/core';
 import { expect, it } from 'vitest';
-import { createRollCall } from '../entrance/index.ts';
-import type { Parts } from '../parts/index.ts';
+import { createRollCall } from '../entrance/rollCall.ts';
+import type { Parts } from '../parts/parts.ts';
 import { changeKey } from './keyChange.ts';
 
 it('in a large cluster members that are not connected are called, once, to say that they have the new key', async () => {

@@ -1,9 +1,9 @@
 /** How operators change the pre-shared key. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { isLargeCluster } from '@hedgerow/core/cluster';
-import type { KeyChangeReport } from '../../report/index.ts';
-import { calledEachSecond } from '../entrance/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { KeyChangeReport } from '../../report/admittingTypes.ts';
+import { calledEachSecond } from '../entrance/rollCall.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** See `Agent.changeKey`. */
 export function changeKey(

@@ -6,11 +6,11 @@ import type { GuardianSet } from '@hedgerow/core/estate';
 import { levelOfEntry } from '@hedgerow/core/internal/levels';
 import { quorumOf } from '@hedgerow/core/register';
 import { verify } from '../../keys/index.ts';
-import type { MemberReport, RevocationPlan } from '../../report/index.ts';
+import type { MemberReport, RevocationPlan } from '../../report/admittingTypes.ts';
 import { readClusterEntry } from '../../token/index.ts';
-import { findMember } from '../departures/index.ts';
-import { checkLevel } from '../entrance/index.ts';
-import type { Parts } from '../parts/index.ts';
+import { findMember } from '../departures/findMember.ts';
+import { checkLevel } from '../entrance/levels.ts';
+import type { Parts } from '../parts/parts.ts';
 import { checkAuthority } from './authorities.ts';
 
 /** See `Agent.members`. */

@@ -7,10 +7,10 @@ import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/entrie
 import { type Pool, parsePoolSpec } from '@hedgerow/core/pool';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { createKey, loadAuthorityKey, signerOf } from '../../keys/index.ts';
-import type { PoolReport } from '../../report/index.ts';
-import { initCluster } from '../birth/index.ts';
-import type { Agent } from '../contract/index.ts';
-import { createAgent } from '../start/index.ts';
+import type { PoolReport } from '../../report/poolTypes.ts';
+import { initCluster } from '../birth/initCluster.ts';
+import type { Agent } from '../contract/types.ts';
+import { createAgent } from '../start/createAgent.ts';
 
 let home = '';
 let agent: Agent;

@@ -34,9 +34,11 @@ import {
   parseProperties,
 } from '@hedgerow/core/pool';
 import { suggest } from '../../config/suggest.ts';
-import type { AddressReport, PoolPlan, PoolReport } from '../../report/index.ts';
-import { checkLevel } from '../entrance/index.ts';
-import { type Parts, restMsOf } from '../parts/index.ts';
+import type { AddressReport } from '../../report/addressTypes.ts';
+import type { PoolPlan, PoolReport } from '../../report/poolTypes.ts';
+import { checkLevel } from '../entrance/levels.ts';
+import { restMsOf } from '../parts/assemble.ts';
+import type { Parts } from '../parts/parts.ts';
 import { checkAuthority } from './authorities.ts';
 
 const keys = poolProperties.flatMap(({ key, alias }) => (alias === undefined ? key : [alias, key]));

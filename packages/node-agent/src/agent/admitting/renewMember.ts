@@ -2,7 +2,7 @@
 import { type Result, refuse } from '@hedgerow/core';
 import { openState } from '../../store/index.ts';
 import { decodeToken } from '../../token/index.ts';
-import { renewKey } from '../entrance/index.ts';
+import { renewKey } from '../entrance/preSharedKeys.ts';
 
 /**
  * Takes the key out of a token of the member's own cluster. Its agent must not run. False where it had that key already. Codes: those of a token and of a state

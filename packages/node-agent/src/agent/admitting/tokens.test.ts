@@ -3,7 +3,7 @@ import { Admissions } from '@hedgerow/core/membership';
 import { expect, it } from 'vitest';
 import { createKey, signerOf } from '../../keys/index.ts';
 import { invite, type TokenWish } from '../../token/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 import { createToken } from './tokens.ts';
 
 const network = `sha256:${'0'.repeat(64)}`;

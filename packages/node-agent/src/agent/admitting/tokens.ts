@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import { createKey, seedOf, signerOf } from '../../keys/index.ts';
-import type { TokenReport } from '../../report/index.ts';
+import type { TokenReport } from '../../report/admittingTypes.ts';
 import type { KnownToken, State } from '../../store/index.ts';
 import {
   decodeInvitation,
@@ -13,9 +13,10 @@ import {
   timeText,
   tokenText,
 } from '../../token/index.ts';
-import type { Prepared } from '../contract/index.ts';
-import { tokenDialOf, withMember } from '../machine/index.ts';
-import { listenOf, type Parts } from '../parts/index.ts';
+import type { Prepared } from '../contract/types.ts';
+import { tokenDialOf, withMember } from '../machine/told.ts';
+import { listenOf } from '../parts/network.ts';
+import type { Parts } from '../parts/parts.ts';
 import { whyUnheard } from './members.ts';
 
 /** See `Agent.createToken`. */

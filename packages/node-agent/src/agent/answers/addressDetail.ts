@@ -14,11 +14,14 @@ import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressDetail, ForeignStatus, ReleaseReport } from '../../report/index.ts';
+import type { AddressDetail, ReleaseReport } from '../../report/addressTypes.ts';
+import type { ForeignStatus } from '../../report/types.ts';
 import { isExcluded } from '../../routes/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
-import type { Parts } from '../parts/index.ts';
-import { type Held, heldInForce, placeOf, restMsOf, withoutHostsHere } from '../parts/index.ts';
+import { placeOf, restMsOf } from '../parts/assemble.ts';
+import { type Held, heldInForce } from '../parts/held.ts';
+import type { Parts } from '../parts/parts.ts';
+import { withoutHostsHere } from '../parts/poolsHere.ts';
 
 interface Located {
   readonly address: Address;

@@ -5,8 +5,8 @@ import { allocate as allocateOn, wishKinds } from '../../allocator/allocate.ts';
 import type { Ground } from '../../allocator/ground.ts';
 import { release as releaseOn } from '../../allocator/held.ts';
 import { nodeHost } from '../../allocator/host.ts';
-import type { Agent, AttachmentName } from '../contract/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { Agent, AttachmentName } from '../contract/types.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** The network of attachments that have only a name. */
 const library = 'library';

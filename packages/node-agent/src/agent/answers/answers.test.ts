@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { must, ok } from '@hedgerow/core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { decodeToken } from '../../token/index.ts';
-import { initCluster } from '../birth/index.ts';
-import type { Agent } from '../contract/index.ts';
-import { createAgent } from '../start/index.ts';
+import { initCluster } from '../birth/initCluster.ts';
+import type { Agent } from '../contract/types.ts';
+import { createAgent } from '../start/createAgent.ts';
 
 let home = '';
 let agent: Agent;

@@ -12,9 +12,10 @@ import {
 } from '@hedgerow/core/address';
 import { bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
 import { blockState, restLeft } from '@hedgerow/core/claims';
-import type { BlockAddress, BlockReport } from '../../report/index.ts';
+import type { BlockAddress, BlockReport } from '../../report/blockTypes.ts';
 import { nodeFiles } from '../../rundir/index.ts';
-import { type Parts, placeOf, restMsOf } from '../parts/index.ts';
+import { placeOf, restMsOf } from '../parts/assemble.ts';
+import type { Parts } from '../parts/parts.ts';
 
 type Holders = ReadonlyMap<string, NonNullable<BlockAddress['holder']>>;
 

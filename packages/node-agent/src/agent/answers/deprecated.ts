@@ -1,7 +1,7 @@
 /** Calls of an agent as release 623671a took them. */
 import { type Result, refuse } from '@hedgerow/core';
 import type { TokenWish } from '../../token/index.ts';
-import type { Agent, Prepared } from '../contract/index.ts';
+import type { Agent, Prepared } from '../contract/types.ts';
 
 type Calls = Pick<Agent, 'createToken' | 'forget'>;
 

@@ -2,8 +2,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { bitsOf, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { keptAt } from '@hedgerow/core/internal/names';
-import type { DroppedName } from '../../report/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { DroppedName } from '../../report/addressTypes.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** Refusals: `address`, `not-kept`. */
 export function dropName({ pools, shell }: Parts, text: string): Result<DroppedName> {

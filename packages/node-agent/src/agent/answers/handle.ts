@@ -1,39 +1,27 @@
 /** The agent's public face, over its parts. */
 import { checkOptions, type OptionKinds } from '@hedgerow/core';
-import { mapReport } from '../../report/index.ts';
+import { mapReport } from '../../report/mapReport.ts';
 import { takeAddNotes } from '../../rundir/index.ts';
-import {
-  changeKey,
-  createToken,
-  listAuthorities,
-  listDisputes,
-  listMembers,
-  listPools,
-  listTokens,
-  planAddition,
-  planAuthorities,
-  planGrowth,
-  planPool,
-  planRevocation,
-  planRuling,
-  publishMembership,
-  revokeToken,
-} from '../admitting/index.ts';
-import type { Agent } from '../contract/index.ts';
-import { aboutForget, forget, leave, leaveReport, orderLeave } from '../departures/index.ts';
-import { migrate } from '../migrations/index.ts';
-import { type Parts, placeOf } from '../parts/index.ts';
-import {
-  askAlarms,
-  askNode,
-  checkpointOf,
-  countsOf,
-  migrationsOf,
-  nodesOf,
-  readinessOf,
-  recoveryOf,
-  statusOf,
-} from '../status/index.ts';
+import { planAddition } from '../admitting/addition.ts';
+import { listAuthorities, planAuthorities } from '../admitting/authorities.ts';
+import { listDisputes, planRuling } from '../admitting/disputes.ts';
+import { planGrowth } from '../admitting/growth.ts';
+import { changeKey } from '../admitting/keyChange.ts';
+import { listMembers, planRevocation, publishMembership } from '../admitting/members.ts';
+import { listPools, planPool } from '../admitting/pools.ts';
+import { createToken, listTokens, revokeToken } from '../admitting/tokens.ts';
+import type { Agent } from '../contract/types.ts';
+import { aboutForget, forget, leave, leaveReport } from '../departures/departures.ts';
+import { orderLeave } from '../departures/orderLeave.ts';
+import { migrate } from '../migrations/migrate.ts';
+import { placeOf } from '../parts/assemble.ts';
+import type { Parts } from '../parts/parts.ts';
+import { askAlarms } from '../status/alarms.ts';
+import { checkpointOf } from '../status/checkpoint.ts';
+import { migrationsOf } from '../status/migrations.ts';
+import { askNode, nodesOf } from '../status/nodes.ts';
+import { recoveryOf } from '../status/recovery.ts';
+import { countsOf, readinessOf, statusOf } from '../status/reports.ts';
 import { releaseAddress, showAddress } from './addressDetail.ts';
 import { allocate, release } from './allocate.ts';
 import { showBlock } from './blockDetail.ts';

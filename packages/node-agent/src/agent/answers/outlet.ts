@@ -3,7 +3,7 @@
  * listen. Example: a node finds at its start that its machine is another one. Its alarm waits for the program's listener.
  */
 import { EventEmitter } from 'node:events';
-import type { Agent, AgentEvents } from '../contract/index.ts';
+import type { Agent, AgentEvents } from '../contract/types.ts';
 
 const names: Readonly<Record<keyof AgentEvents, true>> = {
   ready: true,

@@ -1,9 +1,9 @@
 /** An operator confirms a checkpoint that this node cannot confirm itself. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
-import type { CheckpointReport } from '../../report/index.ts';
-import type { Parts } from '../parts/index.ts';
-import { checkpointOf } from '../status/index.ts';
+import type { CheckpointReport } from '../../report/checkpoint.ts';
+import type { Parts } from '../parts/parts.ts';
+import { checkpointOf } from '../status/checkpoint.ts';
 import { stopped } from './untilReady.ts';
 
 /** The checkpoint is taken once it is stored and no register write is in flight. Milliseconds. */

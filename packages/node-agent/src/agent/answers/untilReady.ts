@@ -1,7 +1,7 @@
 /** Waits for an agent that gives out addresses. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { Agent } from '../contract/index.ts';
-import { givesAddresses } from '../status/index.ts';
+import type { Agent } from '../contract/types.ts';
+import { givesAddresses } from '../status/givesAddresses.ts';
 
 /** See `Agent.untilReady`. `ending`: aborted when the agent stops. */
 export function untilReady(

@@ -6,17 +6,10 @@ import { genesisHoldings } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openState, prepareKey } from '../../store/index.ts';
-import {
-  bornIn,
-  foundAside,
-  foundingPath,
-  type InitOptions,
-  initCluster,
-  type JoinOptions,
-  joinCluster,
-  settleFounding,
-  storedGenesis,
-} from './index.ts';
+import { bornIn, storedGenesis } from './born.ts';
+import { foundAside, foundingPath, settleFounding } from './foundAside.ts';
+import { type InitOptions, initCluster } from './initCluster.ts';
+import { type JoinOptions, joinCluster } from './joinCluster.ts';
 
 let home: string;
 beforeEach(() => {

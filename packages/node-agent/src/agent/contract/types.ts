@@ -7,42 +7,38 @@ import type { GiveUpOrder, MemberBody, Order, SignedRecord } from '@hedgerow/cor
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressWish, Allocation, AllocationRefusal } from '../../allocator/index.ts';
 import type {
-  AdditionPlan,
   AddressDetail,
   AddressReport,
+  DroppedName,
+  GcReport,
+  PodUse,
+  ReleaseReport,
+} from '../../report/addressTypes.ts';
+import type {
   AuthoritiesPlan,
   AuthoritiesReport,
-  BlockReport,
-  CheckpointReport,
-  Counts,
-  DisputesReport,
-  DroppedName,
-  ForgetReport,
-  GcReport,
-  GrowthPlan,
-  JournalEntry,
   KeyChangeReport,
+  MemberReport,
+  RevocationPlan,
+  TokenReport,
+} from '../../report/admittingTypes.ts';
+import type { BlockReport } from '../../report/blockTypes.ts';
+import type { CheckpointReport } from '../../report/checkpoint.ts';
+import type { Counts } from '../../report/counts.ts';
+import type { DisputesReport, NamedMember, RulingPlan } from '../../report/disputeTypes.ts';
+import type { JournalEntry } from '../../report/journalTypes.ts';
+import type { MigrationReport, MigrationStep } from '../../report/migrationTypes.ts';
+import type { NodeAlarm, NodeReport, NodeTold } from '../../report/nodeTypes.ts';
+import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../../report/poolTypes.ts';
+import type {
+  ForgetReport,
   LeaveReport,
   LossReport,
   MapReport,
-  MemberReport,
-  MigrationReport,
-  MigrationStep,
-  NamedMember,
-  NodeAlarm,
-  NodeReport,
-  NodeTold,
-  PodUse,
-  PoolPlan,
-  PoolReport,
-  ReleaseReport,
-  RevocationPlan,
-  RulingPlan,
   Status,
-  TokenReport,
-} from '../../report/index.ts';
+} from '../../report/types.ts';
 import type { TokenWish } from '../../token/index.ts';
-import type { MachineIds } from '../machine/index.ts';
+import type { MachineIds } from '../machine/machine.ts';
 import type { Log } from './log.ts';
 
 /** Options of `createAgent`. Only `stateDir` is required. */

@@ -3,7 +3,7 @@ import { must, ok } from '@hedgerow/core';
 import { createNode, type Input } from '@hedgerow/core/cluster';
 import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it } from 'vitest';
-import { nothingYet, type Parts } from '../parts/index.ts';
+import { nothingYet, type Parts } from '../parts/parts.ts';
 import {
   aboutForget,
   checkNotLeft,

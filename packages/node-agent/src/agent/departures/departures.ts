@@ -4,11 +4,14 @@ import { type Alarm, alarmsOf, stillUsed, waitingOf } from '@hedgerow/core/clust
 import type { MemberId } from '@hedgerow/core/crypto';
 import { isOrdered, type Order } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import { type ForgetReport, type LeaveReport, reportedSize } from '../../report/index.ts';
+import { reportedSize } from '../../report/mapReport.ts';
+import type { ForgetReport, LeaveReport } from '../../report/types.ts';
 import type { State } from '../../store/index.ts';
-import type { Unsafe } from '../contract/index.ts';
-import type { Forgotten, Parts } from '../parts/index.ts';
-import { answeringMembers, silentFor, statusOf, withNames } from '../status/index.ts';
+import type { Unsafe } from '../contract/types.ts';
+import type { Forgotten, Parts } from '../parts/parts.ts';
+import { answeringMembers } from '../status/dials.ts';
+import { statusOf, withNames } from '../status/reports.ts';
+import { silentFor } from '../status/silence.ts';
 import { findMember } from './findMember.ts';
 import { giveUp, notOrdered } from './giveUp.ts';
 

@@ -13,10 +13,10 @@ import {
   observeEveryMs,
   unattendedOrders,
   type Watch,
-} from '../../forgetting/index.ts';
-import type { AgentOptions } from '../contract/index.ts';
-import type { Forgotten, Parts } from '../parts/index.ts';
-import { statusOf, withNames } from '../status/index.ts';
+} from '../../forgetting/unattended.ts';
+import type { AgentOptions } from '../contract/types.ts';
+import type { Forgotten, Parts } from '../parts/parts.ts';
+import { statusOf, withNames } from '../status/reports.ts';
 import { forget } from './departures.ts';
 
 const limitNote = 'forgotten within the hour';

@@ -6,7 +6,7 @@ import { type RecordId, recordId, type SignedRecord } from '@hedgerow/core/entri
 import { decodeProof } from '@hedgerow/core/register';
 import type { Replica } from '@hedgerow/core/replica';
 import * as z from 'zod';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 
 const note = 'hosts of blocks in hold-down';
 const shape = z.record(z.string(), z.array(z.array(z.string())));

@@ -2,8 +2,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type GiveUpOrder, isGiveUpOrdered } from '@hedgerow/core/entries';
-import type { Unsafe } from '../contract/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { Unsafe } from '../contract/types.ts';
+import type { Parts } from '../parts/parts.ts';
 import { findMember } from './findMember.ts';
 
 /**

@@ -3,7 +3,7 @@
  * time of its last quorum is stored, so that neither a restart nor a reboot begins the count again.
  */
 import { hasConfirmedQuorum, isIsolated, isKeptAlone } from '@hedgerow/core/internal/recovery';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 
 const note = 'last quorum';
 

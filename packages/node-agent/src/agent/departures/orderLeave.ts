@@ -1,8 +1,8 @@
 /** `leave` of another node: an operator's word, signed, which any member passes on to the one that it is about. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { isLeaveOrdered, type Order, signLeaveOrder } from '@hedgerow/core/entries';
-import type { NamedMember } from '../../report/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { NamedMember } from '../../report/disputeTypes.ts';
+import type { Parts } from '../parts/parts.ts';
 import { leave, trustOf } from './departures.ts';
 import { findMember } from './findMember.ts';
 import { notOrdered } from './giveUp.ts';

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { prefixOf } from '@hedgerow/core/address';
 import { afterEach, expect, it, vi } from 'vitest';
 import type { ProbeTarget } from '../../lan/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 import { probeHoldDowns } from './probeHoldDowns.ts';
 
 vi.mock('../../lan/probe.ts', () => ({

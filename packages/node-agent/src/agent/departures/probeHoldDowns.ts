@@ -27,7 +27,8 @@ import {
   targetOf,
 } from '../../lan/index.ts';
 import { isExcluded, type Neighbourhood, neighbourhood, onlyRouted } from '../../routes/index.ts';
-import { type Parts, withoutHostsHere } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
+import { withoutHostsHere } from '../parts/poolsHere.ts';
 import { type FormerHosts, trackFormerHosts } from './formerHosts.ts';
 
 /** Addresses in one round, which then takes about a minute. A larger prefix has a round to itself. */

@@ -2,7 +2,7 @@
 import type { Env } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { isFull } from '@hedgerow/core/replica';
-import type { Log } from '../contract/index.ts';
+import type { Log } from '../contract/log.ts';
 
 /** True for who may go on publishing here. Says once of each who may not. */
 export function createAllowance(

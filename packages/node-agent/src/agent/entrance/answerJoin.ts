@@ -15,9 +15,9 @@ import { signerOf, verify } from '../../keys/index.ts';
 import type { State } from '../../store/index.ts';
 import { type Invitation, judgeInvitation, revoked } from '../../token/index.ts';
 import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
-import type { Log } from '../contract/index.ts';
-import { withMember } from '../machine/index.ts';
-import type { Shell } from '../shell/index.ts';
+import type { Log } from '../contract/log.ts';
+import { withMember } from '../machine/told.ts';
+import type { Shell } from '../shell/shell.ts';
 import { checkJoinerLevel } from './levels.ts';
 
 /** What of a running agent lets others in. */

@@ -11,7 +11,7 @@ import {
   readBootId,
 } from '../../rundir/index.ts';
 import { openState, type State } from '../../store/index.ts';
-import type { AgentOptions } from '../contract/index.ts';
+import type { AgentOptions } from '../contract/types.ts';
 
 /** To be closed: until then no agent can start. */
 export interface OpenedLoss {

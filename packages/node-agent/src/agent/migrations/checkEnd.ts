@@ -10,8 +10,8 @@ import { afterStep, positionOf, stageOf } from '@hedgerow/core/internal/fence';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { addressesSeen } from '../../leaks/index.ts';
-import type { MigrationStep } from '../../report/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { MigrationStep } from '../../report/migrationTypes.ts';
+import type { Parts } from '../parts/parts.ts';
 import { holdStrays } from './watchStrays.ts';
 
 const maxUnseen = 1_000;

@@ -4,9 +4,9 @@ import { overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { coversAll, hasConfirmed, type Position } from '@hedgerow/core/internal/fence';
-import { outdatedMembers } from '../entrance/index.ts';
-import type { Parts } from '../parts/index.ts';
-import { askNode } from '../status/index.ts';
+import { outdatedMembers } from '../entrance/levels.ts';
+import type { Parts } from '../parts/parts.ts';
+import { askNode } from '../status/nodes.ts';
 
 /** The feature level from which agents obey fences. */
 const fenceLevel = 1;

@@ -10,9 +10,14 @@ import {
   type Position,
   positionOf,
 } from '@hedgerow/core/internal/fence';
-import type { MigratingMember, MigrationReport, MigrationStep } from '../../report/index.ts';
-import type { Parts } from '../parts/index.ts';
-import { migrationOf, withNames } from '../status/index.ts';
+import type {
+  MigratingMember,
+  MigrationReport,
+  MigrationStep,
+} from '../../report/migrationTypes.ts';
+import type { Parts } from '../parts/parts.ts';
+import { migrationOf } from '../status/migrations.ts';
+import { withNames } from '../status/reports.ts';
 import { checkEnd } from './checkEnd.ts';
 import { checkMembers, checkUnused, tooOld, unconfirmed, unreachable } from './members.ts';
 import { readStep } from './readStep.ts';

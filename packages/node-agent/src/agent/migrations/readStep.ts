@@ -14,7 +14,7 @@ import {
 } from '@hedgerow/core/address';
 import { type FenceStep, within } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
-import type { MigrationStep } from '../../report/index.ts';
+import type { MigrationStep } from '../../report/migrationTypes.ts';
 
 type Kinds = OptionKinds<Readonly<Record<string, unknown>>>;
 

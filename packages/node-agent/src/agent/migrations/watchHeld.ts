@@ -8,7 +8,8 @@
 import { formatAddress, type Prefix } from '@hedgerow/core/address';
 import { stageOf } from '@hedgerow/core/internal/fence';
 import { addressesHere, addressesOfHost, inSandboxes } from '../../leaks/index.ts';
-import { type Parts, placeOf, restMsOf } from '../parts/index.ts';
+import { placeOf, restMsOf } from '../parts/assemble.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** Between two looks, while this node holds addresses. Milliseconds. */
 const lookEveryMs = 5_000;

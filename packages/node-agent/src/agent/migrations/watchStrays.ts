@@ -8,7 +8,7 @@ import { bitsOf, contains, enclosingPrefix, type Prefix, prefixOf } from '@hedge
 import { blockOf, bookPool } from '@hedgerow/core/book';
 import { type FenceStep, isStating, minus, stageOf } from '@hedgerow/core/internal/fence';
 import { addressesSeen } from '../../leaks/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** Between two looks at the interfaces, while this node has imported and the migration is open. Milliseconds. */
 const lookEveryMs = 5_000;

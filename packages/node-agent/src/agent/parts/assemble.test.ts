@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { openState, type State } from '../../store/index.ts';
-import { initCluster } from '../birth/index.ts';
+import { initCluster } from '../birth/initCluster.ts';
 import { assemble, bytesOf, placeOf, restMsOf } from './assemble.ts';
 import type { Parts } from './parts.ts';
 

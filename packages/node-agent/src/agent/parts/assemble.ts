@@ -5,7 +5,7 @@ import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow
 import { createNode, type Effect, type Env, type Input } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica, Update } from '@hedgerow/core/replica';
-import { Journal } from '../../journal/index.ts';
+import { Journal } from '../../journal/journal.ts';
 import { signerOf, verify } from '../../keys/index.ts';
 import { areSame, neighbourhood } from '../../routes/index.ts';
 import {
@@ -15,12 +15,15 @@ import {
   readBootId,
 } from '../../rundir/index.ts';
 import { importedNameNote, type State } from '../../store/index.ts';
-import { storedGenesis } from '../birth/index.ts';
-import type { AgentEvents, AgentOptions } from '../contract/index.ts';
-import { type Log, silent } from '../contract/index.ts';
-import { createRollCall, Guests, PreSharedKeys } from '../entrance/index.ts';
-import { nodeName } from '../machine/index.ts';
-import { createLateStore, Shell } from '../shell/index.ts';
+import { storedGenesis } from '../birth/born.ts';
+import { type Log, silent } from '../contract/log.ts';
+import type { AgentEvents, AgentOptions } from '../contract/types.ts';
+import { Guests } from '../entrance/guests.ts';
+import { PreSharedKeys } from '../entrance/preSharedKeys.ts';
+import { createRollCall } from '../entrance/rollCall.ts';
+import { nodeName } from '../machine/told.ts';
+import { createLateStore } from '../shell/lateStore.ts';
+import { Shell } from '../shell/shell.ts';
 import { CheckedVotes } from './checkedVotes.ts';
 import { loadForeign } from './foreign.ts';
 import { loadHeld } from './held.ts';

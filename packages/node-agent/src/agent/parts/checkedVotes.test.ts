@@ -2,7 +2,7 @@ import { ok, refuse } from '@hedgerow/core';
 import { fakeSigner, fakeVerify } from '@hedgerow/core/crypto';
 import { expect, it } from 'vitest';
 import type { Store } from '../../store/index.ts';
-import { silent } from '../contract/index.ts';
+import { silent } from '../contract/log.ts';
 import { CheckedVotes } from './checkedVotes.ts';
 
 const votes = Array.from({ length: 3000 }, (_, n) => {

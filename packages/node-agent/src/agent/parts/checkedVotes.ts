@@ -7,7 +7,7 @@
 import { hash } from 'node:crypto';
 import type { MemberId, Verify } from '@hedgerow/core/crypto';
 import type { Store } from '../../store/index.ts';
-import type { Log } from '../contract/index.ts';
+import type { Log } from '../contract/log.ts';
 
 /** Notes with this name and a number have the sums of some votes, one after the other. */
 const noteName = 'votes ';

@@ -2,9 +2,9 @@
 import { type Address, contains } from '@hedgerow/core/address';
 import type { Env } from '@hedgerow/core/cluster';
 import { formatMachines, type Machine, parseMachines } from '../../lan/index.ts';
-import type { ForeignStatus } from '../../report/index.ts';
+import type { ForeignStatus } from '../../report/types.ts';
 import type { State } from '../../store/index.ts';
-import type { Log } from '../contract/index.ts';
+import type { Log } from '../contract/log.ts';
 
 const note = 'foreign-machines';
 

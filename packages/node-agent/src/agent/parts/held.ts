@@ -4,7 +4,7 @@ import type { Env } from '@hedgerow/core/cluster';
 import { stageOf } from '@hedgerow/core/internal/fence';
 import * as z from 'zod';
 import type { State } from '../../store/index.ts';
-import type { Log } from '../contract/index.ts';
+import type { Log } from '../contract/log.ts';
 
 const note = 'held-addresses';
 

@@ -19,17 +19,13 @@ import {
   ownAddresses,
   type Transport,
 } from '../../transport/index.ts';
-import type { AgentOptions } from '../contract/index.ts';
-import {
-  answerJoin,
-  createAllowance,
-  type Entrance,
-  type Guests,
-  type PreSharedKeys,
-  tellRevoked,
-  whyNot,
-} from '../entrance/index.ts';
-import type { Shell } from '../shell/index.ts';
+import type { AgentOptions } from '../contract/types.ts';
+import { createAllowance } from '../entrance/allowance.ts';
+import { answerJoin, type Entrance, whyNot } from '../entrance/answerJoin.ts';
+import type { Guests } from '../entrance/guests.ts';
+import { tellRevoked } from '../entrance/parting.ts';
+import type { PreSharedKeys } from '../entrance/preSharedKeys.ts';
+import type { Shell } from '../shell/shell.ts';
 
 /** Where the agent listens, as the operator wants it. */
 export function listenOf({ listen }: Pick<AgentOptions, 'listen'>): readonly string[] {

@@ -12,8 +12,9 @@ import {
 import { expect, it, onTestFinished } from 'vitest';
 import { signerOf, verify } from '../../keys/index.ts';
 import { openState, type Store } from '../../store/index.ts';
-import { initCluster, storedGenesis } from '../birth/index.ts';
-import { silent } from '../contract/index.ts';
+import { storedGenesis } from '../birth/born.ts';
+import { initCluster } from '../birth/initCluster.ts';
+import { silent } from '../contract/log.ts';
 import { CheckedVotes } from './checkedVotes.ts';
 import { openSet } from './storedSet.ts';
 

@@ -6,7 +6,7 @@ import { type Genesis, genesisRecords } from '@hedgerow/core/membership';
 import { createLedger, createYjsReplica, type YjsReplica } from '@hedgerow/core/replica';
 import { signerOf, verify } from '../../keys/index.ts';
 import type { State, Store } from '../../store/index.ts';
-import type { Log } from '../contract/index.ts';
+import type { Log } from '../contract/log.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
 
 /** A set and its store. */

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../store/index.ts';
 import { decodeToken } from '../../token/index.ts';
-import { type Born, bornIn, type JoinOptions, joinCluster } from '../birth/index.ts';
-import { endOf, type MemberEnd } from '../departures/index.ts';
+import { type Born, bornIn } from '../birth/born.ts';
+import { type JoinOptions, joinCluster } from '../birth/joinCluster.ts';
+import { endOf, type MemberEnd } from '../departures/departures.ts';
 import { livingHere, type RunPlaceOptions } from './livingHere.ts';
 
 /** `damaged`: its database cannot be used any more, though the cluster may still count it as a member. */

@@ -1,7 +1,7 @@
 import { ok, refuse } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Store } from '../../store/index.ts';
-import { silent } from '../contract/index.ts';
+import { silent } from '../contract/log.ts';
 import { createLateStore } from './lateStore.ts';
 
 beforeEach(() => {

@@ -4,7 +4,7 @@
  */
 import type { Result } from '@hedgerow/core';
 import type { Store } from '../../store/index.ts';
-import type { Log } from '../contract/index.ts';
+import type { Log } from '../contract/log.ts';
 
 const delayMs = 200;
 /** Waiting updates are written at once above this. */

@@ -3,8 +3,8 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { silent } from '../contract/index.ts';
-import type { Parts } from '../parts/index.ts';
+import { silent } from '../contract/log.ts';
+import type { Parts } from '../parts/parts.ts';
 import { startAnnouncing } from './announcing.ts';
 
 beforeEach(() => {

@@ -6,8 +6,10 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import { ownInPools, withNewest } from '../../routes/index.ts';
-import { dialOf, hostAddresses } from '../machine/index.ts';
-import { listenOf, type Parts } from '../parts/index.ts';
+import { hostAddresses } from '../machine/host.ts';
+import { dialOf } from '../machine/told.ts';
+import { listenOf } from '../parts/network.ts';
+import type { Parts } from '../parts/parts.ts';
 import { tellPools } from './watchHost.ts';
 
 /** Between two looks at the addresses of this host. */

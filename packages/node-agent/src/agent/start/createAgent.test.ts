@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { openState } from '../../store/index.ts';
-import { initCluster } from '../birth/index.ts';
-import type { Agent, AgentOptions } from '../contract/index.ts';
+import { initCluster } from '../birth/initCluster.ts';
+import type { Agent, AgentOptions } from '../contract/types.ts';
 import { createAgent } from './createAgent.ts';
 
 let home = '';

@@ -8,26 +8,25 @@ import { recordId, type SignedRecord } from '@hedgerow/core/entries';
 import { checkAbsolute } from '../../config/absolute.ts';
 import { endAddNotes } from '../../rundir/index.ts';
 import { openState } from '../../store/index.ts';
-import { hearRevocation, repeatKeys } from '../admitting/index.ts';
-import { agentHandle, createOutlet } from '../answers/index.ts';
-import type { Agent, AgentOptions } from '../contract/index.ts';
-import {
-  checkForgetAfter,
-  checkNotLeft,
-  lastWords,
-  noteEnd,
-  obeyLeave,
-  onForgotten,
-  onLeft,
-  probeHoldDowns,
-  watchIsolation,
-  watchUnreachable,
-} from '../departures/index.ts';
-import { answerLook, watchHeld, watchStrays } from '../migrations/index.ts';
-import type { Parts } from '../parts/index.ts';
-import { assemble, bytesOf, placeOf, runBlock } from '../parts/index.ts';
-import type { ShellPorts } from '../shell/index.ts';
-import { aboutOf, alarmsToTell, withNames } from '../status/index.ts';
+import { repeatKeys } from '../admitting/keyChange.ts';
+import { hearRevocation } from '../admitting/members.ts';
+import { agentHandle } from '../answers/handle.ts';
+import { createOutlet } from '../answers/outlet.ts';
+import type { Agent, AgentOptions } from '../contract/types.ts';
+import { checkNotLeft, lastWords, noteEnd, onForgotten, onLeft } from '../departures/departures.ts';
+import { checkForgetAfter, watchUnreachable } from '../departures/forgetAfter.ts';
+import { watchIsolation } from '../departures/isolation.ts';
+import { obeyLeave } from '../departures/orderLeave.ts';
+import { probeHoldDowns } from '../departures/probeHoldDowns.ts';
+import { answerLook } from '../migrations/checkEnd.ts';
+import { watchHeld } from '../migrations/watchHeld.ts';
+import { watchStrays } from '../migrations/watchStrays.ts';
+import { assemble, bytesOf, placeOf, runBlock } from '../parts/assemble.ts';
+import type { Parts } from '../parts/parts.ts';
+import type { ShellPorts } from '../shell/shell.ts';
+import { aboutOf } from '../status/about.ts';
+import { alarmsToTell } from '../status/alarms.ts';
+import { withNames } from '../status/reports.ts';
 import { startAnnouncing } from './announcing.ts';
 import { greet, learnPeers, startOf } from './greet.ts';
 import { type NamesWatch, watchNames } from './names.ts';

@@ -4,8 +4,8 @@ import { fakeSigner } from '@hedgerow/core/crypto';
 import { signRevocation } from '@hedgerow/core/entries';
 import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it, vi } from 'vitest';
-import { silent } from '../contract/index.ts';
-import { nothingYet, type Parts } from '../parts/index.ts';
+import { silent } from '../contract/log.ts';
+import { nothingYet, type Parts } from '../parts/parts.ts';
 import { greet, learnPeers, startOf } from './greet.ts';
 
 const register = {

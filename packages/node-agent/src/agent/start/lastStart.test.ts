@@ -1,6 +1,6 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { describe, expect, it } from 'vitest';
-import type { MachineIds } from '../machine/index.ts';
+import type { MachineIds } from '../machine/machine.ts';
 import { type LastStart, type Notes, noteStart, whyIdIsNeeded } from './lastStart.ts';
 
 /** Notes in memory. */

@@ -5,7 +5,7 @@
  */
 import { ok, type Result } from '@hedgerow/core';
 import type { Store } from '../../store/index.ts';
-import type { MachineIds } from '../machine/index.ts';
+import type { MachineIds } from '../machine/machine.ts';
 
 /** The part of a store that this needs. */
 export type Notes = Pick<Store, 'note' | 'putNotes'>;

@@ -4,7 +4,8 @@ import type { NameBinding } from '@hedgerow/core/cluster';
 import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
 import { bindingsOf, bindingsShape, isFollowing, nameListsOf } from '@hedgerow/core/internal/names';
 import { nodeFiles } from '../../rundir/index.ts';
-import { type Parts, placeOf } from '../parts/index.ts';
+import { placeOf } from '../parts/assemble.ts';
+import type { Parts } from '../parts/parts.ts';
 import type { Notes } from './lastStart.ts';
 
 const namesNote = 'names';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 import { watchObstacles } from './obstacles.ts';
 
 afterEach(() => void vi.useRealTimers());

@@ -2,7 +2,7 @@
 import { prefixOf } from '@hedgerow/core/address';
 import type { OwnerHint } from '@hedgerow/core/claims';
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** Most blocks arrive sooner, and cost no write. Milliseconds. */
 const lookMs = 100;

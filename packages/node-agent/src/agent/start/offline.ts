@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { OfflineMarks } from '@hedgerow/core/cluster';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
 import * as z from 'zod';
-import type { AgentOptions } from '../contract/index.ts';
+import type { AgentOptions } from '../contract/types.ts';
 import type { Notes } from './lastStart.ts';
 
 const marksNote = 'offline blocks';

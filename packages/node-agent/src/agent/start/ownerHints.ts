@@ -8,7 +8,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 import { type Obstacles, watchObstacles } from './obstacles.ts';
 
 /** Most lines of a file. */

@@ -2,8 +2,8 @@
 import type { ClusterEvent } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
-import { pruneTokens } from '../admitting/index.ts';
-import type { Parts } from '../parts/index.ts';
+import { pruneTokens } from '../admitting/pruneTokens.ts';
+import type { Parts } from '../parts/parts.ts';
 
 interface Pruning {
   taken(event: Extract<ClusterEvent, { type: 'checkpoint' }>): void;

@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 import { sharedWithHosts } from './sharedWithHosts.ts';
 
 /** A node with one block of the LAN, whose containers have .3 and .4; others tell these addresses of their hosts. */

@@ -3,9 +3,11 @@
  * before anybody knew of that host; only whoever runs them can end it.
  */
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { type AddressReport, shortId } from '../../report/index.ts';
+import type { AddressReport } from '../../report/addressTypes.ts';
+import { shortId } from '../../report/terminal.ts';
 import { toldIn } from '../../routes/index.ts';
-import { hostsInPools, type Parts } from '../parts/index.ts';
+import { hostsInPools } from '../parts/hostsInPools.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** Of a host in a block of this node. */
 interface HostHere {

@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
-import type { Status } from '../../report/index.ts';
-import type { AgentEvents } from '../contract/index.ts';
+import type { Status } from '../../report/types.ts';
+import type { AgentEvents } from '../contract/types.ts';
 import { createStatusEvents } from './statusEvents.ts';
 
 /** What is told of these looks, in order. */

@@ -1,8 +1,8 @@
 /** Events for programs that embed an agent, out of its status: each is told once, when something changes. */
 import type { EventEmitter } from 'node:events';
-import type { Status } from '../../report/index.ts';
-import type { AgentEvents } from '../contract/index.ts';
-import { givesAddresses } from '../status/index.ts';
+import type { Status } from '../../report/types.ts';
+import type { AgentEvents } from '../contract/types.ts';
+import { givesAddresses } from '../status/givesAddresses.ts';
 
 /** Looks at each status and emits `state`, `ready` and `full`. */
 export function createStatusEvents(

@@ -1,6 +1,6 @@
 /** What the agent tells of itself, to plugins, to programs and to the journal, whenever something may have changed. */
-import type { Parts } from '../parts/index.ts';
-import { readinessOf, statusOf } from '../status/index.ts';
+import type { Parts } from '../parts/parts.ts';
+import { readinessOf, statusOf } from '../status/reports.ts';
 import { createStatusEvents } from './statusEvents.ts';
 import { watchedMembers } from './watched.ts';
 

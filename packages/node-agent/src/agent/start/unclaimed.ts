@@ -6,8 +6,11 @@ import { containing } from '@hedgerow/core/estate';
 import type { Pool } from '@hedgerow/core/pool';
 import { type AddressesSeen, whereSeen } from '../../leaks/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
-import { eachInTurns } from '../../turns/index.ts';
-import { type Held, type Parts, placeOf, withoutHostsHere } from '../parts/index.ts';
+import { eachInTurns } from '../../turns/turns.ts';
+import { placeOf } from '../parts/assemble.ts';
+import type { Held } from '../parts/held.ts';
+import type { Parts } from '../parts/parts.ts';
+import { withoutHostsHere } from '../parts/poolsHere.ts';
 
 /**
  * The live addresses in this node's space that have no claim, by their text. After an incomplete look, those that are held already

@@ -18,7 +18,10 @@ import {
   toldIn,
 } from '../../routes/index.ts';
 import { databasePath } from '../../store/index.ts';
-import { heldInForce, noteBlind, type Parts, poolsHere } from '../parts/index.ts';
+import { noteBlind } from '../parts/blind.ts';
+import { heldInForce } from '../parts/held.ts';
+import type { Parts } from '../parts/parts.ts';
+import { poolsHere } from '../parts/poolsHere.ts';
 import { sharedWithHosts } from './sharedWithHosts.ts';
 import { vmWarnings } from './vmWarnings.ts';
 

@@ -6,7 +6,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type AddressesSeen, addressesSeen } from '../../leaks/index.ts';
-import { type Held, heldInForce, noteBlind, type Parts, storeHeld } from '../parts/index.ts';
+import { noteBlind } from '../parts/blind.ts';
+import { type Held, heldInForce, storeHeld } from '../parts/held.ts';
+import type { Parts } from '../parts/parts.ts';
 import { inSequence } from './inSequence.ts';
 import { unclaimed } from './unclaimed.ts';
 import { tellPools } from './watchHost.ts';

@@ -17,17 +17,16 @@ import {
   type Standing,
   type Survey,
 } from '../../lan/index.ts';
-import { type AddressHolder, type ForeignStatus, foreignWarnings } from '../../report/index.ts';
+import type { AddressHolder } from '../../report/addressTypes.ts';
+import { foreignWarnings } from '../../report/foreignText.ts';
+import type { ForeignStatus } from '../../report/types.ts';
 import { isGiven } from '../../routes/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
-import {
-  isMigrating,
-  noteBlind,
-  type Parts,
-  placeOf as runPlaceOf,
-  storeForeign,
-  withoutHostsHere,
-} from '../parts/index.ts';
+import { placeOf as runPlaceOf } from '../parts/assemble.ts';
+import { noteBlind } from '../parts/blind.ts';
+import { isMigrating, storeForeign } from '../parts/foreign.ts';
+import type { Parts } from '../parts/parts.ts';
+import { withoutHostsHere } from '../parts/poolsHere.ts';
 import { createBlockGate } from './blockGate.ts';
 import { inSequence } from './inSequence.ts';
 import { tellPools } from './watchHost.ts';

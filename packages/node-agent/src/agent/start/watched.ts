@@ -3,7 +3,7 @@
  * nearly all members are as they were: not connected, not missed, and called by the same name.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** To be called once for each look. Undefined: look at all. */
 export function watchedMembers({

@@ -1,8 +1,9 @@
 /** This node's checkpoint, with the names of members. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { checkpointStatus } from '@hedgerow/core/internal/checkpoint';
-import type { CheckpointReport, NamedMember } from '../../report/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { CheckpointReport } from '../../report/checkpoint.ts';
+import type { NamedMember } from '../../report/disputeTypes.ts';
+import type { Parts } from '../parts/parts.ts';
 
 /** Computed only on request, because it looks at every member. */
 export function checkpointOf({ shell, env }: Pick<Parts, 'shell' | 'env'>): CheckpointReport {

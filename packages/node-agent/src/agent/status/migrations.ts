@@ -16,9 +16,9 @@ import {
   within,
 } from '@hedgerow/core/internal/fence';
 import { addressesOfHost } from '../../leaks/index.ts';
-import type { MigratingMember, MigrationReport } from '../../report/index.ts';
+import type { MigratingMember, MigrationReport } from '../../report/migrationTypes.ts';
 import { toldIn } from '../../routes/index.ts';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 
 type Known = Pick<Parts, 'env' | 'shell'>;
 

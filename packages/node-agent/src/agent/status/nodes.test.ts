@@ -1,6 +1,6 @@
 import { encode } from 'cborg';
 import { expect, it } from 'vitest';
-import type { Parts } from '../parts/index.ts';
+import type { Parts } from '../parts/parts.ts';
 import { askNode } from './nodes.ts';
 
 const birch = [

@@ -28,20 +28,22 @@ import {
   waitingForHoldDowns,
 } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import {
-  type Counts,
-  type GuardianStatus,
-  type PeerStatus,
-  type PoolStatus,
-  reportedSize,
-  type Status,
-  type StatusAdvice,
-  shortId,
-  version,
-} from '../../report/index.ts';
+import type { Counts } from '../../report/counts.ts';
+import { reportedSize } from '../../report/mapReport.ts';
+import { shortId } from '../../report/terminal.ts';
+import type {
+  GuardianStatus,
+  PeerStatus,
+  PoolStatus,
+  Status,
+  StatusAdvice,
+} from '../../report/types.ts';
+import { version } from '../../report/version.ts';
 import type { Readiness } from '../../rundir/index.ts';
-import { forwardingProblems } from '../machine/index.ts';
-import { heldInForce, listenOf, type Parts } from '../parts/index.ts';
+import { forwardingProblems } from '../machine/forwarding.ts';
+import { heldInForce } from '../parts/held.ts';
+import { listenOf } from '../parts/network.ts';
+import type { Parts } from '../parts/parts.ts';
 import { isApart } from './apart.ts';
 import { withCounts } from './counted.ts';
 import { dialsOf, whileDialling } from './dials.ts';

@@ -6,7 +6,7 @@ import {
   droppedNameText,
   gcText,
   releaseText,
-} from '../../report/index.ts';
+} from '../../report/addressText.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 

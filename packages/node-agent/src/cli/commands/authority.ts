@@ -1,7 +1,7 @@
 /** `hedgerow authority`: the keys that say who is a member. */
 import { type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { authoritiesText, twoKeysWarning, votedText } from '../../report/index.ts';
+import { authoritiesText, twoKeysWarning, votedText } from '../../report/admittingText.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { newPassphrase, passphraseOf, passphraseOption } from '../passphrase.ts';

@@ -1,6 +1,6 @@
 /** `hedgerow dispute`: addresses that a member gave away more than once. */
 import { callAgent } from '../../api/index.ts';
-import { disputesText, ruledText } from '../../report/index.ts';
+import { disputesText, ruledText } from '../../report/disputeText.ts';
 import { say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { show } from './ask.ts';

@@ -5,13 +5,13 @@ import { notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent, type Encoded } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
 import {
-  type ForgetReport,
   forgetPlanText,
   forgottenText,
   lateNowText,
-  shortId,
   unsafePlanText,
-} from '../../report/index.ts';
+} from '../../report/departureText.ts';
+import { shortId } from '../../report/terminal.ts';
+import type { ForgetReport } from '../../report/types.ts';
 import { say } from '../answer.ts';
 import { authorityOf, withAuthorityKey } from '../authority.ts';
 import { confirm } from '../confirm.ts';

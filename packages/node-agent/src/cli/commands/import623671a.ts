@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { type Result, refuse } from '@hedgerow/core';
 import { nodeOptions } from '../../config/index.ts';
 import type { Division, ExportPlan, Imported, NodeExport, Places } from '../../legacy/index.ts';
-import { fileErrorText } from '../../report/index.ts';
+import { fileErrorText } from '../../report/fileErrorText.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { placeFile } from '../placeFile.ts';

@@ -1,7 +1,7 @@
 /** `hedgerow key`: this node's key ahead of its membership, for a list of founders. */
 import { existsSync } from 'node:fs';
 import { callAgent } from '../../api/index.ts';
-import { keyChangeText } from '../../report/index.ts';
+import { keyChangeText } from '../../report/admittingText.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { show } from './ask.ts';

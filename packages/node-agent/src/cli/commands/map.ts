@@ -1,5 +1,5 @@
 /** `hedgerow map`: the address space as a picture. */
-import { mapText } from '../../report/index.ts';
+import { mapText } from '../../report/mapText.ts';
 import { say } from '../answer.ts';
 import { askWithNodes } from './ask.ts';
 import type { CommandSpec } from './types.ts';

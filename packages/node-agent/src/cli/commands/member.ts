@@ -1,7 +1,8 @@
 /** `hedgerow member`: who belongs to the cluster, and who does not any more. */
 import { ok } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { membersText, revocationPlanText, revokedText, shortId } from '../../report/index.ts';
+import { membersText, revocationPlanText, revokedText } from '../../report/admittingText.ts';
+import { shortId } from '../../report/terminal.ts';
 import { say } from '../answer.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
 import { confirm } from '../confirm.ts';

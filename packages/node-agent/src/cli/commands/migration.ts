@@ -2,12 +2,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
-import {
-  type MigrationReport,
-  type MigrationStep,
-  migrationsText,
-  migrationText,
-} from '../../report/index.ts';
+import { migrationsText, migrationText } from '../../report/migrationText.ts';
+import type { MigrationReport, MigrationStep } from '../../report/migrationTypes.ts';
 import { say } from '../answer.ts';
 import { show } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';

@@ -8,7 +8,9 @@ import {
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
-import { changedPoolText, type PoolPlan, poolsText, withRemainder } from '../../report/index.ts';
+import { withRemainder } from '../../report/poolDrain.ts';
+import { changedPoolText, poolsText } from '../../report/poolText.ts';
+import type { PoolPlan } from '../../report/poolTypes.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import type { CommandContext, CommandSpec } from './types.ts';

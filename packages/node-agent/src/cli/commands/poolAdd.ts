@@ -4,7 +4,8 @@ import { checkLengths, rangeWarnings, splitSettings } from '@hedgerow/core/inter
 import { type Pool, poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../api/index.ts';
 import { parseDuration } from '../../config/index.ts';
-import { type MigrationStep, poolsText } from '../../report/index.ts';
+import type { MigrationStep } from '../../report/migrationTypes.ts';
+import { poolsText } from '../../report/poolText.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { confirm } from '../confirm.ts';

@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
 import { nodeOptions } from '../../config/index.ts';
-import type { Status } from '../../report/index.ts';
+import type { Status } from '../../report/types.ts';
 import type { DamagedState } from '../../store/index.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';

@@ -1,2 +1,0 @@
-export { dueToForget, type Memory, type Observation, uniquelyNamed, wasTracked } from './policy.ts';
-export { forgetInMs, observeEveryMs, unattendedOrders, type Watch } from './unattended.ts';

@@ -1,6 +1,0 @@
-export {
-  decodeInput,
-  type InputKind,
-  readInputBytes,
-  readInputText,
-} from './inputFile.ts';
