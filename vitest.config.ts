@@ -33,8 +33,8 @@ const KINDS: readonly Kind[] = [
     name: 'mocking',
     patterns: [
       'packages/core/src/replica/published.test.ts',
-      'packages/node-agent/src/agent/departures/probeHoldDowns.test.ts',
-      'packages/node-agent/src/agent/shell/shell.test.ts',
+      'packages/node-agent/src/agent/tasks/probeHoldDowns.test.ts',
+      'packages/node-agent/src/agent/runtime/shell.test.ts',
     ],
     options: { maxWorkers: 2 },
   },

@@ -12,7 +12,11 @@ import {
   openAcceptor,
   successor,
 } from '../packages/core/src/register/index.ts';
-import { createKey, createVerify, signerOf } from '../packages/node-agent/src/keys/index.ts';
+import {
+  createKey,
+  createVerify,
+  signerOf,
+} from '../packages/node-agent/src/identity/keys/index.ts';
 import { toText } from '../packages/node-agent/src/store/registerText.ts';
 
 const network = 'a'.repeat(64);

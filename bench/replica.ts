@@ -23,7 +23,11 @@ import {
   type Update,
   type YjsReplica,
 } from '../packages/core/src/replica/index.ts';
-import { createVerify, keyFromSeed, signerOf } from '../packages/node-agent/src/keys/index.ts';
+import {
+  createVerify,
+  keyFromSeed,
+  signerOf,
+} from '../packages/node-agent/src/identity/keys/index.ts';
 
 const network = `sha256:${'7e'.repeat(32)}`;
 const entries = Number(process.argv[2] ?? 10_000);

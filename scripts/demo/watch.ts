@@ -1,8 +1,8 @@
 // Prints how blocks spread, a line whenever the map of a node changed.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { mapLine } from '../../packages/node-agent/src/report/mapText.ts';
-import type { MapReport } from '../../packages/node-agent/src/report/types.ts';
+import { mapLine } from '../../packages/node-agent/src/cli/text/mapText.ts';
+import type { MapReport } from '../../packages/node-agent/src/contract/status.ts';
 import type { Node } from './cluster.ts';
 import { colour, line } from './say.ts';
 

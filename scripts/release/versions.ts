@@ -18,7 +18,7 @@ export const versionPlaces: Readonly<Record<string, RegExp>> = {
   'package-lock.json': /(?<="name": "hedgerow",\n +"version": ")[^"]+/g,
   'pnpm-lock.yaml': /(?<='@hedgerow\/[\w-]+':\n +specifier: )\d\S*/g,
   'packages/cni/src/contract/about.ts': constant,
-  'packages/node-agent/src/report/version.ts': constant,
+  'packages/node-agent/src/support/version.ts': constant,
   'deploy/helm/Chart.yaml': /(?<=^(?:version|appVersion): )\S+/gm,
   'deploy/kubernetes/kustomization.yaml': imageTag,
   'deploy/kubernetes/controller/kustomization.yaml': imageTag,

@@ -1,13 +1,13 @@
 // docs/reference/cli.md, out of the table of commands: what the help says, in one page.
 import { fileURLToPath } from 'node:url';
-import { exitCodes } from '../../packages/node-agent/src/cli/exitCodes.ts';
-import { createProgram } from '../../packages/node-agent/src/cli/program.ts';
-import { nameOf } from '../../packages/node-agent/src/cli/wrongUsage.ts';
 import {
   allOptions,
   defaultConfigFile,
   variableOf,
-} from '../../packages/node-agent/src/config/index.ts';
+} from '../../packages/node-agent/src/cli/config/index.ts';
+import { exitCodes } from '../../packages/node-agent/src/cli/exitCodes.ts';
+import { createProgram } from '../../packages/node-agent/src/cli/program.ts';
+import { nameOf } from '../../packages/node-agent/src/cli/wrongUsage.ts';
 
 /** As the parser has them. */
 export type Command = ReturnType<typeof createProgram>;

@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { callAgent } from '../../packages/node-agent/src/api/index.ts';
-import type { MigrationReport } from '../../packages/node-agent/src/report/migrationTypes.ts';
+import type { MigrationReport } from '../../packages/node-agent/src/contract/migrations.ts';
 import type { Cleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { createLan } from '../support/namespaces.ts';

@@ -11,8 +11,11 @@ import { publishBlock, publishPool } from '@hedgerow/core/claims';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createTestNode, envOf } from '../../packages/cni/src/testPort.ts';
-import { newIpam } from '../../packages/node-agent/src/adoption/newIpam.ts';
-import { readLeases, readOldNetwork } from '../../packages/node-agent/src/adoption/oldNetwork.ts';
+import { newIpam } from '../../packages/node-agent/src/integrations/import/newIpam.ts';
+import {
+  readLeases,
+  readOldNetwork,
+} from '../../packages/node-agent/src/integrations/import/oldNetwork.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { requires } from '../support/requires.ts';
 

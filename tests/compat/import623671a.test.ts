@@ -8,7 +8,7 @@ import { must } from '@hedgerow/core';
 import { createAgent } from '@hedgerow/node-agent';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { envIn, runCommand } from '../../packages/node-agent/src/cli/testCli.ts';
-import { loadAuthorityKey } from '../../packages/node-agent/src/keys/index.ts';
+import { loadAuthorityKey } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { openDatabase, openState } from '../../packages/node-agent/src/store/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { freePort } from '../support/freePort.ts';

@@ -5,7 +5,7 @@ import { must, type Result } from '@hedgerow/core';
 import { encodeEntry, signAddition, signProperties } from '@hedgerow/core/entries';
 import { type Agent, type AgentOptions, joinCluster, type Status } from '@hedgerow/node-agent';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/keys/index.ts';
+import { loadAuthorityKey, signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { startAgent } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';

@@ -6,7 +6,10 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { openKubernetes, watchNodes } from '../../packages/node-agent/src/kubernetes/index.ts';
+import {
+  openKubernetes,
+  watchNodes,
+} from '../../packages/node-agent/src/integrations/kubernetes/index.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { requires } from '../support/requires.ts';
 import { createHome } from '../support/testNode.ts';

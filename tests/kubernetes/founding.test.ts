@@ -4,8 +4,8 @@
 import { existsSync } from 'node:fs';
 import { must } from '@hedgerow/core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { MemberReport } from '../../packages/node-agent/src/report/admittingTypes.ts';
-import { decodeToken } from '../../packages/node-agent/src/token/index.ts';
+import type { MemberReport } from '../../packages/node-agent/src/contract/members.ts';
+import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { debianPluginDir } from '../support/cni.ts';
 import { createLan, type Lan } from '../support/namespaces.ts';

@@ -4,7 +4,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { MemberReport } from '../../packages/node-agent/src/report/admittingTypes.ts';
+import type { MemberReport } from '../../packages/node-agent/src/contract/members.ts';
 import { openPage } from '../callers/docPage.ts';
 import { releaseBuild } from '../support/releases.ts';
 import { requires } from '../support/requires.ts';

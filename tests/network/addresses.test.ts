@@ -1,7 +1,7 @@
 // Hosts whose operators say nothing of addresses: which of them others are told, and what becomes of them.
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { decodeToken } from '../../packages/node-agent/src/token/index.ts';
+import { decodeToken } from '../../packages/node-agent/src/identity/token/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { cutOff, type HostNode, timing } from '../support/hostCluster.ts';

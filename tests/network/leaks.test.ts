@@ -5,7 +5,7 @@ import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { machineNamespaces } from '../../packages/node-agent/src/leaks/index.ts';
+import { machineNamespaces } from '../../packages/node-agent/src/host/leaks/index.ts';
 import {
   createRunDirectory,
   nodeFiles,
@@ -221,7 +221,7 @@ describe.skipIf(blocked)('addresses of containers that are gone', () => {
 
 test.skipIf(blocked)('whoever may not look into other processes frees nothing', async () => {
   const script = `
-    const { machineNamespaces } = await import('${new URL('../../packages/node-agent/src/leaks/namespaces.ts', import.meta.url)}');
+    const { machineNamespaces } = await import('${new URL('../../packages/node-agent/src/host/leaks/namespaces.ts', import.meta.url)}');
     console.log(JSON.stringify([await machineNamespaces.inUse(), machineNamespaces.directory('/root')]));`;
   const cleanup = createCleanup();
   const home = createHome(cleanup);

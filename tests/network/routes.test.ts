@@ -1,14 +1,17 @@
 // Routes by host-gw in a real kernel, inside namespaces of their own.
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { DesiredRoutes } from '../../packages/node-agent/src/routes/desired.ts';
-import { createRouteTable, routeProtocol } from '../../packages/node-agent/src/routes/kernel.ts';
+import type { DesiredRoutes } from '../../packages/node-agent/src/host/routes/desired.ts';
+import {
+  createRouteTable,
+  routeProtocol,
+} from '../../packages/node-agent/src/host/routes/kernel.ts';
 import {
   createRoutes,
   type RouteProblem,
   type Routes,
-} from '../../packages/node-agent/src/routes/routes.ts';
-import { runIp } from '../../packages/node-agent/src/routes/runIp.ts';
+} from '../../packages/node-agent/src/host/routes/routes.ts';
+import { runIp } from '../../packages/node-agent/src/host/routes/runIp.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { createLan, type Host, ip } from '../support/namespaces.ts';
 import { requires } from '../support/requires.ts';

@@ -15,7 +15,7 @@ import {
 import { decodeGenesis, genesisRecords } from '@hedgerow/core/membership';
 import { yjsEncoding } from '@hedgerow/core/replica';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { signerOf } from '../../packages/node-agent/src/keys/index.ts';
+import { signerOf } from '../../packages/node-agent/src/identity/keys/index.ts';
 import { openState } from '../../packages/node-agent/src/store/index.ts';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';

@@ -2,7 +2,7 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { parseConfigFile } from '../../packages/node-agent/src/config/load.ts';
+import { parseConfigFile } from '../../packages/node-agent/src/cli/config/load.ts';
 import { bashCompletion } from '../../scripts/package/commands/completion.ts';
 import { exampleConfiguration } from '../../scripts/package/commands/configuration.ts';
 import { manualPages } from '../../scripts/package/commands/manual.ts';

@@ -8,7 +8,7 @@ import {
   type SimNode,
   tellForget,
 } from '@hedgerow/core/testing';
-import { observeEveryMs } from '../../packages/node-agent/src/forgetting/unattended.ts';
+import { observeEveryMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
 import { policyOf } from '../../packages/node-agent/src/testing/forgetAfter.ts';
 
 const minute = 60_000;

@@ -6,7 +6,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { must } from '@hedgerow/core';
 import { joinCluster, type Status } from '@hedgerow/node-agent';
 import { afterEach, expect, it } from 'vitest';
-import { statusText } from '../../packages/node-agent/src/report/statusText.ts';
+import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import { CheckpointCluster, generationOf } from '../support/checkpointCluster.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf } from '../support/cni.ts';

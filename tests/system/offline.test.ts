@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import { type Agent, type AgentOptions, createAgent } from '@hedgerow/node-agent';
 import { afterEach, expect, it, vi } from 'vitest';
-import { statusText } from '../../packages/node-agent/src/report/statusText.ts';
+import { statusText } from '../../packages/node-agent/src/cli/text/statusText.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { enter, found, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';

@@ -3,8 +3,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defaultTuning as tuning } from '@hedgerow/core/cluster';
 import { describe, expect, it } from 'vitest';
-import { allOptions, defaultOf } from '../../packages/node-agent/src/config/index.ts';
-import { observeEveryMs } from '../../packages/node-agent/src/forgetting/unattended.ts';
+import { observeEveryMs } from '../../packages/node-agent/src/agent/forgetting/unattended.ts';
+import { allOptions, defaultOf } from '../../packages/node-agent/src/cli/config/index.ts';
 import { type Command, program } from '../api/commandsPage.ts';
 import { constant, figuresIn } from './constants.ts';
 
@@ -35,9 +35,9 @@ const maxSticky = 'pool/bounds.ts maxStickyMs';
 const waitMs = 'claims/claimWish.ts defaultWaitMs';
 const maxWaitMs = 'contract/ipam.ts maxWaitMs';
 const burstWaitMs = 'verbs/waiter.ts burstWaitMs';
-const tokenTtl = 'token/issue.ts defaultTokenTtlMs';
+const tokenTtl = 'identity/token/issue.ts defaultTokenTtlMs';
 const tokenUses = 'entrance/answerJoin.ts mostByOne';
-const minHoldDown = 'config/schema.ts minRestMs';
+const minHoldDown = 'cli/config/schema.ts minRestMs';
 const traded = 'estate/traded.ts mostTraded';
 const block = 2 ** constant('pool/blockSize.ts largeBlockBits');
 
@@ -66,8 +66,8 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     '6 ': ['contract/input.ts maxInputBytes'],
   },
   'how-to/monitoring.md': {
-    '`peer`': ['journal/conditions.ts peerPatienceMs'],
-    '`waiting`': ['journal/conditions.ts waitingPatienceMs'],
+    '`peer`': ['agent/journal/conditions.ts peerPatienceMs'],
+    '`waiting`': ['agent/journal/conditions.ts waitingPatienceMs'],
   },
   'reference/limits.md': {
     'block size': [2 ** constant('pool/pool.ts maxBlockBits')],
@@ -83,10 +83,10 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'anti-entropy': [tuning.syncMs],
     genesis: ['membership/genesis.ts maxGenesisBytes'],
     authorities: ['entries/clusterShape.ts maxAuthorities'],
-    'token lifetime': ['token/issue.ts maxTokenTtlMs', tokenTtl],
+    'token lifetime': ['identity/token/issue.ts maxTokenTtlMs', tokenTtl],
     'joins with a token': [tokenUses],
-    'how far a sponsor': ['token/judge.ts maxClockSkewMs'],
-    'addresses to dial': ['token/token.ts maxDialAddresses'],
+    'how far a sponsor': ['identity/token/judge.ts maxClockSkewMs'],
+    'addresses to dial': ['identity/token/token.ts maxDialAddresses'],
     announcement: ['entries/entryShape.ts maxAnnounced'],
     'announced host': ['hostPrefixes.ts maxHostAddresses', 'hostPrefixes.ts maxHostPrefixes'],
     'members that one register': [traded],
@@ -129,9 +129,9 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'recipients that': ['fence/steps.ts maxRecipients'],
     'interface name': ['claims/attachment.ts maxIfnameBytes'],
     'input of the Podman': ['netavark/driver.ts maxInputBytes'],
-    'request to the Docker': ['docker/serve.ts maxBytes'],
-    'event log': ['journal/journal.ts maxEntries'],
-    'history of the live map': ['history/history.ts keptMs', 'history/history.ts maxRows'],
+    'request to the Docker': ['integrations/docker/serve.ts maxBytes'],
+    'event log': ['agent/journal/journal.ts maxEntries'],
+    'history of the live map': ['api/map/history.ts keptMs', 'api/map/history.ts maxRows'],
   },
 };
 
@@ -159,26 +159,26 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['(More than|Up to) #(?= (nodes|members form))', tuning.meshUpTo],
   ['has traded with #', traded],
   ['`quota` \\(default #', tuning.quota],
-  ['limited to #(?= lines per minute)', 'journal/journal.ts maxOfCode'],
+  ['limited to #(?= lines per minute)', 'agent/journal/journal.ts maxOfCode'],
   ['announces up to #(?= host addresses)', 'machine/host.ts maxTold'],
   ['It checks every #', 'start/announcing.ts lookMs'],
   ['host announces up to #', 'hostPrefixes.ts maxHostAddresses'],
-  ['proto #', 'routes/kernel.ts routeProtocol'],
-  ['datagrams? to port #', 'lan/probe.ts discardPort'],
-  ['answers again after #', 'lan/machines.ts confirmMs'],
-  ['It probes #', 'lan/survey.ts maxProbes'],
-  ['then every second \\(#', 'lan/survey.ts fullLookMs'],
-  ['limited to #(?= prefixes per pool)', 'routes/heldBack.ts maxHeldBack'],
+  ['proto #', 'host/routes/kernel.ts routeProtocol'],
+  ['datagrams? to port #', 'host/lan/probe.ts discardPort'],
+  ['answers again after #', 'host/lan/machines.ts confirmMs'],
+  ['It probes #', 'host/lan/survey.ts maxProbes'],
+  ['then every second \\(#', 'host/lan/survey.ts fullLookMs'],
+  ['limited to #(?= prefixes per pool)', 'host/routes/heldBack.ts maxHeldBack'],
   ['tries its guardians for #', 'supply/offlineUse.ts patienceMs'],
-  ['Event repeats every #', 'controller/events.ts repeatMs'],
-  ['polls only #', 'controller/alarms.ts batch'],
+  ['Event repeats every #', 'integrations/controller/events.ts repeatMs'],
+  ['polls only #', 'integrations/controller/alarms.ts batch'],
   ['every living member, #', 'census/heir.ts mostAsked'],
   ['`key rotate` confirms #', 'entrance/rollCall.ts calledEachSecond'],
   ['only counts, for up to #', 'status/about.ts maxBlocks'],
   ['any container in a pool of up to #', 'exchange/quota.ts oneNodePool'],
   ['up to #(?=, or up to .* with a static area)', 'pool/blockSize.ts mostInSingles'],
   ['up to #(?= with a static area)', 'pool/blockSize.ts mostInSinglesWithStatic'],
-  ['Below #(?= addresses, `init`)', 'report/scattered.ts smallPool'],
+  ['Below #(?= addresses, `init`)', 'cli/text/scattered.ts smallPool'],
   ['After #(?= the node reports `words`)', 'reducer/report.ts silentAfterMs'],
   ['waiting code `space` for #', 'supply/search.ts keepMs'],
   ['`details` has at most #', 'contract/answer.ts maxDetails'],
@@ -188,10 +188,10 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['removes the library.s after #', 'rundir/waiters.ts leaseMs'],
   ['JSON body of up to #', 'api/requestBody.ts maxBodyBytes'],
   ['node holds at most #', 'start/watchKernel.ts maxHeld'],
-  ['consecutive checks, at least #', 'leaks/collector.ts apartMs'],
-  ['together forget at most #', constant('forgetting/policy.ts mostPercent') / 100],
-  ['allows one more, up to #', constant('forgetting/policy.ts mostPercentReplaced') / 100],
-  ['operator dials up to #', 2 * constant('forgetting/unattended.ts mostDials')],
+  ['consecutive checks, at least #', 'host/leaks/collector.ts apartMs'],
+  ['together forget at most #', constant('agent/forgetting/policy.ts mostPercent') / 100],
+  ['allows one more, up to #', constant('agent/forgetting/policy.ts mostPercentReplaced') / 100],
+  ['operator dials up to #', 2 * constant('agent/forgetting/unattended.ts mostDials')],
   ['dials up to \\d+ members every #', observeEveryMs(tuning.reclaimMs)],
   ['the join token, valid for #(?=. The manager)', flagDefault('kubernetes manage', '--ttl')],
   ["the command's `--timeout` \\(default #", flagDefault('leave', '--timeout')],

@@ -1,7 +1,7 @@
 /** The page: what is chosen, which moment is shown, and the parts that show it. */
 import type { Prefix } from '@hedgerow/core/address';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import type { Snapshot } from '../src/history/types.ts';
+import type { Snapshot } from '../src/api/map/snapshot.ts';
 import type { Feed } from './feed/feed.ts';
 import { assignColours, type Colours } from './map/colours.ts';
 import { withOthers } from './map/others.ts';

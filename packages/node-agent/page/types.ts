@@ -1,7 +1,7 @@
 /** What the parts of the page hand to each other. */
 import type { Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Snapshot } from '../src/history/types.ts';
+import type { Snapshot } from '../src/api/map/snapshot.ts';
 import type { Fresh } from './feed/feed.ts';
 import type { Colours } from './map/colours.ts';
 import type { Scene } from './map/scene.ts';

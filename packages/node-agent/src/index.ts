@@ -24,6 +24,7 @@ export {
   type Unsafe,
 } from './agent/index.ts';
 export type { AddressWish, Allocation, AllocationRefusal } from './allocator/index.ts';
+export type { CheckpointReport } from './cli/text/checkpoint.ts';
 export type {
   AddressDetail,
   AddressHolder,
@@ -33,7 +34,16 @@ export type {
   LeakReport,
   PodUse,
   ReleaseReport,
-} from './report/addressTypes.ts';
+} from './contract/addresses.ts';
+export type { BlockAddress, BlockReport } from './contract/blocks.ts';
+export type { Counts } from './contract/counts.ts';
+export type {
+  DisputeReport,
+  DisputesReport,
+  NamedMember,
+  RulingPlan,
+} from './contract/disputes.ts';
+export type { EntryCode, JournalEntry } from './contract/journal.ts';
 export type {
   AuthoritiesPlan,
   AuthoritiesReport,
@@ -41,20 +51,10 @@ export type {
   MemberReport,
   RevocationPlan,
   TokenReport,
-} from './report/admittingTypes.ts';
-export type { BlockAddress, BlockReport } from './report/blockTypes.ts';
-export type { CheckpointReport } from './report/checkpoint.ts';
-export type { Counts } from './report/counts.ts';
-export type {
-  DisputeReport,
-  DisputesReport,
-  NamedMember,
-  RulingPlan,
-} from './report/disputeTypes.ts';
-export type { EntryCode, JournalEntry } from './report/journalTypes.ts';
-export type { MigratingMember, MigrationReport, MigrationStep } from './report/migrationTypes.ts';
-export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse } from './report/nodeTypes.ts';
-export type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './report/poolTypes.ts';
+} from './contract/members.ts';
+export type { MigratingMember, MigrationReport, MigrationStep } from './contract/migrations.ts';
+export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse } from './contract/nodes.ts';
+export type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './contract/pools.ts';
 export type {
   ForeignStatus,
   ForgetReport,
@@ -74,5 +74,5 @@ export type {
   Status,
   StatusAdvice,
   StatusAlarm,
-} from './report/types.ts';
-export type { TokenWish } from './token/index.ts';
+} from './contract/status.ts';
+export type { TokenWish } from './identity/token/index.ts';

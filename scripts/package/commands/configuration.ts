@@ -1,7 +1,7 @@
 // An example of the configuration file, written from the table of options. Nothing in it counts until somebody takes
 // away a `#`.
 
-import { allOptions } from '../../../packages/node-agent/src/config/index.ts';
+import { allOptions } from '../../../packages/node-agent/src/cli/config/index.ts';
 import { helpOf } from './helpOf.ts';
 
 /** The text of /etc/hedgerow/config.yaml as packages bring it. */

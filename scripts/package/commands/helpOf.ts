@@ -1,6 +1,6 @@
 // What an option of the configuration does, with what counts where nobody says it.
 
-import { defaultOf, type OptionSpec } from '../../../packages/node-agent/src/config/index.ts';
+import { defaultOf, type OptionSpec } from '../../../packages/node-agent/src/cli/config/index.ts';
 
 /** `failure domain of this node (default: none)` */
 export function helpOf(option: OptionSpec): string {

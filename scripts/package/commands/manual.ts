@@ -1,8 +1,8 @@
 // Manual pages, written from the tables of commands and options: one for the program, one for each first word, and one
 // for the configuration file. The macros are those of man(7).
 
+import { allOptions, variableOf } from '../../../packages/node-agent/src/cli/config/index.ts';
 import { exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
-import { allOptions, variableOf } from '../../../packages/node-agent/src/config/index.ts';
 import { helpOf } from './helpOf.ts';
 import { type CommandText, commonOptions, type OptionText } from './tree.ts';
 

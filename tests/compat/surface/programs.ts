@@ -4,14 +4,17 @@ import { join } from 'node:path';
 import { errorCode } from '@hedgerow/cni';
 import { must } from '@hedgerow/core';
 import { startHealth } from '../../../packages/node-agent/src/api/health.ts';
+import {
+  createMetrics,
+  type Measured,
+} from '../../../packages/node-agent/src/api/metrics/metrics.ts';
 import { openApi } from '../../../packages/node-agent/src/api/openApi.ts';
 import { createApi } from '../../../packages/node-agent/src/api/server.ts';
 import { testAgent } from '../../../packages/node-agent/src/api/testAgent.ts';
+import { allOptions, variableOf } from '../../../packages/node-agent/src/cli/config/index.ts';
+import { fileSchema } from '../../../packages/node-agent/src/cli/config/schema.ts';
 import { exitCodeOf, exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
 import { nameOf } from '../../../packages/node-agent/src/cli/wrongUsage.ts';
-import { allOptions, variableOf } from '../../../packages/node-agent/src/config/index.ts';
-import { fileSchema } from '../../../packages/node-agent/src/config/schema.ts';
-import { createMetrics, type Measured } from '../../../packages/node-agent/src/metrics/metrics.ts';
 import { type Command, program } from '../../api/commandsPage.ts';
 import { root } from '../../api/entries.ts';
 import { type JsonSchema, type NamedItem, type Shape, shapeOfSchema, unionOf } from './shapes.ts';

@@ -7,8 +7,8 @@ import {
   keyFromSeed,
   seedOf,
   signerOf,
-} from '../../../packages/node-agent/src/keys/index.ts';
-import { decodeToken, signBearing } from '../../../packages/node-agent/src/token/index.ts';
+} from '../../../packages/node-agent/src/identity/keys/index.ts';
+import { decodeToken, signBearing } from '../../../packages/node-agent/src/identity/token/index.ts';
 import { askToJoin } from '../../../packages/node-agent/src/transport/index.ts';
 
 /** A member, as text, so that another process can be it. */

@@ -2,7 +2,7 @@
 
 import { type SignedEntry, signMember } from '@hedgerow/core/entries';
 import { yjsEncoding } from '@hedgerow/core/replica';
-import { createKey, signerOf } from '../../../packages/node-agent/src/keys/index.ts';
+import { createKey, signerOf } from '../../../packages/node-agent/src/identity/keys/index.ts';
 import type { Attack } from './attack.ts';
 import { begun, eachTarget, messageFrame, pour, type Thief } from './thief.ts';
 

@@ -7,8 +7,12 @@ import type { Message } from '@hedgerow/core/cluster';
 import { encodeMessage } from '@hedgerow/core/codec';
 import { decodeEntry, entryId, type SignedEntry } from '@hedgerow/core/entries';
 import { yjsEncoding } from '@hedgerow/core/replica';
-import { createKey, keyFromSeed, signerOf } from '../../../packages/node-agent/src/keys/index.ts';
-import { decodeToken } from '../../../packages/node-agent/src/token/index.ts';
+import {
+  createKey,
+  keyFromSeed,
+  signerOf,
+} from '../../../packages/node-agent/src/identity/keys/index.ts';
+import { decodeToken } from '../../../packages/node-agent/src/identity/token/index.ts';
 import { Gate } from '../../../packages/node-agent/src/transport/gate.ts';
 import { gossipService } from '../../../packages/node-agent/src/transport/gossip.ts';
 import { readMessages } from '../../../packages/node-agent/src/transport/inbox.ts';

@@ -8,7 +8,7 @@ import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { initCluster } from '@hedgerow/node-agent';
 import { build, stop } from 'esbuild';
-import { invitation, makeToken } from '../../../packages/node-agent/src/agent/admitting/tokens.ts';
+import { invitation, makeToken } from '../../../packages/node-agent/src/agent/operations/tokens.ts';
 import { openState } from '../../../packages/node-agent/src/store/index.ts';
 import type { Cleanup } from '../cleanup.ts';
 import { quickOptions } from '../embedded.ts';

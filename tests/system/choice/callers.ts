@@ -4,7 +4,10 @@
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
-import { bodies, callDriver } from '../../../packages/node-agent/src/docker/testing.ts';
+import {
+  bodies,
+  callDriver,
+} from '../../../packages/node-agent/src/integrations/docker/testing.ts';
 import { callCni } from '../../support/cni.ts';
 import { hedgerowIpam, type TestNode } from '../../support/testNode.ts';
 import type { TestPool } from './pools.ts';

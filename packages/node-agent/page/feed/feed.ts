@@ -1,9 +1,9 @@
 /** What the agent tells as it happens. It is told everything anew after each pause, so nothing is ever missed. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { History } from '../../src/history/history.ts';
-import type { Change, Past, Snapshot } from '../../src/history/types.ts';
-import type { JournalEntry } from '../../src/report/journalTypes.ts';
-import type { UseTold } from '../../src/report/nodeTypes.ts';
+import { History } from '../../src/api/map/history.ts';
+import type { Change, Past, Snapshot } from '../../src/api/map/snapshot.ts';
+import type { JournalEntry } from '../../src/contract/journal.ts';
+import type { UseTold } from '../../src/contract/nodes.ts';
 import type { Told } from '../map/others.ts';
 import { type Move, movesIn } from './moves.ts';
 

@@ -1,7 +1,7 @@
 /** What went from one member to another in a change. Pure. */
 import { enclosingPrefix, formatPrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { type Change, keyOf, placeOf, type Snapshot } from '../../src/history/types.ts';
+import { type Change, keyOf, placeOf, type Snapshot } from '../../src/api/map/snapshot.ts';
 
 /** Addresses that have another owner now. */
 export interface Move {

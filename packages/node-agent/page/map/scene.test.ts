@@ -1,6 +1,6 @@
 import { formatPrefix, prefixOf } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import type { Snapshot } from '../../src/history/types.ts';
+import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { closeUp, frameOf, lengthAt, maxScale, onMap, onScreen } from './camera.ts';
 import { areasAt, cellsOf, type Scene, sceneOf, sharesOf } from './scene.ts';
 

@@ -1,7 +1,7 @@
 /** What one pool looks like, in the measures of the map. Pure. */
 import { comparePrefix, contains, type Prefix, prefixOf, splitInto } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { placeOf, type Snapshot } from '../../src/history/types.ts';
+import { placeOf, type Snapshot } from '../../src/api/map/snapshot.ts';
 import { type Rect, rectOf } from './hilbert.ts';
 
 /** Addresses that one member owns: a piece of the partition. */

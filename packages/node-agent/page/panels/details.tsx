@@ -1,7 +1,7 @@
 /** What is known of what was chosen: a place of the map, or a member. */
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Snapshot } from '../../src/history/types.ts';
+import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import { areasAt, type Scene, usedBy } from '../map/scene.ts';
 import type { Choice } from '../types.ts';
 import { nameOf } from '../words/names.ts';

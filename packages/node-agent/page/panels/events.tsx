@@ -1,7 +1,7 @@
 /** What happened, newest first. */
 import { prefixOf } from '@hedgerow/core/address';
-import type { Snapshot } from '../../src/history/types.ts';
-import type { JournalEntry } from '../../src/report/journalTypes.ts';
+import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { JournalEntry } from '../../src/contract/journal.ts';
 import type { Found } from '../words/find.ts';
 import { clockText } from '../words/names.ts';
 

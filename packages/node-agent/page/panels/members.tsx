@@ -1,7 +1,7 @@
 /** All members: how they are, who keeps their registers, and what part of the pool they own. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { useMemo } from 'preact/hooks';
-import type { MemberRow, Snapshot } from '../../src/history/types.ts';
+import type { MemberRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { type Scene, sharesOf, usedBy } from '../map/scene.ts';
 import type { Choice } from '../types.ts';
 import { nameOf, percentText } from '../words/names.ts';

@@ -1,7 +1,7 @@
 /** What somebody should look at, with what to do: alarms and a lost quorum first, then the recovery steps, who is not heard, and what is waited for. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, waits } from '@hedgerow/core/internal/diagnostics';
-import type { NoticeRow, Snapshot } from '../../src/history/types.ts';
+import type { NoticeRow, Snapshot } from '../../src/api/map/snapshot.ts';
 import { clockText, nameOf } from '../words/names.ts';
 
 type Notice = Exclude<NoticeRow, { readonly kind: 'recovery' }>;

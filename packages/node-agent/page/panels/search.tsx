@@ -1,7 +1,7 @@
 /** One field that finds everything: `/` goes there from anywhere. A combobox as WAI-ARIA has it. */
 import { useRef, useState } from 'preact/hooks';
-import type { Snapshot } from '../../src/history/types.ts';
-import type { AddressReport } from '../../src/report/addressTypes.ts';
+import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { AddressReport } from '../../src/contract/addresses.ts';
 import { ask } from '../feed/ask.ts';
 import { type Found, find } from '../words/find.ts';
 import { useKeys } from './useKeys.ts';

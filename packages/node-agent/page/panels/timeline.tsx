@@ -1,7 +1,7 @@
 /** The last hour: how much changed in each minute, and any moment of it to go back to. */
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { keptMs } from '../../src/history/history.ts';
-import type { Past } from '../../src/history/types.ts';
+import { keptMs } from '../../src/api/map/history.ts';
+import type { Past } from '../../src/api/map/snapshot.ts';
 import { clockText } from '../words/names.ts';
 
 interface Props {

@@ -1,5 +1,5 @@
 /** Who answers and how it is, the pools, and the search. */
-import type { Snapshot } from '../../src/history/types.ts';
+import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { Found } from '../words/find.ts';
 import { Search } from './search.tsx';
 

@@ -1,8 +1,8 @@
 /** Finds what somebody types: an address, a prefix, a member, or a container of this node. Pure. */
 import { bitsOf, contains, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Snapshot } from '../../src/history/types.ts';
-import type { AddressReport } from '../../src/report/addressTypes.ts';
+import type { Snapshot } from '../../src/api/map/snapshot.ts';
+import type { AddressReport } from '../../src/contract/addresses.ts';
 
 /** Something that can be gone to. */
 export interface Found {

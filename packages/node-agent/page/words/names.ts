@@ -1,6 +1,6 @@
 /** What people call things, in few letters. Pure. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Snapshot } from '../../src/history/types.ts';
+import type { Snapshot } from '../../src/api/map/snapshot.ts';
 
 /** The start of an id, which commands take as well. */
 function shortId(member: MemberId): string {

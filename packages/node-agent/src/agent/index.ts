@@ -1,15 +1,3 @@
-export { renewMember } from './admitting/renewMember.ts';
-export type { Born } from './birth/born.ts';
-export { foundAside, foundingPath, settleFounding } from './birth/foundAside.ts';
-export {
-  authorityKeyPath,
-  type Founded,
-  type InitOptions,
-  initCluster,
-  initWithKey,
-} from './birth/initCluster.ts';
-export { type JoinOptions, joinCluster } from './birth/joinCluster.ts';
-export type { Log } from './contract/log.ts';
 export type {
   Agent,
   AgentEvents,
@@ -17,9 +5,21 @@ export type {
   AttachmentName,
   Prepared,
   Unsafe,
-} from './contract/types.ts';
-export { openLoss } from './loss/openLoss.ts';
-export type { MachineIds } from './machine/machine.ts';
-export { finishReplacing, joinAnew, memberIn } from './returning/joinAnew.ts';
-export { livingHere } from './returning/livingHere.ts';
-export { createAgent } from './start/createAgent.ts';
+} from '../contract/agent.ts';
+export type { Log } from '../contract/log.ts';
+export type { MachineIds } from '../host/machine/machine.ts';
+export { createAgent } from './createAgent.ts';
+export { renewMember } from './operations/renewMember.ts';
+export type { Born } from './setup/born.ts';
+export { foundAside, foundingPath, settleFounding } from './setup/foundAside.ts';
+export {
+  authorityKeyPath,
+  type Founded,
+  type InitOptions,
+  initCluster,
+  initWithKey,
+} from './setup/initCluster.ts';
+export { finishReplacing, joinAnew, memberIn } from './setup/joinAnew.ts';
+export { type JoinOptions, joinCluster } from './setup/joinCluster.ts';
+export { livingHere } from './setup/livingHere.ts';
+export { openLoss } from './setup/openLoss.ts';

@@ -35,7 +35,8 @@ import {
   Patience,
   type Pause,
 } from '@hedgerow/core/internal/noSpace';
-import { answers } from '../rundir/answers.ts';
+import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
+import { answers } from '../support/sockets.ts';
 import { type EarlierChoices, withEarlierChoice } from './earlier.ts';
 import {
   allocationOf,
@@ -47,7 +48,6 @@ import {
   told,
 } from './ground.ts';
 import { createAsker, sleepOn, type WatchedTicket } from './ticket.ts';
-import type { AddressWish, Allocation, AllocationRefusal, Wish } from './types.ts';
 
 /** One try. `pause`: how to sleep before the next, if waiting may help; `agent`: until the agent is ready. `refusal` is worded only for the last try. */
 type Tried =

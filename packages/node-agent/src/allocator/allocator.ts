@@ -1,12 +1,12 @@
 /** The allocator: one name in the run directory of a machine. */
 import { checkOptions, ok, type Refusal, type Result } from '@hedgerow/core';
 import { checkNetworkName, defaultRunDir } from '@hedgerow/core/claims';
-import { checkAbsolute } from '../config/absolute.ts';
+import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
+import { checkAbsolute } from '../support/absolute.ts';
 import { allocate } from './allocate.ts';
 import { holderOf, list, poolInfos, probe, release } from './held.ts';
 import { nodeHost } from './host.ts';
 import { prepare } from './prepare.ts';
-import type { Allocator, AllocatorOptions } from './types.ts';
 
 /**
  * Creates an allocator. It holds no resources and reads the run directory on each call, so the directory need not exist yet. Codes:

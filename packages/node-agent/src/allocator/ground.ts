@@ -14,7 +14,7 @@ import {
   refuseHost,
 } from '@hedgerow/core/claims';
 import { withoutFence } from '@hedgerow/core/internal/fencedPool';
-import type { Allocation, AllocationRefusal, AttachmentId } from './types.ts';
+import type { Allocation, AllocationRefusal, AttachmentId } from '../contract/allocator.ts';
 
 /** Where to look, and under which name. */
 export interface Ground {

@@ -30,7 +30,6 @@ import {
   whyNotGiven,
 } from '@hedgerow/core/claims';
 import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
-import { allocationOf, attachmentOf, enter, forRequests, type Ground, told } from './ground.ts';
 import type {
   AllocationRefusal,
   Allocator,
@@ -38,7 +37,8 @@ import type {
   Held,
   Holder,
   OpenPoolInfo,
-} from './types.ts';
+} from '../contract/allocator.ts';
+import { allocationOf, attachmentOf, enter, forRequests, type Ground, told } from './ground.ts';
 
 type Outcome<T> = Result<T, AllocationRefusal>;
 

@@ -5,7 +5,6 @@
  * @module
  */
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
-export { openAllocator } from './allocator.ts';
 export type {
   AddressWish,
   Allocation,
@@ -17,4 +16,5 @@ export type {
   Holder,
   OpenPoolInfo,
   Wish,
-} from './types.ts';
+} from '../contract/allocator.ts';
+export { openAllocator } from './allocator.ts';

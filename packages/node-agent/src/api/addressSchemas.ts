@@ -6,9 +6,9 @@ import type {
   DroppedName,
   GcReport,
   ReleaseReport,
-} from '../report/addressTypes.ts';
-import type { BlockReport } from '../report/blockTypes.ts';
-import type { LossReport } from '../report/types.ts';
+} from '../contract/addresses.ts';
+import type { BlockReport } from '../contract/blocks.ts';
+import type { LossReport } from '../contract/status.ts';
 import { count } from './schemas.ts';
 
 const holder: z.ZodType<AddressHolder> = z.object({

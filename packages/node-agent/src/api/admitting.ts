@@ -8,8 +8,8 @@ import type {
   MemberReport,
   RevocationPlan,
   TokenReport,
-} from '../report/admittingTypes.ts';
-import { maxTokenTtlMs, type TokenWish } from '../token/index.ts';
+} from '../contract/members.ts';
+import { maxTokenTtlMs, type TokenWish } from '../identity/token/index.ts';
 import {
   authoritiesPlanSchema,
   authoritiesSchema,

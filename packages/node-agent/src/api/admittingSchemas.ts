@@ -8,7 +8,7 @@ import type {
   MemberReport,
   RevocationPlan,
   TokenReport,
-} from '../report/admittingTypes.ts';
+} from '../contract/members.ts';
 import { rulingSchema } from './disputes.ts';
 import { changeSchema } from './poolSchemas.ts';
 

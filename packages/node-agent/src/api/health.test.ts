@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
-import type { Status } from '../report/types.ts';
+import type { Status } from '../contract/status.ts';
 import { startHealth } from './health.ts';
 import { testAgent } from './testAgent.ts';
 

@@ -4,9 +4,9 @@
  */
 import { createServer } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
-import type { Metrics } from '../metrics/metrics.ts';
 import type { AgentHandle } from './handle.ts';
 import { endpointOf, listenOn } from './listen.ts';
+import type { Metrics } from './metrics/metrics.ts';
 import type { ApiServer } from './server.ts';
 
 /**

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import type { AgentEvents } from '../agent/index.ts';
-import type { JournalEntry } from '../report/journalTypes.ts';
+import type { JournalEntry } from '../contract/journal.ts';
 import { followEvents } from './client.ts';
 import { startApi } from './server.ts';
 import { testAgent } from './testAgent.ts';

@@ -1,7 +1,7 @@
 /** What happened on a node: all at once, or as it happens. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import type { JournalEntry } from '../report/journalTypes.ts';
+import type { JournalEntry } from '../contract/journal.ts';
 import { type AgentHandle, streamPath } from './handle.ts';
 import type { Handlers, Route } from './operation.ts';
 import type { Router } from './router.ts';

@@ -1,7 +1,7 @@
 /** Operations on migrations from other allocators. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import type { MigrationReport, MigrationStep } from '../report/migrationTypes.ts';
+import type { MigrationReport, MigrationStep } from '../contract/migrations.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 import { migrationSchema } from './schemas.ts';
 

@@ -1,6 +1,6 @@
 /** What a command says when the running agent is of an earlier version: the programs were replaced, and it was not restarted. */
 import { type Result, refuse } from '@hedgerow/core';
-import { version } from '../report/version.ts';
+import { version } from '../support/version.ts';
 
 /** The agent of 623671a is the only one whose status has no version. */
 export function isOf623671a(status: unknown): boolean {

@@ -7,10 +7,10 @@ import type {
   DroppedName,
   GcReport,
   ReleaseReport,
-} from '../report/addressTypes.ts';
-import type { BlockReport } from '../report/blockTypes.ts';
-import type { NodeAlarm, NodeReport } from '../report/nodeTypes.ts';
-import type { LossReport, MapReport, Status } from '../report/types.ts';
+} from '../contract/addresses.ts';
+import type { BlockReport } from '../contract/blocks.ts';
+import type { NodeAlarm, NodeReport } from '../contract/nodes.ts';
+import type { LossReport, MapReport, Status } from '../contract/status.ts';
 import {
   addressDetailSchema,
   blockSchema,

@@ -4,7 +4,7 @@ import type { PropertiesBody } from '@hedgerow/core/entries';
 import { propertySchemas } from '@hedgerow/core/internal/pool';
 import type { Pool, Properties, PropertyName } from '@hedgerow/core/pool';
 import * as z from 'zod';
-import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../report/poolTypes.ts';
+import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { addressesSchema } from './schemas.ts';
 
 const layout = {

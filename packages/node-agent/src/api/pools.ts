@@ -1,7 +1,7 @@
 /** Operations on pools. What changes one comes signed by an authority: see `POST /v1/members`. */
 import { ok } from '@hedgerow/core';
 import * as z from 'zod';
-import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../report/poolTypes.ts';
+import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 import {
   additionPlanSchema,

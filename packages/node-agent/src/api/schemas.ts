@@ -2,10 +2,10 @@
 
 import { alarms } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
-import type { AddressReport } from '../report/addressTypes.ts';
-import type { CheckpointReport } from '../report/checkpoint.ts';
-import type { MigrationReport } from '../report/migrationTypes.ts';
-import type { MapReport, Status, StatusAlarm } from '../report/types.ts';
+import type { CheckpointReport } from '../cli/text/checkpoint.ts';
+import type { AddressReport } from '../contract/addresses.ts';
+import type { MigrationReport } from '../contract/migrations.ts';
+import type { MapReport, Status, StatusAlarm } from '../contract/status.ts';
 
 /** What every refusal of the API says. */
 interface ErrorAnswer {

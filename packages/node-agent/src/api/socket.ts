@@ -2,7 +2,7 @@
 import { existsSync, lstatSync, unlinkSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { answers } from '../rundir/answers.ts';
+import { answers } from '../support/sockets.ts';
 
 /** Removes a stale socket. Refuses when somebody still listens there: `already-running`, with these words. */
 export async function clearSocket(

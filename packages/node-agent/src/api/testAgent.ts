@@ -1,12 +1,12 @@
 /** An agent that answers the same each time, for tests of the local API. */
 import { ok, refuse } from '@hedgerow/core';
 import type { Prepared } from '../agent/index.ts';
-import type { AddressHolder } from '../report/addressTypes.ts';
-import type { TokenReport } from '../report/admittingTypes.ts';
-import type { JournalEntry } from '../report/journalTypes.ts';
-import type { PoolReport } from '../report/poolTypes.ts';
-import type { ForgetReport, LossReport, MapReport, Status } from '../report/types.ts';
-import type { TokenWish } from '../token/index.ts';
+import type { AddressHolder } from '../contract/addresses.ts';
+import type { JournalEntry } from '../contract/journal.ts';
+import type { TokenReport } from '../contract/members.ts';
+import type { PoolReport } from '../contract/pools.ts';
+import type { ForgetReport, LossReport, MapReport, Status } from '../contract/status.ts';
+import type { TokenWish } from '../identity/token/index.ts';
 import type { AgentHandle } from './handle.ts';
 
 const status: Status = {

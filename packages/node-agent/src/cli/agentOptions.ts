@@ -1,6 +1,6 @@
 /** What the configuration means for an agent. */
 import type { AgentOptions, Log } from '../agent/index.ts';
-import type { Config } from '../config/index.ts';
+import type { Config } from './config/index.ts';
 import { inFlags } from './inFlags.ts';
 
 /** Options of `createAgent`; what the configuration leaves empty is left to the agent's defaults. */

@@ -3,9 +3,9 @@
  * what went wrong: `{ "code", "message" }`. The exit code says which of the two it is.
  */
 import { ok, type Refusal, type Result } from '@hedgerow/core';
-import { truthOf } from '../config/index.ts';
-import { printable } from '../report/printable.ts';
+import { printable } from '../support/printable.ts';
 import type { CommandContext } from './commands/types.ts';
+import { truthOf } from './config/index.ts';
 import { exitCodeOf } from './exitCodes.ts';
 import type { Io } from './io.ts';
 import { withoutTokens } from './tokenWords.ts';

@@ -7,8 +7,8 @@ import type { Signer } from '@hedgerow/core/crypto';
 import type { SignedEntry } from '@hedgerow/core/entries';
 import type { Command } from 'commander';
 import { callAgent } from '../api/index.ts';
-import type { Config } from '../config/index.ts';
 import type { CommandContext } from './commands/types.ts';
+import type { Config } from './config/index.ts';
 import { passphraseOf, passphraseOption } from './passphrase.ts';
 import { keySource, streamedKey } from './streamedKey.ts';
 
@@ -34,7 +34,7 @@ export async function authorityOf(
   const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
   const [{ authorityKeyPath }, { loadAuthorityKey, signerOf }] = await Promise.all([
     import('../agent/index.ts'),
-    import('../keys/index.ts'),
+    import('../identity/keys/index.ts'),
   ]);
   const streamed = await streamedKey(context);
   if (streamed !== undefined)

@@ -5,10 +5,10 @@
 import { isatty } from 'node:tty';
 import pino from 'pino';
 import type { Log } from '../agent/index.ts';
-import type { LogLevel } from '../config/index.ts';
-import { entryText } from '../report/entryText.ts';
-import { printableText } from '../report/printable.ts';
+import { printableText } from '../support/printable.ts';
+import type { LogLevel } from './config/index.ts';
 import { sayOn } from './sayOn.ts';
+import { entryText } from './text/entryText.ts';
 
 const stderr = 2;
 

@@ -3,7 +3,7 @@ import { bitsOf, sizeNumber } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import { automaticIn, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
-import { smallPool } from '../report/scattered.ts';
+import { smallPool } from './text/scattered.ts';
 
 /** So many addresses are more than the containers of most nodes: what lies about in open blocks is not missed. */
 const plenty = 256;

@@ -3,8 +3,8 @@
  * one when it was told more than it understands.
  */
 import { defaultRunDir } from '@hedgerow/core/claims';
-import { defaultStateDir } from '../config/places.ts';
-import { defaultEngine, defaultLookMs, runDriver } from '../docker/index.ts';
+import { defaultEngine, defaultLookMs, runDriver } from '../integrations/docker/index.ts';
+import { defaultStateDir } from './config/places.ts';
 import { processIo } from './io.ts';
 import { isPlainStart } from './plainStart.ts';
 import { sayOn } from './sayOn.ts';

@@ -7,10 +7,10 @@ import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/
 import { listAttachments, ownerText, podOf, readAgentFile, runPlace } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Command } from 'commander';
-import { addressesSeen, machineNamespaces, namespaceState } from '../leaks/index.ts';
+import { addressesSeen, machineNamespaces, namespaceState } from '../host/leaks/index.ts';
+import { decodeToken } from '../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
 import { checkUnused } from '../store/index.ts';
-import { decodeToken } from '../token/index.ts';
 import type { CommandContext } from './commands/types.ts';
 
 /** An address that a container or a pod has now. */

@@ -1,11 +1,11 @@
 /** The token that `init` prints: made from the state on disk, because no agent runs yet. */
 import type { Result } from '@hedgerow/core';
 import type { Pool } from '@hedgerow/core/pool';
-import { invitation, makeToken } from '../agent/admitting/tokens.ts';
-import { tokenDialOf } from '../agent/machine/told.ts';
-import type { Config } from '../config/index.ts';
+import { invitation, makeToken } from '../agent/operations/tokens.ts';
+import { tokenDialOf } from '../host/machine/told.ts';
+import type { TokenWish } from '../identity/token/index.ts';
 import { openState } from '../store/index.ts';
-import type { TokenWish } from '../token/index.ts';
+import type { Config } from './config/index.ts';
 
 /** Opens the new state, makes a token, and closes it again. */
 export function firstToken(

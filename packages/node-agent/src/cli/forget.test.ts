@@ -7,9 +7,16 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
-import { createKey, keyToBytes, sealKey, signerOf, verify, writeKey } from '../keys/index.ts';
-import type { MemberReport } from '../report/admittingTypes.ts';
-import type { ForgetReport, Status } from '../report/types.ts';
+import type { MemberReport } from '../contract/members.ts';
+import type { ForgetReport, Status } from '../contract/status.ts';
+import {
+  createKey,
+  keyToBytes,
+  sealKey,
+  signerOf,
+  verify,
+  writeKey,
+} from '../identity/keys/index.ts';
 import { envIn, type Ran, runCommand } from './testCli.ts';
 
 const plan: ForgetReport = {

@@ -5,8 +5,8 @@
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { readInputText } from '../input/inputFile.ts';
-import { fileErrorText } from '../report/fileErrorText.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
+import { readInputText } from '../support/inputFile.ts';
 import type { Io } from './io.ts';
 
 /** Where a token may come from: exactly one of them. */
@@ -31,7 +31,7 @@ export function givenToken(command: Command, io: Io): Promise<Result<string>> {
 export async function tokenFrom(given: Given, io: Io): Promise<Result<string>> {
   const text = await textFrom(given, io);
   if (!text.ok) return text;
-  const { findToken } = await import('../token/index.ts');
+  const { findToken } = await import('../identity/token/index.ts');
   return ok(findToken(text.value));
 }
 

@@ -6,7 +6,7 @@ export async function hostWarnings(
   pools: readonly Pool[],
   areMigrating = false,
 ): Promise<readonly string[]> {
-  const { hostRoutes, neighbourhood, overlapWarnings } = await import('../routes/index.ts');
+  const { hostRoutes, neighbourhood, overlapWarnings } = await import('../host/routes/index.ts');
   try {
     const migrating = areMigrating ? pools.map(({ name }) => name) : [];
     return overlapWarnings(pools, await neighbourhood(), await hostRoutes(), migrating);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { allOptions } from '../config/index.ts';
+import { allOptions } from './config/index.ts';
 import { inFlags } from './inFlags.ts';
 
 it('options of the library are flags on the command line; other words in backquotes stay', () => {

@@ -1,7 +1,7 @@
 /** What a command may touch of the process, so that tests run commands without one. */
 import { createInterface, type ReadLineOptions } from 'node:readline/promises';
 import { Writable } from 'node:stream';
-import { readInputStream, readStreamBytes } from '../input/inputFile.ts';
+import { readInputStream, readStreamBytes } from '../support/inputFile.ts';
 
 /** See the head of this file. */
 export interface Io {

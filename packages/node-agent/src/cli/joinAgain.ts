@@ -4,7 +4,7 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../agent/index.ts';
-import type { Config } from '../config/index.ts';
+import type { Config } from './config/index.ts';
 import { tokenFrom } from './givenToken.ts';
 import type { Io } from './io.ts';
 import { untilJoined } from './untilJoined.ts';

@@ -6,7 +6,12 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
-import { type KubernetesClient, readSecret, valueIn, writeValue } from '../kubernetes/index.ts';
+import {
+  type KubernetesClient,
+  readSecret,
+  valueIn,
+  writeValue,
+} from '../integrations/kubernetes/index.ts';
 
 /** As `hedgerow init` calls the file. */
 const fileName = 'authority.key';
@@ -36,7 +41,7 @@ export async function ensureKey(client: KubernetesClient, name: string): Promise
   const secret = await readSecret(client, name);
   if (!secret.ok) return secret;
   if (valueIn(secret.value, fileName) !== undefined) return ok(undefined);
-  const { createKey, keyToBytes } = await import('../keys/index.ts');
+  const { createKey, keyToBytes } = await import('../identity/keys/index.ts');
   const written = await writeValue(client, secret.value, fileName, keyToBytes(createKey()));
   return written.ok || written.error.code !== 'conflict' ? written : ok(undefined);
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env -S node --disable-warning=ExperimentalWarning
 /** The executable. */
-import { unsupportedNode } from '../config/nodeVersion.ts';
+import { unsupportedNode } from '../support/nodeVersion.ts';
 import { processIo } from './io.ts';
 import { runCli } from './runCli.ts';
 

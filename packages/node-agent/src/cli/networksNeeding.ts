@@ -1,7 +1,7 @@
 /** Which networks of this host need a program of ours: without it their containers could not even end. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { readInputText } from '../input/inputFile.ts';
+import { readInputText } from '../support/inputFile.ts';
 
 type Program = 'hedgerow-ipam' | 'hedgerow';
 

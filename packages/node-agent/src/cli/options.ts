@@ -8,7 +8,7 @@ import {
   defaultOf,
   loadConfig,
   type OptionSpec,
-} from '../config/index.ts';
+} from './config/index.ts';
 import type { Io } from './io.ts';
 
 /** Adds options of the table. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { Command } from 'commander';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { createKey, sealKey, writeKey } from '../keys/index.ts';
+import { createKey, sealKey, writeKey } from '../identity/keys/index.ts';
 import type { Io } from './io.ts';
 import { newPassphrase, passphraseOf, passphraseOption } from './passphrase.ts';
 

@@ -1,8 +1,8 @@
 /** Passphrases of keys: out of a file, or typed without being shown. Never a word of a command, which others can read. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { decodeInput, readInputBytes } from '../input/inputFile.ts';
-import { fileErrorText } from '../report/fileErrorText.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
+import { decodeInput, readInputBytes } from '../support/inputFile.ts';
 import type { CommandContext } from './commands/types.ts';
 
 type Asking = Pick<CommandContext, 'command' | 'io'>;
@@ -21,7 +21,7 @@ export async function passphraseOf(
   path: string,
   open?: (passphrase?: string) => Result<unknown>,
 ): Promise<Result<string | undefined>> {
-  const { loadAuthorityKey } = await import('../keys/index.ts');
+  const { loadAuthorityKey } = await import('../identity/keys/index.ts');
   const load = open ?? ((passphrase?: string) => loadAuthorityKey(path, passphrase));
   const key = load();
   if (key.ok || key.error.code !== 'key-sealed') return ok(undefined);

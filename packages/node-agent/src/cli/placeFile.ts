@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { fileErrorText } from '../report/fileErrorText.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
 
 /** Refuses where it cannot, and leaves everything as it was. Code: `install`. */
 export function placeFile(target: string, contents: Uint8Array, mode: number): Result<void> {

@@ -2,8 +2,9 @@
  * Whether `hedgerow docker` was started with nothing to say to it, as its unit does. Then it needs none of the command line,
  * whose parsers take more memory than the driver. In doubt it does: that costs memory, no more.
  */
-import { defaultConfigFile } from '../config/places.ts';
-import { readInputText } from '../input/inputFile.ts';
+
+import { readInputText } from '../support/inputFile.ts';
+import { defaultConfigFile } from './config/places.ts';
 
 /** Options that matter to the driver, as words that stand outside comments. */
 const mattering = /^[^#\n]*\b(run|state|log[-_]*level|json)\b/im;

@@ -1,6 +1,6 @@
 /** The command line as the parser has it, made out of the table of commands. */
 import { Command } from 'commander';
-import { version } from '../report/version.ts';
+import { version } from '../support/version.ts';
 import { commands, sections } from './commands/all.ts';
 import type { CommandSpec } from './commands/types.ts';
 import type { Io } from './io.ts';

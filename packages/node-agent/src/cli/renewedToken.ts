@@ -44,7 +44,7 @@ export async function promoteAll(
   if (!members.ok) return members;
   const plain = members.value.filter(({ role, isGone }) => role === 'member' && !isGone);
   if (plain.length === 0) return ok(undefined);
-  const { loadAuthorityKey, signerOf } = await import('../keys/index.ts');
+  const { loadAuthorityKey, signerOf } = await import('../identity/keys/index.ts');
   const key = loadAuthorityKey(authorityKey);
   if (!key.ok) return key;
   const signer = signerOf(key.value);

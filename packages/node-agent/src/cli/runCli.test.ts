@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { durationText, parseDuration } from '@hedgerow/core/pool';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { version } from '../report/version.ts';
-import { decodeToken } from '../token/index.ts';
+import { decodeToken } from '../identity/token/index.ts';
+import { version } from '../support/version.ts';
 import { envIn, type Ran, runCommand } from './testCli.ts';
 
 let base: string;

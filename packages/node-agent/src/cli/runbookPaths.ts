@@ -1,7 +1,7 @@
 /** Finds the installed copy of a runbook, so that `hedgerow status` prints a path that opens on this machine. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Status } from '../report/types.ts';
+import type { Status } from '../contract/status.ts';
 
 /** Where `docs/` is, relative to the program's bundle: in the Debian package, archive and image, and in the npm package. */
 const places = ['../../share/doc/hedgerow', '..'];

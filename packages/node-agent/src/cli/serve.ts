@@ -1,8 +1,8 @@
 /** Everything through which a running agent answers, each loaded only when it is wanted. */
 import { ok, type Result } from '@hedgerow/core';
 import type { Agent, Log } from '../agent/index.ts';
-import type { Config } from '../config/index.ts';
-import { version } from '../report/version.ts';
+import { version } from '../support/version.ts';
+import type { Config } from './config/index.ts';
 import { tidyMemory } from './tidyMemory.ts';
 
 /** What must end before the agent does. */
@@ -36,7 +36,7 @@ export async function serve(
 
 async function serveNumbers(endpoint: string, running: Agent): Promise<Result<Closable>> {
   const { startHealth } = await import('../api/health.ts');
-  const { createMetrics } = await import('../metrics/metrics.ts');
+  const { createMetrics } = await import('../api/metrics/metrics.ts');
   const metrics = createMetrics(running, version);
   const health = await startHealth(endpoint, running, metrics);
   if (!health.ok) {
@@ -55,7 +55,7 @@ async function serveFirewall(
   running: Agent,
   log: Log,
 ): Promise<Result<Closable>> {
-  const { preserveSources } = await import('../routes/index.ts');
+  const { preserveSources } = await import('../host/routes/index.ts');
   const keeper = preserveSources({
     network: running.status().network,
     pools: () => running.pools(),
@@ -72,7 +72,7 @@ async function serveMap(
   running: Agent,
   log: Log,
 ): Promise<Result<Closable>> {
-  const { readPage, readToken, startUi } = await import('../ui/index.ts');
+  const { readPage, readToken, startUi } = await import('../api/map/index.ts');
   const page = readPage();
   if (!page.ok) return page;
   const token = readToken(stateDir);

@@ -2,9 +2,9 @@
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { readInputBytes } from '../input/inputFile.ts';
-import type { AgentKey } from '../keys/index.ts';
-import { fileErrorText } from '../report/fileErrorText.ts';
+import type { AgentKey } from '../identity/keys/index.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
+import { readInputBytes } from '../support/inputFile.ts';
 import type { CommandContext } from './commands/types.ts';
 import type { Io } from './io.ts';
 import { passphraseOf } from './passphrase.ts';
@@ -44,7 +44,7 @@ async function readKey(context: CommandContext, path: string): Promise<Result<Ag
     const why = bytes.error.message;
     return refuse('key-file', `Cannot read the key in ${source}: ${why}. Nothing was changed.`);
   }
-  const { parseAuthorityKey } = await import('../keys/index.ts');
+  const { parseAuthorityKey } = await import('../identity/keys/index.ts');
   const open = (passphrase?: string) => parseAuthorityKey(bytes.value, source, passphrase);
   const passphrase = await passphraseOf(context, source, open);
   return passphrase.ok ? open(passphrase.value) : passphrase;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { encodeToken } from '../token/index.ts';
+import { encodeToken } from '../identity/token/index.ts';
 import { envIn, runCommand } from './testCli.ts';
 import { withoutTokens, withWholeTokens } from './tokenWords.ts';
 

@@ -1,7 +1,7 @@
 /** Waits for an agent that is about to end: whoever starts another one right after must not find it. */
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../api/index.ts';
-import type { Config } from '../config/index.ts';
+import type { Config } from './config/index.ts';
 import { waitFor } from './waitFor.ts';
 
 /** True once nothing answers in the run directory and nobody has the state directory open; false when time is up. */

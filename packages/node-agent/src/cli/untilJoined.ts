@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import { parseDuration } from '../config/index.ts';
+import { parseDuration } from './config/index.ts';
 
 /** What passes by itself: a network that comes up, a member that starts, a file that somebody writes later. */
 const passing: ReadonlySet<string> = new Set([

@@ -1,7 +1,7 @@
 /** What is wrong with a command line, in our words and with what may have been meant. The parser's own stay unsaid. */
 import type { Refusal } from '@hedgerow/core';
 import type { Command, CommanderError } from 'commander';
-import { suggest } from '../config/index.ts';
+import { suggest } from './config/index.ts';
 
 /** Thrown out of the parser, which knows no other way. */
 export class WrongUsage extends Error {

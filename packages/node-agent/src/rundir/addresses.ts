@@ -22,8 +22,8 @@ import {
   type RunPlace,
 } from '@hedgerow/core/claims';
 import { areas, parseAddressName } from '@hedgerow/core/internal/scans';
-import type { AddressReport } from '../report/addressTypes.ts';
-import type { Steps } from '../turns/turns.ts';
+import type { AddressReport } from '../contract/addresses.ts';
+import type { Steps } from '../support/turns.ts';
 
 /** Asked about each block, and then about each address of an accepted block, as a prefix of full length. The rest is not read. */
 export type AddressFilter = (pool: string, prefix: Prefix) => boolean;

@@ -13,8 +13,8 @@ import {
   removeAttachment,
   undoClaim,
 } from '@hedgerow/core/claims';
-import { type Namespaces, namespaceState, readSight } from '../leaks/index.ts';
-import type { AddressHolder, ReleaseReport } from '../report/addressTypes.ts';
+import type { AddressHolder, ReleaseReport } from '../contract/addresses.ts';
+import { type Namespaces, namespaceState, readSight } from '../host/leaks/index.ts';
 
 /** One address in its block. */
 export interface AddressPlace {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { machineNamespaces } from '../leaks/index.ts';
+import { machineNamespaces } from '../host/leaks/index.ts';
 import type { RunDirectory } from './runDirectory.ts';
 import {
   block,

@@ -26,8 +26,8 @@ import {
   parseBlockName,
   unmarkedBlocks,
 } from '@hedgerow/core/claims';
-import type { AddressesSeen, Namespaces } from '../leaks/index.ts';
-import type { LossReport, LostBlock } from '../report/types.ts';
+import type { LossReport, LostBlock } from '../contract/status.ts';
+import type { AddressesSeen, Namespaces } from '../host/leaks/index.ts';
 import { type BlockContext, type BlockRef, lossOf } from './blocks.ts';
 
 /** What `createLoss` needs. */

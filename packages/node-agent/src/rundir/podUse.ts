@@ -1,7 +1,8 @@
 /** How many addresses pods hold, for metrics: only what changed since the last question is read again. */
-import type { ClaimList } from '../leaks/index.ts';
-import type { PodUse } from '../report/addressTypes.ts';
-import { eachInTurns } from '../turns/turns.ts';
+
+import type { PodUse } from '../contract/addresses.ts';
+import type { ClaimList } from '../host/leaks/index.ts';
+import { eachInTurns } from '../support/turns.ts';
 
 /** Answers of containers whose runtime told a name; the others have none to be counted by. */
 export async function podUseOf(list: ClaimList): Promise<readonly PodUse[]> {

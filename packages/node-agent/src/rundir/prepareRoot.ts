@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { env } from 'node:process';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Files } from '@hedgerow/core/claims';
-import { fileErrorText } from '../report/fileErrorText.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
 
 /** Makes the root (0755) if it is missing, and checks it. Refusals: `run-directory`. */
 export function prepareRoot(files: Files, root: string): Result<true> {

@@ -7,14 +7,9 @@ import {
   type RunPlace,
   writeOwners,
 } from '@hedgerow/core/claims';
-import type { ClaimList, Namespaces } from '../leaks/index.ts';
-import type {
-  AddressHolder,
-  AddressReport,
-  PodUse,
-  ReleaseReport,
-} from '../report/addressTypes.ts';
-import { atOnce, inTurns } from '../turns/turns.ts';
+import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
+import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
+import { atOnce, inTurns } from '../support/turns.ts';
 import { type AddressFilter, addressSteps } from './addresses.ts';
 import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
 import { podUseOf } from './podUse.ts';

@@ -10,8 +10,8 @@ import { type BlockUsage, type Input, usageEveryMs } from '@hedgerow/core/cluste
 import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
-import { addressesSeen, machineNamespaces, type Namespaces } from '../leaks/index.ts';
-import type { GcReport } from '../report/addressTypes.ts';
+import type { GcReport } from '../contract/addresses.ts';
+import { addressesSeen, machineNamespaces, type Namespaces } from '../host/leaks/index.ts';
 import { type NoteStore, readBlockNotes } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
 import {

@@ -1,10 +1,10 @@
 import { covers, prefixOf } from '@hedgerow/core/address';
 import { drainBlock, listAttachments, setAside, undrainBlock } from '@hedgerow/core/claims';
 import { expect, test } from 'vitest';
-import { createClaimList } from '../leaks/index.ts';
-import { TestMachine } from '../leaks/testMachine.ts';
-import { CountedFiles } from '../turns/testTurns.ts';
-import { stepsPerTurn } from '../turns/turns.ts';
+import { createClaimList } from '../host/leaks/index.ts';
+import { TestMachine } from '../host/leaks/testMachine.ts';
+import { CountedFiles } from '../support/testTurns.ts';
+import { stepsPerTurn } from '../support/turns.ts';
 import { createRunAddresses } from './runAddresses.ts';
 import { createUpkeep } from './upkeep.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Files } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressesSeen, Namespaces } from '../leaks/index.ts';
+import type { AddressesSeen, Namespaces } from '../host/leaks/index.ts';
 import type { NoteStore } from './blockNotes.ts';
 import { nodeFiles } from './nodeFiles.ts';
 import { createRunDirectory, type RunDirectory, type RunEvent } from './runDirectory.ts';

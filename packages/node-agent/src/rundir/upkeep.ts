@@ -1,14 +1,14 @@
 /** Looks for garbage and leaks: at the start of the agent, once a minute, and on request. All of it runs in slices. */
 import { type Files, type RunPlace, type Swept, sweepSteps } from '@hedgerow/core/claims';
 import { putBackSteps } from '@hedgerow/core/internal/scans';
+import type { GcReport } from '../contract/addresses.ts';
 import {
   type ClaimList,
   createClaimList,
   createCollector,
   type Namespaces,
-} from '../leaks/index.ts';
-import type { GcReport } from '../report/addressTypes.ts';
-import { inTurns, type Steps } from '../turns/turns.ts';
+} from '../host/leaks/index.ts';
+import { inTurns, type Steps } from '../support/turns.ts';
 
 /** What the looks need. */
 export interface UpkeepContext {

@@ -8,7 +8,7 @@ import type { SignedRecord } from '@hedgerow/core/entries';
 import { type Estate, firstEstate } from '@hedgerow/core/estate';
 import { type AcceptorRecord, seedBallot } from '@hedgerow/core/register';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { keyFromSeed } from '../keys/index.ts';
+import { keyFromSeed } from '../identity/keys/index.ts';
 import { createStore, databasePath, openStore, type Store } from './index.ts';
 
 const owner = keyFromSeed(new Uint8Array(32).fill(1)).member;

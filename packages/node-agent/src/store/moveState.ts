@@ -2,7 +2,7 @@
 // whoever is killed half-way leaves it in one of the two, whole, and nothing that counts in the other.
 import { linkSync, renameSync, rmSync } from 'node:fs';
 import { type Result, refuse } from '@hedgerow/core';
-import { fileErrorText } from '../report/fileErrorText.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
 import { syncDirectory } from './createStore.ts';
 import { checkUnused, draftKeyPath, finishKey, keyPath, openState } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';

@@ -3,7 +3,7 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
-import { type AgentKey, createKey, loadKey, writeKey } from '../keys/index.ts';
+import { type AgentKey, createKey, loadKey, writeKey } from '../identity/keys/index.ts';
 import { checkUnused } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';
 

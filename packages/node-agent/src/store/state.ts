@@ -5,7 +5,7 @@ import { existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { type AgentKey, loadKey, writeKey } from '../keys/index.ts';
+import { type AgentKey, loadKey, writeKey } from '../identity/keys/index.ts';
 import { createStore, syncDirectory } from './createStore.ts';
 import { checkStateDirectory, checkStatePath, prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath, openStore, type StoreOptions } from './store.ts';

@@ -13,7 +13,7 @@ import {
 import { dirname } from 'node:path';
 import { geteuid } from 'node:process';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
-import { fileErrorText } from '../report/fileErrorText.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
 
 /** Why a state directory cannot be used. */
 export type StateDirectoryFault =

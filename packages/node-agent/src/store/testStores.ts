@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
-import { type AgentKey, keyFromSeed } from '../keys/index.ts';
+import { type AgentKey, keyFromSeed } from '../identity/keys/index.ts';
 import { type NewStore, openStore, type Store } from './index.ts';
 import type { StoreOptions } from './store.ts';
 

@@ -7,7 +7,7 @@ import { must } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
 import { Random } from '@hedgerow/core/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { keyFromSeed } from '../keys/index.ts';
+import { keyFromSeed } from '../identity/keys/index.ts';
 import { createStore, databasePath, openStore } from './index.ts';
 
 const { member } = keyFromSeed(new Uint8Array(32).fill(1));

@@ -1,10 +1,10 @@
 /** `--forget-after` on simulated nodes: the agent's own policy orders `forget`, and a node without a quorum stops allocating. */
 import { hasConfirmedQuorum, isIsolated } from '@hedgerow/core/internal/recovery';
 import { type FaultEvent, type SimNode, tellForget } from '@hedgerow/core/testing';
+import { observeEveryMs, unattendedOrders, type Watch } from '../agent/forgetting/unattended.ts';
 import { isApart } from '../agent/status/apart.ts';
 import { silentFor } from '../agent/status/silence.ts';
-import { observeEveryMs, unattendedOrders, type Watch } from '../forgetting/unattended.ts';
-import type { PeerStatus } from '../report/types.ts';
+import type { PeerStatus } from '../contract/status.ts';
 
 /** Sets the option on all present and future nodes, until the faults end. */
 export const forgetAfter: FaultEvent = {

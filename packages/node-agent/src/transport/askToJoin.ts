@@ -1,6 +1,6 @@
 // The first step of a join: ask the members that a token names, and those that they name, until one lets this node in.
 import { ok, type Refusal, type Result } from '@hedgerow/core';
-import type { AgentKey } from '../keys/index.ts';
+import type { AgentKey } from '../identity/keys/index.ts';
 import { explainDial } from './failures.ts';
 import { askJoin, type Welcome } from './joinExchange.ts';
 import { parseDialAddress } from './multiaddrs.ts';

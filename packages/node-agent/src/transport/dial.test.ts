@@ -1,6 +1,6 @@
 import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
-import { createKey } from '../keys/index.ts';
+import { createKey } from '../identity/keys/index.ts';
 import { dialPlaces } from './dial.ts';
 import { explainDial } from './failures.ts';
 import { isOwnPlace } from './ownPlaces.ts';

@@ -1,7 +1,7 @@
 import type { MultiaddrConnection } from '@libp2p/interface';
 import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
-import { keyFromSeed } from '../keys/index.ts';
+import { keyFromSeed } from '../identity/keys/index.ts';
 import { Doorkeeper } from './doorkeeper.ts';
 import { Gate } from './gate.ts';
 

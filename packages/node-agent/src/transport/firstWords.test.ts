@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import { afterEach, expect, it } from 'vitest';
-import { keyFromSeed } from '../keys/index.ts';
+import { keyFromSeed } from '../identity/keys/index.ts';
 import { createTransport, type Transport, type TransportOptions } from './index.ts';
 
 const genesis = new TextEncoder().encode('the genesis of this test');

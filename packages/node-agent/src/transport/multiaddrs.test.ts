@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { describe, expect, test } from 'vitest';
-import { createKey } from '../keys/index.ts';
+import { createKey } from '../identity/keys/index.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 
 const { member } = createKey();

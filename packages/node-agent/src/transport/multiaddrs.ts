@@ -3,7 +3,7 @@
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Multiaddr } from '@multiformats/multiaddr';
-import { isMemberId } from '../keys/index.ts';
+import { isMemberId } from '../identity/keys/index.ts';
 import { parseAgentAddress, writtenMember } from './agentAddress.ts';
 import type { DialFault } from './types.ts';
 

@@ -4,7 +4,7 @@ import type { GossipSub } from '@libp2p/gossipsub';
 import type { ConnectionGater } from '@libp2p/interface';
 import { noise } from '@libp2p/noise';
 import { createLibp2p, type Libp2p } from 'libp2p';
-import type { AgentKey } from '../keys/index.ts';
+import type { AgentKey } from '../identity/keys/index.ts';
 import type { GossipService } from './gossip.ts';
 import { maxPlaces } from './multiaddrs.ts';
 import { provenKey } from './preSharedKey.ts';

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { must } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
-import { type AgentKey, keyFromSeed } from '../keys/index.ts';
+import { type AgentKey, keyFromSeed } from '../identity/keys/index.ts';
 import { createTransport, type Transport, type TransportOptions, type Verdict } from './index.ts';
 
 export const genesis: Uint8Array = new TextEncoder().encode('the genesis of these tests');

@@ -1,7 +1,7 @@
 import type { Refusal, Result } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
-import type { AgentKey } from '../keys/index.ts';
+import type { AgentKey } from '../identity/keys/index.ts';
 import type { DirectVersions } from './directVersions.ts';
 
 /** What is to become of a gossiped update: pass it on, drop it, or drop it and blame who sent it. */

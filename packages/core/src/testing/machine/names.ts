@@ -1,4 +1,4 @@
-/** What a simulated agent does for sticky names, as the real one does in `agent/start/names.ts`. */
+/** What a simulated agent does for sticky names, as the real one does in `agent/tasks/names.ts`. */
 import { bindingsOf, nameListsOf } from '../../cluster/names/index.ts';
 import type { Machine } from '../contract/index.ts';
 import { wallMsOf } from './confirmation.ts';

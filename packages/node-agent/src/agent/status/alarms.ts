@@ -2,8 +2,8 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
-import type { NodeAlarm } from '../../report/nodeTypes.ts';
-import type { Parts } from '../parts/parts.ts';
+import type { NodeAlarm } from '../../contract/nodes.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { statusOf } from './reports.ts';
 
 /** At three bytes a character, these fit a frame of 64 KiB. */

@@ -1,7 +1,7 @@
 /** In a large cluster a node is connected to a few others. */
 import { seemsAlive } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Parts } from '../parts/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 
 /** True for a member that this node neither stays connected to nor has called in vain. Nobody knows whether it lives. */
 export function isApart(

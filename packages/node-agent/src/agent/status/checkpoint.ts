@@ -1,9 +1,9 @@
 /** This node's checkpoint, with the names of members. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { checkpointStatus } from '@hedgerow/core/internal/checkpoint';
-import type { CheckpointReport } from '../../report/checkpoint.ts';
-import type { NamedMember } from '../../report/disputeTypes.ts';
-import type { Parts } from '../parts/parts.ts';
+import type { CheckpointReport } from '../../cli/text/checkpoint.ts';
+import type { NamedMember } from '../../contract/disputes.ts';
+import type { Parts } from '../runtime/parts.ts';
 
 /** Computed only on request, because it looks at every member. */
 export function checkpointOf({ shell, env }: Pick<Parts, 'shell' | 'env'>): CheckpointReport {

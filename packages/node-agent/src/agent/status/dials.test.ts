@@ -1,7 +1,7 @@
 import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import type { DialFault } from '../../transport/types.ts';
-import type { Parts } from '../parts/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { answeringMembers, dialsOf, whileDialling } from './dials.ts';
 
 type Dial = Parameters<typeof dialsOf>[0][number];

@@ -3,8 +3,8 @@
 import { turnedAway, type Waiting } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { identityOf, type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
-import type { Status } from '../../report/types.ts';
-import type { Parts } from '../parts/parts.ts';
+import type { Status } from '../../contract/status.ts';
+import type { Parts } from '../runtime/parts.ts';
 
 type Dials = ReturnType<Parts['transport']['dials']>;
 

@@ -1,4 +1,4 @@
-import type { Status } from '../../report/types.ts';
+import type { Status } from '../../contract/status.ts';
 
 /** True where a node in this state gives out addresses: one that reaches nobody gives out what it has. */
 export function givesAddresses(state: Status['state'] | undefined): boolean {

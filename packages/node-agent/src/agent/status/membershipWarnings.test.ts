@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Parts } from '../parts/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { membershipWarnings } from './membershipWarnings.ts';
 
 test.each([1, 2, 3, 4, 5])(

@@ -1,8 +1,8 @@
 /** Warns while the loss of one node or one key would leave the cluster unable to admit or forget members. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { promotionCommand, twoKeysWarning } from '../../report/admittingText.ts';
-import { shortId } from '../../report/terminal.ts';
-import type { Parts } from '../parts/parts.ts';
+import { promotionCommand, twoKeysWarning } from '../../cli/text/admittingText.ts';
+import { shortId } from '../../cli/text/terminal.ts';
+import type { Parts } from '../runtime/parts.ts';
 
 const oneKey =
   'the cluster has only one authority key. If it is lost, pools cannot be changed and members cannot be revoked or promoted. Create two ' +

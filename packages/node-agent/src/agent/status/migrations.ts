@@ -15,10 +15,10 @@ import {
   stageOf,
   within,
 } from '@hedgerow/core/internal/fence';
-import { addressesOfHost } from '../../leaks/index.ts';
-import type { MigratingMember, MigrationReport } from '../../report/migrationTypes.ts';
-import { toldIn } from '../../routes/index.ts';
-import type { Parts } from '../parts/parts.ts';
+import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
+import { addressesOfHost } from '../../host/leaks/index.ts';
+import { toldIn } from '../../host/routes/index.ts';
+import type { Parts } from '../runtime/parts.ts';
 
 type Known = Pick<Parts, 'env' | 'shell'>;
 

@@ -1,6 +1,6 @@
 import { encode } from 'cborg';
 import { expect, it } from 'vitest';
-import type { Parts } from '../parts/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { askNode } from './nodes.ts';
 
 const birch = [

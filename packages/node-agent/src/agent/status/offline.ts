@@ -2,8 +2,8 @@
 import type { Waiting } from '@hedgerow/core/cluster';
 import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { isServingOffline, offlineBlocksOf, offlineTerm } from '@hedgerow/core/internal/offline';
-import type { Status } from '../../report/types.ts';
-import type { Parts } from '../parts/parts.ts';
+import type { Status } from '../../contract/status.ts';
+import type { Parts } from '../runtime/parts.ts';
 
 /** Empty on a node without the option. */
 export function offlineStatus({ shell: { state }, env }: Parts): Pick<Status, 'offline'> {

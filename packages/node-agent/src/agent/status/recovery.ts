@@ -2,8 +2,8 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { memberWord, type Remedy, recoveryStep } from '@hedgerow/core/internal/diagnostics';
 import { isServing, remediesOf, removalInMs } from '@hedgerow/core/internal/recovery';
-import type { Status } from '../../report/types.ts';
-import type { Parts } from '../parts/parts.ts';
+import type { Status } from '../../contract/status.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { answeringMembers } from './dials.ts';
 
 const maxReasons = 3;

@@ -3,8 +3,8 @@ import { firstEstate } from '@hedgerow/core/estate';
 import { adviceFor, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, it } from 'vitest';
-import { version } from '../../report/version.ts';
-import type { Parts } from '../parts/parts.ts';
+import { version } from '../../support/version.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { aboutOf, readAbout } from './about.ts';
 import { readinessOf, statusOf, withNames } from './reports.ts';
 

@@ -28,26 +28,26 @@ import {
   waitingForHoldDowns,
 } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import type { Counts } from '../../report/counts.ts';
-import { reportedSize } from '../../report/mapReport.ts';
-import { shortId } from '../../report/terminal.ts';
+import { shortId } from '../../cli/text/terminal.ts';
+import type { Counts } from '../../contract/counts.ts';
 import type {
   GuardianStatus,
   PeerStatus,
   PoolStatus,
   Status,
   StatusAdvice,
-} from '../../report/types.ts';
-import { version } from '../../report/version.ts';
+} from '../../contract/status.ts';
+import { forwardingProblems } from '../../host/machine/forwarding.ts';
 import type { Readiness } from '../../rundir/index.ts';
-import { forwardingProblems } from '../machine/forwarding.ts';
-import { heldInForce } from '../parts/held.ts';
-import { listenOf } from '../parts/network.ts';
-import type { Parts } from '../parts/parts.ts';
+import { version } from '../../support/version.ts';
+import { heldInForce } from '../runtime/held.ts';
+import { listenOf } from '../runtime/network.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { isApart } from './apart.ts';
 import { withCounts } from './counted.ts';
 import { dialsOf, whileDialling } from './dials.ts';
 import { givesAddresses } from './givesAddresses.ts';
+import { reportedSize } from './mapReport.ts';
 import { membershipWarnings } from './membershipWarnings.ts';
 import { migrationsInForce } from './migrations.ts';
 import { offlineStatus, waitingForOffline } from './offline.ts';

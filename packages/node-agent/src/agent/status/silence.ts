@@ -1,6 +1,6 @@
 /** How long ago a member was there, for people who decide by that whether its machine is off for good. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { Parts } from '../parts/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 
 /** Milliseconds since it said something, or since its connection ended; `null` where this node never met it. */
 export function silentFor(

@@ -6,7 +6,7 @@ import {
   droppedNameText,
   gcText,
   releaseText,
-} from '../../report/addressText.ts';
+} from '../text/addressText.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 

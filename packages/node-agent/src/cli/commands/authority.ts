@@ -1,10 +1,10 @@
 /** `hedgerow authority`: the keys that say who is a member. */
 import { type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { authoritiesText, twoKeysWarning, votedText } from '../../report/admittingText.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { newPassphrase, passphraseOf, passphraseOption } from '../passphrase.ts';
+import { authoritiesText, twoKeysWarning, votedText } from '../text/admittingText.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -33,7 +33,7 @@ const authorityCreate: CommandSpec = {
   options: [],
   async run(context) {
     if (context.command.args[0] === '-') return needsFile;
-    const { createKey, writeKey } = await import('../../keys/index.ts');
+    const { createKey, writeKey } = await import('../../identity/keys/index.ts');
     const key = createKey();
     const written = writeKey(context.command.args[0] ?? '', key);
     return written.ok ? say(context, { key: key.member }, (made) => made.key) : written;
@@ -56,7 +56,7 @@ const authoritySeal: CommandSpec = {
   async run(context) {
     const path = context.command.args[0] ?? '';
     if (path === '-') return needsFile;
-    const { loadAuthorityKey, sealKey } = await import('../../keys/index.ts');
+    const { loadAuthorityKey, sealKey } = await import('../../identity/keys/index.ts');
     const former = await passphraseOf(context, path);
     if (!former.ok) return former;
     const key = loadAuthorityKey(path, former.value);

@@ -1,7 +1,7 @@
 /** `hedgerow checkpoint`: the operator's part in checkpoints. */
 import { refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { takenText } from '../../report/checkpoint.ts';
+import { takenText } from '../text/checkpoint.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 

@@ -1,8 +1,8 @@
 /** `hedgerow controller`: follows the Nodes of Kubernetes, in the foreground, until SIGTERM or SIGINT. */
 import { ok, refuse } from '@hedgerow/core';
 import { endpointOf } from '../../api/index.ts';
-import { parseDuration } from '../../config/index.ts';
-import { openKubernetes } from '../../kubernetes/index.ts';
+import { openKubernetes } from '../../integrations/kubernetes/index.ts';
+import { parseDuration } from '../config/index.ts';
 import { withKey } from '../keySecret.ts';
 import { orderBy } from '../order.ts';
 import type { CommandSpec } from './types.ts';
@@ -58,8 +58,8 @@ export const controller: CommandSpec = {
     if (endpoint !== undefined && (!/:\d+$/.test(health ?? '') || endpoint.port > 65_535))
       return refuse('usage', `--health takes HOST:PORT, such as 127.0.0.1:9471, not "${health}".`);
     const [{ runController }, { loadAuthorityKey, signerOf }, { createLog }] = await Promise.all([
-      import('../../controller/index.ts'),
-      import('../../keys/index.ts'),
+      import('../../integrations/controller/index.ts'),
+      import('../../identity/keys/index.ts'),
       import('../createLog.ts'),
     ]);
     const end = new AbortController();

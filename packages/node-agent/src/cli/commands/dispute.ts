@@ -1,8 +1,8 @@
 /** `hedgerow dispute`: addresses that a member gave away more than once. */
 import { callAgent } from '../../api/index.ts';
-import { disputesText, ruledText } from '../../report/disputeText.ts';
 import { say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { disputesText, ruledText } from '../text/disputeText.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 

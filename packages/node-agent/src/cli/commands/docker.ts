@@ -1,7 +1,7 @@
 /** `hedgerow docker`: addresses for Docker's containers, in the foreground, until SIGTERM or SIGINT. */
 import { refuse } from '@hedgerow/core';
 import { durationText, parseDuration } from '@hedgerow/core/pool';
-import { defaultEngine, defaultLookMs, defaultSocket } from '../../docker/places.ts';
+import { defaultEngine, defaultLookMs, defaultSocket } from '../../integrations/docker/places.ts';
 import type { CommandSpec } from './types.ts';
 
 interface Flags {
@@ -36,7 +36,7 @@ export const docker: CommandSpec = {
       return refuse('usage', `--look-every must be ${wanted}, not ${JSON.stringify(lookEvery)}.`);
     }
     const { createLog } = await import('../createLog.ts');
-    const { runDriver } = await import('../../docker/index.ts');
+    const { runDriver } = await import('../../integrations/docker/index.ts');
     const places = { runDir: config.run, stateDir: config.state, socket, engine };
     return runDriver({ ...places, lookMs, log: createLog(config.logLevel) }, io.untilStopped);
   },

@@ -45,7 +45,7 @@ export const doctor: CommandSpec = {
       binDirs: flags.binDir ?? (contained ? mounted(binDirs) : binDirs),
       confDirs: flags.confDir ?? (contained ? mounted(confDirs) : confDirs),
     };
-    const { diagnose, doctorText, gatherFacts } = await import('../../doctor/index.ts');
+    const { diagnose, doctorText, gatherFacts } = await import('../doctor/index.ts');
     const diagnosis = diagnose(await gatherFacts(config, places));
     const told = say(context, diagnosis, (all) => doctorText(all, io));
     return diagnosis.problems === 0 ? told : refuse(alreadySaid, 'at least one check failed');

@@ -1,8 +1,8 @@
 /** `hedgerow events`: what happened on this node since its agent started. */
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent, followEvents } from '../../api/index.ts';
-import { entryText } from '../../report/entryText.ts';
-import type { JournalEntry } from '../../report/journalTypes.ts';
+import type { JournalEntry } from '../../contract/journal.ts';
+import { entryText } from '../text/entryText.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** So many old entries stand before the new ones. */

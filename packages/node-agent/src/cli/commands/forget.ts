@@ -3,19 +3,19 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent, type Encoded } from '../../api/index.ts';
-import { parseDuration } from '../../config/index.ts';
+import type { ForgetReport } from '../../contract/status.ts';
+import { say } from '../answer.ts';
+import { authorityOf, withAuthorityKey } from '../authority.ts';
+import { parseDuration } from '../config/index.ts';
+import { confirm } from '../confirm.ts';
+import { inText, orderOf } from '../order.ts';
 import {
   forgetPlanText,
   forgottenText,
   lateNowText,
   unsafePlanText,
-} from '../../report/departureText.ts';
-import { shortId } from '../../report/terminal.ts';
-import type { ForgetReport } from '../../report/types.ts';
-import { say } from '../answer.ts';
-import { authorityOf, withAuthorityKey } from '../authority.ts';
-import { confirm } from '../confirm.ts';
-import { inText, orderOf } from '../order.ts';
+} from '../text/departureText.ts';
+import { shortId } from '../text/terminal.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 

@@ -3,8 +3,15 @@ import { dirname, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
-import type { CniNetwork, Outcome, Plan, Site, Source, WayBack } from '../../adoption/index.ts';
-import { defaultEngine } from '../../docker/places.ts';
+import { defaultEngine } from '../../integrations/docker/places.ts';
+import type {
+  CniNetwork,
+  Outcome,
+  Plan,
+  Site,
+  Source,
+  WayBack,
+} from '../../integrations/import/index.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
 import { placeFile } from '../placeFile.ts';
@@ -74,7 +81,7 @@ const importDocker: CommandSpec = {
     const { network, engine = defaultEngine, undo } = context.command.opts<Flags>();
     if (network === undefined)
       return refuse('usage', 'Name the network with --network, as `docker network ls` lists it.');
-    const { dockerSource, undoDocker } = await import('../../adoption/index.ts');
+    const { dockerSource, undoDocker } = await import('../../integrations/import/index.ts');
     const site = await siteOf(context);
     if (!undo) return carryOut(context, site, dockerSource(site, engine, network));
     return sayUndone(context, await undoDocker(site, network, undoOptions(context)));
@@ -123,7 +130,7 @@ async function importCni(
     );
   }
   const network = { allocator, conf, options: { ippools, subnets: subnet, name } };
-  const { cniSource, undoNetwork } = await import('../../adoption/index.ts');
+  const { cniSource, undoNetwork } = await import('../../integrations/import/index.ts');
   const site = await siteOf(context);
   if (!undo) return carryOut(context, site, cniSource(site, network));
   return sayUndone(context, await undoNetwork(site, network, undoOptions(context)));
@@ -148,7 +155,7 @@ async function carryOut(
   const { yes, partly, force } = context.command.opts<Flags>();
   if (force) return refuse('usage', '--force only applies to --undo. Did you mean --partly?');
   const { planText, refusalsIn, takeOver, withDuplicatesElsewhere } = await import(
-    '../../adoption/index.ts'
+    '../../integrations/import/index.ts'
   );
   const first = await source.plan();
   const isDoubtful = first.ok && first.value.steps.some(({ state }) => state === 'refused');

@@ -2,10 +2,16 @@
 import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Result, refuse } from '@hedgerow/core';
-import { nodeOptions } from '../../config/index.ts';
-import type { Division, ExportPlan, Imported, NodeExport, Places } from '../../legacy/index.ts';
-import { fileErrorText } from '../../report/fileErrorText.ts';
+import type {
+  Division,
+  ExportPlan,
+  Imported,
+  NodeExport,
+  Places,
+} from '../../integrations/release623671a/index.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
 import { say } from '../answer.ts';
+import { nodeOptions } from '../config/index.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { placeFile } from '../placeFile.ts';
 import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
@@ -57,7 +63,7 @@ export const import623671a: CommandSpec = {
     if (chosen.length !== 1) return refuse('usage', `Name one of the three steps:\n${steps}`);
     if (gone !== undefined && found === undefined)
       return refuse('usage', '--gone goes with --found.');
-    const { importedHere } = await import('../../legacy/index.ts');
+    const { importedHere } = await import('../../integrations/release623671a/index.ts');
     if (importedHere(context.config.state)) return sayDone(context);
     if (file !== undefined) return exportStep(context, file);
     return found === undefined ? joinStep(context) : foundStep(context, found, gone ?? []);
@@ -80,7 +86,7 @@ function sayDone(context: CommandContext): Result<unknown> {
 }
 
 async function exportStep(context: CommandContext, file: string): Promise<Result<unknown>> {
-  const { exportNode } = await import('../../legacy/index.ts');
+  const { exportNode } = await import('../../integrations/release623671a/index.ts');
   try {
     accessSync(dirname(file), constants.W_OK);
   } catch (error) {
@@ -114,7 +120,9 @@ async function foundStep(
   files: readonly string[],
   gone: readonly string[],
 ): Promise<Result<unknown>> {
-  const { divide, foundFromExports, readExport } = await import('../../legacy/index.ts');
+  const { divide, foundFromExports, readExport } = await import(
+    '../../integrations/release623671a/index.ts'
+  );
   const exports: NodeExport[] = [];
   for (const file of files) {
     const read = readExport(file);
@@ -131,7 +139,7 @@ async function foundStep(
   const { authorityKeyPath } = await import('../../agent/index.ts');
   const token = firstToken(context.config, division.value.pools, Date.now());
   if (!token.ok) return token;
-  const { tokenWarnings } = await import('../../token/index.ts');
+  const { tokenWarnings } = await import('../../identity/token/index.ts');
   for (const warning of tokenWarnings(token.value)) context.io.err(`warning: ${warning}`);
   const authorityKey = authorityKeyPath(context.config.state);
   return say(
@@ -164,8 +172,8 @@ async function joinStep(context: CommandContext): Promise<Result<unknown>> {
   const { command, io } = context;
   const waitMs = waitMsOf(command);
   if (!waitMs.ok) return waitMs;
-  const { joinAsFounder } = await import('../../legacy/index.ts');
-  const { decodeToken } = await import('../../token/index.ts');
+  const { joinAsFounder } = await import('../../integrations/release623671a/index.ts');
+  const { decodeToken } = await import('../../identity/token/index.ts');
   const node = await untilJoined({
     token: () => givenToken(command, io),
     isFile: command.opts<Flags>().tokenFile !== undefined,

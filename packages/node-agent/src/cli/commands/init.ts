@@ -7,12 +7,12 @@ import { checkPools, type Pool, poolWarnings } from '@hedgerow/core/pool';
 import type { Command } from 'commander';
 import { parse as parseYaml, YAMLParseError } from 'yaml';
 import type { Founded } from '../../agent/index.ts';
-import { initOptions, nodeOptions } from '../../config/index.ts';
-import { readInputText } from '../../input/inputFile.ts';
-import { fileErrorText } from '../../report/fileErrorText.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { readInputText } from '../../support/inputFile.ts';
 import { startAdvice } from '../agentCommand.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
+import { initOptions, nodeOptions } from '../config/index.ts';
 import { crowdWarnings, strandingNotes } from '../crowdWarnings.ts';
 import { hostWarnings } from '../hostWarnings.ts';
 import { passphraseOf } from '../passphrase.ts';
@@ -44,7 +44,7 @@ export const init: CommandSpec = {
     if (!founders.ok) return founders;
     // Loaded late, so that commands that only ask start fast.
     const { initWithKey } = await import('../../agent/index.ts');
-    const { tokenWarnings } = await import('../../token/index.ts');
+    const { tokenWarnings } = await import('../../identity/token/index.ts');
     const { firstToken } = await import('../firstToken.ts');
     const { checkBeforeInit, ignoresLive, liveWarnings } = await import('../earlierCluster.ts');
     const clear = checkBeforeInit(context, pools.value);

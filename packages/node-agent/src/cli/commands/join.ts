@@ -2,9 +2,9 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import { callAgent } from '../../api/index.ts';
-import { nodeOptions } from '../../config/index.ts';
 import { startAdvice } from '../agentCommand.ts';
 import { say } from '../answer.ts';
+import { nodeOptions } from '../config/index.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { surroundingsOf } from '../surroundings.ts';
 import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
@@ -112,7 +112,7 @@ export async function otherCluster(
   network: NetworkId,
   token: Result<string>,
 ): Promise<ReturnType<typeof refuse> | undefined> {
-  const { decodeToken } = await import('../../token/index.ts');
+  const { decodeToken } = await import('../../identity/token/index.ts');
   const read = token.ok ? decodeToken(token.value) : token;
   if (!read.ok || read.value.invitation.network === network) return undefined;
   return refuse(

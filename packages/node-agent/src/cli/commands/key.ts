@@ -1,9 +1,9 @@
 /** `hedgerow key`: this node's key ahead of its membership, for a list of founders. */
 import { existsSync } from 'node:fs';
 import { callAgent } from '../../api/index.ts';
-import { keyChangeText } from '../../report/admittingText.ts';
 import { say } from '../answer.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
+import { keyChangeText } from '../text/admittingText.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -15,7 +15,7 @@ const key: CommandSpec = {
   async run(context) {
     const { config, io } = context;
     const { keyPath, prepareKey } = await import('../../store/index.ts');
-    const { loadKey } = await import('../../keys/index.ts');
+    const { loadKey } = await import('../../identity/keys/index.ts');
     const hasJoined = existsSync(keyPath(config.state));
     const found = hasJoined ? loadKey(keyPath(config.state)) : prepareKey(config.state);
     if (!found.ok) return found;

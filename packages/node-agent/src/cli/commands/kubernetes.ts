@@ -1,8 +1,8 @@
 /** `hedgerow kubernetes`: commands for pods that may use the API. All nodes join with one token from a Secret; no agent reads the API. */
 import type { Result } from '@hedgerow/core';
-import { initOptions, nodeOptions } from '../../config/index.ts';
-import { readSecret, writeValue } from '../../kubernetes/index.ts';
+import { readSecret, writeValue } from '../../integrations/kubernetes/index.ts';
 import { say } from '../answer.ts';
+import { initOptions, nodeOptions } from '../config/index.ts';
 import { withKey } from '../keySecret.ts';
 import { renewedToken } from '../renewedToken.ts';
 import { ignoreLiveOption } from './init.ts';

@@ -1,6 +1,7 @@
 /** `hedgerow map`: the address space as a picture. */
-import { mapText } from '../../report/mapText.ts';
+
 import { say } from '../answer.ts';
+import { mapText } from '../text/mapText.ts';
 import { askWithNodes } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 

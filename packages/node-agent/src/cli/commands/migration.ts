@@ -2,9 +2,9 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, parseAddress } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
-import { migrationsText, migrationText } from '../../report/migrationText.ts';
-import type { MigrationReport, MigrationStep } from '../../report/migrationTypes.ts';
+import type { MigrationReport, MigrationStep } from '../../contract/migrations.ts';
 import { say } from '../answer.ts';
+import { migrationsText, migrationText } from '../text/migrationText.ts';
 import { show } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 

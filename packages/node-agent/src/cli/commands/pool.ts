@@ -8,11 +8,11 @@ import {
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
-import { withRemainder } from '../../report/poolDrain.ts';
-import { changedPoolText, poolsText } from '../../report/poolText.ts';
-import type { PoolPlan } from '../../report/poolTypes.ts';
+import type { PoolPlan } from '../../contract/pools.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { withRemainder } from '../text/poolDrain.ts';
+import { changedPoolText, poolsText } from '../text/poolText.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'pool';

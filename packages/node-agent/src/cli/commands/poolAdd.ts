@@ -3,14 +3,14 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { checkLengths, rangeWarnings, splitSettings } from '@hedgerow/core/internal/pool';
 import { type Pool, poolWarnings } from '@hedgerow/core/pool';
 import { callAgent } from '../../api/index.ts';
-import { parseDuration } from '../../config/index.ts';
-import type { MigrationStep } from '../../report/migrationTypes.ts';
-import { poolsText } from '../../report/poolText.ts';
+import type { MigrationStep } from '../../contract/migrations.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { parseDuration } from '../config/index.ts';
 import { confirm } from '../confirm.ts';
 import { strandingNotes } from '../crowdWarnings.ts';
 import { hostWarnings } from '../hostWarnings.ts';
+import { poolsText } from '../text/poolText.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import type { CommandSpec } from './types.ts';
 

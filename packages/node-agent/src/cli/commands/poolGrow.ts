@@ -5,13 +5,13 @@ import type { Signer } from '@hedgerow/core/crypto';
 import { addedPrefixes } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import { callAgent } from '../../api/index.ts';
-import { type Config, parseDuration } from '../../config/index.ts';
-import { poolsText } from '../../report/poolText.ts';
-import type { GrowthPlan } from '../../report/poolTypes.ts';
+import type { GrowthPlan } from '../../contract/pools.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { type Config, parseDuration } from '../config/index.ts';
 import { confirm } from '../confirm.ts';
 import { hostWarnings } from '../hostWarnings.ts';
+import { poolsText } from '../text/poolText.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import type { CommandSpec } from './types.ts';
 

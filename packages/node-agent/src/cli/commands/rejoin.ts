@@ -2,10 +2,10 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
-import { nodeOptions } from '../../config/index.ts';
-import type { Status } from '../../report/types.ts';
+import type { Status } from '../../contract/status.ts';
 import type { DamagedState } from '../../store/index.ts';
 import { say } from '../answer.ts';
+import { nodeOptions } from '../config/index.ts';
 import { givenToken, tokenOptions } from '../givenToken.ts';
 import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
 import { ignoreLiveOption } from './init.ts';
@@ -70,7 +70,7 @@ function damagedText({ member, folder }: DamagedState): string {
 /** Before anything is moved: who mistyped it has changed nothing. One that is not there yet may come. */
 async function checkToken(token: Result<string>, mayCome: boolean): Promise<Result<unknown>> {
   if (!token.ok) return mayCome && token.error.code === 'token-file' ? ok(undefined) : token;
-  const { decodeToken } = await import('../../token/index.ts');
+  const { decodeToken } = await import('../../identity/token/index.ts');
   return decodeToken(token.value);
 }
 

@@ -1,10 +1,10 @@
 /** `hedgerow run-dir accept-loss`: the operator's word that no container lives which had an address before. */
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { acceptedLossText, lossPlanText } from '../../report/lossText.ts';
-import type { LossReport } from '../../report/types.ts';
+import type { LossReport } from '../../contract/status.ts';
 import { say } from '../answer.ts';
 import { confirm } from '../confirm.ts';
+import { acceptedLossText, lossPlanText } from '../text/lossText.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const word = 'accept-loss';

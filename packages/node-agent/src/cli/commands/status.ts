@@ -2,12 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import { parseDuration } from '../../config/index.ts';
-import { printable } from '../../report/printable.ts';
-import { statusText } from '../../report/statusText.ts';
-import type { Status } from '../../report/types.ts';
+import type { Status } from '../../contract/status.ts';
+import { printable } from '../../support/printable.ts';
 import { say } from '../answer.ts';
+import { parseDuration } from '../config/index.ts';
 import { withRunbookPaths } from '../runbookPaths.ts';
+import { statusText } from '../text/statusText.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import { askWithNodes } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';

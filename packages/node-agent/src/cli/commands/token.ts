@@ -3,16 +3,16 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import type { Role, SignedEntry } from '@hedgerow/core/entries';
 import { callAgent, type TokenRequest } from '../../api/index.ts';
-import { type Config, parseDuration } from '../../config/index.ts';
-import { tokensText } from '../../report/admittingText.ts';
-import type { TokenReport } from '../../report/admittingTypes.ts';
-import { shortId } from '../../report/terminal.ts';
-import type { TokenWish } from '../../token/index.ts';
+import type { TokenReport } from '../../contract/members.ts';
+import type { TokenWish } from '../../identity/token/index.ts';
 import { admission } from '../admission.ts';
 import { say } from '../answer.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
+import { type Config, parseDuration } from '../config/index.ts';
 import { existingMember, roleOutcome } from '../promotion.ts';
 import { checkSponsorAnswers } from '../sponsors.ts';
+import { tokensText } from '../text/admittingText.ts';
+import { shortId } from '../text/terminal.ts';
 import { show } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -54,7 +54,7 @@ const tokenCreate: CommandSpec = {
     );
   },
   async run(context) {
-    const { maxTokenTtlMs, tokenWarnings } = await import('../../token/index.ts');
+    const { maxTokenTtlMs, tokenWarnings } = await import('../../identity/token/index.ts');
     const wish = wishOf(context.command.opts<Flags>(), maxTokenTtlMs);
     if (!wish.ok) return wish;
     const { config, io, command } = context;
@@ -210,8 +210,8 @@ async function prepared(context: CommandContext, wish: TokenWish): Promise<Resul
   if (!status.ok) return status;
   const { network, member: counter } = status.value;
   const { member, role = 'member' } = wish;
-  const { createKey, seedOf } = await import('../../keys/index.ts');
-  const { invite } = await import('../../token/index.ts');
+  const { createKey, seedOf } = await import('../../identity/keys/index.ts');
+  const { invite } = await import('../../identity/token/index.ts');
   const key = createKey();
   const issuer = { network, signer: signer.value, counter, nowMs: Date.now() };
   const signed = Buffer.from(invite(issuer, key.member, wish)).toString('base64');

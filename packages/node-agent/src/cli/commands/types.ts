@@ -1,7 +1,7 @@
 /** One command of the command line. */
 import type { Result } from '@hedgerow/core';
 import type { Command } from 'commander';
-import type { Config, OptionSpec } from '../../config/index.ts';
+import type { Config, OptionSpec } from '../config/index.ts';
 import type { Io } from '../io.ts';
 
 /** What a command works with. */

@@ -13,7 +13,7 @@ import {
   type Secret,
   unrevertedPools,
   updateSecret,
-} from '../../../kubernetes/index.ts';
+} from '../../../integrations/kubernetes/index.ts';
 import { publish } from '../../authority.ts';
 import { ignoresLive } from '../../earlierCluster.ts';
 import { hostWarnings } from '../../hostWarnings.ts';

@@ -3,7 +3,7 @@
  * two without data, so a tool that replaces objects empties them. The manager then restores them from the copy.
  */
 import type { Result } from '@hedgerow/core';
-import { openSecret, type Secret, updateSecret } from '../../../kubernetes/index.ts';
+import { openSecret, type Secret, updateSecret } from '../../../integrations/kubernetes/index.ts';
 import { appliedKey, offlineKey, type Setting, tokenKey } from './setting.ts';
 
 /** On a Secret that the backup has a copy of. A replacement removes it with the data; an operator who edits the data does not. */

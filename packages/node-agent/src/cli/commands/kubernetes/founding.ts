@@ -12,7 +12,7 @@ import {
   readPodAddresses,
   valueIn,
   writeValue,
-} from '../../../kubernetes/index.ts';
+} from '../../../integrations/kubernetes/index.ts';
 import { ensureKey, withKey } from '../../keySecret.ts';
 import { parsePools } from '../init.ts';
 import { memberHere } from '../join.ts';
@@ -149,7 +149,7 @@ async function found(
 async function settle({ config }: CommandContext, text: string): Promise<Result<Settled>> {
   const [{ settleFounding }, { decodeToken }] = await Promise.all([
     import('../../../agent/index.ts'),
-    import('../../../token/index.ts'),
+    import('../../../identity/token/index.ts'),
   ]);
   const token = decodeToken(text);
   if (!token.ok) return token;

@@ -5,9 +5,9 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { NetworkId, Signer } from '@hedgerow/core/crypto';
 import { callAgent } from '../../../api/index.ts';
-import { loadAuthorityKey, signerOf } from '../../../keys/index.ts';
-import { pause, readSecret, valueIn, writeValue } from '../../../kubernetes/index.ts';
-import { decodeToken } from '../../../token/index.ts';
+import { loadAuthorityKey, signerOf } from '../../../identity/keys/index.ts';
+import { decodeToken } from '../../../identity/token/index.ts';
+import { pause, readSecret, valueIn, writeValue } from '../../../integrations/kubernetes/index.ts';
 import { withKey } from '../../keySecret.ts';
 import { placeFile } from '../../placeFile.ts';
 import { promoteAll } from '../../renewedToken.ts';

@@ -1,6 +1,6 @@
 /** An empty authority Secret is an accident, such as a reinstallation, unless an annotation says that the key is kept elsewhere. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { readSecret } from '../../../kubernetes/index.ts';
+import { readSecret } from '../../../integrations/kubernetes/index.ts';
 import { offlineKey, type Setting } from './setting.ts';
 
 /** For a Secret without a key. Code: `key-missing`, unless the Secret is annotated. */

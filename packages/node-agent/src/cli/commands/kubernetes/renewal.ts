@@ -1,5 +1,5 @@
 /** When the manager replaces the join token. */
-import type { MemberReport } from '../../../report/admittingTypes.ts';
+import type { MemberReport } from '../../../contract/members.ts';
 
 interface Token {
   /** Where a joining node looks for a sponsor. Each address ends in that sponsor's id. */

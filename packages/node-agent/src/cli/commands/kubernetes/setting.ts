@@ -2,8 +2,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Command } from 'commander';
 import type { Log } from '../../../agent/index.ts';
-import { parseDuration } from '../../../config/index.ts';
-import { type KubernetesClient, openKubernetes } from '../../../kubernetes/index.ts';
+import { type KubernetesClient, openKubernetes } from '../../../integrations/kubernetes/index.ts';
+import { parseDuration } from '../../config/index.ts';
 import type { CommandContext } from '../types.ts';
 
 /** The key of the join token in its Secret, and the name of the file that pods see. */

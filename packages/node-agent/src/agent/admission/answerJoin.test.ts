@@ -1,0 +1,41 @@
+import { ok } from '@hedgerow/core';
+import { Admissions } from '@hedgerow/core/membership';
+import { expect, it } from 'vitest';
+import { createKey, signerOf } from '../../identity/keys/index.ts';
+import { invite, signBearing } from '../../identity/token/index.ts';
+import { answerJoin, type Entrance } from './answerJoin.ts';
+
+const network = `sha256:${'0'.repeat(64)}`;
+const nowMs = 1_000_000_000;
+
+/** What comes of a token without a number of uses by which so many came in before. */
+function afterJoins(count: number): string {
+  const [sponsor, bearer, newcomer] = [createKey(), createKey(), createKey()];
+  const issuer = { network, signer: signerOf(sponsor), counter: sponsor.member, nowMs };
+  const invitation = invite(issuer, bearer.member, {});
+  const members = Array.from({ length: count }, (_, at) => `m${at}`);
+  const token = { id: bearer.member, invitation, isRevoked: false, members };
+  const store = {
+    identity: { network, genesis: new Uint8Array() },
+    tokens: () => ok([token]),
+    noteToken: () => ok(undefined),
+  };
+  const founders = [{ member: sponsor.member }];
+  const admissions = new Admissions({ nonce: '', founders, authorities: [] });
+  const entrance = {
+    state: { store, key: sponsor },
+    env: { replica: { admissions, members: new Map() } },
+    shell: { dispatch: () => {} },
+    log: { info: () => {} },
+  } as unknown as Entrance;
+  const proof = signBearing(signerOf(bearer), newcomer.member);
+  const answer = answerJoin(entrance, newcomer.member, { network, invitation, proof }, '', nowMs);
+  return answer.kind === 'refused' ? answer.message : answer.kind;
+}
+
+it('a token that names no number lets in many, and not as many as a thief likes', () => {
+  expect(afterJoins(1023)).toBe('welcome');
+  expect(afterJoins(1024)).toMatch(
+    /^The token was valid for 1024 members, and as many joined with it/,
+  );
+});

@@ -1,0 +1,161 @@
+/**
+ * What this node says to somebody who asks to come in, or whether it is known here.
+ *
+ * Guarantees: nobody is let in before the use of the token is on this disk; a member that asks again, since it did not
+ * hear the answer, is let in again and counts once.
+ */
+import { randomBytes } from 'node:crypto';
+import { isIP } from 'node:net';
+import { type Refusal, type Result, refuse } from '@hedgerow/core';
+import type { Env } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/entries';
+import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import type { Log } from '../../contract/log.ts';
+import { withMember } from '../../host/machine/told.ts';
+import { signerOf, verify } from '../../identity/keys/index.ts';
+import { type Invitation, judgeInvitation, revoked } from '../../identity/token/index.ts';
+import type { State } from '../../store/index.ts';
+import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
+import type { Shell } from '../runtime/shell.ts';
+import { checkJoinerLevel } from './levels.ts';
+
+/** What of a running agent lets others in. */
+export interface Entrance {
+  readonly state: State;
+  readonly env: Env;
+  readonly shell: Pick<Shell, 'dispatch'>;
+  readonly log: Log;
+}
+
+/**
+ * The most joins with a token that has no use limit, not counting retired members. Each admission is an entry that the sponsor publishes,
+ * so a stolen token could otherwise exhaust the sponsor's publishing limit.
+ */
+const mostByOne = 1024;
+
+/** Members that a refusal names. */
+const maxNamed = 8;
+
+/** Most addresses of sponsors that a newcomer is sent to. */
+const maxTold = 32;
+
+/** The answer to one question. `seenAt`: the IP address that the asker is connected from. */
+export function answerJoin(
+  entrance: Entrance,
+  peer: MemberId,
+  question: JoinQuestion,
+  seenAt: string,
+  nowMs: number = Date.now(),
+): JoinAnswer {
+  const { network } = entrance.state.store.identity;
+  const { admissions } = entrance.env.replica;
+  if (question.network !== network) return { kind: 'other-network', network };
+  const known = admissions.proofOf(peer);
+  const { invitation: signed, proof, level = 0 } = question;
+  const able = checkJoinerLevel(entrance.env, level);
+  if (known !== undefined) {
+    return able.ok || signed === undefined ? welcome(entrance, known) : refused(able.error);
+  }
+  if (signed === undefined || admissions.isRevoked(peer) || isRetired(entrance.env.replica, peer)) {
+    return { kind: 'refused', code: 'not-admitted', message: whyNot(entrance, peer) };
+  }
+  const shown = { member: peer, signed, proof };
+  const judged = judgeInvitation(shown, { network, nowMs, admissions, verify });
+  if (!judged.ok) return refused(judged.error);
+  if (!able.ok) return refused(able.error);
+  const invitation = judged.value;
+  const { counter = entrance.state.key.member } = invitation.uses ?? {};
+  const mayAdmit = admissions.mayAdmit(entrance.state.key.member, invitation.role);
+  if (counter !== entrance.state.key.member || !mayAdmit) return elsewhere(entrance, invitation);
+  const used = use(entrance, peer, signed, invitation);
+  if (!used.ok) return refused(used.error);
+  return welcome(entrance, admit(entrance, peer, invitation, seenAt));
+}
+
+/** Notes, durably, that this member joins by the token. Codes: `token-revoked`, `token-used`, and those of the store. */
+function use(
+  { state }: Entrance,
+  member: MemberId,
+  signed: Uint8Array,
+  { id, uses }: Invitation,
+): Result<void> {
+  const tokens = state.store.tokens();
+  if (!tokens.ok) return tokens;
+  const known = tokens.value.find((token) => token.id === id);
+  if (known?.isRevoked === true) return revoked(id);
+  const members = known?.members ?? [];
+  const { most } = uses ?? { most: mostByOne };
+  if (members.includes(member) || members.length < most) {
+    return state.store.noteToken({ id, invitation: signed }, member);
+  }
+  const who = members.length > maxNamed ? 'as many' : members.join(', ');
+  return refuse(
+    'token-used',
+    `The token was valid for ${most} ${most === 1 ? 'member' : 'members'}, and ${who} joined with it. Create a new one on a founder or a ` +
+      'sponsor with: hedgerow token create',
+  );
+}
+
+/** Signs the admission, and publishes it. What is returned proves it to everybody. */
+function admit(
+  { state, env, shell, log }: Entrance,
+  member: MemberId,
+  { id, network, role }: Invitation,
+  seenAt: string,
+): readonly MembershipEntry[] {
+  const signer = signerOf(state.key);
+  const admission = signAdmission(signer, {
+    network,
+    member,
+    sequence: 1,
+    role,
+    salt: randomBytes(16).toString('hex'),
+    ...(isIP(seenAt) === 0 ? {} : { nodeAddresses: [seenAt] }),
+  });
+  shell.dispatch({ type: 'membership', entries: [admission] });
+  log.info({ member, role, token: id }, 'admitted a new member');
+  return [...(env.replica.admissions.proofOf(signer.member) ?? []), admission];
+}
+
+function welcome({ state }: Entrance, proof: readonly MembershipEntry[]): JoinAnswer {
+  const { genesis } = state.store.identity;
+  return { kind: 'welcome', genesis, proof: proof.map((entry) => encodeEntry(entry)) };
+}
+
+/** Where members are that may let the asker in. */
+function elsewhere({ env }: Entrance, { role, uses }: Invitation): JoinAnswer {
+  const { members, admissions, registers } = env.replica;
+  const able = [...members.values()].filter(
+    ({ member }) =>
+      admissions.mayAdmit(member, role) &&
+      !registers.isGone(member) &&
+      (uses === undefined || uses.counter === member),
+  );
+  const dial = able.flatMap(({ member, dial: places }) =>
+    places.map((place) => withMember(place, member)),
+  );
+  return { kind: 'elsewhere', dial: dial.slice(0, maxTold) };
+}
+
+function refused({ code, message }: Refusal): JoinAnswer {
+  return { kind: 'refused', code, message };
+}
+
+/** Why somebody is no member, in words for it. */
+export function whyNot({ env }: Pick<Entrance, 'env'>, peer: MemberId): string {
+  const isRevoked = env.replica.admissions.isRevoked(peer);
+  if (!isRevoked && isRetired(env.replica, peer)) {
+    return (
+      `${peer} left this cluster or was forgotten, and its key cannot be admitted again. To add this machine, stop its containers, ` +
+      'move its state directory away and join with a new token.'
+    );
+  }
+  const why = isRevoked
+    ? 'an authority revoked it'
+    : 'it was never admitted, or its sponsor may no longer admit nodes';
+  return (
+    `${peer} is not a member of this cluster: ${why}. To add this machine, move its state directory away and ` +
+    'join with a new token.'
+  );
+}

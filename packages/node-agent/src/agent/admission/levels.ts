@@ -1,0 +1,78 @@
+/** Keeps what older agents cannot read out of a cluster that has one, and older agents out of a cluster that has it. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Env, NodeState } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { checkpointLevel } from '@hedgerow/core/internal/levels';
+import { shortId } from '../../cli/text/terminal.ts';
+
+/** What a running agent knows about the other members. */
+interface Known {
+  readonly env: Pick<Env, 'replica'>;
+  readonly shell: { readonly state: Pick<NodeState, 'member' | 'peers'> };
+}
+
+/** Other members that have not announced a level. */
+export interface Outdated {
+  /** Connected. An upgraded agent announces its level as soon as it has read its register. */
+  readonly old: readonly MemberId[];
+  /** Not connected: they may have been upgraded since they were last heard of. */
+  readonly unknown: readonly MemberId[];
+}
+
+/** Members that a refusal names in one list. */
+const maxNamed = 20;
+
+/** The members below `level`, including those that were admitted and never started. */
+export function outdatedMembers({ env, shell }: Known, level: number): Outdated {
+  const { admissions, registers, levels } = env.replica;
+  const { member: self, peers } = shell.state;
+  const below = admissions
+    .members()
+    .filter((each) => each !== self && !registers.isGone(each) && (levels?.of(each) ?? 0) < level);
+  const isConnected = (member: MemberId): boolean => peers.get(member)?.connected === true;
+  return { old: below.filter(isConnected), unknown: below.filter((each) => !isConnected(each)) };
+}
+
+/**
+ * Refuses a change that needs `level` while a member may be below it. `change` begins a sentence. Codes: `too-old`, or
+ * `version-unknown` if none of those members is connected.
+ */
+export function checkLevel(known: Known, level: number, change: string): Result<void> {
+  const { members, levels } = known.env.replica;
+  // Then every member that follows the set has that level, announced or not.
+  if (level <= (levels?.needed ?? 0)) return ok(undefined);
+  const { old, unknown } = outdatedMembers(known, level);
+  if (old.length + unknown.length === 0) return ok(undefined);
+  const namesOf = (list: readonly MemberId[]): string => {
+    const names = list.map((member) => members.get(member)?.name || shortId(member)).sort();
+    const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
+    return names.slice(0, maxNamed).join(', ') + more;
+  };
+  const sentences = [
+    `${change} needs this version of Hedgerow on every member: an older agent would stop following the cluster.`,
+    old.length > 0 &&
+      `Too old: ${namesOf(old)}. Upgrade the agent there, and wait until it is ready.`,
+    unknown.length > 0 &&
+      `Not connected, and not known to be upgraded: ${namesOf(unknown)}. Start or reconnect an upgraded agent there, ` +
+        'or run "hedgerow forget" for a node that is permanently off, or "hedgerow member revoke" for one that never started.',
+    'Then try again. Nothing was changed.',
+  ];
+  return refuse(
+    old.length > 0 ? 'too-old' : 'version-unknown',
+    sentences.filter(Boolean).join(' '),
+  );
+}
+
+/** Refuses a joining agent that could not read the genesis or the set. Code: `too-old`. */
+export function checkJoinerLevel({ replica }: Pick<Env, 'replica'>, level: number): Result<void> {
+  const lacksCheckpoints = replica.checkpoint !== undefined && level < checkpointLevel;
+  if (!lacksCheckpoints && level >= (replica.levels?.needed ?? 0)) return ok(undefined);
+  const why = lacksCheckpoints
+    ? 'whose history has been replaced by a checkpoint'
+    : 'whose pools have settings';
+  return refuse(
+    'too-old',
+    `This version of Hedgerow is too old for the cluster, ${why} that it cannot read. Upgrade Hedgerow on ` +
+      'this machine, then join again with the same token, which was not used.',
+  );
+}

@@ -1,0 +1,142 @@
+import { must, ok } from '@hedgerow/core';
+import { describe, expect, it } from 'vitest';
+import { createKey, signerOf, signKeyRing } from '../../identity/keys/index.ts';
+import type { State } from '../../store/index.ts';
+import { PreSharedKeys, renewKey } from './preSharedKeys.ts';
+
+const network = `sha256:${'0'.repeat(64)}`;
+const operator = createKey();
+
+const other = createKey();
+
+interface Node {
+  readonly keys: PreSharedKeys;
+  readonly state: State;
+  /** Whom an authority took out. */
+  readonly revoked: Set<string>;
+  /** The same disk, after a restart. */
+  readonly again: () => PreSharedKeys;
+}
+
+/** The keys of a node for which `operator` and `other` may change them. */
+function node(self = operator): Node {
+  const notes: Record<string, string | undefined> = {};
+  const store = {
+    identity: { network, psk: new Uint8Array(32) },
+    note: (name: string) => ok(notes[name]),
+    putNotes: (more: Record<string, string | undefined>) => ok(void Object.assign(notes, more)),
+  };
+  const revoked = new Set<string>();
+  const members = [operator.member, other.member];
+  const admissions = {
+    members: () => members,
+    mayOrder: (member: string) => members.includes(member) && !revoked.has(member),
+  };
+  const registers = { isGone: () => false };
+  const state = { store, key: self } as unknown as State;
+  const parts = { state, env: { replica: { admissions, registers } }, log: {} };
+  const again = (): PreSharedKeys =>
+    must(PreSharedKeys.open(parts as unknown as Parameters<typeof PreSharedKeys.open>[0]));
+  return { keys: again(), state, revoked, again };
+}
+
+/** Whether the node takes a ring of this generation. */
+function hears(at: PreSharedKeys, generation: number, by = operator): boolean {
+  const ring = { generation, keys: [new Uint8Array(32).fill(generation % 251)] };
+  return at.hear('somebody', signKeyRing(signerOf(by), network, ring));
+}
+
+/** One tells the other what it has, and hears the answer. */
+function meet(one: PreSharedKeys, two: PreSharedKeys): void {
+  if (one.told !== undefined) two.hear('one', one.told);
+  if (two.told !== undefined) one.hear('two', two.told);
+}
+
+it('an operator changes the keys, and cannot use up the numbers of changes', () => {
+  const { keys } = node();
+  expect(hears(keys, 1, createKey())).toBe(false);
+  expect([2 ** 53 - 1, 5000, 3, 2, 900].map((generation) => hears(keys, generation))).toEqual([
+    false,
+    false,
+    true,
+    false,
+    true,
+  ]);
+  must(keys.change(false));
+  expect(keys.keys).toHaveLength(2);
+});
+
+describe('a change that an operator began who was taken out since', () => {
+  it('is begun anew by another one, and does not end before: the first knows the new key', () => {
+    const [thief, honest] = [node(other), node()];
+    must(thief.keys.change(false));
+    meet(thief.keys, honest.keys);
+    const [known] = honest.keys.keys;
+    honest.revoked.add(other.member);
+    expect(honest.keys.change(true)).toMatchObject({ error: { code: 'key-change' } });
+    must(honest.keys.change(false));
+    // Whoever was off has none but the one from before.
+    expect(honest.keys.keys.slice(1)).toEqual([known, new Uint8Array(32)]);
+    must(honest.keys.change(true));
+    expect(honest.keys.keys).not.toContainEqual(known);
+  });
+
+  it('has reached whoever has the same keys, though its signer does not count', () => {
+    const [thief, one, two] = [node(other), node(), node()];
+    must(thief.keys.change(false));
+    for (const { keys } of [one, two]) meet(thief.keys, keys);
+    one.revoked.add(other.member);
+    expect(one.keys.isKnownTo('two')).toBe(false);
+    meet(one.keys, two.keys);
+    expect(one.keys.isKnownTo('two')).toBe(true);
+  });
+
+  it('has a number that a newcomer goes on from, though it does not take its keys', () => {
+    const [thief, old, newcomer] = [node(other), node(), node()];
+    must(thief.keys.change(false));
+    must(thief.keys.change(true));
+    meet(thief.keys, old.keys);
+    for (const { revoked } of [old, newcomer]) revoked.add(other.member);
+    meet(old.keys, newcomer.keys);
+    expect(newcomer.keys.told).toBeUndefined();
+    must(newcomer.keys.change(false));
+    meet(newcomer.keys, old.keys);
+    expect(old.keys.told).toEqual(newcomer.keys.told);
+  });
+});
+
+describe('the key of a token that a member is given', () => {
+  const given = new Uint8Array(32).fill(7);
+
+  it('stands beside those that it had, until others confirm them: the token may be older', () => {
+    const [one, two] = [node(), node()];
+    must(one.keys.change(false));
+    meet(one.keys, two.keys);
+    const before = two.keys.keys;
+    expect(must(renewKey(two.state, given))).toBe(true);
+    const started = two.again();
+    expect(started.keys).toEqual([...before, given]);
+    meet(one.keys, started);
+    expect(started.keys).toEqual(before);
+    expect(two.again().keys).toEqual(before);
+  });
+
+  it('changes nothing where the member has it', () => {
+    const { state, keys } = node();
+    expect(must(renewKey(state, new Uint8Array(32)))).toBe(false);
+    expect(keys.keys).toHaveLength(1);
+  });
+});
+
+it('answers only a member that tells an earlier generation', () => {
+  const [{ keys: first }, { keys: second }] = [node(), node(other)];
+  must(first.change(false));
+  meet(first, second);
+  const open = second.told as Uint8Array;
+  expect(first.laterThan(open)).toBe(undefined);
+  must(first.change(true));
+  const ended = first.laterThan(open) as Uint8Array;
+  expect(second.laterThan(ended)).toBe(undefined);
+  second.hear(operator.member, ended);
+  expect(second.keys).toHaveLength(1);
+});

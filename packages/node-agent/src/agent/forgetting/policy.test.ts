@@ -1,0 +1,19 @@
+// The safeguards are tested through their caller, in integrations/controller/decide.test.ts.
+import { expect, test } from 'vitest';
+import { dueToForget, type Memory } from './policy.ts';
+
+test('without an inventory of machines, a member is due after being unreachable for the given time', () => {
+  const peers = [
+    { member: 'id-of-a', name: 'a', connected: false, lastHeardMs: null },
+    { member: 'id-of-b', name: 'b', connected: true, lastHeardMs: 0 },
+  ];
+  let memory: Memory = { gone: {}, forgotten: {} };
+  const dueAfter = (passedMs: number): readonly string[] => {
+    const seen = { status: { name: 'me', peers }, passedMs, afterMs: 60_000 };
+    const verdict = dueToForget(memory, seen, () => 'absent');
+    memory = verdict.memory;
+    return verdict.forget.map(({ name }) => name);
+  };
+  // Time before the first observation of a member does not count.
+  expect([90_000, 59_000, 1_000].map(dueAfter)).toEqual([[], [], ['a']]);
+});

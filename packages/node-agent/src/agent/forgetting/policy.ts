@@ -1,0 +1,151 @@
+/**
+ * Which members to forget without an operator. Pure: the caller supplies the evidence about each machine, and stores the memory.
+ *
+ * A member is due when its machine is confirmed off, or has been absent for long. In either case it must be unreachable, have a unique
+ * name, and fit under the hourly limit. Absence says nothing about power, so it counts only while the member is unreachable. In a large
+ * cluster the observing agent reaches only some members; there a member's guardians refuse the order while they reach it.
+ */
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { PeerStatus, Status } from '../../contract/status.ts';
+
+/** What outlives the caller. It holds no clock time: time is added up between observations, so a clock jump forgets no member. */
+export interface Memory {
+  /** Tracked members, by the end of their ids: for how many seconds they have been both absent and unreachable. */
+  readonly gone: Readonly<Record<string, number>>;
+  /** Members that were forgotten within the last hour, and how many seconds ago. */
+  readonly forgotten: Readonly<Record<string, number>>;
+}
+
+/** `present`: never forget it. `absent`: forget it after `afterMs`. `off`: forget it now. `untracked`: not the caller's concern. */
+type Evidence = 'present' | 'absent' | 'off' | 'untracked';
+
+/** One observation of the cluster. */
+export interface Observation {
+  readonly status: Pick<Status, 'name' | 'peers'>;
+  /** Since the caller's last observation; 0 at its first. */
+  readonly passedMs: number;
+  /** How long a member must be absent and unreachable. */
+  readonly afterMs: number;
+  /** Members that joined within the last hour. Each raises the hourly limit by one, up to a quarter of the members. Default: 0. */
+  readonly joined?: number;
+  /** True if other callers act at the same time. Each then orders few members at once, and all choose the same ones. */
+  readonly isConcurrent?: boolean;
+}
+
+/** Store `memory` before ordering `forget`, so that the limit holds across a crash. */
+interface Verdict {
+  readonly memory: Memory;
+  readonly forget: readonly PeerStatus[];
+  /** Why some members are left alone. */
+  readonly problems: readonly string[];
+}
+
+/** Three heartbeats at the default interval. */
+const silentMs = 180_000;
+export const hourSeconds = 3_600;
+/** The share of members that may be forgotten in an hour; at least one. */
+const mostPercent = 10;
+/** The same while new members replace them. */
+const mostPercentReplaced = 25;
+/** The share that one of several callers orders at once; at least one. */
+const concurrentPercent = 1;
+/** Two ids do not end alike in this many characters. */
+const keyLength = 10;
+
+/** The members to forget now, longest absent first. One that was ordered before is returned until it is gone. */
+export function dueToForget(
+  memory: Memory,
+  seen: Observation,
+  evidenceOf: (peer: PeerStatus) => Evidence,
+): Verdict {
+  const { peers, shared, memberCount } = uniquelyNamed(seen.status);
+  const tracked = peers.flatMap((peer) => judge(memory, seen, peer, evidenceOf(peer)));
+  const aged = Object.entries(memory.forgotten).map(
+    ([key, ago]) => [key, ago + seen.passedMs / 1000] as const,
+  );
+  const forgotten = Object.fromEntries(aged.filter(([, ago]) => ago < hourSeconds));
+  const most = mostBooked(seen, memberCount, Object.keys(forgotten).length);
+  const forget: PeerStatus[] = [];
+  const due = tracked
+    .filter(({ isDue }) => isDue)
+    .sort((a, b) => (seen.isConcurrent ? (a.key < b.key ? -1 : 1) : b.gone - a.gone));
+  for (const { peer, key } of due) {
+    if (forgotten[key] === undefined && Object.keys(forgotten).length >= most) continue;
+    forgotten[key] ??= 0;
+    forget.push(peer);
+  }
+  return {
+    memory: { gone: Object.fromEntries(tracked.map(({ key, gone }) => [key, gone])), forgotten },
+    forget,
+    problems: [...shared].map(
+      (name) =>
+        `two members are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
+    ),
+  };
+}
+
+/** How many members may count as forgotten within the last hour after this observation, where `booked` did before it. */
+function mostBooked(seen: Observation, memberCount: number, booked: number): number {
+  const share = (percent: number): number => Math.max(1, Math.floor((memberCount * percent) / 100));
+  const hourly = Math.min(share(mostPercent) + (seen.joined ?? 0), share(mostPercentReplaced));
+  return seen.isConcurrent ? Math.min(hourly, booked + share(concurrentPercent)) : hourly;
+}
+
+/** True if the member is connected, or was until a moment ago. */
+export function isInContact({ connected, lastHeardMs }: PeerStatus, afterMs: number): boolean {
+  return connected || (lastHeardMs !== null && lastHeardMs < graceMs(afterMs));
+}
+
+/** How long after its last contact a member still counts as in contact. */
+export function graceMs(afterMs: number): number {
+  return Math.min(silentMs, afterMs);
+}
+
+/** The other members that a name identifies, the names that several members share, and the size of the cluster. */
+export function uniquelyNamed(status: Observation['status']): {
+  readonly peers: readonly PeerStatus[];
+  readonly shared: ReadonlySet<string>;
+  readonly memberCount: number;
+} {
+  const members = status.peers.filter(({ gone }) => gone !== true);
+  const names = [status.name, ...members.map(({ name }) => name)];
+  const once = new Set<string>();
+  const shared = new Set<string>();
+  for (const name of names) (once.has(name) ? shared : once).add(name);
+  const peers = members.filter(({ name }) => name !== '' && !shared.has(name));
+  return { peers, shared, memberCount: names.length };
+}
+
+/** True if the member's evidence at the last observation was other than `untracked`. */
+export function wasTracked(memory: Memory, member: MemberId): boolean {
+  return memory.gone[keyOf(member)] !== undefined;
+}
+
+interface Judged {
+  readonly peer: PeerStatus;
+  readonly key: string;
+  /** Seconds of being absent and unreachable. */
+  readonly gone: number;
+  readonly isDue: boolean;
+}
+
+function judge(
+  memory: Memory,
+  { passedMs, afterMs }: Observation,
+  peer: PeerStatus,
+  evidence: Evidence,
+): readonly Judged[] {
+  if (evidence === 'untracked') return [];
+  const key = keyOf(peer.member);
+  const isHeard = isInContact(peer, afterMs);
+  const before = memory.gone[key];
+  const isGone = evidence === 'absent' && before !== undefined && !isHeard;
+  const gone = isGone ? before + passedMs / 1000 : 0;
+  const isDue = !isHeard && (evidence === 'off' || (isGone && gone * 1000 >= afterMs));
+  return [{ peer, key, gone, isDue }];
+}
+
+/** A member's key in the memory. */
+export function keyOf(member: MemberId): string {
+  return member.slice(-keyLength);
+}

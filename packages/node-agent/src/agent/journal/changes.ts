@@ -1,0 +1,128 @@
+/** What is different between two looks at a node, and what records say of who has what. Pure functions. */
+
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { SignedRecord } from '@hedgerow/core/entries';
+import { poolProperties } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
+import { shortId } from '../../cli/text/terminal.ts';
+import type { News } from '../../contract/journal.ts';
+import type { Status } from '../../contract/status.ts';
+
+/** Names of members, for people. */
+export type NameOf = (member: MemberId) => string;
+
+/** News of a node: its state, its blocks, its guardians, who belongs to its cluster. */
+export function changesBetween(before: Status | undefined, after: Status): readonly News[] {
+  return [
+    ...stateNews(before, after),
+    ...(before === undefined ? [] : [...blockNews(before, after), ...memberNews(before, after)]),
+    ...guardianNews(before, after),
+  ];
+}
+
+function stateNews(before: Status | undefined, { state }: Status): readonly News[] {
+  if (before?.state === state) return [];
+  const was = before === undefined ? '' : ` (was ${before.state})`;
+  const level = state === 'isolated' || state === 'quarantined' ? 'warn' : 'info';
+  return [{ level, code: 'state', message: `this node is ${state}${was}` }];
+}
+
+function blockNews(before: Status, after: Status): readonly News[] {
+  const open = openBlocks(before);
+  const stillOpen = openBlocks(after);
+  const opened = [...stillOpen].filter(([key]) => !open.has(key));
+  const closed = [...open].filter(([key]) => !stillOpen.has(key));
+  return [
+    ...opened.map(([, block]) => blockEntry('opened', block)),
+    ...closed.map(([, block]) => blockEntry('closed', block)),
+  ];
+}
+
+interface Block {
+  readonly pool: string;
+  readonly prefix: string;
+}
+
+function blockEntry(verb: 'opened' | 'closed', { pool, prefix }: Block): News {
+  return { level: 'info', code: 'block', message: `${verb} ${prefix} of ${pool}`, pool, prefix };
+}
+
+function openBlocks({ pools }: Status): ReadonlyMap<string, Block> {
+  const open = new Map<string, Block>();
+  for (const { name, holdings } of pools) {
+    for (const { prefix, use } of holdings) {
+      if (use === 'committed') open.set(`${name} ${prefix}`, { pool: name, prefix });
+    }
+  }
+  return open;
+}
+
+function memberNews(before: Status, after: Status): readonly News[] {
+  const was = membersOf(before);
+  const is = membersOf(after);
+  const joined = [...is].filter(([member]) => !was.has(member));
+  const gone = [...was].filter(([member]) => !is.has(member));
+  const wasRevoked = new Set(before.peers.filter(({ revoked }) => revoked).map(memberOf));
+  const revoked = after.peers.filter(({ member, revoked }) => revoked && !wasRevoked.has(member));
+  return [
+    ...revoked.map(({ member, name }) =>
+      memberEntry(
+        member,
+        `${name || shortId(member)} was revoked: power it off, then run "hedgerow forget"`,
+      ),
+    ),
+    ...joined.map(([member, name]) => memberEntry(member, `${name || shortId(member)} joined`)),
+    ...gone.map(([member, name]) =>
+      memberEntry(member, `${name || shortId(member)} is no longer a member`),
+    ),
+  ];
+}
+
+function memberEntry(member: MemberId, message: string): News {
+  return { level: 'info', code: 'member', message, member };
+}
+
+const memberOf = ({ member }: { readonly member: MemberId }): MemberId => member;
+
+/** Who was told to go is a member no more, though its agent may still be heard. */
+function membersOf({ peers }: Status): ReadonlyMap<MemberId, string> {
+  return new Map(
+    peers.flatMap(({ member, name, gone }) => (gone === true ? [] : [[member, name] as const])),
+  );
+}
+
+function guardianNews(before: Status | undefined, { guardians }: Status): readonly News[] {
+  if (before === undefined || before.guardians.members.join() === guardians.members.join())
+    return [];
+  const names = guardians.connections.map(({ member, name }) => name || shortId(member));
+  const who = names.length === 0 ? 'this node itself' : names.join(', ');
+  return [{ level: 'info', code: 'guardians', message: `guardians of this node: ${who}` }];
+}
+
+/** News of a record: who has which space now. Undefined where nothing changed hands. */
+export function spaceNews({ body, writer }: SignedRecord, nameOf: NameOf): News | undefined {
+  const { pool, prefix, owner, kind } = body;
+  if (kind !== 'grant' && kind !== 'reclaim') return undefined;
+  const from =
+    writer === owner
+      ? 'from a member that was unreachable, left or was forgotten'
+      : `from ${nameOf(writer)}`;
+  const message = `${nameOf(owner)} now owns ${prefix} of ${pool}, ${from}`;
+  return { level: 'info', code: 'space', message, member: owner, pool, prefix };
+}
+
+/** News of a pool that an authority changed: all that it says now, as it is written on a command line. */
+export function poolNews(pool: Pool): News {
+  const { name } = pool;
+  const said = poolProperties.flatMap(({ key, field, format }) =>
+    pool[field] === undefined ? [] : format(pool[field]).map((text) => `${key}=${text}`),
+  );
+  const prefix = pool.grownFrom === undefined ? [] : [`prefix=${pool.prefix}`];
+  const now = [...prefix, ...said].join(' ') || 'all defaults';
+  return {
+    level: 'info',
+    code: 'pool',
+    message: `properties of pool ${name} changed: ${now}`,
+    pool: name,
+  };
+}

@@ -1,0 +1,199 @@
+import type { SignedRecord } from '@hedgerow/core/entries';
+import { waiting } from '@hedgerow/core/internal/diagnostics';
+import { describe, expect, test } from 'vitest';
+import type { JournalEntry } from '../../contract/journal.ts';
+import type { Status } from '../../contract/status.ts';
+import { Journal } from './journal.ts';
+
+const birch = { member: '12D3b', name: 'birch', connected: true, lastHeardMs: 5 };
+const calm: Status = {
+  member: '12D3a',
+  name: 'alder',
+  cluster: 'hedge',
+  network: 'sha256:00',
+  zone: '',
+  version: '0.1.0',
+  upMs: 0,
+  listen: [],
+  routes: 'none',
+  state: 'ready',
+  pools: [
+    {
+      name: 'default',
+      prefix: '10.0.0.0/16',
+      blockLength: 26,
+      holdings: [{ prefix: '10.0.0.0/26', version: 1, use: 'committed', used: 0, size: 64 }],
+      free: { committed: 64, reserve: 0 },
+    },
+  ],
+  guardians: { epoch: 1, members: [], quorum: 1, reachable: 1, connections: [] },
+  peers: [birch],
+  waiting: [],
+  alarms: [],
+};
+
+/** A journal that has looked at a calm node, and what it writes from then on. */
+function opened(): { readonly journal: Journal; readonly lines: string[] } {
+  const lines: string[] = [];
+  const journal = new Journal(({ level, code, message }: JournalEntry) => {
+    lines.push(`${level} ${code}: ${message}`);
+  });
+  journal.look(calm, 0);
+  lines.length = 0;
+  return { journal, lines };
+}
+
+const lost: Status = { ...calm, peers: [{ ...birch, connected: false }] };
+
+describe('what lasts is told once, and its end', () => {
+  test('a member that is not heard for a while, and is heard again', () => {
+    const { journal, lines } = opened();
+    for (const nowMs of [1000, 10_999]) journal.look(lost, nowMs);
+    expect(lines).toEqual([]);
+    for (const nowMs of [11_000, 12_000]) journal.look(lost, nowMs);
+    expect(lines).toEqual(['warn peer: birch is unreachable']);
+    journal.look(calm, 13_000);
+    expect(lines.slice(1)).toEqual(['info peer: birch is reachable again']);
+  });
+
+  test('a restart that nobody would notice is no news', () => {
+    const { journal, lines } = opened();
+    journal.look(lost, 1000);
+    journal.look(calm, 9000);
+    journal.look(lost, 12_000);
+    expect(lines).toEqual([]);
+  });
+
+  test('an alarm at once; a count that changes in it is no other alarm, another prefix is', () => {
+    const { journal, lines } = opened();
+    const alarmed = (prefix: string, inUse: number): Status => ({
+      ...calm,
+      alarms: [
+        {
+          code: 'dispute',
+          cause: 'granted-twice',
+          args: { prefix, inUse },
+          message: `${prefix} has two owners; ${inUse} containers live there.`,
+          runbook: 'docs/runbooks/dispute.md',
+        },
+      ],
+    });
+    journal.look(alarmed('10.0.0.0/26', 2), 1);
+    journal.look(alarmed('10.0.0.0/26', 3), 2);
+    expect(lines).toHaveLength(1);
+    journal.look(alarmed('10.0.0.64/26', 3), 3);
+    expect(lines).toHaveLength(3);
+    expect(lines[1]).toMatch(/^error alarm: dispute: 10.0.0.64/);
+    expect(journal.after(0).at(-1)).toMatchObject({
+      code: 'alarm',
+      isOver: true,
+      diagnostic: 'dispute',
+      cause: 'granted-twice',
+      runbook: 'docs/runbooks/dispute.md',
+    });
+  });
+
+  test('a shortage is logged once it has lasted, whichever donor is being asked', () => {
+    const { journal } = opened();
+    const shortage = { pool: 'default', free: 0, donors: 'reachable', answers: [] } as const;
+    for (const [at, asking] of ['a', 'b', 'c', 'd'].entries()) {
+      const short = waiting('space', 'requesting', { ...shortage, asking });
+      journal.look({ ...calm, waiting: [short] }, at * 15_000);
+    }
+    expect(journal.after(0).filter(({ code }) => code === 'waiting')).toMatchObject([
+      { diagnostic: 'space', pool: 'default' },
+    ]);
+  });
+});
+
+describe('changes are told', () => {
+  test('of state, blocks, members and guardians', () => {
+    const { journal, lines } = opened();
+    const [pool] = calm.pools;
+    const holding = { prefix: '10.0.0.64/26', version: 2, use: 'committed', used: 0, size: 64 };
+    const next = {
+      ...calm,
+      state: 'isolated',
+      pools: [{ ...pool, holdings: [holding] }],
+      guardians: { ...calm.guardians, members: ['12D3b'], connections: [birch] },
+      peers: [{ ...birch, member: '12D3c', name: 'cedar' }],
+    } as Status;
+    journal.look(next, 1);
+    expect(lines).toEqual([
+      'warn state: this node is isolated (was ready)',
+      'info block: opened 10.0.0.64/26 of default',
+      'info block: closed 10.0.0.0/26 of default',
+      'info member: cedar joined',
+      'info member: birch is no longer a member',
+      'info guardians: guardians of this node: birch',
+    ]);
+  });
+
+  test('by name: who has just joined may say it a moment later, and some never do', () => {
+    const { journal, lines } = opened();
+    const cedar = { ...birch, member: '12D3c', name: '' };
+    const names = new Map([['12D3b', 'birch']]);
+    const body = { kind: 'grant', pool: 'default', prefix: '10.0.1.0/24', owner: '12D3c' };
+    const record = { body, writer: '12D3b' } as SignedRecord;
+    journal.records([record], (member) => names.get(member) ?? member);
+    journal.look({ ...calm, peers: [birch, cedar] }, 1000);
+    expect(lines).toEqual([]);
+    names.set('12D3c', 'cedar');
+    const dogwood = { ...birch, member: '12D3d', name: '' };
+    for (const nowMs of [2000, 12_000]) {
+      journal.look({ ...calm, peers: [birch, { ...cedar, name: 'cedar' }, dogwood] }, nowMs);
+    }
+    expect(lines).toEqual([
+      'info member: cedar joined',
+      'info space: cedar now owns 10.0.1.0/24 of default, from birch',
+      'info member: 12D3d joined',
+    ]);
+  });
+
+  test('a reclaim does not say that the former owner is gone, because it may only have been unreachable', () => {
+    const { journal, lines } = opened();
+    const body = { kind: 'reclaim', pool: 'default', prefix: '10.0.1.0/24', owner: '12D3b' };
+    journal.records([{ body, writer: '12D3b' } as SignedRecord], () => 'birch');
+    for (const nowMs of [1000, 12_000]) journal.look(calm, nowMs);
+    expect(lines).toContain(
+      'info space: birch now owns 10.0.1.0/24 of default, from a member that was unreachable, left or was forgotten',
+    );
+  });
+
+  test('a thousand at once are thirty lines, and whoever asks later gets those after a number', () => {
+    const { journal, lines } = opened();
+    const peers = Array.from({ length: 1000 }, (_, at) => ({
+      ...birch,
+      member: `m${at}`,
+      name: `node-${at}`,
+    }));
+    journal.look({ ...calm, peers: [birch, ...peers] }, 1);
+    expect(lines).toHaveLength(30);
+    expect(lines.at(-1)).toMatch(/suppressed for a minute/);
+    const all = journal.after(0);
+    expect(all.map(({ number }) => number)).toEqual(all.map((_, at) => at + 1));
+    expect(journal.after(all.length - 2)).toEqual(all.slice(-2));
+  });
+});
+
+test('a pool that an authority changed is told with all that it says now', () => {
+  const { journal, lines } = opened();
+  const lan = { name: 'lan', prefix: '192.0.2.0/24', blockLength: 28, subnet: 'pool' } as const;
+  const exclude = ['192.0.2.0/28', '192.0.2.77/32'];
+  journal.pools([lan, { ...lan, gateway: 'none', exclude, routes: 'none', restMs: 0, quota: 50 }]);
+  expect(lines).toEqual([
+    'info pool: properties of pool lan changed: all defaults',
+    'info pool: properties of pool lan changed: gateway=none exclude=192.0.2.0/28 exclude=192.0.2.77/32 routes=none rest=0s quota=50%',
+  ]);
+});
+
+test('a look at some peers leaves the others as they were', () => {
+  const { journal, lines } = opened();
+  const cedar = { ...birch, member: '12D3c', name: 'cedar' };
+  journal.look({ ...calm, peers: [cedar] }, 1000, new Set([cedar.member]));
+  journal.look(calm, 2000, new Set([birch.member]));
+  expect(lines).toEqual(['info member: cedar joined']);
+  journal.look({ ...calm, peers: [] }, 3000, new Set([cedar.member]));
+  journal.look(calm, 4000);
+  expect(lines.slice(1)).toEqual(['info member: cedar is no longer a member']);
+});

@@ -1,0 +1,116 @@
+/** Writes down what happened, once, in few lines, and keeps the last ones for whoever asks later. */
+
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { SignedRecord } from '@hedgerow/core/entries';
+import type { Pool } from '@hedgerow/core/pool';
+import { RateLimiter } from '@libp2p/utils';
+import type { EntryCode, JournalEntry, News } from '../../contract/journal.ts';
+import type { PeerStatus, Status } from '../../contract/status.ts';
+import { changesBetween, type NameOf, poolNews, spaceNews } from './changes.ts';
+import { type Condition, conditionsOf } from './conditions.ts';
+import { Introductions } from './introductions.ts';
+
+/** Entries that are kept. */
+const maxEntries = 1000;
+/** Entries of one code in a minute: a join brings the history of the cluster, and half of it may be lost at once. */
+const maxOfCode = 30;
+const seconds = 60;
+
+/** See the head of this file. */
+export class Journal {
+  readonly #tell: (entry: JournalEntry) => void;
+  readonly #entries: JournalEntry[] = [];
+  readonly #pace = new RateLimiter({ points: maxOfCode, duration: seconds });
+  /** What lasts, since when, and whether that was said. */
+  readonly #lasting = new Map<string, { is: Condition; sinceMs: number; isTold: boolean }>();
+  readonly #introductions = new Introductions();
+  /** To be told at the next look that knows their owner by name. */
+  #untold: readonly { readonly record: SignedRecord; readonly nameOf: NameOf }[] = [];
+  readonly #peers = new Map<MemberId, PeerStatus>();
+  #number = 0;
+  #before: Status | undefined;
+
+  /** `tell` gets each entry as it is written. */
+  constructor(tell: (entry: JournalEntry) => void) {
+    this.#tell = tell;
+  }
+
+  /** Entries after this number, oldest first. */
+  after(number: number): readonly JournalEntry[] {
+    return this.#entries.filter((entry) => entry.number > number);
+  }
+
+  /** Looks at the node; `nowMs` is of a clock that never goes back. `among`: `status` tells of these peers only, and others are as they were. */
+  look(status: Status, nowMs: number, among?: ReadonlySet<MemberId>): void {
+    const introduced = this.#introductions.introduced(status, nowMs);
+    const peers = this.#swapPeers(introduced, among);
+    const before = this.#before && { ...this.#before, peers };
+    for (const news of changesBetween(before, introduced)) this.#write(news);
+    this.#before = introduced;
+    this.#tellRecords(status);
+    const conditions = conditionsOf(status);
+    for (const [name, is] of conditions) {
+      const lasting = this.#lasting.get(name) ?? { is, sinceMs: nowMs, isTold: false };
+      this.#lasting.set(name, lasting);
+      if (lasting.isTold || nowMs - lasting.sinceMs < is.patienceMs) continue;
+      lasting.isTold = true;
+      this.#write(is.begins);
+    }
+    for (const [name, { is, isTold }] of this.#lasting) {
+      if (conditions.has(name)) continue;
+      this.#lasting.delete(name);
+      if (isTold && is.isEnded?.(status) !== false)
+        this.#write({ ...is.begins, level: 'info', message: is.ends, isOver: true });
+    }
+  }
+
+  /** Records that are new in the set: the next look tells them. */
+  records(records: readonly SignedRecord[], nameOf: NameOf): void {
+    this.#untold = [...this.#untold, ...records.map((record) => ({ record, nameOf }))];
+  }
+
+  /** Pools that an authority changed, as they are now. */
+  pools(pools: readonly Pool[]): void {
+    for (const pool of pools) this.#write(poolNews(pool));
+  }
+
+  /** Notes peers as they are, and returns them as they were. */
+  #swapPeers({ peers }: Status, among?: ReadonlySet<MemberId>): Status['peers'] {
+    const were = [...(among ?? this.#peers.keys())].flatMap((each) => this.#peers.get(each) ?? []);
+    for (const { member } of were) this.#peers.delete(member);
+    for (const peer of peers) this.#peers.set(peer.member, peer);
+    return were;
+  }
+
+  #tellRecords({ peers }: Status): void {
+    // A look is taken after each step that changed something, and most bring no record.
+    if (this.#untold.length === 0) return;
+    const introduced = new Set(this.#before?.peers.map(({ member }) => member));
+    const awaited = new Set(peers.map(({ member }) => member).filter((id) => !introduced.has(id)));
+    const untold = this.#untold;
+    this.#untold = untold.filter(({ record }) => awaited.has(record.body.owner));
+    for (const { record, nameOf } of untold) {
+      const news = awaited.has(record.body.owner) ? undefined : spaceNews(record, nameOf);
+      if (news !== undefined) this.#write(news);
+    }
+  }
+
+  #write(news: News): void {
+    const more = this.#allowance(news.code);
+    if (more === undefined) return;
+    this.#number += 1;
+    const time = new Date().toISOString();
+    const entry = { number: this.#number, time, ...news, message: news.message + more };
+    this.#entries.push(entry);
+    if (this.#entries.length > maxEntries) this.#entries.shift();
+    this.#tell(entry);
+  }
+
+  /** What to add to an entry of this code; undefined when there were too many. Alarms are few, and all are told. */
+  #allowance(code: EntryCode): string | undefined {
+    if (code === 'alarm') return '';
+    const { consumedPoints } = this.#pace.penalty(code);
+    if (consumedPoints > maxOfCode) return undefined;
+    return consumedPoints < maxOfCode ? '' : '. Similar events are suppressed for a minute.';
+  }
+}

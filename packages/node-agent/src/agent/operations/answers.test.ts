@@ -1,0 +1,155 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must, ok } from '@hedgerow/core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import type { Agent } from '../../contract/agent.ts';
+import { decodeToken } from '../../identity/token/index.ts';
+import { createAgent } from '../createAgent.ts';
+import { initCluster } from '../setup/initCluster.ts';
+
+let home = '';
+let agent: Agent;
+
+/** One node that owns all of a pool, for all tests. */
+beforeAll(async () => {
+  home = mkdtempSync(join(tmpdir(), 'hg-answers-'));
+  const [stateDir, runDir] = [join(home, 'state'), join(home, 'run')];
+  mkdirSync(runDir);
+  const pool = {
+    name: 'default',
+    prefix: '10.244.0.0/20',
+    blockLength: 26,
+    subnet: 'pool',
+  } as const;
+  must(initCluster({ stateDir, cluster: 'one', pools: [pool] }));
+  const listen = ['/ip4/127.0.0.1/tcp/0'];
+  agent = must(await createAgent({ stateDir, runDir, listen, name: 'alder', restMs: 60_000 }));
+});
+afterAll(async () => {
+  await agent.stop();
+  rmSync(home, { recursive: true, force: true });
+});
+
+const take = (attachment: string) => agent.allocate({ pool: 'default', attachment });
+
+describe('options of the wrong kind', () => {
+  it.each([
+    [
+      'allocate',
+      [{ pool: 'default' }],
+      '`attachment` must be a string or an object, not undefined',
+    ],
+    [
+      'allocate',
+      [{ pool: 'default', attachment: 'a', requested: '10.244.0.7' }],
+      '`requested` must be a list of strings, not "10.244.0.7"',
+    ],
+    ['release', ['a'], '`options` must be an object, not "a"'],
+    ['untilReady', [5000], '`options` must be an object, not 5000'],
+    ['planPool', ['default', 'rest=1m'], '`changes` must be a list of strings, not "rest=1m"'],
+    ['showAddress', [], '`address` must be a string, not undefined'],
+  ] as const)('%s%j is refused in words', async (verb, args, message) => {
+    const call = agent[verb] as (...args: readonly unknown[]) => unknown;
+    const refused = { ok: false, error: { code: 'bad-option', message } };
+    expect(await call(...args)).toEqual(refused);
+  });
+});
+
+describe('an address for a program', () => {
+  it('comes with what its container needs, and is the same when asked again', async () => {
+    const first = await take('a');
+    expect(first).toMatchObject({
+      value: {
+        cidr: expect.stringMatching(/^10\.244\..*\/20$/),
+        gateway: '10.244.0.1',
+        pool: 'default',
+      },
+    });
+    expect(await take('a')).toEqual(first);
+    expect(await take('b')).not.toEqual(first);
+  });
+
+  it('is refused for a pool that is not there, naming those that are', async () => {
+    expect(await agent.allocate({ pool: 'x', attachment: 'a' })).toMatchObject({
+      error: {
+        code: 'unknown-pool',
+        message: 'there is no pool x: pools of this cluster: default; `hedgerow pool add` adds one',
+      },
+    });
+  });
+
+  it('is refused for a name that no directory can have', async () => {
+    expect(await take('a/b')).toMatchObject({ ok: false });
+    expect(agent.release({ attachment: 'a/b' })).toMatchObject({ ok: false });
+  });
+
+  it('is freed once, and rests', async () => {
+    const { address } = must(await take('c'));
+    expect(agent.release({ attachment: 'c' })).toEqual(ok(undefined));
+    expect(agent.release({ attachment: 'c' })).toEqual(ok(undefined));
+    const shown = must(agent.showAddress(address));
+    expect(shown).not.toHaveProperty('holder');
+    expect(shown.restLeftMs).toBeGreaterThan(50_000);
+  });
+});
+
+describe('what a node knows of an address', () => {
+  it('is who holds it, in which block, and whose that is', async () => {
+    const { address } = must(await take('d'));
+    expect(agent.showAddress(address)).toMatchObject({
+      value: {
+        address,
+        pool: 'default',
+        block: expect.stringMatching(/\/26$/),
+        blockState: 'open',
+        holder: { network: 'library', container: 'd', interface: 'lib0' },
+        owner: { name: 'alder', isSelf: true, disputed: false },
+      },
+    });
+  });
+
+  it('is why one is never given, and nothing for one of another network', () => {
+    expect(must(agent.showAddress('10.244.0.0')).reserved).toMatch(/network|first/);
+    expect(agent.showAddress('192.0.2.1')).toEqual(ok({ address: '192.0.2.1' }));
+    expect(agent.showAddress('10.244.0')).toMatchObject({ error: { code: 'address' } });
+  });
+});
+
+describe('the release of an address by an operator', () => {
+  it('frees what nobody can vouch for only by force', async () => {
+    const { address } = must(await take('e'));
+    expect(agent.releaseAddress(address)).toMatchObject({ ok: false });
+    expect(agent.releaseAddress(address, true)).toMatchObject({
+      value: { address, pool: 'default', holder: { container: 'e' } },
+    });
+    expect(agent.releaseAddress(address, true)).toMatchObject({ error: { code: 'free' } });
+  });
+
+  it('is refused for what is no address, or in no pool', () => {
+    expect(agent.releaseAddress('x')).toMatchObject({ error: { code: 'address' } });
+    expect(agent.releaseAddress('192.0.2.1')).toMatchObject({
+      error: {
+        code: 'unknown',
+        message: expect.stringContaining('default (10.244.0.0/20)'),
+      },
+    });
+  });
+});
+
+it('a token names where this node listens, for as long as was asked', () => {
+  const token = must(decodeToken(must(agent.createToken({ ttlMs: 60_000 }))));
+  const { network, expiresAtMs, madeAtMs } = token.invitation;
+  expect(token.dial).toEqual(agent.listening);
+  expect({ network, ttlMs: expiresAtMs - madeAtMs }).toEqual({
+    network: agent.network,
+    ttlMs: 60_000,
+  });
+});
+
+it('the map has the pools that were asked for', () => {
+  expect(agent.map().pools).toMatchObject([
+    { name: 'default', shares: [{ name: 'alder', share: 1 }] },
+  ]);
+  expect(agent.map('x').pools).toEqual([]);
+});

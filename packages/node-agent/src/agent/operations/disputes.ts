@@ -1,0 +1,123 @@
+/** Addresses that somebody gave away more than once, and how an authority ends that. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { overlaps, prefixOf } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { Contender, Dispute } from '@hedgerow/core/ownership';
+import { settlementOf } from '@hedgerow/core/replica';
+import type {
+  DisputeReport,
+  DisputesReport,
+  NamedMember,
+  RulingPlan,
+} from '../../contract/disputes.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { checkAuthority } from './authorities.ts';
+import { findMember } from './findMember.ts';
+
+/** A member that lies can sign any number. */
+const maxReported = 1000;
+
+/** See `Agent.disputes`. */
+export function listDisputes(parts: Parts): DisputesReport {
+  const { view, rulings } = parts.env.replica;
+  const disputes = view.disputes();
+  const waitsFor = rulings.waiting.flatMap(({ missing }) => missing);
+  const report = { total: disputes.length, waitsFor: namesOf(parts, waitsFor) };
+  if (disputes.length === 0) return { ...report, disputes: [] };
+  const contenders = view.contenders(new Set());
+  const taken = parts.env.replica.taken();
+  const told = disputes.slice(0, maxReported);
+  return {
+    ...report,
+    disputes: told.map((dispute) => reportOf(parts, dispute, contenders, taken)),
+  };
+}
+
+function reportOf(
+  parts: Parts,
+  { pool, prefix, signer, records }: Dispute,
+  contenders: readonly Contender[],
+  taken: ReadonlySet<string>,
+): DisputeReport {
+  const place = prefixOf(prefix);
+  const there = contenders.filter((each) => {
+    return each.pool === pool && overlaps(prefixOf(each.prefix), place);
+  });
+  const having = there.filter(({ record }) => taken.has(record)).map(({ owner }) => owner);
+  const given = there.map(({ owner }) => owner).filter((owner) => !having.includes(owner));
+  const alarm = parts.journal
+    .after(0)
+    .find((entry) => entry.records?.join() === records.join() && entry.isOver !== true);
+  return {
+    pool,
+    prefix,
+    signer: namedIn(parts, signer),
+    taken: namesOf(parts, having),
+    alsoGiven: namesOf(parts, given),
+    ...(alarm === undefined ? {} : { since: alarm.time }),
+  };
+}
+
+function namedIn({ env }: Parts, member: MemberId): NamedMember {
+  return { member, name: env.replica.members.get(member)?.name ?? '' };
+}
+
+function namesOf(parts: Parts, members: readonly MemberId[]): readonly NamedMember[] {
+  return [...new Set(members)].map((member) => namedIn(parts, member));
+}
+
+/** See `Agent.planRuling`. */
+export function planRuling(
+  parts: Parts,
+  yielding: readonly string[],
+  writer: MemberId,
+): Result<RulingPlan> {
+  const { env, shell, state } = parts;
+  const allowed = checkAuthority(env.replica.admissions.authorities.current, writer);
+  if (!allowed.ok) return allowed;
+  const against = new Set<MemberId>();
+  for (const text of yielding) {
+    const found = findMember(parts, text);
+    if (!found.ok && found.error.code !== 'self') return found;
+    against.add(found.ok ? found.value : state.key.member);
+  }
+  const disputes = env.replica.view.disputes().length;
+  if (disputes === 0) {
+    return refuse('no-dispute', 'This node knows of no disputed addresses. Nothing was changed.');
+  }
+  const { network } = state.store.identity;
+  const { rulings, undecided } = settlementOf(env.replica, {
+    network,
+    against,
+    isInReach: (member) =>
+      member === state.key.member || shell.state.peers.get(member)?.connected === true,
+  });
+  const [first] = undecided;
+  if (first !== undefined) return refuseUndecided(parts, first);
+  if (rulings.length === 0) {
+    return refuse(
+      'nobody-has',
+      'Only the member that granted the disputed addresses still holds them. Forget that member first, so that another member owns them. Nothing was changed.',
+    );
+  }
+  const waitsFor = namesOf(
+    parts,
+    rulings.flatMap(({ yields }) => yields),
+  );
+  return ok({ rulings, disputes, waitsFor });
+}
+
+function refuseUndecided(
+  parts: Parts,
+  [loser, winner]: readonly [Contender, Contender],
+): Result<never> {
+  const [one, other] = [loser.owner, winner.owner].map((member) => {
+    return namedIn(parts, member).name || member;
+  });
+  return refuse(
+    'undecided',
+    `Both ${one} and ${other} own ${loser.prefix} of pool ${loser.pool}. If one is compromised, revoke it. Otherwise specify the one ` +
+      'that must yield with `against`: its containers keep their addresses, which are not allocated ' +
+      'again until they stop. Nothing was changed.',
+  );
+}

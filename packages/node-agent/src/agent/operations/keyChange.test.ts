@@ -1,0 +1,32 @@
+import { ok } from '@hedgerow/core';
+import { expect, it } from 'vitest';
+import { createRollCall } from '../admission/rollCall.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { changeKey } from './keyChange.ts';
+
+it('in a large cluster members that are not connected are called, once, to say that they have the new key', async () => {
+  const called: string[] = [];
+  const all = ['self', 'near', 'far', 'further'];
+  const parts = {
+    state: { key: { member: 'self' } },
+    shell: { state: { stayConnectedTo: new Map([['near', 0]]) } },
+    env: {
+      replica: {
+        members: new Map(all.map((name) => [name, { name }])),
+        admissions: { members: () => all },
+        registers: { isGone: () => false },
+      },
+    },
+    preSharedKeys: {
+      keys: ['new', 'old'],
+      change: () => ok(undefined),
+      isKnownTo: (member: string) => member === 'near' || called.includes(member),
+    },
+    rollCall: createRollCall({ send: (to) => called.push(to) }, { mark: () => '' }),
+  } as unknown as Parts;
+  expect(changeKey(parts, true, false)).toMatchObject({
+    error: { code: 'lacking', message: expect.stringContaining('try again in 6 s') },
+  });
+  await expect.poll(() => changeKey(parts, true, false).ok, { interval: 5 }).toBe(true);
+  expect(called).toEqual(['far', 'further']);
+});

@@ -1,0 +1,151 @@
+/** One step of a migration: checked, stated, and for `begin` and `undo` confirmed by the other members before it returns. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import {
+  afterStep,
+  awaited,
+  coversAll,
+  type FenceStep,
+  isStating,
+  type Position,
+  positionOf,
+} from '@hedgerow/core/internal/fence';
+import type { MigratingMember, MigrationReport, MigrationStep } from '../../contract/migrations.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { migrationOf } from '../status/migrations.ts';
+import { withNames } from '../status/reports.ts';
+import { checkEnd } from './checkEnd.ts';
+import { checkMembers, checkUnused, tooOld, unconfirmed, unreachable } from './migratingMembers.ts';
+import { readStep } from './readStep.ts';
+
+/** Commands wait 10 s for an answer of the local API, and the last check may take one more. Milliseconds. */
+const patienceMs = 8_000;
+const lookAgainMs = 20;
+const spreadMs = 3_000;
+/** An agent that has just connected announces its feature level within this time. */
+const announceMs = 3_000;
+/** Members look for stray addresses once more when they learn of the end. */
+const lastLookMs = 1_000;
+
+/** Waits for a condition. False when the time of this call is up or the agent has stopped. */
+type Until = (condition: () => boolean) => Promise<boolean>;
+
+type Fencing = Extract<FenceStep, { range: unknown }>;
+
+/** See `Agent.migrate`. */
+export async function migrate(
+  parts: Parts,
+  asked: MigrationStep,
+  stopped: AbortSignal,
+): Promise<Result<MigrationReport>> {
+  const { admissions } = parts.env.replica;
+  const step = readStep(asked, parts.pools, admissions.mayOrder(parts.state.key.member));
+  if (!step.ok) return step;
+  const deadlineMs = performance.now() + patienceMs;
+  const until: Until = async (condition) => {
+    while (!stopped.aborted && !condition() && performance.now() < deadlineMs)
+      await sleep(lookAgainMs);
+    return !stopped.aborted && condition();
+  };
+  const { pool } = asked;
+  const checked = asked.step === 'end' ? await checkEnd(parts, asked) : ok(undefined);
+  if (!checked.ok) return refuse(checked.error.code, withNames(parts, checked.error.message));
+  const done =
+    step.value.step === 'begin' || step.value.step === 'undo'
+      ? await fence(parts, asked, step.value, until)
+      : await state(parts, pool, step.value, until);
+  if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
+  if (asked.step === 'end') await untilSpread(parts, pool, until);
+  // Addresses that were held for lack of a claim have one now, or their containers have ended.
+  if (asked.step === 'imported') await parts.kernel?.look();
+  const report = migrationOf(parts, pool);
+  return report === undefined
+    ? refuse('not-migrating', `Pool ${pool} has no migration.`)
+    : ok(report);
+}
+
+/** Gives connected members a moment to confirm the end, so that the report names only those with a problem, and to hold what they find. */
+async function untilSpread(parts: Parts, pool: string, until: Until): Promise<void> {
+  const untilMs = performance.now() + spreadMs;
+  const isBehind = ({ member, isConfirmed }: MigratingMember): boolean =>
+    !isConfirmed && parts.shell.state.peers.get(member)?.connected === true;
+  await until(
+    () => performance.now() >= untilMs || !migrationOf(parts, pool)?.members.some(isBehind),
+  );
+  const lookedMs = performance.now() + lastLookMs;
+  if (positionIn(parts, pool).members().length > 1)
+    await until(() => performance.now() >= lookedMs);
+}
+
+function positionIn({ shell, env }: Parts, pool: string): Position {
+  return positionOf(shell.state, env, pool);
+}
+
+/** Takes the step, and waits until its statement is stored and plugins have the result. */
+async function state(
+  parts: Parts,
+  pool: string,
+  step: FenceStep,
+  until: Until,
+): Promise<Result<void>> {
+  const node = parts.shell.state;
+  const isIdle = (): boolean =>
+    node.booted && !node.isInDoubt && !isStating(node) && parts.isFencePublished;
+  // Another call may have taken a step between the end of the wait and this line.
+  while (!isIdle()) if (!(await until(isIdle))) return notReady();
+  const next = afterStep(positionIn(parts, pool), step);
+  if (!next.ok) return refuse(next.error.code, `${next.error.message} Nothing was changed.`);
+  parts.shell.dispatch({ type: 'migration', pool, step });
+  return (await until(isIdle)) ? ok(undefined) : notReady();
+}
+
+function notReady(): Result<never> {
+  return refuse(
+    'not-ready',
+    'This node cannot record the step: it is still starting, is in quarantine, or cannot write to its database or run directory. "hedgerow status" shows which. Then repeat this command.',
+  );
+}
+
+async function fence(
+  parts: Parts,
+  asked: MigrationStep,
+  step: Fencing,
+  until: Until,
+): Promise<Result<void>> {
+  const { pool } = asked;
+  const now = (): Position => positionIn(parts, pool);
+  const isUndo = step.step === 'undo';
+  const wasOwn = coversAll(now().fence?.own ?? [], step.range);
+  const allowed = afterStep(now(), step);
+  if (!allowed.ok)
+    return refuse(allowed.error.code, `${allowed.error.message} Nothing was changed.`);
+  const absent = (): readonly string[] => unreachable(parts, now(), step.range);
+  if (!(await until(() => absent().length === 0)))
+    return unconfirmed(pool, absent(), 'Nothing was changed.');
+  const announcedMs = performance.now() + announceMs;
+  await until(() => tooOld(parts).length === 0 || performance.now() >= announcedMs);
+  const able = await checkMembers(parts, now(), step.range);
+  const stated = able.ok ? await state(parts, pool, step, until) : able;
+  if (!stated.ok) return stated;
+  const isLifted = (): boolean => !coversAll(now().fence?.range ?? [], step.range);
+  await until(() => isLifted() || awaited(now(), isUndo).length === 0);
+  if (isLifted()) return lifted(now());
+  const missing = awaited(now(), isUndo);
+  if (missing.length > 0) return unconfirmed(pool, missing, 'The fence stays in place meanwhile.');
+  const isChecked = asked.step === 'undo' && asked.force !== true && !wasOwn;
+  return isChecked ? checkUnused(parts, now(), step.range) : ok(undefined);
+}
+
+/** The fence did not hold: an operator ended the migration meanwhile, or a member turned out to use the pool. */
+function lifted({ pool, fence }: Position): Result<never> {
+  if (fence?.state === 'ended') {
+    return refuse(
+      'not-migrating',
+      `An operator ended the migration of pool ${pool} while this command ran. Repeat it to begin another one.`,
+    );
+  }
+  return refuse(
+    'not-operator',
+    `Only an operator may fence pool ${pool}, because it is already in use. Run "hedgerow migration begin ${pool}" on an operator node, then repeat this command.`,
+  );
+}

@@ -1,0 +1,54 @@
+/** An operator confirms a checkpoint that this node cannot confirm itself. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import type { CheckpointReport } from '../../cli/text/checkpoint.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { checkpointOf } from '../status/checkpoint.ts';
+import { stopped } from './untilReady.ts';
+
+/** The checkpoint is taken once it is stored and no register write is in flight. Milliseconds. */
+const [patienceMs, lookMs] = [5_000, 50];
+
+/** See `Agent.takeCheckpoint`. */
+export async function takeCheckpoint(
+  parts: Parts,
+  id: string,
+  end: AbortSignal,
+): Promise<Result<CheckpointReport>> {
+  if (end.aborted) return stopped();
+  const checked = checkId(id);
+  if (!checked.ok) return checked;
+  const before = checkpointOf(parts);
+  if (before.id === id) return ok(before);
+  if (before.offered?.id !== id) return notOffered(before);
+  parts.shell.dispatch({ type: 'takeCheckpoint', id });
+  const deadlineMs = performance.now() + patienceMs;
+  while (!end.aborted && performance.now() < deadlineMs) {
+    const now = checkpointOf(parts);
+    if (now.id !== before.id) return ok(now);
+    await sleep(lookMs);
+  }
+  if (end.aborted) return stopped();
+  return refuse(
+    'not-taken',
+    'This node has not taken the checkpoint yet: its database cannot be written, or a write of its register waits for its guardians. ' +
+      'Check "hedgerow status" and the log, then repeat this command.',
+  );
+}
+
+function checkId(id: string): Result<unknown> {
+  const given = checkOptions({ id }, { id: 'a text' });
+  if (!given.ok || /^[0-9a-f]{64}$/.test(id)) return given;
+  return refuse(
+    'bad-option',
+    'A checkpoint id has 64 lower-case hexadecimal digits, and cannot be shortened. Copy it from "hedgerow status" on a member that you trust. Nothing was changed.',
+  );
+}
+
+function notOffered({ offered }: CheckpointReport): Result<never> {
+  const why =
+    offered === undefined
+      ? 'No connected member offers this node a checkpoint that it lacks. If it is behind, start its agent with `peers` and the address of a current member'
+      : `This node is offered another checkpoint, of generation ${offered.generation}. The cluster may have moved on: read the id again from "hedgerow status" on a member that you trust`;
+  return refuse('not-offered', `${why}. Nothing was changed.`);
+}

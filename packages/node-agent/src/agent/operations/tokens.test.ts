@@ -1,0 +1,63 @@
+import { signRevocation } from '@hedgerow/core/entries';
+import { Admissions } from '@hedgerow/core/membership';
+import { expect, it } from 'vitest';
+import { createKey, signerOf } from '../../identity/keys/index.ts';
+import { invite, type TokenWish } from '../../identity/token/index.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { createToken } from './tokens.ts';
+
+const network = `sha256:${'0'.repeat(64)}`;
+const [founder, plain, authority, revoked] = [createKey(), createKey(), createKey(), createKey()];
+
+/** What a member that may let in nobody says of a token; `isSigned`: an authority signed it. */
+function refusal(
+  wish: TokenWish,
+  isSigned: boolean,
+  gone: readonly string[] = [],
+  by = authority,
+): string {
+  const admissions = new Admissions({
+    nonce: '',
+    founders: [{ member: founder.member }],
+    authorities: [authority.member],
+  });
+  const revocation = { network, member: revoked.member, sequence: 1 };
+  admissions.add(signRevocation(signerOf(authority), revocation));
+  const registers = { isGone: (member: string) => gone.includes(member) };
+  const members = new Map([[founder.member, { name: 'alder' }]]);
+  const parts = {
+    state: { key: plain },
+    env: { replica: { admissions, registers, members } },
+  } as unknown as Parts;
+  const issuer = { network, signer: signerOf(by), counter: plain.member, nowMs: 0 };
+  const signed = invite(issuer, createKey().member, wish);
+  const made = createToken(parts, wish, isSigned ? { signed } : undefined);
+  return made.ok ? '' : made.error.message;
+}
+
+it('names who may make a token, and nobody who is gone', () => {
+  expect(refusal({}, false)).toMatch(/Create the token on alder, or specify an authority key/);
+  expect(refusal({}, false, [founder.member])).toMatch(
+    /No remaining member may do so: .* `member`/,
+  );
+});
+
+it('refuses to make what nobody takes, though an authority signed it', () => {
+  expect(refusal({ uses: 1 }, true)).toMatch(/count its uses, .* without a limit on uses/);
+  expect(refusal({}, true, [founder.member])).toMatch(/no remaining member .* with `member`/);
+});
+
+it('refuses to make what nobody takes, whoever signed it', () => {
+  expect(refusal({}, true, [], createKey())).toMatch(
+    /signed by .* which is not a current authority/,
+  );
+  for (const isSigned of [true, false]) {
+    expect(refusal({ member: revoked.member }, isSigned)).toMatch(/was revoked/);
+  }
+});
+
+it('does not take the role of a member, and with it all whom that one let in', () => {
+  const { member } = founder;
+  for (const isSigned of [true, false])
+    expect(refusal({ member }, isSigned)).toMatch(/alder is already a member, as operator/);
+});

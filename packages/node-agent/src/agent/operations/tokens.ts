@@ -1,0 +1,217 @@
+/** Join tokens of this node: made here, or used here. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { Role } from '@hedgerow/core/entries';
+import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import type { Prepared } from '../../contract/agent.ts';
+import type { TokenReport } from '../../contract/members.ts';
+import { tokenDialOf, withMember } from '../../host/machine/told.ts';
+import { createKey, seedOf, signerOf } from '../../identity/keys/index.ts';
+import {
+  decodeInvitation,
+  invite,
+  type TokenWish,
+  timeText,
+  tokenText,
+} from '../../identity/token/index.ts';
+import type { KnownToken, State } from '../../store/index.ts';
+import { listenOf } from '../runtime/network.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { whyUnheard } from './members.ts';
+
+/** See `Agent.createToken`. */
+export function createToken(
+  parts: Parts,
+  wish: TokenWish,
+  prepared?: Prepared,
+  nowMs: number = Date.now(),
+): Result<string> {
+  const invited = prepared && decodeInvitation(prepared.signed)?.invitation;
+  const useless =
+    whyUnheard(parts) ??
+    takenOut(parts, invited?.member ?? wish.member) ??
+    demoted(parts, invited ?? wish) ??
+    (prepared === undefined ? notAllowed(parts, wish.role) : takenByNobody(parts, prepared));
+  if (useless !== undefined) return refuse('not-allowed', useless);
+  const { state, preSharedKeys } = parts;
+  const [psk = state.store.identity.psk] = preSharedKeys.keys;
+  const made = prepared ?? invitation(state, wish, nowMs);
+  const { role, uses } = decodeInvitation(made.signed)?.invitation ?? {};
+  // Only this node lets in by a token that counts.
+  const others = uses === undefined ? placesOfOthers(parts, role) : [];
+  return makeToken(state, [...dialOf(parts), ...others], made, psk);
+}
+
+/** Other members that a token names. */
+const mostOthers = 3;
+
+/** Where some others are that may let in somebody too: the token works while this node is off. */
+function placesOfOthers(parts: Parts, role: Role | undefined): readonly string[] {
+  const { state, env, shell } = parts;
+  const able = sponsorsOf(parts, role).filter(
+    (member) => member !== state.key.member && shell.state.peers.get(member)?.connected === true,
+  );
+  const places = able.flatMap((member) => {
+    const [place] = env.replica.members.get(member)?.dial ?? [];
+    return place === undefined ? [] : [withMember(place, member)];
+  });
+  return places.slice(0, mostOthers);
+}
+
+/** Members that may let in others as this, and did not leave. */
+function sponsorsOf({ env }: Parts, role: Role = 'member'): readonly MemberId[] {
+  const { admissions, registers } = env.replica;
+  const members = admissions.members().filter((member) => !registers.isGone(member));
+  return members.filter((member) => admissions.mayAdmit(member, role));
+}
+
+/** Why nobody could join by a token for this member. */
+function takenOut({ env }: Parts, member: MemberId | undefined): string | undefined {
+  if (member === undefined) return undefined;
+  const isRevoked = env.replica.admissions.isRevoked(member);
+  if (!isRevoked && !isRetired(env.replica, member)) return undefined;
+  return (
+    `${member} ${isRevoked ? 'was revoked' : 'left or was forgotten'}, and its key can never join again. On that machine, move the state directory ` +
+    'away and use the new id that "hedgerow key" prints. Nothing was changed.'
+  );
+}
+
+const ranks = ['member', 'sponsor', 'operator'] satisfies readonly Role[];
+
+/** Why a member does not get a lower role: whoever it let in would be shut out with it. */
+function demoted(
+  { env }: Parts,
+  { member, role = 'member' }: Pick<TokenWish, 'member' | 'role'>,
+): string | undefined {
+  const { admissions, members } = env.replica;
+  const has = member === undefined ? undefined : admissions.standing(member)?.role;
+  if (member === undefined || has === undefined || ranks.indexOf(role) >= ranks.indexOf(has))
+    return undefined;
+  return (
+    `${members.get(member)?.name || member} is already a member, as ${has}. As ${role} it could not admit nodes, and those that it admitted ` +
+    'would be locked out. Specify its current role, or remove it with "hedgerow member revoke". ' +
+    'Nothing was changed.'
+  );
+}
+
+/** Why this node itself may not invite. */
+function notAllowed(parts: Parts, role: Role = 'member'): string | undefined {
+  const able = sponsorsOf(parts, role);
+  if (able.includes(parts.state.key.member)) return undefined;
+  const { members } = parts.env.replica;
+  const names = able.map((member) => members.get(member)?.name || member).join(' or ');
+  const advice =
+    names === ''
+      ? `No remaining member may do so: specify an authority key with \`authorityKey\`, and ${newcomer}`
+      : `Create the token on ${names}, or specify an authority key with \`authorityKey\`, and ${newcomer}`;
+  return `This node may not admit a node as ${role}. ${advice}.`;
+}
+
+const newcomer =
+  'the new node with `member` and the id that "hedgerow key" prints there. To let this node admit others, give its own id ' +
+  '(from the JSON output of "hedgerow status") and the role operator';
+
+/** Why nobody could join by what an authority signed. Whom it names it has let in itself. */
+function takenByNobody(parts: Parts, { signed }: Prepared): string | undefined {
+  const read = decodeInvitation(signed);
+  const { member, role, uses } = read?.invitation ?? {};
+  if (read === undefined || role === undefined) return undefined;
+  if (!parts.env.replica.admissions.mayAdmit(read.issuer, role)) {
+    return `This token would not work: it is signed by ${read.issuer}, which is not a current authority of this cluster. Nothing was changed.`;
+  }
+  if (member !== undefined) return undefined;
+  const able = sponsorsOf(parts, role);
+  if (uses === undefined ? able.length > 0 : able.includes(uses.counter)) return undefined;
+  const why =
+    able.length === 0
+      ? `no remaining member may admit a node as ${role}`
+      : `this node would have to count its uses, but may not admit a node as ${role}. Create it without a limit on uses`;
+  const or = able.length === 0 ? '. Name' : ', or specify';
+  return `This token would not work: ${why}${or} ${newcomer}. Nothing was changed.`;
+}
+
+/** An invitation that the member of this state signs, for a bearer that is new. */
+export function invitation({ key, store }: State, wish: TokenWish, nowMs: number): Prepared {
+  const { network } = store.identity;
+  const bearer = createKey();
+  const issuer = { network, signer: signerOf(key), counter: key.member, nowMs };
+  const signed = invite(issuer, bearer.member, wish);
+  return wish.member === undefined ? { signed, bearer: seedOf(bearer) } : { signed };
+}
+
+/** The token of an invitation, noted in the store. */
+export function makeToken(
+  { store }: State,
+  dial: readonly string[],
+  prepared: Prepared,
+  psk: Uint8Array = store.identity.psk,
+): Result<string> {
+  const read = decodeInvitation(prepared.signed);
+  if (read === undefined)
+    return refuse('entry', 'This is not a valid invitation. Nothing was changed.');
+  const text = tokenText({ psk, dial, ...prepared });
+  if (!text.ok) return text;
+  const noted = store.noteToken({ id: read.invitation.id, invitation: prepared.signed });
+  return noted.ok ? text : noted;
+}
+
+function dialOf({ state, transport, options, pools }: Parts): readonly string[] {
+  const { advertise = [] } = options;
+  const reached = { advertise, listen: listenOf(options), listening: transport.addresses() };
+  const places = tokenDialOf(reached, pools);
+  return advertise.length > 0 ? places : places.map((at) => withMember(at, state.key.member));
+}
+
+/** See `Agent.tokens`. */
+export function listTokens(
+  parts: Parts,
+  nowMs: number = Date.now(),
+): Result<readonly TokenReport[]> {
+  const known = parts.state.store.tokens();
+  return known.ok ? ok(known.value.flatMap((token) => reportOf(parts, token, nowMs))) : known;
+}
+
+/** See `Agent.revokeToken`. */
+export function revokeToken(parts: Parts, text: string): Result<TokenReport> {
+  const known = listTokens(parts);
+  if (!known.ok) return known;
+  const found = known.value.filter(({ id }) => id === text || (text !== '' && id.startsWith(text)));
+  const [token, ...others] = found;
+  if (token === undefined || others.length > 0) {
+    const what = token === undefined ? 'No token' : 'More than one token';
+    return refuse(
+      'unknown-token',
+      `${what} of this node has an id that starts with "${text}": "hedgerow token ls" lists them. Nothing was changed.`,
+    );
+  }
+  const revoked = parts.state.store.revokeToken(token.id);
+  return revoked.ok ? ok({ ...token, state: 'revoked' }) : revoked;
+}
+
+function reportOf(
+  parts: Parts,
+  { id, invitation: signed, isRevoked, members }: KnownToken,
+  nowMs: number,
+): readonly TokenReport[] {
+  const read = decodeInvitation(signed);
+  if (read === undefined) return [];
+  const { role, expiresAtMs, uses, member } = read.invitation;
+  const { admissions, members: announced } = parts.env.replica;
+  const isVoid =
+    !admissions.mayAdmit(read.issuer, role) ||
+    (member !== undefined && admissions.isRevoked(member));
+  const isUsedUp = uses !== undefined && members.length >= uses.most;
+  const ended = nowMs > expiresAtMs ? 'expired' : isUsedUp ? 'used' : 'open';
+  return [
+    {
+      id,
+      role,
+      expiresAt: timeText(expiresAtMs),
+      state: isRevoked || admissions.isRevoked(id) ? 'revoked' : isVoid ? 'void' : ended,
+      ...(uses === undefined ? {} : { uses: uses.most }),
+      ...(member === undefined ? {} : { member }),
+      joined: members.map((each) => ({ member: each, name: announced.get(each)?.name ?? '' })),
+      acceptedBy: uses === undefined ? sponsorsOf(parts, role) : [uses.counter],
+    },
+  ];
+}

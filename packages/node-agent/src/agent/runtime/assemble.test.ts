@@ -1,0 +1,64 @@
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must } from '@hedgerow/core';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { openState, type State } from '../../store/index.ts';
+import { initCluster } from '../setup/initCluster.ts';
+import { assemble, bytesOf, placeOf, restMsOf } from './assemble.ts';
+import type { Parts } from './parts.ts';
+
+const bootId = '01234567-89ab-cdef-0123-456789abcdef';
+let home = '';
+let state: State;
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'hg-parts-'));
+  const stateDir = join(home, 'state');
+  const pool = { name: 'default', prefix: '10.0.0.0/20', blockLength: 26, subnet: 'pool' } as const;
+  must(initCluster({ stateDir, cluster: 'one', pools: [pool] }));
+  state = must(openState(stateDir));
+});
+afterEach(() => {
+  state.store.close();
+  rmSync(home, { recursive: true, force: true });
+});
+
+async function assembled(): Promise<Parts> {
+  const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
+  return must(await assemble({ ...places, bootId, listen: [], name: 'alder' }, state));
+}
+
+it('parts that are put together do nothing yet: no block is open, and gossip is not passed on', async () => {
+  const parts = await assembled();
+  expect(parts.shell.offer(new Uint8Array([1]), 'Kb')).toBe('ignore');
+  parts.shell.dispatch({ type: 'tick' });
+  const blocks = join(home, 'run', bootId, 'pools/default/blocks');
+  expect(existsSync(blocks) ? readdirSync(blocks) : []).toEqual([]);
+  expect(parts.transport.addresses()).toEqual([]);
+  parts.runDirectory.stop();
+});
+
+it('they know the cluster and the register as the state has them', async () => {
+  const parts = await assembled();
+  expect(parts.pools.map(({ name }) => name)).toEqual(['default']);
+  expect(parts.register).toEqual(must(state.store.loadRegister()));
+  expect(parts.shell.state.member).toBe(state.key.member);
+  parts.runDirectory.stop();
+});
+
+it('the place in the run directory is that of this boot', () => {
+  const options = { stateDir: '', runDir: '/run/x' };
+  expect(Object.values(placeOf({ options, bootId })).join()).toContain(`/run/x/${bootId}`);
+  expect(() => placeOf({ options, bootId: '' })).toThrow('without a boot id');
+});
+
+it('a freed address rests for half a minute when nobody says otherwise', () => {
+  expect(restMsOf({ stateDir: '' })).toBe(30_000);
+  expect(restMsOf({ stateDir: '', restMs: 5 })).toBe(5);
+});
+
+it('only updates in bytes can be stored and sent', () => {
+  const bytes = new Uint8Array([1]);
+  expect(bytesOf(bytes)).toBe(bytes);
+  expect(() => bytesOf({} as never)).toThrow('a plain update');
+});

@@ -1,0 +1,69 @@
+import { ok, refuse } from '@hedgerow/core';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { silent } from '../../contract/log.ts';
+import type { Store } from '../../store/index.ts';
+import { createLateStore } from './lateStore.ts';
+
+beforeEach(() => {
+  vi.useFakeTimers();
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+const update = (n: number): Uint8Array => new Uint8Array([n]);
+
+type Answer = ReturnType<Store['appendUpdates']>;
+
+/** Something that stores updates later; how many each write had, what is known to be stored, and what was warned of. */
+function lateStore(answer: Answer = ok(undefined)) {
+  const writes: number[] = [];
+  const warnings: object[] = [];
+  const appendUpdates = (updates: readonly Uint8Array[]): Answer => {
+    writes.push(updates.length);
+    return answer;
+  };
+  const log = { ...silent, warn: (fields: object) => warnings.push(fields) };
+  const stored: Uint8Array[] = [];
+  const late = createLateStore({ appendUpdates }, log, (each) => stored.push(each));
+  return { late, writes, stored, warnings };
+}
+
+it('writes what came within a moment at once', () => {
+  const { late, writes, stored } = lateStore();
+  late.storeLater(update(1));
+  late.storeLater(update(2));
+  expect([writes, stored]).toEqual([[], []]);
+  vi.advanceTimersByTime(200);
+  expect([writes, stored]).toEqual([[2], [update(1), update(2)]]);
+  late.storeLater(update(3));
+  vi.advanceTimersByTime(200);
+  expect(writes).toEqual([2, 1]);
+});
+
+it('does not let a flood of updates wait', () => {
+  const { late, writes } = lateStore();
+  for (let n = 0; n < 300; n++) late.storeLater(update(n));
+  expect(writes).toEqual([256]);
+  vi.advanceTimersByTime(200);
+  expect(writes).toEqual([256, 44]);
+});
+
+it('writes the rest when it is told to, and nothing afterwards', () => {
+  const { late, writes } = lateStore();
+  late.storeLater(update(1));
+  expect(late.flush()).toBe(true);
+  vi.advanceTimersByTime(1000);
+  expect(writes).toEqual([1]);
+});
+
+it('warns of what could not be stored, and drops it: others send it again', () => {
+  const { late, writes, warnings } = lateStore(refuse('storage-full', 'no room'));
+  late.storeLater(update(1));
+  late.flush();
+  expect(warnings).toEqual([{ problem: 'no room' }]);
+  late.storeLater(update(2));
+  late.flush();
+  expect(writes).toEqual([1, 1]);
+  expect(late.flush()).toBe(false);
+});

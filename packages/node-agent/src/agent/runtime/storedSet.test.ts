@@ -1,0 +1,74 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { must, refuse } from '@hedgerow/core';
+import { signMember } from '@hedgerow/core/entries';
+import {
+  adoptCheckpoint,
+  type Base,
+  baseAt,
+  checkpointOf,
+  wholeCut,
+} from '@hedgerow/core/internal/checkpoint';
+import { expect, it, onTestFinished } from 'vitest';
+import { silent } from '../../contract/log.ts';
+import { signerOf, verify } from '../../identity/keys/index.ts';
+import { openState, type Store } from '../../store/index.ts';
+import { storedGenesis } from '../setup/born.ts';
+import { initCluster } from '../setup/initCluster.ts';
+import { CheckedVotes } from './checkedVotes.ts';
+import { openSet } from './storedSet.ts';
+
+it('a set is loaded from its checkpoint and the later entries, compacted or not', () => {
+  const stateDir = mkdtempSync(`${tmpdir()}/hedgerow-set-`);
+  must(initCluster({ stateDir, cluster: 'test', pools: ['pods=10.9.0.0/16'] }));
+  const state = must(openState(stateDir));
+  onTestFinished(() => {
+    state.store.close();
+    rmSync(stateDir, { recursive: true });
+  });
+  const { store, key } = state;
+  const { network } = store.identity;
+  const genesis = storedGenesis(store.identity.genesis, network);
+  const start = (on: Store) =>
+    must(openSet({ ...state, store: on }, genesis, new CheckedVotes(verify, on, silent), silent))
+      .replica;
+  const first = start(store);
+  const said = {
+    network,
+    member: key.member,
+    name: 'a',
+    zone: '',
+    store: 's',
+    nodeAddresses: [],
+    dial: [],
+  };
+  let sequence = 0;
+  const publish = (count: number): void => {
+    const updates = Array.from({ length: count }, () => {
+      sequence += 1;
+      const update = first.prepare([
+        signMember(signerOf(key), { ...said, sequence }),
+      ]) as Uint8Array;
+      first.receive(update);
+      return update;
+    });
+    must(store.appendUpdates(updates));
+  };
+  publish(200);
+  const checkpoint = checkpointOf(baseAt(first, wholeCut(first)) as Base, 1, new Map());
+  publish(200);
+  must(store.persistCheckpoint(checkpoint.bytes));
+  adoptCheckpoint(first, checkpoint);
+  expect(first.size).toBe(201);
+  const full: Store = { ...store, compact: () => refuse('storage-full', 'no room') };
+  const areCompacted = [full, store, store].map((on) => {
+    const again = start(on);
+    expect([again.checkpoint?.id, again.mark()]).toEqual([checkpoint.id, first.mark()]);
+    expect(again.doc.getMap('entries').size).toBe(0);
+    expect(Buffer.concat([...again.snapshot()]).equals(Buffer.concat([...first.snapshot()]))).toBe(
+      true,
+    );
+    return must(store.loadUpdates()).length < 100;
+  });
+  expect(areCompacted).toEqual([false, true, true]);
+});

@@ -1,0 +1,106 @@
+/**
+ * What makes a member, be it by `init` or by a first `join`: key, register and database together, once.
+ */
+import { must, ok, type Result } from '@hedgerow/core';
+import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { SignedEntry } from '@hedgerow/core/entries';
+import { firstEstate } from '@hedgerow/core/estate';
+import {
+  decodeGenesis,
+  encodeGenesis,
+  type Genesis,
+  genesisHoldings,
+  genesisRecords,
+  networkIdOf,
+} from '@hedgerow/core/membership';
+import type { Versioned } from '@hedgerow/core/register';
+import { createLedger, createYjsReplica } from '@hedgerow/core/replica';
+import { type AgentKey, signerOf, verify } from '../../identity/keys/index.ts';
+import {
+  checkUnused,
+  createState,
+  forgetPreparedKey,
+  type NewStore,
+  newStoreId,
+  openState,
+} from '../../store/index.ts';
+
+/** A newly created member. */
+export interface Born {
+  readonly member: MemberId;
+  readonly network: NetworkId;
+}
+
+/** What a member knows of its cluster from the start. */
+interface Birthright {
+  readonly genesis: Genesis;
+  readonly psk: Uint8Array;
+  /** Multiaddrs of members. */
+  readonly dial: readonly string[];
+  /** Its first entries: those that show that it is a member, or a founder's fences. */
+  readonly proof: readonly SignedEntry[];
+}
+
+/** Makes the state of a member. Nothing is left behind when it fails. */
+export function beBorn(
+  stateDir: string,
+  key: AgentKey,
+  { genesis, psk, dial, proof }: Birthright,
+): Result<Born> {
+  const { member } = key;
+  const network = networkIdOf(genesis);
+  const estate = firstEstate(member, genesisHoldings(genesis, member));
+  const register: Versioned = {
+    ballot: { counter: 0, proposer: member, bootNonce: '' },
+    estate,
+  };
+  const storeId = newStoreId();
+  const contents: NewStore = {
+    member,
+    network,
+    genesis: encodeGenesis(genesis),
+    psk,
+    bootstrap: dial,
+    storeId,
+    register,
+    updates: proof.length === 0 ? [] : [firstWords(genesis, key, storeId, proof)],
+  };
+  const created = createState(stateDir, key, contents);
+  if (!created.ok) return created;
+  forgetPreparedKey(stateDir);
+  return ok({ member, network });
+}
+
+/** The member that was made in this state directory, or undefined where none was. Codes: those of `openState`. */
+export function bornIn(stateDir: string): Result<Born | undefined> {
+  if (checkUnused(stateDir).ok) return ok(undefined);
+  const state = openState(stateDir);
+  if (!state.ok) return state;
+  const { key, store } = state.value;
+  const { network } = store.identity;
+  store.close();
+  return ok({ member: key.member, network });
+}
+
+/** What a member publishes before all else: others believe nothing of somebody who is none. */
+function firstWords(
+  genesis: Genesis,
+  key: AgentKey,
+  storeId: string,
+  proof: readonly SignedEntry[],
+): Uint8Array {
+  const network = networkIdOf(genesis);
+  const ledger = createLedger({ network, roots: genesisRecords(genesis), verify, trust: genesis });
+  const replica = createYjsReplica({ network, signer: signerOf(key), storeId, verify, ledger });
+  const update = replica.prepare(proof);
+  if (update instanceof Uint8Array) return update;
+  throw new Error('the proof of membership is not a valid update');
+}
+
+/** The genesis that a store was made with. Throws when the database holds another: it was tampered with. */
+export function storedGenesis(bytes: Uint8Array, network: NetworkId): Genesis {
+  const genesis = must(decodeGenesis(bytes));
+  if (networkIdOf(genesis) !== network)
+    throw new Error('the stored genesis belongs to another cluster');
+  return genesis;
+}

@@ -1,0 +1,151 @@
+/** How a cluster comes into being, with its first member and the key of its authority. Nothing is left behind when it fails. */
+import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core';
+import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { fencesAtBirth } from '@hedgerow/core/internal/fence';
+import { parseNewPools } from '@hedgerow/core/internal/newPools';
+import { withLiftableExclusions } from '@hedgerow/core/internal/pool';
+import { checkGenesis, type Founder, soleFounder } from '@hedgerow/core/membership';
+import { checkPools, ownable, type Pool } from '@hedgerow/core/pool';
+import {
+  type AgentKey,
+  createKey,
+  loadAuthorityKey,
+  signerOf,
+  writeKey,
+} from '../../identity/keys/index.ts';
+import { birthKey, checkUnused, prepareStateDirectory } from '../../store/index.ts';
+import { checkAbsolute } from '../../support/absolute.ts';
+import { type Born, beBorn } from './born.ts';
+
+/** Options of `initCluster`. */
+export interface InitOptions {
+  /** Absolute path. */
+  readonly stateDir: string;
+  /** The name of the cluster. */
+  readonly cluster: string;
+  /** Each pool as an object, or in command-line syntax: `pods=10.9.0.0/16`. */
+  readonly pools: readonly (Pool | string)[];
+  /** Other members that own space from the start. This member owns the remainder. Default: none. */
+  readonly founders?: readonly Founder[];
+  /**
+   * The key file of the authority, which controls membership. An existing file is read; otherwise it is created. Default:
+   * `authority.key` in the state directory.
+   */
+  readonly authorityKey?: string;
+  /** Decrypts that key, if the file exists and is encrypted. */
+  readonly passphrase?: string;
+  /** Other keys that are authorities from the start. Default: none. */
+  readonly authorities?: readonly MemberId[];
+  /** Another allocator still uses the pools: each starts with an open migration that fences all of it. Default: false. */
+  readonly isMigrating?: boolean;
+}
+
+/** A newly created cluster. */
+export interface Founded extends Born {
+  /** The path of the authority's key file. */
+  readonly authorityKey: string;
+}
+
+/** Where `init` puts the key of the authority, and where commands look for it. */
+export function authorityKeyPath(stateDir: string): string {
+  return join(stateDir, 'authority.key');
+}
+
+const optionKinds: OptionKinds<InitOptions> = {
+  stateDir: 'a text',
+  cluster: 'a text',
+  pools: 'a list',
+  founders: 'a list?',
+  authorityKey: 'a text?',
+  passphrase: 'a text?',
+  authorities: 'a list of texts?',
+  isMigrating: 'true or false?',
+};
+
+/**
+ * Creates a cluster with this node as its first member. A refusal changes nothing. Codes: `bad-option`, `relative-path`, `bad-pool`,
+ * `pools-overlap`, `genesis`, `state-used`, and other codes for the state directory and keys.
+ */
+export function initCluster(options: InitOptions): Result<Founded> {
+  return initWithKey(options);
+}
+
+/** The same. With `authorityKey`, no key file is read or written. */
+export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Result<Founded> {
+  const given = checkOptions(options, optionKinds);
+  if (!given.ok) return given;
+  const { stateDir, cluster, founders = [], authorities = [] } = options;
+  const absolute = checkAbsolute('stateDir', stateDir);
+  if (!absolute.ok) return absolute;
+  const read = readPools(options.pools);
+  if (!read.ok) return read;
+  const pools = read.value;
+  const unused = checkUnused(stateDir);
+  if (!unused.ok) return unused;
+  const key = birthKey(stateDir);
+  if (!key.ok) return key;
+  const { member } = key.value;
+  const path = options.authorityKey ?? authorityKeyPath(stateDir);
+  const former =
+    authorityKey === undefined ? loadAuthorityKey(path, options.passphrase) : ok(authorityKey);
+  if (!former.ok && former.error.code !== 'key-missing') return former;
+  const authority = former.ok ? former.value : createKey();
+  const genesis = checkGenesis({
+    cluster,
+    nonce: randomBytes(16).toString('hex'),
+    pools,
+    founders: withFounder(founders, pools.map(withLiftableExclusions), member),
+    authorities: [...new Set([authority.member, ...authorities])].sort(),
+  });
+  if (!genesis.ok) return genesis;
+  const kept = former.ok ? ok(undefined) : keep(stateDir, path, authority);
+  if (!kept.ok) return kept;
+  const psk = new Uint8Array(randomBytes(32));
+  const proof =
+    options.isMigrating === true ? fencesAtBirth(signerOf(key.value), genesis.value) : [];
+  const born = beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial: [], proof });
+  if (born.ok) return ok({ ...born.value, authorityKey: path });
+  if (!former.ok) rmSync(path, { force: true });
+  return born;
+}
+
+function readPools(pools: InitOptions['pools']): Result<readonly Pool[]> {
+  const read = parseNewPools(pools);
+  return read.ok ? checkPools(read.value) : read;
+}
+
+/** Before the cluster is there: without its authority it could never take anybody out. */
+function keep(stateDir: string, path: string, authority: AgentKey): Result<void> {
+  const prepared = prepareStateDirectory(stateDir);
+  return prepared.ok ? writeKey(path, authority) : prepared;
+}
+
+/** The founders, with `member` for all that none of them owns. Malformed lists are the genesis' to refuse. */
+function withFounder(
+  founders: readonly Founder[],
+  pools: readonly Pool[],
+  member: MemberId,
+): readonly Founder[] {
+  if (founders.length === 0) return [soleFounder({ pools }, member)];
+  if (founders.some((founder) => !Array.isArray(founder?.prefixes))) return founders;
+  const prefixes = pools.flatMap((pool) => {
+    const { name } = pool;
+    const given = founders
+      .flatMap((founder) => founder.prefixes)
+      .filter((part) => part.pool === name)
+      .flatMap((part) => {
+        const parsed = parseCidr(part.prefix);
+        return parsed.ok ? [parsed.value] : [];
+      });
+    return ownable(pool)
+      .flatMap((part) => subtract(part, given))
+      .map((rest) => ({ pool: name, prefix: formatPrefix(rest) }));
+  });
+  const others = founders.filter((founder) => founder.member !== member);
+  const own = founders.find((founder) => founder.member === member)?.prefixes ?? [];
+  return [{ member, prefixes: [...own, ...prefixes] }, ...others];
+}

@@ -1,0 +1,131 @@
+/** How a node becomes a member of a cluster that is there: a sponsor lets it in. Nothing is left behind when none does. */
+import { existsSync, rmdirSync } from 'node:fs';
+import {
+  checkOptions,
+  type OptionKinds,
+  ok,
+  type Refusal,
+  type Result,
+  refuse,
+} from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { featureLevel } from '@hedgerow/core/internal/levels';
+import { decodeGenesis, provesAdmission } from '@hedgerow/core/membership';
+import { keyFromSeed, signerOf, verify } from '../../identity/keys/index.ts';
+import {
+  decodeToken,
+  foreignText,
+  type ReadToken,
+  readMemberEntry,
+  signBearing,
+  timeText,
+} from '../../identity/token/index.ts';
+import {
+  birthKey,
+  checkUnused,
+  forgetPreparedKey,
+  hasPreparedKey,
+  prepareKey,
+} from '../../store/index.ts';
+import { checkAbsolute } from '../../support/absolute.ts';
+import { askToJoin, type JoinQuestion } from '../../transport/index.ts';
+import { type Born, beBorn } from './born.ts';
+import { settleFounding } from './foundAside.ts';
+
+/** Options of `joinCluster`. */
+export interface JoinOptions {
+  /** Absolute path. */
+  readonly stateDir: string;
+  /** A token from `Agent.createToken` or `hedgerow token create`. */
+  readonly token: string;
+  /** Wall clock; for tests. */
+  readonly nowMs?: number;
+  /** Cancels the join with code `aborted`. A sponsor may already have admitted this node; a retry then joins as the same member. */
+  readonly signal?: AbortSignal;
+}
+
+const optionKinds: OptionKinds<JoinOptions> = {
+  stateDir: 'a text',
+  token: 'a text',
+  nowMs: 'a number?',
+  signal: 'an AbortSignal?',
+};
+
+/** Joins the cluster that issued the token. A refusal changes nothing. */
+export async function joinCluster(options: JoinOptions): Promise<Result<Born>> {
+  const given = checkOptions(options, optionKinds);
+  if (!given.ok) return given;
+  const { stateDir, nowMs = Date.now(), signal } = options;
+  const absolute = checkAbsolute('stateDir', stateDir);
+  if (!absolute.ok) return absolute;
+  const unused = checkUnused(stateDir);
+  if (!unused.ok) return unused;
+  const token = decodeToken(options.token);
+  if (!token.ok) return token;
+  const own = settleFounding(stateDir, token.value.invitation.network);
+  if (!own.ok) return own;
+  if (own.value !== undefined) return ok(own.value);
+  const key = birthKey(stateDir);
+  if (!key.ok) return key;
+  const { member } = key.value;
+  const { invitation, dial, psk } = token.value;
+  if (invitation.member !== undefined && invitation.member !== member) {
+    return refuse('token-member', `${foreignText(invitation, member)}. Nothing was changed.`);
+  }
+  const undo = remember(stateDir);
+  const welcomed = await askToJoin({
+    dial,
+    psk,
+    key: key.value,
+    question: { ...questionOf(token.value, member), level: featureLevel },
+    ...(signal === undefined ? {} : { signal }),
+    // A member that lets this node in counts it. Asked again after a crash it must be the same one.
+    beforeAsking: () => {
+      const kept = prepareKey(stateDir, key.value);
+      return kept.ok ? ok(undefined) : kept;
+    },
+  });
+  if (!welcomed.ok) {
+    if (!welcomed.error.isUnheard) undo();
+    return { ok: false, error: withClock(welcomed.error, invitation.expiresAtMs, nowMs) };
+  }
+  const genesis = decodeGenesis(welcomed.value.genesis);
+  if (!genesis.ok) return genesis;
+  const proof = welcomed.value.proof.flatMap((bytes) => readMemberEntry(bytes, verify) ?? []);
+  if (!provesAdmission(genesis.value, member, proof)) {
+    return refuse(
+      'not-admitted',
+      'The member that answered may not admit nodes, so other members would reject this node. Nothing ' +
+        'was changed; create a new token on a founder or a sponsor.',
+    );
+  }
+  return beBorn(stateDir, key.value, { genesis: genesis.value, psk, dial, proof });
+}
+
+function questionOf(
+  { invitation: { network }, signed: invitation, bearer }: ReadToken,
+  member: MemberId,
+): JoinQuestion {
+  if (bearer === undefined) return { network, invitation };
+  return { network, invitation, proof: signBearing(signerOf(keyFromSeed(bearer)), member) };
+}
+
+/** What takes back that the state directory was touched: a key that was there before stays. */
+function remember(stateDir: string): () => void {
+  const [wasThere, hadKey] = [existsSync(stateDir), hasPreparedKey(stateDir)];
+  return () => {
+    if (!hadKey) forgetPreparedKey(stateDir);
+    if (!wasThere && existsSync(stateDir)) rmdirSync(stateDir);
+  };
+}
+
+/** Where nobody answered, the token may simply be old. Only a sponsor's clock counts, so this is a hint. */
+function withClock(
+  { code, message, isUnheard }: Refusal & { readonly isUnheard: boolean },
+  expiresAtMs: number,
+  nowMs: number,
+): Refusal {
+  if (!isUnheard || nowMs <= expiresAtMs) return { code, message };
+  const hint = `By the clock of this host the token expired at ${timeText(expiresAtMs)}: its addresses may be outdated too.`;
+  return { code, message: `${message} ${hint}` };
+}

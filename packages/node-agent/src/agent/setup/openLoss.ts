@@ -1,0 +1,70 @@
+/** What the run directory of a stopped agent has lost, read from its state directory. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { defaultRestMs, defaultRunDir, openPlace, runPlace } from '@hedgerow/core/claims';
+import type { AgentOptions } from '../../contract/agent.ts';
+import { addressesSeen, machineNamespaces } from '../../host/leaks/index.ts';
+import {
+  createLoss,
+  type Loss,
+  nodeFiles,
+  prepareRoot,
+  readBlockNotes,
+  readBootId,
+} from '../../rundir/index.ts';
+import { openState, type State } from '../../store/index.ts';
+
+/** To be closed: until then no agent can start. */
+export interface OpenedLoss {
+  readonly loss: Loss;
+  readonly close: () => void;
+}
+
+/** Refusals: those of the state directory, `storage-busy` while an agent runs on it, and `run-directory`. */
+export function openLoss(
+  options: Pick<AgentOptions, 'stateDir' | 'runDir' | 'bootId'>,
+): Result<OpenedLoss> {
+  const state = openState(options.stateDir);
+  if (!state.ok) return state;
+  const loss = lossOver(options, state.value);
+  const close = (): void => state.value.store.close();
+  if (loss.ok) return ok({ loss: loss.value, close });
+  close();
+  return loss;
+}
+
+function lossOver(
+  { runDir = defaultRunDir, bootId = readBootId() }: Pick<AgentOptions, 'runDir' | 'bootId'>,
+  { store }: State,
+): Result<Loss> {
+  const place = runPlace(runDir, bootId);
+  if (place === undefined) return refuse('run-directory', `"${bootId}" is not a boot id.`);
+  const files = nodeFiles;
+  const prepared = prepareRoot(files, runDir);
+  if (!prepared.ok) return prepared;
+  const error = openPlace(files, place);
+  if (error !== undefined) {
+    return refuse('run-directory', `Cannot write to the run directory ${runDir}: ${error}.`);
+  }
+  const register = store.loadRegister();
+  if (!register.ok) return register;
+  const notes = readBlockNotes(store, bootId, files, place);
+  if (!notes.ok) return notes;
+  const { holdings } = register.value.estate;
+  return ok(
+    createLoss({
+      context: {
+        files,
+        place,
+        notes: notes.value,
+        poolRests: new Map(),
+        restMs: defaultRestMs,
+        wallMs: Date.now,
+      },
+      namespaces: machineNamespaces,
+      inUse: addressesSeen,
+      known: () => holdings.filter(({ use }) => use === 'committed'),
+      // The next start finds it in the notes.
+      onAccepted: () => undefined,
+    }),
+  );
+}

@@ -1,0 +1,142 @@
+/**
+ * `forgetAfterMs`: this node orders the plain `forget` of members that stay unreachable, as the policy in `forgetting/` decides.
+ * It never skips the hold-down and never force-forgets. The hourly limit is stored before each order, so it holds across a restart.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { defaultTuning } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { durationText } from '@hedgerow/core/pool';
+import * as z from 'zod';
+import { forgetAfterProblem } from '../../cli/config/relations.ts';
+import type { AgentOptions } from '../../contract/agent.ts';
+import {
+  forgetInMs,
+  observeEveryMs,
+  unattendedOrders,
+  type Watch,
+} from '../forgetting/unattended.ts';
+import { forget } from '../operations/departures.ts';
+import type { Forgotten, Parts } from '../runtime/parts.ts';
+import { statusOf, withNames } from '../status/reports.ts';
+
+const limitNote = 'forgotten within the hour';
+const limitShape = z.record(z.string(), z.number());
+/** A longer pause between two observations counts as so many intervals: a suspended agent observed nothing. */
+const mostIntervals = 3;
+
+const notOperator =
+  'this node is not an operator, so `forgetAfterMs` only stops it when it is isolated. To forget members, also set it on an operator node ("hedgerow member ls" lists them)';
+const cutOff =
+  '`forgetAfterMs` is paused: this node lost contact with half of the members or more at once, so it may be cut off itself. If they are permanently off, run "hedgerow forget"';
+
+/** Code: `bad-option`. */
+export function checkForgetAfter({ forgetAfterMs, tuning }: AgentOptions): Result<void> {
+  const heartbeatMs = tuning?.heartbeatMs ?? defaultTuning.heartbeatMs;
+  const problem = forgetAfterProblem(forgetAfterMs, heartbeatMs);
+  return problem === undefined
+    ? ok(undefined)
+    : refuse('bad-option', `\`forgetAfterMs\` ${problem}.`);
+}
+
+interface Run {
+  readonly parts: Parts;
+  readonly afterMs: number;
+  /** Members whose `forget` this watch ordered and that has not ended. */
+  readonly ordered: Set<MemberId>;
+  readonly refused: MemberId[];
+  watch: Watch;
+  /** The members in the stored limit. */
+  stored: string;
+}
+
+/** Starts to watch if the option is set. Returns the function that stops it. */
+export function watchUnreachable(parts: Parts): () => void {
+  const afterMs = parts.options.forgetAfterMs;
+  if (afterMs === undefined) return () => undefined;
+  if (!isOperator(parts)) parts.log.info({}, withNames(parts, notOperator));
+  const watch = { gone: {}, forgotten: storedLimit(parts) };
+  const stored = Object.keys(watch.forgotten).join();
+  const run: Run = { parts, afterMs, ordered: new Set(), refused: [], watch, stored };
+  const onEnd = ({ member, outcome, message }: Forgotten): void => {
+    if (!run.ordered.delete(member) || outcome !== 'refused') return;
+    run.refused.push(member);
+    parts.log.warn({ member }, withNames(parts, `${member} was not forgotten: ${message}`));
+  };
+  parts.events.on('forgotten', onEnd);
+  const everyMs = observeEveryMs(afterMs);
+  let lastMs = performance.now();
+  const look = (): void => {
+    const nowMs = performance.now();
+    warn(parts, observe(run, Math.min(nowMs - lastMs, mostIntervals * everyMs)));
+    lastMs = nowMs;
+  };
+  parts.departures.forgetInMs = (peer) =>
+    isIdle(parts) || !isOperator(parts) || parts.departures.warning !== undefined
+      ? undefined
+      : forgetInMs(run.watch, peer, { afterMs, passedMs: performance.now() - lastMs });
+  look();
+  const timer = setInterval(look, everyMs).unref();
+  return () => {
+    clearInterval(timer);
+    parts.events.off('forgotten', onEnd);
+  };
+}
+
+function isOperator({ env, shell }: Parts): boolean {
+  return env.replica.admissions.mayOrder(shell.state.member);
+}
+
+function isIdle({ shell: { state } }: Parts): boolean {
+  return !state.booted || state.quarantined || state.isLeaving;
+}
+
+/** Returns why this node forgets no member, if its operator should know. */
+function observe(run: Run, passedMs: number): string | undefined {
+  const { parts, afterMs } = run;
+  const { env, transport } = parts;
+  if (!isOperator(parts) || isIdle(parts)) {
+    run.watch = { gone: {}, forgotten: run.watch.forgotten };
+    return undefined;
+  }
+  const { peers } = statusOf(parts);
+  const refused = run.refused.splice(0);
+  const orders = unattendedOrders(run.watch, { peers, passedMs, afterMs, refused });
+  run.watch = orders.watch;
+  // Any message connects two members.
+  for (const to of orders.dial) transport.send(to, { type: 'syncHash', hash: env.replica.mark() });
+  const stored = storeLimit(run);
+  if (!stored.ok) return `\`forgetAfterMs\` is paused. ${stored.error.message}`;
+  for (const member of orders.forget) order(run, member);
+  return orders.isCutOff ? cutOff : undefined;
+}
+
+function order({ parts, afterMs, ordered }: Run, member: MemberId): void {
+  const { forgets } = parts.departures;
+  const isRunning = forgets.has(member) && forgets.get(member) === undefined;
+  if (isRunning) return;
+  ordered.add(member);
+  const why = `it has been unreachable for ${durationText(afterMs)} (\`forgetAfterMs\`)`;
+  parts.log.info({ member }, withNames(parts, `forgetting ${member}: ${why}`));
+  forget(parts, member, false);
+}
+
+function storedLimit({ state }: Parts): Watch['forgotten'] {
+  const note = state.store.note(limitNote);
+  return limitShape.parse(JSON.parse((note.ok && note.value) || '{}'));
+}
+
+/** Writes only when the members change. After a restart the stored ages are too low, which errs toward forgetting fewer. */
+function storeLimit(run: Run): Result<void> {
+  const { forgotten } = run.watch;
+  const members = Object.keys(forgotten).join();
+  if (members === run.stored) return ok(undefined);
+  const stored = run.parts.state.store.putNotes({ [limitNote]: JSON.stringify(forgotten) });
+  if (stored.ok) run.stored = members;
+  return stored;
+}
+
+/** `status` shows it while it lasts; the log has it once. */
+function warn({ departures, log }: Parts, warning: string | undefined): void {
+  if (warning !== undefined && warning !== departures.warning) log.warn({}, warning);
+  departures.warning = warning;
+}

@@ -1,0 +1,137 @@
+import { ok, refuse } from '@hedgerow/core';
+import type { Input } from '@hedgerow/core/cluster';
+import { fakeSigner } from '@hedgerow/core/crypto';
+import { signRevocation } from '@hedgerow/core/entries';
+import { firstEstate } from '@hedgerow/core/estate';
+import { describe, expect, it, vi } from 'vitest';
+import { silent } from '../../contract/log.ts';
+import { nothingYet, type Parts } from '../runtime/parts.ts';
+import { greet, learnPeers, startOf } from './greet.ts';
+
+const register = {
+  ballot: { counter: 3, proposer: 'Ka', bootNonce: 'n1' },
+  estate: { ...firstEstate('Ka', []), bootNonce: 'n1' },
+};
+
+const body = { network: 'n', member: 'Kd', sequence: 1 };
+const revocation = signRevocation(fakeSigner('authority'), body);
+
+/** The parts of alder (Ka), who knows birch, cedar, who is gone, and dogwood, who was revoked; what they were told. */
+function node(
+  options: Partial<Parts['options']> = {},
+  notes: Record<string, string> = {},
+  stayConnectedTo?: ReadonlyMap<string, number>,
+) {
+  const told: Input[] = [];
+  const peers: unknown[] = [];
+  const cutOff: string[] = [];
+  const toldOut: string[] = [];
+  const members = ['Ka', 'Kb', 'Kc', 'Kd'].map((member) => [
+    member,
+    { member, dial: [`/at/${member}`] },
+  ]);
+  const parts = {
+    options: { machine: {}, ...options },
+    name: 'alder',
+    log: silent,
+    register,
+    ...nothingYet(),
+    env: {
+      replica: {
+        members: new Map(members as []),
+        registers: { isGone: (id: string) => id === 'Kc' || id === 'Kretired' },
+        admissions: {
+          isAdmitted: (id: string) => id !== 'Kd',
+          isRevoked: (id: string) => id === 'Kd',
+          proofOfEnd: (id: string) => (id === 'Kd' ? [revocation] : []),
+        },
+      },
+    },
+    state: {
+      key: { member: 'Ka' },
+      store: {
+        storeId: 's1',
+        identity: { bootstrap: [] },
+        note: (name: string) => ok(notes[name]),
+        putNotes: (more: Record<string, string>) => ok(void Object.assign(notes, more)),
+        loadAcceptors: () => ok([]),
+      },
+    },
+    shell: { dispatch: (input: Input) => told.push(input), state: { stayConnectedTo } },
+    transport: {
+      addresses: () => ['/ip4/127.0.0.1/tcp/4710/p2p/Ka'],
+      setPeers: (...given: unknown[]) => peers.push(given),
+      remoteAddresses: () => new Map(['Kb', 'Kd'].map((member) => [member, []])),
+      orderLeave: async (member: string) => toldOut.push(member),
+      disconnect: (member: string) => cutOff.push(member),
+    },
+  } as unknown as Parts;
+  return { parts, told, peers, cutOff, toldOut, notes };
+}
+
+it('stays connected with members that are there, dials none that is gone, and cuts off who was revoked, once it was told', () => {
+  const { parts, peers, cutOff, toldOut } = node();
+  vi.useFakeTimers();
+  learnPeers(parts);
+  expect([toldOut, cutOff]).toEqual([['Kd'], []]);
+  vi.runAllTimers();
+  vi.useRealTimers();
+  expect(peers).toEqual([[[{ member: 'Kb', dial: ['/at/Kb'] }], new Set(['Kc', 'Kd'])]]);
+  expect(cutOff).toEqual(['Kd']);
+});
+
+it('stays connected with those alone whom a node of a large cluster needs', () => {
+  const { parts, peers } = node({}, {}, new Map([['Kc', 1]]));
+  learnPeers(parts);
+  expect(peers).toEqual([[[], new Set(['Kc'])]]);
+});
+
+it('does not dial a retired member that the configuration still names', () => {
+  const { parts, peers } = node({ peers: ['/at/x/p2p/Kretired', '/at/y/p2p/Kb'] }, {}, new Map());
+  learnPeers(parts);
+  expect(peers).toEqual([[[], new Set(['Kretired'])]]);
+});
+
+describe('a start', () => {
+  it('has a nonce of its own, which is noted before it is used', () => {
+    const { parts, notes } = node();
+    const first = startOf(parts);
+    expect(first).toMatchObject({
+      value: { type: 'start', register, acceptors: [], nonces: ['n1'] },
+    });
+    const nonce = first.ok ? first.value.bootNonce : '';
+    expect(nonce).toMatch(/^[0-9a-f]{32}$/);
+    expect(notes['boot nonces']).toBe(nonce);
+    expect(startOf(parts)).toMatchObject({ value: { nonces: ['n1', nonce] } });
+  });
+
+  it('knows that no other member is left only by the word of the operator', () => {
+    expect(startOf(node().parts)).not.toHaveProperty('value.isAlone');
+    expect(startOf(node({ alone: true }).parts)).toHaveProperty('value.isAlone', true);
+  });
+
+  it('is refused when the registers of others cannot be read', () => {
+    const { parts, notes } = node();
+    const broken = refuse('storage-corrupt', 'the sum is wrong');
+    Object.assign(parts.state.store, { loadAcceptors: () => broken });
+    expect(startOf(parts)).toEqual(broken);
+    expect(notes).toEqual({});
+  });
+});
+
+describe('the first words', () => {
+  const found = [{ pool: 'default', prefix: '10.0.1.0/26', used: 1 }];
+  const start = { type: 'start', register, bootNonce: 'n2', acceptors: [], nonces: [] } as const;
+
+  it('are what lies in the run directory', () => {
+    const { parts, told } = node();
+    greet(parts, start, found);
+    expect(told).toEqual([{ ...start, isLeaving: false, found }]);
+  });
+
+  it('go on with leaving where that was interrupted', () => {
+    const { parts, told } = node({}, { leaving: 'yes' });
+    greet(parts, start, found);
+    expect(told[0]).toMatchObject({ type: 'start', isLeaving: true });
+  });
+});

@@ -1,0 +1,82 @@
+/** Connects the reducer's table of names with the run directory and the database. Does nothing while no pool follows names. */
+import { isDeepStrictEqual } from 'node:util';
+import type { NameBinding } from '@hedgerow/core/cluster';
+import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
+import { bindingsOf, bindingsShape, isFollowing, nameListsOf } from '@hedgerow/core/internal/names';
+import { nodeFiles } from '../../rundir/index.ts';
+import { placeOf } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Notes } from './lastStart.ts';
+
+const namesNote = 'names';
+
+/** The table is stored at most this often. A crash loses what peers can send again. Milliseconds. */
+const storeMs = 500;
+
+/** A note that cannot be read is an empty table. */
+export function loadNames(notes: Notes): readonly NameBinding[] {
+  const note = notes.note(namesNote);
+  try {
+    return bindingsShape.parse(JSON.parse((note.ok && note.value) || '[]'));
+  } catch {
+    return [];
+  }
+}
+
+/** The running connection. */
+export interface NamesWatch {
+  /** Tells the reducer what changed in the run directory, then tells plugins what is kept. Not to be called within a step. */
+  look(): void;
+  /** The reducer's table has changed. */
+  changed(): void;
+  stop(): void;
+}
+
+/** Does nothing before the first call. */
+export function watchNames(parts: Parts): NamesWatch {
+  const { shell, env } = parts;
+  const place = placeOf(parts);
+  let last: unknown;
+  let soon: NodeJS.Immediate | undefined;
+  let storing: NodeJS.Timeout | undefined;
+  let isStopped = false;
+  function tell(): void {
+    const lists = nameListsOf(shell.state, env);
+    for (const { name } of parts.pools) writeNames(nodeFiles, place, name, lists.get(name));
+  }
+  function look(): void {
+    if (isStopped || shell.state.names === undefined) return;
+    const atMs = Date.now();
+    const pools = parts.pools.filter(isFollowing);
+    const addresses = pools.flatMap(({ name }) => seenNames(nodeFiles, place, name));
+    if (shell.state.names.seen === undefined || !isDeepStrictEqual(addresses, last))
+      shell.dispatch({ type: 'namesSeen', addresses, atMs });
+    last = addresses;
+    tell();
+  }
+  function store(): void {
+    clearTimeout(storing);
+    storing = undefined;
+    const stored = parts.state.store.putNotes({
+      [namesNote]: JSON.stringify(bindingsOf(shell.state)),
+    });
+    if (!stored.ok) parts.log.warn({}, `cannot store the sticky names: ${stored.error.message}`);
+  }
+  parts.runDirectory.onNames(look);
+  return {
+    look,
+    changed() {
+      if (isStopped) return;
+      storing ??= setTimeout(store, storeMs);
+      soon ??= setImmediate(() => {
+        soon = undefined;
+        tell();
+      });
+    },
+    stop() {
+      isStopped = true;
+      clearImmediate(soon);
+      if (storing !== undefined) store();
+    },
+  };
+}

@@ -1,0 +1,30 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { Parts } from '../runtime/parts.ts';
+import { watchObstacles } from './obstacles.ts';
+
+afterEach(() => void vi.useRealTimers());
+
+test('an obstacle is written once, when it changes, and removed when its request ends', () => {
+  vi.useFakeTimers();
+  const request = { pool: 'lan', block: '10.0.0.9/32', owner: 'b', obstacle: { kind: 'pending' } };
+  const requests = new Map([['', request]]);
+  const parts = {
+    env: { replica: { members: new Map([['b', { name: 'birch' }]]) } },
+    shell: { state: { requests } },
+  } as unknown as Parts;
+  const changed = vi.fn();
+  const obstacles = watchObstacles(parts, changed);
+  const writesAfterStep = (): number => {
+    obstacles.look();
+    vi.advanceTimersByTime(100);
+    return changed.mock.calls.length;
+  };
+  expect([writesAfterStep(), writesAfterStep()]).toEqual([1, 1]);
+  request.obstacle = { kind: 'unreachable' };
+  expect(writesAfterStep()).toBe(2);
+  expect(obstacles.hints('lan')).toMatchObject([{ name: 'birch', obstacle: 'unreachable' }]);
+  expect(obstacles.hints('other')).toEqual([]);
+  requests.clear();
+  expect([writesAfterStep(), writesAfterStep()]).toEqual([3, 3]);
+  expect(obstacles.hints('lan')).toEqual([]);
+});

@@ -1,0 +1,89 @@
+/**
+ * Tells plugins which node has which addresses, for their messages: large pieces first, rewritten soon after
+ * the map changed, and never more often than its cost allows.
+ */
+import { type Prefix, prefixOf } from '@hedgerow/core/address';
+import type { OwnerHint } from '@hedgerow/core/claims';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberBody } from '@hedgerow/core/entries';
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
+import type { Parts } from '../runtime/parts.ts';
+import { type Obstacles, watchObstacles } from './obstacles.ts';
+
+/** Most lines of a file. */
+const maxHints = 4096;
+const minPauseMs = 1000;
+/** A file that took long to write is written less often: at most this share of the time goes into it. */
+const costShare = 0.02;
+/** The larger a cluster, the longer its file and the more often something changes: what that costs in a minute must not grow with both. */
+const pauseMsAMember = 10;
+
+/** The writer. */
+interface OwnerHints {
+  /** The map or a name changed. */
+  changed(): void;
+  readonly look: Obstacles['look'];
+  stop(): void;
+}
+
+/** Writes nothing before the first change. */
+export function createOwnerHints(parts: Parts): OwnerHints {
+  let timer: NodeJS.Timeout | undefined;
+  let pauseMs = 0;
+  // A plugin waits for a new finding, so it is written at once.
+  const obstacles = watchObstacles(parts, write);
+  function changed(): void {
+    timer ??= setTimeout(write, pauseMs);
+  }
+  function write(): void {
+    clearTimeout(timer);
+    timer = undefined;
+    const startMs = performance.now();
+    const { view, members, present } = parts.env.replica;
+    for (const { name } of parts.pools) {
+      const owners = ownerHints(view, name, members, parts.state.key.member);
+      parts.runDirectory.setOwners(name, [...obstacles.hints(name), ...owners]);
+    }
+    const costMs = performance.now() - startMs;
+    pauseMs = Math.max(minPauseMs, costMs / costShare, present.size * pauseMsAMember);
+  }
+  return {
+    changed,
+    look: obstacles.look,
+    stop() {
+      obstacles.stop();
+      clearTimeout(timer);
+    },
+  };
+}
+
+/** The pieces of others, largest first. */
+export function ownerHints(
+  view: Pick<OwnershipView, 'pieces'>,
+  pool: string,
+  members: ReadonlyMap<MemberId, Pick<MemberBody, 'name'>>,
+  self: MemberId,
+): readonly OwnerHint[] {
+  const byLength = new Map<number, Ownership[]>();
+  for (const piece of view.pieces(pool)) {
+    if (piece.owner === self) continue;
+    const length = Number(piece.prefix.slice(piece.prefix.lastIndexOf('/') + 1));
+    const same = byLength.get(length);
+    if (same === undefined) byLength.set(length, [piece]);
+    else if (same.length < maxHints) same.push(piece);
+  }
+  const sizes = [...byLength].sort(([a], [b]) => a - b);
+  return sizes
+    .flatMap(([, pieces]) => pieces)
+    .slice(0, maxHints)
+    .map(({ prefix, owner }) => hint(prefixOf(prefix), owner, members));
+}
+
+function hint(
+  prefix: Prefix,
+  owner: MemberId,
+  members: ReadonlyMap<MemberId, Pick<MemberBody, 'name'>>,
+): OwnerHint {
+  return { prefix, name: memberWord(members.get(owner)?.name, owner) };
+}

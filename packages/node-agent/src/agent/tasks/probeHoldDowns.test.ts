@@ -1,0 +1,158 @@
+// Which addresses are probed, on a mocked network. tests/network/holdDownProbe.test.ts sends real packets.
+import { EventEmitter } from 'node:events';
+import { prefixOf } from '@hedgerow/core/address';
+import { afterEach, expect, it, vi } from 'vitest';
+import type { ProbeTarget } from '../../host/lan/index.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { probeHoldDowns } from './probeHoldDowns.ts';
+
+vi.mock('../../host/lan/probe.ts', () => ({
+  routedAsExpected: async (all: ProbeTarget[]) =>
+    all.filter(({ text }) => !['10.2.0.5', '10.3.255.255'].includes(text)),
+  probe: async (all: ProbeTarget[]) =>
+    all
+      .filter(
+        ({ text, via }) => text === '10.1.31.7' || (via === '10.0.0.3' && text === '10.8.0.9'),
+      )
+      .map(({ text }) => text),
+}));
+vi.mock('../../host/routes/networks.ts', async (original) => ({
+  ...(await original<object>()),
+  hostPlaces: async () => [
+    { device: 'lo', prefix: prefixOf('10.0.0.0/14'), address: prefixOf('10.0.0.2/32') },
+  ],
+  hostRouters: async () => [],
+}));
+vi.mock('../runtime/poolsHere.ts', () => ({ withoutHostsHere: ({ pools }: Parts) => pools }));
+vi.mock('@hedgerow/core/internal/recovery', () => ({
+  dueForProbe: ({ register }: Parts['shell']['state']) =>
+    register.value.estate.holdings.filter(({ use }) => use === 'resting'),
+}));
+const info = vi.fn();
+const probeExempt: Parts['probeExempt'] = new Map();
+afterEach(() => {
+  vi.useRealTimers();
+  info.mockClear();
+  probeExempt.clear();
+});
+vi.mock('@hedgerow/core/entries', async (original) => ({
+  ...(await original<object>()),
+  recordId: () => 'r',
+}));
+vi.mock('@hedgerow/core/register', async (original) => ({
+  ...(await original<object>()),
+  decodeProof: () => ({ ok: true, value: { owner: 'former' } }),
+}));
+
+/** The result for a prefix that was committed with the fields `before`, and is in hold-down after a restart of the agent. */
+async function probed(prefix: string, pool: object = {}, before: object = {}): Promise<unknown> {
+  vi.useFakeTimers();
+  const dispatch = vi.fn();
+  const notes: Record<string, string> = {};
+  const store = {
+    note: (name: string) => ({ ok: true, value: notes[name] }),
+    putNotes: (more: object) => ({ ok: true, value: Object.assign(notes, more) }),
+  };
+  const members = new Map([['target', { nodeAddresses: ['10.0.0.3'] }]]);
+  for (const phase of [{ use: 'committed', ...before }, { use: 'resting' }]) {
+    const state = {
+      rests: new Map(phase.use === 'resting' ? [[prefix, 0]] : []),
+      tuning: { heartbeatMs: 1_000 },
+      register: { value: { estate: { holdings: [{ pool: 'p', prefix, record: 'r', ...phase }] } } },
+    };
+    const stop = probeHoldDowns({
+      pools: [{ name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool', ...pool }],
+      shell: { state, dispatch },
+      state: { store },
+      env: { replica: { members, ids: () => [] } },
+      routes: { setTemporary: vi.fn() },
+      probeExempt,
+      log: { info, warn: vi.fn() },
+      options: {},
+      events: new EventEmitter(),
+    } as unknown as Parts);
+    await vi.advanceTimersByTimeAsync(2_000);
+    stop();
+  }
+  const { answered, failure } = dispatch.mock.lastCall?.[0] ?? {};
+  return failure ?? answered;
+}
+
+it('probes addresses outside the ranges of the pool', async () => {
+  expect(await probed('10.1.31.0/28', { range: ['10.1.0.1-10.1.0.9'] })).toEqual(['10.1.31.7']);
+});
+
+it('probes all of a prefix that is larger than a round', async () => {
+  expect(await probed('10.1.0.0/19')).toEqual(['10.1.31.7']);
+});
+
+it('fails for a prefix that is too large, unless the host cannot reach it', async () => {
+  expect(await probed('10.0.0.0/15')).toContain('more than 65536 addresses');
+  expect(await probed('10.8.0.0/15', { routes: 'none' })).toEqual([]);
+});
+
+it('fails for an address on the link that has another route, other than the broadcast address', async () => {
+  expect(await probed('10.2.0.0/28')).toContain('`ip route get 10.2.0.5` shows another route');
+  expect(await probed('10.3.255.240/28')).toEqual([]);
+});
+
+it('probes behind the target of a handover after the promise has ended', async () => {
+  expect(await probed('10.8.0.9/32')).toContain('is unknown');
+  const promisedTo = { member: 'target', id: '1' };
+  expect(await probed('10.8.0.9/32', {}, { promisedTo })).toEqual(['10.8.0.9']);
+});
+
+it('probes an excluded address, unless it has another route', async () => {
+  expect(await probed('10.1.31.0/28', { exclude: ['10.1.31.7/32'] })).toEqual(['10.1.31.7']);
+  expect(await probed('10.2.0.0/28', { exclude: ['10.2.0.5/32'] })).toEqual([]);
+});
+
+it.each([
+  ['holds while the address is excluded', ['10.1.31.7/32'], 'resting', []],
+  ['ends with the exclusion', [], 'resting', ['10.1.31.7']],
+  ['does not apply to a later hold-down', ['10.1.31.7/32'], 'committed', ['10.1.31.7']],
+])('an exemption %s', async (_, exclude, use, answered) => {
+  probeExempt.set('10.1.31.7', prefixOf('10.1.31.7/32'));
+  expect(await probed('10.1.31.0/28', { exclude }, { use })).toEqual(answered);
+});
+
+it.each([
+  ['10.1.31.0/28', /continues: 10.1.31.7 answered the probe on lo$/],
+  ['10.1.30.0/28', /ends: no address answered the probe on lo$/],
+  ['10.2.0.0/28', /continues, because the probe failed/],
+  ['10.8.0.8/32', /ends: no address answered the probe via 10.0.0.3.*misses macvlan/],
+])('logs the result for %s once', async (prefix, result) => {
+  await probed(prefix, {}, { promisedTo: { member: 'target', id: '1' } });
+  expect(info.mock.calls).toEqual([[{ pool: 'p' }, expect.stringMatching(result)]]);
+});
+
+it('probes behind the former owner although a checkpoint drops the record at once', async () => {
+  vi.useFakeTimers();
+  const [dispatch, events] = [vi.fn(), new EventEmitter()];
+  const holding = { pool: 'p', prefix: '10.8.0.9/32', record: 'r', use: 'resting' };
+  const body = { kind: 'reclaim', owner: 'heir', predecessors: [] };
+  const entries = [{ type: 'ownership', body, certificate: new Uint8Array(1) }];
+  const members = new Map([['former', { nodeAddresses: ['10.0.0.3'] }]]);
+  const state = {
+    member: 'heir',
+    rests: new Map([[holding.prefix, 0]]),
+    tuning: { heartbeatMs: 1_000 },
+    register: { value: { estate: { holdings: [holding] } } },
+  };
+  const stop = probeHoldDowns({
+    pools: [{ name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool' }],
+    shell: { state, dispatch },
+    state: { store: { note: () => ({ ok: true }), putNotes: () => ({ ok: true }) } },
+    env: { replica: { members, ids: () => entries.keys(), get: (at: number) => entries[at] } },
+    routes: { setTemporary: vi.fn() },
+    probeExempt,
+    log: { info, warn: vi.fn() },
+    options: {},
+    events,
+  } as unknown as Parts);
+  events.emit('ownership', entries);
+  entries.length = 0;
+  await vi.advanceTimersByTimeAsync(1_000);
+  stop();
+  expect(dispatch.mock.lastCall?.[0]).toMatchObject({ answered: ['10.8.0.9'] });
+});

@@ -1,0 +1,290 @@
+/**
+ * Probes the addresses of a forgotten member before their hold-down ends: on the links of this host, and with `host-gw` through a
+ * temporary route to the former owner. The reducer releases the blocks that were silent, and none if the probe failed.
+ */
+import { networkInterfaces } from 'node:os';
+import {
+  contains,
+  enclosingPrefix,
+  lastAddress,
+  overlaps,
+  parseAddress,
+  prefixOf,
+  sizeNumber,
+  sizeOf,
+} from '@hedgerow/core/address';
+import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
+import type { SignedRecord } from '@hedgerow/core/entries';
+import type { Holding } from '@hedgerow/core/estate';
+import { dueForProbe } from '@hedgerow/core/internal/recovery';
+import type { Pool } from '@hedgerow/core/pool';
+import {
+  linkOf,
+  linksOf,
+  type ProbeTarget,
+  probe,
+  routedAsExpected,
+  targetOf,
+} from '../../host/lan/index.ts';
+import {
+  isExcluded,
+  type Neighbourhood,
+  neighbourhood,
+  onlyRouted,
+} from '../../host/routes/index.ts';
+import { type FormerHosts, trackFormerHosts } from '../operations/formerHosts.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { withoutHostsHere } from '../runtime/poolsHere.ts';
+
+/** Addresses in one round, which then takes about a minute. A larger prefix has a round to itself. */
+const mostAddresses = 4_096;
+/** A prefix of this size takes 17 minutes. Of a larger one, `sampleSize` addresses show whether this host reaches it. */
+const mostInPrefix = 65_536;
+const sampleSize = 256;
+
+/** One holding, with the addresses that containers may have, and what the probe found. */
+interface Subject {
+  readonly holding: Holding;
+  readonly targets: readonly ProbeTarget[];
+  /** The targets that the pool excludes. They may belong to another network, so another route to them is no failure. */
+  readonly excluded: ReadonlySet<string>;
+  readonly answered: Set<string>;
+  /** How the targets were reached: `on DEVICE` or `via HOST`. */
+  readonly ways: Set<string>;
+  failure?: string;
+}
+
+interface Round {
+  readonly parts: Parts;
+  readonly pool: Pool;
+  readonly subjects: readonly Subject[];
+  readonly hosts: FormerHosts;
+  /** The last result that was logged for each prefix. */
+  readonly logged: Map<string, string>;
+  readonly signal: AbortSignal;
+}
+
+/** Starts to watch unless the option is off. Returns the function that stops it. */
+export function probeHoldDowns(parts: Parts): () => void {
+  const { shell, env, options } = parts;
+  if (options.holdDownProbe === 'off') return () => undefined;
+  const stop = new AbortController();
+  const formerHosts = trackFormerHosts(parts);
+  const logged = new Map<string, string>();
+  let running: Promise<void> | undefined;
+  const look = (): void => {
+    const hosts = parts.routes === undefined ? {} : formerHosts();
+    pruneExemptions(parts);
+    if (shell.state.rests.size === 0) return logged.clear();
+    const due = running === undefined ? dueForProbe(shell.state, env.nowMs) : [];
+    if (due.length === 0) return;
+    const pool = parts.pools.find(({ name }) => name === due[0]?.pool);
+    if (pool === undefined) return;
+    const subjects = subjectsOf(parts, pool, due);
+    const round = { parts, pool, subjects, hosts, logged, signal: stop.signal };
+    running = run(round).finally(() => {
+      running = undefined;
+    });
+  };
+  const timer = setInterval(look, Math.min(1_000, shell.state.tuning.heartbeatMs)).unref();
+  // The timer may be too late: a checkpoint that waited for the `forget` drops these records within a second.
+  const onRecords = (records: readonly SignedRecord[]): void => {
+    const isHeir = records.some(
+      ({ body }) => body.owner === shell.state.member && body.kind !== 'grant',
+    );
+    if (isHeir && parts.routes !== undefined) formerHosts();
+  };
+  parts.events.on('ownership', onRecords);
+  return () => {
+    parts.events.off('ownership', onRecords);
+    clearInterval(timer);
+    stop.abort();
+  };
+}
+
+/** An exemption ends with the address's exclusion or hold-down. */
+function pruneExemptions({ probeExempt, pools, shell }: Parts): void {
+  for (const [text, address] of probeExempt) {
+    const isHeld = shell.state.register.value.estate.holdings.some(
+      ({ use, prefix }) => use === 'resting' && contains(prefixOf(prefix), address),
+    );
+    if (!isHeld || !pools.some((pool) => isExcluded(pool, address))) probeExempt.delete(text);
+  }
+}
+
+function subjectsOf(parts: Parts, pool: Pool, due: readonly Holding[]): readonly Subject[] {
+  const subjects: Subject[] = [];
+  // A container keeps an address that is excluded later, and the exclusion can be removed again.
+  const pools = [{ ...pool, exclude: [] }];
+  const book = bookPool(withoutHostsHere({ ...parts, pools }, [], [])[0] ?? pool);
+  const exclusions = (pool.exclude ?? []).map(prefixOf);
+  let total = 0;
+  for (const holding of due.filter((each) => each.pool === pool.name)) {
+    const prefix = prefixOf(holding.prefix);
+    const length = sizeNumber(prefix) > mostInPrefix ? sampleSize : sizeNumber(prefix);
+    total += length;
+    if (total > mostAddresses && subjects.length > 0) break;
+    const { family, value } = prefix;
+    // An odd step spreads a sample over all positions within a block.
+    const step = (sizeOf(prefix) / BigInt(length)) | 1n;
+    const targets = Array.from({ length }, (_, at) => ({
+      family,
+      value: value + BigInt(at) * step,
+    }))
+      .filter((address) => {
+        const reason = reservedReason(book, blockOf(book, address), address);
+        // A container keeps its address when the ranges are narrowed.
+        return reason === undefined || reason === 'outside-range';
+      })
+      .map((address) => targetOf(address, ''))
+      .filter(({ text }) => !parts.probeExempt.has(text));
+    const near = exclusions.filter((each) => overlaps(each, prefix));
+    const excluded = new Set(
+      targets
+        .filter(({ address }) => near.some((each) => contains(each, address)))
+        .map(({ text }) => text),
+    );
+    subjects.push({ holding, targets, excluded, answered: new Set(), ways: new Set() });
+  }
+  return subjects;
+}
+
+async function run(round: Round): Promise<void> {
+  const { shell, log } = round.parts;
+  await probeAll(round).catch((error: Error) => {
+    for (const subject of round.subjects) subject.failure = error.message;
+  });
+  if (round.signal.aborted) return;
+  for (const subject of round.subjects) {
+    const { pool, prefix } = subject.holding;
+    const { answered, ways } = subject;
+    if (ways.size > 0 && sizeNumber(prefixOf(prefix)) > mostInPrefix)
+      subject.failure = `${prefix} has more than ${mostInPrefix} addresses, so it can never be probed`;
+    const failed = subject.failure === undefined ? undefined : { failure: subject.failure };
+    const result = `the hold-down of ${prefix} ${resultText(subject)}`;
+    if (round.logged.get(prefix) !== result) log.info({ pool }, result);
+    round.logged.set(prefix, result);
+    shell.dispatch({ type: 'probed', pool, prefix, answered: [...answered], ...failed });
+  }
+}
+
+function resultText({ targets, answered, ways, failure }: Subject): string {
+  if (failure !== undefined) return `continues, because the probe failed: ${failure}`;
+  if (targets.length === 0) return 'ends: it has no address to probe';
+  if (ways.size === 0)
+    return 'ends without a probe: this host has no link or route of its own to it';
+  const what = `the probe ${[...ways].join(' and ')}`;
+  const [first, ...more] = answered;
+  if (first !== undefined)
+    return `continues: ${first}${more.length > 0 ? ` and ${more.length} more` : ''} answered ${what}`;
+  const limit = [...ways].every((way) => way.startsWith('via'))
+    ? '. This host has no address on that network, so the probe misses macvlan and ipvlan containers'
+    : '';
+  return `ends: no address answered ${what}${limit}`;
+}
+
+async function probeAll(round: Round): Promise<void> {
+  const { parts, pool, subjects } = round;
+  const isRouted = parts.routes !== undefined && pool.routes !== 'none';
+  const near = await neighbourhood().catch((error: Error) => {
+    // Without `ip`, a pool that is neither routed nor on a link still needs no probe.
+    const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);
+    const isOnLink = cidrs.some(({ cidr }) => cidr !== null && isAround(cidr, subjects));
+    if (isRouted || isOnLink) throw error;
+  });
+  if (near === undefined) return;
+  await probeLinks(round, near);
+  if (isRouted) await probeFormerHosts(round, near);
+}
+
+/** True if this address of an interface, with its prefix length, is on one network with any target. */
+function isAround(cidr: string, subjects: readonly Subject[]): boolean {
+  const [text = '', length] = cidr.split('/');
+  const address = parseAddress(text);
+  if (!address.ok) return false;
+  const network = enclosingPrefix(address.value, Number(length));
+  return subjects.some(({ targets }) => targets.some((each) => contains(network, each.address)));
+}
+
+async function probeLinks(round: Round, near: Neighbourhood): Promise<void> {
+  const links = linksOf([round.pool], near);
+  const withCarrier = new Set(Object.keys(networkInterfaces()).map((name) => name.split(':')[0]));
+  const all = round.subjects.flatMap(({ targets }) => targets);
+  const onLink = near.networks.flatMap(({ device, prefix }) => {
+    // The kernel routes the broadcast or anycast address of a network to this host itself.
+    const own =
+      sizeNumber(prefix) > 2 && (prefix.family === 4 ? lastAddress(prefix) : prefix).value;
+    const targets = all.filter(({ address }) => contains(prefix, address) && address.value !== own);
+    if (withCarrier.has(device)) return targets.map((target) => ({ ...target, device }));
+    // A bridge for this host's own containers has no carrier while none runs.
+    if (targets.length === 0 || !links.some((link) => link.device === device)) return [];
+    throw new Error(`${device} has no carrier`);
+  });
+  const targets = await routedAsExpected(onLink);
+  const astray = new Map(
+    onLink.filter((each) => linkOf(links, each)).map((each) => [each.text, each.device]),
+  );
+  for (const { text } of targets) astray.delete(text);
+  for (const subject of round.subjects) {
+    const text = subject.targets.find(
+      (each) => astray.has(each.text) && !subject.excluded.has(each.text),
+    )?.text;
+    if (text !== undefined)
+      subject.failure = `${text} is on the network of ${astray.get(text)}, but \`ip route get ${text}\` shows another route`;
+  }
+  record(round, targets, await probe(targets, links, round.signal));
+}
+
+async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void> {
+  const { parts, pool, subjects, hosts } = round;
+  const ways = subjects.map((subject) => {
+    const {
+      targets,
+      holding: { prefix, record },
+    } = subject;
+    const former = [...(hosts[prefix] ?? []), ...(hosts[record] ?? [])];
+    if (former.length === 0 && subject.ways.size === 0 && targets.length > 0)
+      subject.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
+    const hops = former.flatMap((told) => hopOf(told, prefix, near) ?? []);
+    const wanted = { routes: hops.map((via) => ({ prefix, via })), unroutable: [] };
+    return { routes: onlyRouted(wanted, [pool], near.networks).routes, targets };
+  });
+  try {
+    for (let at = 0; ways.some(({ routes }) => at < routes.length); at++) {
+      await parts.routes?.setTemporary(ways.flatMap(({ routes }) => routes[at] ?? []));
+      const targets = ways.flatMap(({ routes: { [at]: route }, targets: all }) =>
+        route === undefined ? [] : all.map((target) => ({ ...target, via: route.via })),
+      );
+      const routed = new Set(await routedAsExpected(targets));
+      const astray = targets.find(
+        (target) =>
+          !routed.has(target) && !subjects.some(({ excluded }) => excluded.has(target.text)),
+      );
+      if (astray !== undefined) throw new Error(`cannot route ${astray.text} via ${astray.via}`);
+      record(round, [...routed], await probe([...routed], [], round.signal));
+    }
+  } finally {
+    await parts.routes?.setTemporary([]);
+  }
+}
+
+/** The first of a host's addresses that can be the next hop for this prefix. */
+function hopOf(told: readonly string[], prefix: string, near: Neighbourhood): string | undefined {
+  return told.find((text) => {
+    const hop = parseAddress(text);
+    if (!hop.ok || hop.value.family !== prefixOf(prefix).family) return false;
+    if (near.addresses.some(({ value }) => value === hop.value.value)) return false;
+    return near.networks.some((network) => contains(network.prefix, hop.value));
+  });
+}
+
+function record(round: Round, probed: readonly ProbeTarget[], answered: readonly string[]): void {
+  const [reached, live] = [new Map(probed.map((each) => [each.text, each])), new Set(answered)];
+  for (const subject of round.subjects) {
+    for (const { text } of subject.targets) {
+      const way = reached.get(text);
+      if (way !== undefined) subject.ways.add(way.via ? `via ${way.via}` : `on ${way.device}`);
+      if (live.has(text)) subject.answered.add(text);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+import { must } from '@hedgerow/core';
+import { parsePoolSpec } from '@hedgerow/core/pool';
+import { expect, it } from 'vitest';
+import type { Parts } from '../runtime/parts.ts';
+import { sharedWithHosts } from './sharedWithHosts.ts';
+
+/** A node with one block of the LAN, whose containers have .3 and .4; others tell these addresses of their hosts. */
+function node(hosts: Readonly<Record<string, string>>, gone: readonly string[] = []) {
+  const world = { held: ['192.0.2.3', '192.0.2.4'] };
+  const told = Object.entries({ Ka: '192.0.2.4', ...hosts });
+  const parts = {
+    pools: [must(parsePoolSpec('lan=192.0.2.0/24,block=28'))],
+    env: {
+      replica: {
+        members: new Map(
+          told.map(([id, host]) => [id, { name: `of-${id}`, nodeAddresses: [host] }]),
+        ),
+        registers: { isGone: (id: string) => gone.includes(id) },
+      },
+    },
+    state: { key: { member: 'Ka' } },
+    shell: { state: { blocks: new Map([['lan 192.0.2.0/28', {}]]) } },
+    runDirectory: {
+      addresses: () =>
+        world.held.map((address) => ({ address, pool: 'lan', container: `c${address.at(-1)}` })),
+    },
+  } as unknown as Parts;
+  return { parts, world };
+}
+
+it('a host that joined with the address of a container is named, with what to do', () => {
+  const [text, ...more] = sharedWithHosts(node({ Kb: '192.0.2.3' }).parts);
+  expect(more).toEqual([]);
+  expect(text).toMatch(
+    /^192\.0\.2\.3 is in use twice: by the host of-Kb.* container c3 .*Remove and recreate/,
+  );
+});
+
+it('others are not: those elsewhere, those that left, and this host itself', () => {
+  expect(sharedWithHosts(node({ Kb: '192.0.2.30', Kc: '192.0.2.5' }).parts)).toEqual([]);
+  expect(sharedWithHosts(node({ Kb: '192.0.2.3' }, ['Kb']).parts)).toEqual([]);
+});
+
+it('it is told until the container is gone', () => {
+  const { parts, world } = node({ Kb: '192.0.2.3' });
+  expect(sharedWithHosts(parts)).toHaveLength(1);
+  world.held = ['192.0.2.4'];
+  expect(sharedWithHosts(parts)).toEqual([]);
+});

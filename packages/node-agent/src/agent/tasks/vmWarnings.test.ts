@@ -1,0 +1,31 @@
+import type { Pool } from '@hedgerow/core/pool';
+import { expect, it } from 'vitest';
+import type { NamedClaim } from '../../host/leaks/claimList.ts';
+import { vmWarnings } from './vmWarnings.ts';
+
+const single: Pool = { name: 'lan', prefix: '10.0.0.0/24', blockLength: 32, subnet: 'pool' };
+const sticky = { ...single, stickyMs: 60_000 };
+const launcher = 'lab/virt-launcher-db-x7k2p';
+
+function claim(pod: string, ifname = 'pod16477688c0e'): NamedClaim {
+  const attachment = { network: 'lan', containerId: 'c1', ifname };
+  return { attachment, claim: '', netns: '', pool: 'lan', madeMs: 0, pod };
+}
+
+it.each([
+  [single, launcher, '"hedgerow pool set lan sticky=1d"'],
+  [{ ...sticky, blockLength: 28 }, launcher, 'block=32,sticky=1d'],
+  [{ ...single, prefix: 'fd00::/64', blockLength: 120 }, launcher, 'block=128,sticky=1d'],
+  [sticky, `lab/virt-launcher-${'a'.repeat(44)}x7k2p`, 'shorter name'],
+])('names the remedy for a VM that cannot migrate safely (%#)', (pool, pod, remedy) => {
+  const [warning, ...others] = vmWarnings([pool], [claim(pod), claim(pod, 'net2')]);
+  expect(warning).toContain(`${pod} has an address of pool lan`);
+  expect(warning).toContain('live migration');
+  expect(warning).toContain(remedy);
+  expect(others).toEqual([]);
+});
+
+it('is silent for a handover, the pod network and other pods', () => {
+  expect(vmWarnings([sticky], [claim(launcher)])).toEqual([]);
+  expect(vmWarnings([single], [claim(launcher, 'eth0'), claim('lab/web-x7k2p')])).toEqual([]);
+});

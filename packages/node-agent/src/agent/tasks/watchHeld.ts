@@ -1,0 +1,62 @@
+/**
+ * Releases this node's held addresses once their containers have ended.
+ *
+ * Guarantee: an address is released only after it was on no interface of this machine at every look for a whole cooldown, and at two
+ * looks at least. Where some namespace cannot be seen, nothing is released. An address that an import found on no interface stays
+ * until its sandbox has ended. All stay while the import is unfinished, because the old allocator may still list them.
+ */
+import { formatAddress, type Prefix } from '@hedgerow/core/address';
+import { stageOf } from '@hedgerow/core/internal/fence';
+import { addressesHere, addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
+import { placeOf, restMsOf } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+
+/** Between two looks, while this node holds addresses. Milliseconds. */
+const lookEveryMs = 5_000;
+
+/** Returns what stops it. */
+export function watchHeld(parts: Parts): () => void {
+  let absentSinceMs = new Map<string, number>();
+  let isLooking = false;
+  async function check(): Promise<void> {
+    const holding = parts.pools.filter(({ name }) => heldIn(parts, name).length > 0);
+    const seen = holding.length === 0 ? undefined : await addressesHere();
+    parts.heldProblem = seen?.ok === false ? seen.error.message : undefined;
+    const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
+    absentSinceMs = new Map();
+    if (seen?.ok !== true) return;
+    const live = new Set([...seen.value.keys(), ...addressesOfHost()]);
+    for (const pool of holding) {
+      const all = heldIn(parts, pool.name);
+      const hidden = await inSandboxes(placeOf(parts), all.map(formatAddress));
+      if (isImporting(parts, pool.name)) continue;
+      const held = all.filter((address) => {
+        const text = formatAddress(address);
+        if (live.has(text) || hidden.has(text)) return false;
+        const sinceMs = before.get(text);
+        absentSinceMs.set(text, sinceMs ?? nowMs);
+        return sinceMs !== undefined && nowMs - sinceMs >= restMsOf(parts.options, pool);
+      });
+      if (held.length === 0) continue;
+      parts.shell.dispatch({ type: 'migration', pool: pool.name, step: { step: 'release', held } });
+    }
+  }
+  // The operator has said that a container which cannot be seen from here may still run.
+  if (parts.options.leakCollection === 'off') return () => undefined;
+  const timer = setInterval(async () => {
+    if (isLooking) return;
+    isLooking = true;
+    await check();
+    isLooking = false;
+  }, lookEveryMs).unref();
+  return () => clearInterval(timer);
+}
+
+function isImporting({ shell: { state } }: Parts, pool: string): boolean {
+  const fence = state.fences?.get(pool);
+  return fence?.state === 'open' && stageOf(fence, state.member) === 'importing';
+}
+
+function heldIn({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
+  return state.fences?.get(pool)?.held.get(state.member) ?? [];
+}

@@ -1,0 +1,130 @@
+/**
+ * Holds the addresses that are live on this host without a claim, and releases them when they are gone.
+ *
+ * The agent looks at its start, at each leak scan, and before a block opens, returns to the reserve or is granted. When `look` resolves,
+ * plugins and the reducer have the result. An incomplete look holds what it saw, releases nothing, and is reported.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type AddressesSeen, addressesSeen } from '../../host/leaks/index.ts';
+import { noteBlind } from '../runtime/blind.ts';
+import { type Held, heldInForce, storeHeld } from '../runtime/held.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { inSequence } from './inSequence.ts';
+import { unclaimed } from './unclaimed.ts';
+import { tellPools } from './watchHost.ts';
+
+/** Between two looks while addresses are held. Milliseconds. */
+const lookEveryMs = 3_000;
+/** A DEL may remove the claim this much before the interface, and an ADD may read the pool's file this much before its blocks. Milliseconds. */
+const settleMs = 100;
+/** A burst of block changes shares one reading for up to `mostReuseMs`. It ends with a pause of `pauseFactor` times what the reading took. */
+const [pauseFactor, mostReuseMs] = [4, 1_000];
+/** Any process with a network namespace of its own can give itself addresses, so their number needs a bound. */
+const maxHeld = 1_024;
+
+/** Sets `parts.kernel`. Resolves after the first look. */
+export function watchKernel(parts: Parts): Promise<void> {
+  let isStopped = false;
+  /** Released by an operator, and ignored for as long as they stay live. */
+  let ignored: readonly string[] = [];
+  const reuse = reusing(addressesSeen);
+  const read: Read = async (isFresh) => {
+    const seen = await reuse(isFresh);
+    ignored = ignored.filter((each) => seen.addresses.some(({ text }) => text === each));
+    return { ...seen, addresses: seen.addresses.filter(({ text }) => !ignored.includes(text)) };
+  };
+  const look = inSequence(async (isFresh) => {
+    try {
+      if (!isStopped) await check(parts, read, isFresh, () => isStopped);
+    } catch (error) {
+      noteBlind(parts, 'containers', String(error));
+    }
+  });
+  const timer = setInterval(() => parts.held.length > 0 && look(true), lookEveryMs).unref();
+  parts.kernel = {
+    look: (mayReuse = false) => look(!mayReuse),
+    release(text) {
+      ignored = [...ignored, text];
+      publish(
+        parts,
+        parts.held.filter((each) => each.text !== text),
+      );
+    },
+    stop() {
+      isStopped = true;
+      clearInterval(timer);
+    },
+  };
+  return look(true);
+}
+
+type Read = (isFresh: boolean) => Promise<AddressesSeen>;
+
+function reusing(read: () => Promise<AddressesSeen>): Read {
+  let seen: AddressesSeen | undefined;
+  let [readMs, usedMs, tookMs] = [0, 0, 0];
+  return async (isFresh) => {
+    const nowMs = performance.now();
+    const isBurst = nowMs - usedMs < pauseFactor * tookMs && nowMs - readMs < mostReuseMs;
+    if (seen === undefined || isFresh || !isBurst) {
+      seen = await read();
+      readMs = performance.now();
+      tookMs = readMs - nowMs;
+    }
+    usedMs = performance.now();
+    return seen;
+  };
+}
+
+async function check(
+  parts: Parts,
+  read: Read,
+  isFresh: boolean,
+  isStopped: () => boolean,
+): Promise<void> {
+  let seen = await read(isFresh);
+  const first = await unclaimed(parts, seen);
+  let held: readonly Held[] | undefined;
+  if (first.size !== parts.held.length || parts.held.some(({ text }) => !first.has(text))) {
+    // An address is held, or released, only if two readings agree.
+    await sleep(settleMs);
+    seen = await read(true);
+    const second = await unclaimed(parts, seen);
+    const kept = parts.held.filter(({ text }) => first.has(text) || second.has(text));
+    const known = new Set(kept.map(({ text }) => text));
+    held = [
+      ...kept,
+      ...[...second.values()].filter(({ text }) => first.has(text) && !known.has(text)),
+    ];
+  }
+  if (isStopped()) return;
+  held ??= parts.held;
+  noteBlind(parts, 'containers', seen.unseen);
+  noteBlind(
+    parts,
+    'too-many',
+    held.length > maxHeld ? `${held.length}, of which it holds ${maxHeld}` : undefined,
+  );
+  const hasGrown = publish(parts, held.slice(0, maxHeld));
+  while (parts.held.length > 0 && !isStopped() && !tellPools(parts)) await sleep(lookEveryMs);
+  if (hasGrown) await sleep(settleMs);
+}
+
+/** Tells plugins and the reducer first, also of new addresses of the host itself. True if an address is newly held. */
+function publish(parts: Parts, held: readonly Held[]): boolean {
+  const { held: before, log } = parts;
+  const [had, has] = [before, held].map((list) => new Set(list.map(({ text }) => text)));
+  const added = held.filter(({ text }) => !had?.has(text));
+  const released = before.filter(({ text }) => !has?.has(text));
+  parts.held = held;
+  tellPools(parts);
+  if (added.length + released.length > 0) storeHeld(parts.state, log, parts.bootId, held);
+  for (const { pool, text, where } of heldInForce(parts.env, added))
+    log.warn(
+      { pool, address: text },
+      `${text} is held: it is live in ${where} without an allocation`,
+    );
+  for (const { pool, text } of heldInForce(parts.env, released))
+    log.info({ pool, address: text }, `${text} is no longer held`);
+  return added.length > 0;
+}

@@ -1,0 +1,188 @@
+/** Runs the survey of foreign machines: before a block opens, and every second. It does nothing while no pool lies on a shared network. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { blockOf, bookPool } from '@hedgerow/core/book';
+import { blockState } from '@hedgerow/core/claims';
+import type { Effect } from '@hedgerow/core/cluster';
+import type { Pool } from '@hedgerow/core/pool';
+import type { AddressHolder } from '../../contract/addresses.ts';
+import type { ForeignStatus } from '../../contract/status.ts';
+import {
+  containerMacs,
+  createSurvey,
+  type Findings,
+  hostKernel,
+  type Link,
+  linksOf,
+  type Machine,
+  type Standing,
+  type Survey,
+} from '../../host/lan/index.ts';
+import { isGiven } from '../../host/routes/index.ts';
+import { nodeFiles } from '../../rundir/index.ts';
+import { placeOf as runPlaceOf } from '../runtime/assemble.ts';
+import { noteBlind } from '../runtime/blind.ts';
+import { isMigrating, storeForeign } from '../runtime/foreign.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { withoutHostsHere } from '../runtime/poolsHere.ts';
+import { foreignWarnings } from '../status/foreignText.ts';
+import { createBlockGate } from './blockGate.ts';
+import { inSequence } from './inSequence.ts';
+import { tellPools } from './watchHost.ts';
+
+const lookEveryMs = 1_000;
+/** The reducer stops counting on a block that is not open after 2 s. Milliseconds. */
+const maxDelayMs = 1_000;
+
+type BlockEffect = Extract<Effect, { pool: string }>;
+
+/** The running survey. */
+export interface LanWatch {
+  /** Runs an effect on a block. A block opens after a look at this host's containers, and at its network if that is shared. */
+  readonly block: (effect: BlockEffect, run: () => void) => void;
+  readonly stop: () => void;
+}
+
+/** Starts before the reducer does, so that the first block waits for the first look. */
+export function watchLan(parts: Parts): LanWatch {
+  let links = linksOf(parts.pools, parts.near);
+  let timer: NodeJS.Timeout | undefined;
+  let isStopped = false;
+  const survey = surveyOf(
+    parts,
+    () => links,
+    (findings) => isStopped || publish(parts, findings),
+  );
+  const look = inSequence(async (isFull) => {
+    if (!isStopped)
+      noteBlind(parts, 'neighbours', await survey.look(isFull).then(() => undefined, String));
+  });
+  const gate = createBlockGate();
+  const refresh = (): void => {
+    links = linksOf(parts.pools, parts.near);
+    const { machines, warnings } = parts.foreign;
+    const isNeeded = !isStopped && links.length + machines.length + warnings.length > 0;
+    if (isNeeded) timer ??= setInterval(() => look(false), lookEveryMs).unref();
+    else {
+      clearInterval(timer);
+      timer = undefined;
+      parts.blind.delete('neighbours');
+    }
+  };
+  parts.lan = { refresh, forget: (text) => survey.forget(text) };
+  parts.events.on('pools', refresh);
+  refresh();
+  if (timer !== undefined) void look(true);
+  return {
+    block(effect, run) {
+      const { type, pool, prefix } = effect;
+      const isOpen = (): boolean =>
+        blockState(nodeFiles, runPlaceOf(parts), pool, prefixOf(prefix)) === 'open';
+      if (type !== 'publishBlock' && type !== 'reopenBlock')
+        return gate.close(`${pool} ${prefix}`, run, isOpen);
+      const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
+      if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
+      const looks = Promise.all([parts.kernel.look(true), waits && inTime(parts, look(true))]);
+      gate.open(`${pool} ${prefix}`, run, looks);
+    },
+    stop() {
+      isStopped = true;
+      parts.events.off('pools', refresh);
+      gate.stop();
+      refresh();
+    },
+  };
+}
+
+/** Resolves with the look, or after `maxDelayMs`, which is reported. */
+async function inTime(parts: Parts, look: Promise<void>): Promise<void> {
+  const isLate = await Promise.race([look, sleep(maxDelayMs, true, { ref: false })]);
+  if (isLate)
+    noteBlind(parts, 'neighbours', `a block opened after ${maxDelayMs} ms without the result`);
+}
+
+function surveyOf(
+  parts: Parts,
+  links: () => readonly Link[],
+  onFindings: (findings: Findings) => void,
+): Survey {
+  const macsOf = containerMacs();
+  const { bootNonce, holdings } = parts.register.estate;
+  const isUnused = bootNonce === '' && holdings.every(({ use }) => use === 'reserve');
+  return createSurvey(
+    {
+      kernel: hostKernel,
+      links,
+      standings: () => standings(parts),
+      async macsOf(pool, address) {
+        const holder = holderOf(parts, pool, address);
+        return holder && macsOf(formatAddress(address), holder);
+      },
+      nowMs: Date.now,
+      sleep,
+      onFindings,
+    },
+    parts.foreign.machines,
+    isUnused && links().length > 0,
+  );
+}
+
+function standings(parts: Parts): (pool: string, address: Address) => Standing {
+  const { holdings } = parts.shell.state.register.value.estate;
+  // In a hold-down, a container of the forgotten member may answer. The hold-down probe reports that.
+  const owned = holdings
+    .filter(({ use }) => use !== 'resting')
+    .map(({ prefix }) => prefixOf(prefix));
+  let pools: readonly Pool[] | undefined;
+  return (name, address) => {
+    if (!owned.some((prefix) => contains(prefix, address))) return 'other';
+    pools ??= withoutHostsHere(parts, [], []);
+    const pool = pools.find((each) => each.name === name);
+    if (pool === undefined || !isGiven(pool, address) || isMigrating(parts.env, name, address))
+      return 'other';
+    return parts.runDirectory.isAllocated(placeOf(pool, address)) ? 'allocated' : 'free';
+  };
+}
+
+function placeOf(pool: Pool, address: Address): Parameters<Parts['runDirectory']['holder']>[0] {
+  return { pool: pool.name, block: blockOf(bookPool(pool), address), address };
+}
+
+function holderOf(parts: Parts, name: string, address: Address): AddressHolder | undefined {
+  const pool = parts.pools.find((each) => each.name === name);
+  return pool && parts.runDirectory.holder(placeOf(pool, address));
+}
+
+/** Tells plugins first, then the database and the log. */
+function publish(parts: Parts, { machines, proxies }: Findings): void {
+  const { foreign: before, log } = parts;
+  const reports = machines.map((machine) => reportOf(parts, machine));
+  const warnings = foreignWarnings(reports, proxies);
+  parts.foreign = { machines, reports, warnings };
+  if (!isDeepStrictEqual(machines, before.machines)) {
+    tellPools(parts);
+    storeForeign(parts.state, log, machines);
+  }
+  const known = new Set(before.reports.map(({ address }) => address));
+  const added = reports.filter(({ address }) => !known.has(address));
+  const conflicts = reports.filter(({ container }) => container !== undefined);
+  for (const warning of foreignWarnings([...new Set([...added, ...conflicts])], proxies))
+    if (!before.warnings.includes(warning)) log.warn({}, warning);
+  for (const { address } of reports) known.delete(address);
+  for (const address of known)
+    log.info({ address }, 'the address is no longer withheld for another machine');
+}
+
+function reportOf(parts: Parts, machine: Machine): ForeignStatus {
+  const { text, address, pool, mac, device, seenAtMs } = machine;
+  const holder = holderOf(parts, pool, address);
+  return {
+    address: text,
+    pool,
+    mac,
+    device,
+    ...(seenAtMs > 0 ? { lastSeen: new Date(seenAtMs).toISOString() } : {}),
+    ...(holder && { container: holder.pod ?? holder.container }),
+  };
+}

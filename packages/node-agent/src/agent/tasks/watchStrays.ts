@@ -1,0 +1,108 @@
+/**
+ * Finds stray addresses: those that a container of an imported node has in the old allocator's range, without an allocation and
+ * without being held. They show that the old allocator still runs there, as when the runtime never loaded the rewritten file.
+ * The node holds them and takes back its import, so that `end` refuses.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { bitsOf, contains, enclosingPrefix, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { blockOf, bookPool } from '@hedgerow/core/book';
+import { type FenceStep, isStating, minus, stageOf } from '@hedgerow/core/internal/fence';
+import { addressesSeen } from '../../host/leaks/index.ts';
+import type { Parts } from '../runtime/parts.ts';
+
+/** Between two looks at the interfaces, while this node has imported and the migration is open. Milliseconds. */
+const lookEveryMs = 5_000;
+/** How soon this node notices the end, and looks for the last time. Milliseconds. */
+const tickMs = 200;
+/** A container that is being removed loses its allocation a moment before its interface. Milliseconds. */
+const lookAgainMs = 1_500;
+/** A step that cannot be taken within this time is left to the next look. Milliseconds. */
+const patienceMs = 2_000;
+
+/** Returns what stops it. */
+export function watchStrays(parts: Parts): () => void {
+  const watched = new Map<string, readonly Prefix[]>();
+  let [lookedMs, isLooking] = [performance.now(), false];
+  async function check(): Promise<void> {
+    const isDue = performance.now() - lookedMs >= lookEveryMs;
+    if (isDue) lookedMs = performance.now();
+    for (const [pool, fence] of [...(parts.shell.state.fences ?? [])]) {
+      const range = oldRangeOf(parts, pool);
+      if (range.length > 0) watched.set(pool, range);
+      if (fence.state !== 'ended') {
+        if (isDue) await holdStrays(parts, pool);
+        continue;
+      }
+      const last = watched.get(pool) ?? [];
+      watched.delete(pool);
+      const held = await straysIn(parts, pool, last);
+      if (held.length > 0) await take(parts, pool, () => ({ step: 'hold', held }));
+    }
+  }
+  const timer = setInterval(async () => {
+    if (isLooking) return;
+    isLooking = true;
+    await check();
+    isLooking = false;
+  }, tickMs).unref();
+  return () => clearInterval(timer);
+}
+
+/** Looks once, if this node has imported in an open migration of the pool. True if it found one. */
+export async function holdStrays(parts: Parts, pool: string): Promise<boolean> {
+  const first = await straysIn(parts, pool, oldRangeOf(parts, pool));
+  if (first.length === 0) return false;
+  // An undo, an import or the end may come in between.
+  const isImported = (): boolean => oldRangeOf(parts, pool).length > 0;
+  const againMs = performance.now() + lookAgainMs;
+  while (isImported() && performance.now() < againMs) await sleep(tickMs);
+  const held = await straysIn(parts, pool, first);
+  if (held.length === 0) return false;
+  if (!isImported()) return true;
+  await take(parts, pool, () => ({ step: 'hold', held }));
+  await take(parts, pool, () =>
+    isImported() ? { step: 'begin', range: held, isImport: true } : undefined,
+  );
+  return true;
+}
+
+/** Where this node's old allocator allocated. Empty unless the node has imported in an open migration. */
+function oldRangeOf({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
+  const fence = state.fences?.get(pool);
+  if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
+  const own = fence.statements.get(state.member)?.own ?? [];
+  return own.length > 0 ? own : minus(fence.range, fence.othersOwn);
+}
+
+/** Those that can be seen. */
+async function straysIn(
+  parts: Parts,
+  name: string,
+  range: readonly Prefix[],
+): Promise<readonly Prefix[]> {
+  const pool = parts.pools.find((each) => each.name === name);
+  if (range.length === 0 || pool === undefined) return [];
+  const { addresses } = await addressesSeen();
+  const { fences, member } = parts.shell.state;
+  const held = fences?.get(name)?.held.get(member) ?? [];
+  const known = [...held, ...(pool.exclude ?? []).map(prefixOf)];
+  return addresses.flatMap(({ address, text }) => {
+    const has = (prefix: Prefix): boolean => contains(prefix, address);
+    if (text === pool.gateway || !range.some(has) || known.some(has)) return [];
+    const place = { pool: name, block: blockOf(bookPool(pool), address), address };
+    if (parts.runDirectory.isAllocated(place)) return [];
+    return [enclosingPrefix(address, bitsOf(address.family))];
+  });
+}
+
+/** Waits until no other statement is being stored, and only then asks for the step. */
+async function take(
+  { shell }: Parts,
+  pool: string,
+  stepOf: () => FenceStep | undefined,
+): Promise<void> {
+  const untilMs = performance.now() + patienceMs;
+  while (isStating(shell.state) && performance.now() < untilMs) await sleep(20);
+  const step = stepOf();
+  if (step !== undefined) shell.dispatch({ type: 'migration', pool, step });
+}

@@ -1,0 +1,99 @@
+/**
+ * Asks other members how they use their blocks, for whoever looks at the live map. Guarantees that nobody is asked while nobody
+ * looks, no member more than once in ten seconds, and all together at most twice a second, however many pages are open.
+ */
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { PoolUse, UseTold } from '../../contract/nodes.ts';
+import type { AgentHandle } from '../handle.ts';
+
+const [everyMs, pauseMs] = [10_000, 500];
+/** What a member said is forgotten when it gave no answer so often since. */
+const maxMissed = 2;
+
+type Reader = (told: UseTold) => void;
+
+/** What is known of one member. */
+interface Known {
+  readonly askedMs: number;
+  readonly missed: number;
+  /** Its last answer. */
+  readonly pools: readonly PoolUse[];
+  readonly toldMs: number;
+}
+
+/** See the head of this file. */
+export class Inquiry {
+  readonly #agent: Pick<AgentHandle, 'askNode'>;
+  readonly #heard: () => readonly MemberId[];
+  readonly #readers = new Set<Reader>();
+  readonly #known = new Map<MemberId, Known>();
+  #isAsking = false;
+
+  /** `heard`: the members that can be asked now. */
+  constructor(agent: Pick<AgentHandle, 'askNode'>, heard: () => readonly MemberId[]) {
+    this.#agent = agent;
+    this.#heard = heard;
+  }
+
+  /** All that is known now, and from then on each answer, until the function that is returned is called. */
+  follow(reader: Reader): () => void {
+    for (const [member, { pools, toldMs }] of this.#known) {
+      if (pools.length > 0) reader({ member, ageMs: performance.now() - toldMs, pools });
+    }
+    this.#readers.add(reader);
+    void this.#ask();
+    return () => {
+      this.#readers.delete(reader);
+    };
+  }
+
+  /** One after the other, as long as somebody follows. */
+  async #ask(): Promise<void> {
+    if (this.#isAsking) return;
+    this.#isAsking = true;
+    while (this.#readers.size > 0) {
+      const member = this.#next();
+      if (member !== undefined) await this.#askOne(member);
+      await new Promise((resolve) => setTimeout(resolve, pauseMs).unref());
+    }
+    this.#known.clear();
+    this.#isAsking = false;
+  }
+
+  /** Whoever was not asked for longest, once it is time. Lets go of those who are not heard any more. */
+  #next(): MemberId | undefined {
+    const heard = new Set(this.#heard());
+    for (const [member, { pools }] of this.#known) {
+      if (heard.has(member)) continue;
+      this.#known.delete(member);
+      if (pools.length > 0) this.#tell({ member, ageMs: 0, pools: [] });
+    }
+    let next: MemberId | undefined;
+    let earliestMs = performance.now() - everyMs;
+    for (const member of heard) {
+      const askedMs = this.#known.get(member)?.askedMs;
+      if (askedMs === undefined) return member;
+      if (askedMs > earliestMs) continue;
+      [next, earliestMs] = [member, askedMs];
+    }
+    return next;
+  }
+
+  async #askOne(member: MemberId): Promise<void> {
+    const askedMs = performance.now();
+    const answer = await this.#agent.askNode(member);
+    if (answer !== undefined) {
+      const { pools } = answer;
+      this.#known.set(member, { askedMs, missed: 0, pools, toldMs: performance.now() });
+      return this.#tell({ member, ageMs: 0, pools });
+    }
+    const { missed = 0, pools = [], toldMs = 0 } = this.#known.get(member) ?? {};
+    const isOver = missed + 1 >= maxMissed;
+    this.#known.set(member, { askedMs, missed: missed + 1, pools: isOver ? [] : pools, toldMs });
+    if (isOver && pools.length > 0) this.#tell({ member, ageMs: 0, pools: [] });
+  }
+
+  #tell(told: UseTold): void {
+    for (const read of this.#readers) read(told);
+  }
+}

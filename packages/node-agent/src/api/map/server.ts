@@ -1,0 +1,133 @@
+/** Serves the live map: the page, what it is fed by, and the part of the local API that only answers questions. */
+import { createServer, type RequestListener, type Server } from 'node:http';
+import { hostname } from 'node:os';
+import { gunzipSync } from 'node:zlib';
+import { ok, type Result } from '@hedgerow/core';
+import type { JournalEntry } from '../../contract/journal.ts';
+import type { AgentHandle } from '../handle.ts';
+import { type Endpoint, endpointOf, listenOn } from '../listen.ts';
+import { operations } from '../operations.ts';
+import { Router, send as sendBody } from '../router.ts';
+import { type ApiServer, addOperations } from '../server.ts';
+import { addStream } from '../stream.ts';
+import { admit, headers } from './guard.ts';
+import { Inquiry } from './inquiry.ts';
+import type { PageFile } from './page.ts';
+import { Recorder } from './recorder.ts';
+
+/** What the page asks, by the ids of the operations. None of them changes anything. */
+const shown: ReadonlySet<string> = new Set([
+  'getStatus',
+  'getMap',
+  'listAddresses',
+  'showAddress',
+  'showBlock',
+  'listEvents',
+  'listMembers',
+]);
+
+/** What a live map needs beside its agent. */
+export interface UiOptions {
+  /** `host:port` */
+  readonly endpoint: string;
+  readonly token: string;
+  readonly page: readonly PageFile[];
+}
+
+/** A live map that is served. */
+export interface Ui extends ApiServer {
+  /** For a browser, with the token in it. */
+  readonly url: string;
+  /** Only this host can reach it. */
+  readonly isPrivate: boolean;
+}
+
+/** Refusal: `http` when nobody can listen there. */
+export async function startUi(options: UiOptions, agent: AgentHandle): Promise<Result<Ui>> {
+  const { endpoint, token, page } = options;
+  const place = endpointOf(endpoint);
+  const names = [place.host.toLowerCase(), hostname().toLowerCase()];
+  const app = new Router();
+  for (const file of page) addFile(app, file);
+  addOperations(
+    app,
+    agent,
+    operations.filter(({ id }) => shown.has(id)),
+  );
+  const recorder = new Recorder(agent);
+  const inquiry = new Inquiry(agent, () => recorder.heard);
+  addHistory(app, agent, recorder, inquiry);
+  const server = guarded(app.listener, token, names);
+  const port = await listenOn(server, place, 'the live map');
+  async function close(): Promise<void> {
+    recorder.stop();
+    app.close();
+    server.close();
+    server.closeAllConnections();
+  }
+  if (port.ok) {
+    const url = `http://${visitedAt(place)}:${port.value}/${token}/`;
+    return ok({ url, isPrivate: isLoopback(place.host), close });
+  }
+  await close();
+  return port;
+}
+
+/** Nothing behind it sees a request that was not admitted, or the token. */
+function guarded(handler: RequestListener, token: string, names: readonly string[]): Server {
+  return createServer((request, response) => {
+    const { method, url, headers: given } = request;
+    for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+    const admitted = admit({ method, url, host: given.host }, token, names);
+    if ('url' in admitted) {
+      request.url = admitted.url;
+      return handler(request, response);
+    }
+    const { status, message, to } = admitted;
+    response.writeHead(status, {
+      'content-type': 'text/plain; charset=utf-8',
+      ...(to === undefined ? {} : { location: to }),
+    });
+    response.end(`${message}\n`);
+  });
+}
+
+function addFile(app: Router, { path, type, body }: PageFile): void {
+  app.routes.set(`GET /${path}`, ({ request, response }) => {
+    const takesGzip = /\bgzip\b/.test(`${request.headers['accept-encoding']}`);
+    if (takesGzip) response.setHeader('content-encoding', 'gzip');
+    sendBody(response, 200, type, takesGzip ? body : gunzipSync(body));
+  });
+}
+
+/** First `past`, then each `change`; each `entry` of the journal from the first on; each `use` that another member tells. */
+function addHistory(
+  app: Router,
+  agent: Pick<AgentHandle, 'journal' | 'on' | 'off'>,
+  recorder: Recorder,
+  inquiry: Inquiry,
+): void {
+  addStream(app, '/v1/history/stream', (_query, send) => {
+    const { past, end } = recorder.follow((change) => send(change, { name: 'change' }));
+    send({ ...past, nowMs: Date.now() }, { name: 'past' });
+    const tell = (entry: JournalEntry): void => send(entry, { name: 'entry' });
+    for (const entry of agent.journal()) tell(entry);
+    agent.on('entry', tell);
+    const endInquiry = inquiry.follow((told) => send(told, { name: 'use' }));
+    return () => {
+      endInquiry();
+      agent.off('entry', tell);
+      end();
+    };
+  });
+}
+
+function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || host.startsWith('127.');
+}
+
+/** Where a browser finds it: who listens on all addresses is found by the name of the host. */
+function visitedAt({ host }: Endpoint): string {
+  if (host === '0.0.0.0' || host === '::') return hostname();
+  return host.includes(':') ? `[${host}]` : host;
+}

@@ -1,0 +1,94 @@
+/** Makes a snapshot of what an agent reports. Pure. */
+
+import type { MemberId } from '@hedgerow/core/crypto';
+import { hostWarningsOf } from '../../contract/hostWarnings.ts';
+import type { MemberReport } from '../../contract/members.ts';
+import type { MapReport, PeerStatus, Status } from '../../contract/status.ts';
+import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from './snapshot.ts';
+
+const minuteMs = 60_000;
+
+/** The tables that follow from the map, which is made anew only when somebody owns something else. */
+export function mapTables({ pools }: MapReport): Pick<Snapshot, 'pools' | 'pieces'> {
+  return {
+    pools: Object.fromEntries(
+      pools.map(({ name, prefix, blockLength }) => [name, { prefix, blockLength }]),
+    ),
+    pieces: Object.fromEntries(
+      pools.flatMap(({ name, pieces }) =>
+        pieces.map(({ prefix, ...piece }) => [keyOf(name, prefix), piece]),
+      ),
+    ),
+  };
+}
+
+/** All other tables. `nowMs`: wall clock. */
+export function statusTables(
+  status: Status,
+  members: readonly MemberReport[],
+  nowMs: number,
+): Pick<Snapshot, 'members' | 'blocks' | 'notices'> {
+  return {
+    members: memberRows(status, members, nowMs),
+    blocks: Object.fromEntries(
+      status.pools.flatMap(({ name, holdings }) =>
+        holdings.map(({ prefix, version: _, ...block }) => [keyOf(name, prefix), block]),
+      ),
+    ),
+    notices: noticeRows(status),
+  };
+}
+
+/** Those who belong to the cluster, and those who are heard though they do not any more. */
+function memberRows(
+  { member: self, name, state, peers }: Status,
+  members: readonly MemberReport[],
+  nowMs: number,
+): Rows<MemberRow> {
+  const heard = new Map(peers.map((peer) => [peer.member, peer]));
+  const listed = members.flatMap((each): readonly (readonly [MemberId, MemberRow])[] => {
+    const { member, role, guardians } = each;
+    const peer = heard.get(member);
+    heard.delete(member);
+    const about = { role, ...(guardians === undefined ? {} : { guardians }) };
+    if (member === self) return [[member, { name, health: 'here', state, ...about }]];
+    if (each.isGone && !each.connected) return [];
+    return [[member, { name: each.name, ...healthOf(peer, each.isGone, nowMs), ...about }]];
+  });
+  const others = [...heard.values()].map(
+    (peer) => [peer.member, { name: peer.name, ...healthOf(peer, peer.gone, nowMs) }] as const,
+  );
+  return Object.fromEntries([...listed, ...others]);
+}
+
+function healthOf(
+  peer: PeerStatus | undefined,
+  isGone: boolean | undefined,
+  nowMs: number,
+): Pick<MemberRow, 'health' | 'silentSince'> {
+  if (isGone === true) return { health: 'gone' };
+  if (peer?.connected === true) return { health: 'heard' };
+  if (peer?.apart === true) return { health: 'apart' };
+  if (typeof peer?.lastHeardMs !== 'number') return { health: 'silent' };
+  // Two clocks say when that was. To the minute they say the same each time.
+  const minute = Math.floor((nowMs - peer.lastHeardMs) / minuteMs);
+  return { health: 'silent', silentSince: new Date(minute * minuteMs).toISOString() };
+}
+
+/** What is waited for changes its words from second to second, and has a key without them. */
+function noticeRows(status: Status): Rows<NoticeRow> {
+  const { alarms, waiting, recovery } = status;
+  const rows: [string, NoticeRow][] = [];
+  for (const { code, message } of alarms) {
+    rows.push([`alarm ${code} ${rows.length}`, { kind: 'alarm', code, message }]);
+  }
+  for (const { code, pool = '', member = '', message } of waiting) {
+    const about = pool === '' ? message : `${pool}: ${message}`;
+    rows.push([`waiting ${code} ${pool}${member}`, { kind: 'waiting', code, message: about }]);
+  }
+  if (recovery !== undefined) rows.push(['recovery', { kind: 'recovery', steps: recovery }]);
+  for (const message of hostWarningsOf(status)) {
+    rows.push([`warning ${message}`, { kind: 'warning', code: 'network', message }]);
+  }
+  return Object.fromEntries(rows);
+}

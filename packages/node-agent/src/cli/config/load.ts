@@ -1,0 +1,190 @@
+/**
+ * One configuration from three sources: a flag overrides the environment, which overrides the file.
+ * Every error names the source and the key. Nothing is silently ignored: an unknown HEDGEROW_ variable
+ * is only a warning because Kubernetes sets HEDGEROW_SERVICE_HOST and the like.
+ */
+import { issueText, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+import { parseDuration } from '@hedgerow/core/pool';
+import { parse } from 'yaml';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { readInputText } from '../../support/inputFile.ts';
+import { suggest } from '../../support/suggest.ts';
+import { allOptions, type OptionSpec, variableOf } from './options.ts';
+import { defaultConfigFile } from './places.ts';
+import { type Config, fileSchema, toConfig } from './schema.ts';
+import { canonicalValue } from './spelling.ts';
+
+/** Where a configuration comes from. */
+interface ConfigSources {
+  /** Values of flags by option key; an absent flag is absent here. */
+  readonly flags: Readonly<Record<string, unknown>>;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** `--config`. Without it HEDGEROW_CONFIG, then `defaultConfigFile`, which may be missing. */
+  readonly file?: string | undefined;
+}
+
+/** A configuration and what deserves a warning in it. */
+interface LoadedConfig {
+  readonly config: Config;
+  readonly warnings: readonly string[];
+}
+
+type Raw = Record<string, unknown>;
+
+/** A value as it was typed, and where. */
+interface Typed {
+  readonly value: unknown;
+  readonly place: string;
+}
+
+/** Reads and merges the sources. Refusals: `config`. */
+export function loadConfig(sources: ConfigSources): Result<LoadedConfig> {
+  const named = sources.file ?? sources.env.HEDGEROW_CONFIG;
+  const file = readFileConfig(named ?? defaultConfigFile, named !== undefined);
+  if (!file.ok) return file;
+  const environment = readEnvironment(sources.env);
+  const layers = [
+    readLayer(file.value, (key) => `${key} in ${named ?? defaultConfigFile}`),
+    readLayer(environment.values, variableOf),
+    readLayer(sources.flags, (key) => `--${key}`),
+  ];
+  const merged = new Map<string, Typed>();
+  for (const layer of layers) {
+    if (!layer.ok) return layer;
+    for (const [key, typed] of layer.value) merged.set(key, typed);
+  }
+  const config = validate(merged);
+  return config.ok ? ok({ config: config.value, warnings: environment.warnings }) : config;
+}
+
+/** The values of one source by the keys of the schema. Two names of one option must agree within a source. */
+function readLayer(
+  values: Readonly<Raw>,
+  placeOf: (key: string) => string,
+): Result<ReadonlyMap<string, Typed>> {
+  const layer = new Map<string, Typed>();
+  const meaning = (value: unknown): unknown => parseDuration(String(value)) ?? value;
+  for (const { key, sameAs = key } of allOptions) {
+    const value = values[key];
+    if (value === undefined) continue;
+    if (/hedgerow\d+-h[A-Z][\w-]{16}/.test(JSON.stringify(value))) {
+      const advice = 'Save it in a file, and pass the path to --token-file or --rejoin.';
+      return refuse('config', `${placeOf(key)} does not take a join token. ${advice}`);
+    }
+    const other = layer.get(sameAs);
+    if (other !== undefined && meaning(other.value) !== meaning(value)) {
+      const both = `${other.place} (${other.value}) and ${placeOf(key)} (${value})`;
+      return refuse('config', `${both} conflict: they are two names of one option. Remove one.`);
+    }
+    layer.set(sameAs, { value, place: placeOf(key) });
+  }
+  return ok(layer);
+}
+
+/** Like `loadConfig` for a file's text: for tests and for callers that hold the text. */
+export function parseConfigFile(text: string, path: string): Result<Raw> {
+  // The parser takes no bare CR for a line end, so a first comment would hide the whole file. Web pages add no-break spaces.
+  const yaml = text.replace(/\r(?!\n)/g, '\n').replace(/(?<=^\s*-?|:)\u00a0/gm, ' ');
+  let data: unknown;
+  let literal: Raw;
+  try {
+    data = parse(yaml);
+    // YAML reads `zone: 01` and `name: 1.10` as numbers, which lose digits. Its failsafe schema has only strings.
+    literal = parse(yaml, { schema: 'failsafe', logLevel: 'error' });
+  } catch (error) {
+    // The lines after the first quote the file, which could be a secret that was named by mistake.
+    const [detail] = (error instanceof Error ? error.message : String(error)).split(/:?\n/);
+    return refuse('config', `${path} is not valid YAML: ${detail}.`);
+  }
+  if (data === null || data === undefined) return ok({});
+  if (typeof data !== 'object' || Array.isArray(data)) {
+    return refuse(
+      'config',
+      `${path} must contain "key: value" lines, such as "run: /run/hedgerow".`,
+    );
+  }
+  const raw: Raw = {};
+  for (const [key, value] of Object.entries(data)) {
+    const option = allOptions.find((spec) => plain(spec.key) === plain(key));
+    if (option === undefined) return { ok: false, error: unknownKey(key, path) };
+    if (value === null) continue;
+    if (option.key in raw) return refuse('config', `${path} sets ${option.key} twice. Remove one.`);
+    const typed = option.kind === 'count' ? value : (literal[key] ?? value);
+    raw[option.key] = option.kind === 'list' && typeof typed === 'string' ? [typed] : typed;
+  }
+  return ok(raw);
+}
+
+/** `log-level`, `log_level` and `logLevel` are the same key. */
+function plain(key: string): string {
+  return key.toLowerCase().replace(/[-_]/g, '');
+}
+
+function readFileConfig(path: string, named: boolean): Result<Raw> {
+  try {
+    return parseConfigFile(readInputText(path, 'configuration file'), path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT' && !named) return ok({});
+    const why = fileErrorText(error);
+    return refuse('config', `Cannot read the configuration file ${path}: ${why}.`);
+  }
+}
+
+function unknownKey(key: string, path: string): Refusal {
+  const keys = allOptions.map((spec) => spec.key);
+  const guess = suggest(key, keys);
+  const hint = guess === undefined ? `Known keys: ${keys.join(', ')}.` : `Did you mean "${guess}"?`;
+  return { code: 'config', message: `Unknown key "${key}" in ${path}. ${hint}` };
+}
+
+function readEnvironment(env: ConfigSources['env']): {
+  readonly values: Raw;
+  readonly warnings: readonly string[];
+} {
+  const byVariable = new Map(allOptions.map((spec) => [variableOf(spec.key), spec]));
+  const values: Raw = {};
+  const warnings: string[] = [];
+  for (const [variable, text] of Object.entries(env)) {
+    if (!variable.startsWith('HEDGEROW_') || variable === 'HEDGEROW_CONFIG') continue;
+    if (text === undefined || text === '') continue;
+    const option = byVariable.get(variable);
+    if (option === undefined) {
+      const guess = suggest(variable.toLowerCase(), [...byVariable.keys()].map(lower));
+      const hint = guess === undefined ? '' : ` Did you mean ${guess.toUpperCase()}?`;
+      warnings.push(`Ignored ${variable}: no option has that name.${hint}`);
+      continue;
+    }
+    values[option.key] = option.kind === 'list' ? entriesOf(option, text) : text;
+  }
+  return { values, warnings };
+}
+
+function lower(text: string): string {
+  return text.toLowerCase();
+}
+
+/** Commas are split later, for all sources. A space separates two pools only before `NAME=`, and not after a comma. */
+function entriesOf({ separator }: OptionSpec, text: string): readonly string[] {
+  if (separator === undefined) return /[^\s,]/.test(text) ? [text] : [];
+  return text
+    .trim()
+    .split(/(?<![,\s])\s+(?=[\w-]+=)/)
+    .filter((entry) => entry !== '');
+}
+
+function validate(merged: ReadonlyMap<string, Typed>): Result<Config> {
+  const values: Raw = {};
+  for (const option of allOptions) {
+    const typed = merged.get(option.key);
+    if (typed) values[option.key] = canonicalValue(option, typed.value, values['listen']);
+  }
+  // Generating a parser costs more than it saves in one call.
+  const parsed = fileSchema.safeParse(values, { error: issueText, jitless: true });
+  if (parsed.success) return ok(toConfig(parsed.data));
+  const lines = parsed.error.issues.map(({ path, message }) => {
+    const key = String(path[0] ?? '');
+    const value = path.reduce<unknown>((at, step) => (at as Raw)?.[String(step)], values);
+    return `${merged.get(key)?.place ?? key}: ${message} (got ${JSON.stringify(value)}).`;
+  });
+  return refuse('config', lines.join('\n'));
+}

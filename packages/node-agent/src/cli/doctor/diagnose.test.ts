@@ -1,0 +1,325 @@
+import { recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/diagnostics';
+import type { Pool } from '@hedgerow/core/pool';
+import { describe, expect, test } from 'vitest';
+import type { NodeReport } from '../../contract/nodes.ts';
+import type { Status } from '../../contract/status.ts';
+import { checkAgent } from './agentChecks.ts';
+import { checks, diagnose } from './diagnose.ts';
+import { doctorText } from './doctorText.ts';
+import type { Facts, NetworkFacts } from './facts.ts';
+import { parseIptables } from './firewall/iptables.ts';
+
+const pool: Pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' };
+const six: Pool = { ...pool, name: 'six', prefix: 'fd00::/64', blockLength: 122 };
+
+const status: Status = {
+  member: '12D3a',
+  name: 'alder',
+  cluster: 'hedge',
+  network: 'sha256:00',
+  zone: '',
+  version: '1.0.0',
+  upMs: 60_000,
+  listen: [],
+  routes: 'host-gw',
+  state: 'ready',
+  pools: [],
+  guardians: { epoch: 1, members: [], quorum: 1, reachable: 1, connections: [] },
+  peers: [],
+  waiting: [],
+  alarms: [],
+};
+
+function node(name: string, state: NodeReport['state'], clockAheadMs: number): NodeReport {
+  const owned = [{ pool: 'default', addresses: 64 }];
+  const told = { version: '1.0.0', upMs: 1, clockAheadMs, pools: [] };
+  return { member: name, name, zone: '', state, dial: [], owned, told };
+}
+
+const nodes = [node('alder', 'here', 0), node('birch', 'connected', 40)];
+const network: NetworkFacts = {
+  file: '/etc/cni/net.d/10-pods.conflist',
+  pools: ['default'],
+  missing: [],
+};
+const bridged: NetworkFacts = { ...network, bridge: 'cni0' };
+const directory = { isThere: true, disk: { freeBytes: 10 ** 10, freeFiles: 10 ** 6 } };
+
+/** A host on which all is well. */
+const well: Facts = {
+  config: { state: '/var/lib/hedgerow', run: '/run/hedgerow', routes: 'none' },
+  version: '1.0.0',
+  agent: { status, nodes },
+  state: directory,
+  run: directory,
+  pools: [pool],
+  overlaps: [],
+  switches: { 'net.ipv4.ip_forward': '1', 'net.ipv6.conf.all.forwarding': '1' },
+  firewall: [],
+  routes: { count: 3 },
+  ports: [{ address: '/ip4/0.0.0.0/tcp/4710', answers: true }],
+  tries: [],
+  cni: {
+    binDirs: ['/opt/cni/bin'],
+    confDirs: ['/etc/cni/net.d'],
+    plugins: [{ path: '/opt/cni/bin/hedgerow-ipam', version: '1.0.0' }],
+    networks: [network],
+  },
+};
+
+const down = { problem: 'No agent runs here.' };
+const waiting = (code: string) => ({
+  status: { ...status, waiting: [{ code, message: 'for a route to 10.0.1.0/24: none' }] },
+});
+const proxied = (arp: string, delay: string) => ({
+  ...well.switches,
+  'net.ipv4.conf.cni0.proxy_arp': arp,
+  'net.ipv4.neigh.cni0.proxy_delay': delay,
+});
+const withCni = (change: Partial<Facts['cni']>) => ({ cni: { ...well.cni, ...change } });
+const withNetwork = (change: Partial<NetworkFacts>) =>
+  withCni({ networks: [{ ...network, ...change }] });
+
+/** The check, what is different on the host, and what is said of it. */
+const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
+  ['agent', { agent: down }, /^problem No agent runs here\. Containers can still start/],
+  [
+    'agent',
+    { agent: { status: { ...status, alarms: [{ code: 'clone', message: 'a copy runs' }] } } },
+    /^problem a copy runs/,
+  ],
+  ['agent', { agent: waiting('quorum') }, /^warning waiting: for a route/],
+  [
+    'agent',
+    { agent: { status: { ...waiting('quorum').status, hasOpenBlock: false } } },
+    /^problem no container can start on this node: it has no open block/,
+  ],
+  ['agent', { agent: { status, unconfirmed: true } }, /^problem no container can start/],
+  [
+    'agent',
+    {
+      agent: {
+        status: {
+          ...status,
+          waiting: [waitingFor('space', 'no-quorum', { pool: 'six', free: 0 })],
+        },
+      },
+    },
+    /^problem no container can get an address of pool six/,
+  ],
+  ['agent', { version: '1.1.0' }, /^warning the agent has version 1\.0\.0, .* do: restart/],
+  ['directories', { state: { isThere: true, problem: 'mode 0755' } }, /^problem mode 0755/],
+  [
+    'directories',
+    { run: { isThere: false } },
+    /^skipped the run directory \/run\/hedgerow does not exist/,
+  ],
+  [
+    'directories',
+    { state: { isThere: true, disk: { freeBytes: 1 << 20, freeFiles: 10 ** 6 } } },
+    /^warning .* has room for 1 MiB more .*do: free space/,
+  ],
+  [
+    'directories',
+    { run: { isThere: true, disk: { freeBytes: 10 ** 10, freeFiles: 0 } } },
+    /^problem .* 0 files more/,
+  ],
+  ['port', { ports: [{ address: '/x', answers: false }] }, /^problem nothing answers on \/x/],
+  ['port', { agent: down }, /^problem .*4710 is in use, and no agent .*do: stop the program/],
+  [
+    'nodes',
+    { tries: [{ name: 'cedar', address: '192.0.2.3:4710', problem: 'nothing listens there' }] },
+    /^warning cedar at 192\.0\.2\.3:4710 cannot be reached: nothing listens there .*firewalls/,
+  ],
+  [
+    'nodes',
+    { tries: [{ name: 'cedar', address: 'x' }] },
+    /^warning .*answers, but is not connected/,
+  ],
+  ['nodes', { agent: down }, /^skipped/],
+  [
+    'clocks',
+    { agent: { status, nodes: [node('birch', 'connected', -300_000)] } },
+    /^warning .*birch is 5 min behind .*do: set the clock of this host/,
+  ],
+  [
+    'clocks',
+    {
+      agent: {
+        status,
+        nodes: [...nodes, node('cedar', 'connected', 60_000), node('oak', 'connected', 0)],
+      },
+    },
+    /^warning .*cedar is 60 s ahead .*do: set the clock there/,
+  ],
+  ['clocks', { agent: down }, /^skipped/],
+  ['pools', { overlaps: ['pool default overlaps eth0'] }, /^warning pool default overlaps/],
+  ['pools', { pools: [] }, /^skipped/],
+  [
+    'forwarding',
+    { switches: { ...well.switches, 'net.ipv4.ip_forward': '0' } },
+    /^problem this host does not forward IPv4.*do: sysctl -w net\.ipv4\.ip_forward=1/,
+  ],
+  [
+    'routes',
+    { routes: { count: 0, problem: 'cannot run ip' } },
+    /^problem cannot run ip .*iproute2/,
+  ],
+  ['firewall', { firewall: undefined }, /^skipped .*needs root/],
+  [
+    'firewall',
+    { firewall: [parseIptables('iptables-nft', '-P FORWARD DROP')] },
+    /^problem .*FORWARD .*DROP.* pool default.*do: .*iptables-nft -I FORWARD -s 10\.0\.0\.0\/16 /,
+  ],
+  ['routes', { agent: down, routes: { count: 0 } }, /^skipped/],
+  ['routes', { agent: waiting('route') }, /^problem for a route to 10\.0\.1\.0\/24/],
+  [
+    'routes',
+    { agent: { status: { ...status, routes: 'none' }, nodes }, routes: { count: 0 } },
+    /^warning this host has no routes .*--routes host-gw/,
+  ],
+  [
+    'bridges',
+    { ...withCni({ networks: [bridged] }), switches: proxied('0', '80') },
+    /^problem containers on cni0 .*do: sysctl -w net\.ipv4\.conf\.cni0\.proxy_arp=1 net\.ipv4\.neigh\.cni0\.proxy_delay=0$/,
+  ],
+  [
+    'bridges',
+    { ...withCni({ networks: [bridged] }), switches: proxied('1', '80') },
+    /^warning the first packet .*do: sysctl -w net\.ipv4\.neigh\.cni0\.proxy_delay=0/,
+  ],
+  ['bridges', { ...withCni({ networks: [bridged] }), switches: proxied('', '') }, /^skipped/],
+  [
+    'bridges',
+    { ...withCni({ networks: [{ ...bridged, pools: ['six'] }] }), pools: [pool, six] },
+    /^warning .*IPv6 has no proxy_arp .*do: use the ptp plugin/,
+  ],
+  ['plugin', withCni({ plugins: [] }), /^problem the plugin .* not found in .*\/opt\/cni\/bin/],
+  [
+    'plugin',
+    withCni({ plugins: [{ path: '/p', problem: 'EACCES' }] }),
+    /^problem \/p does not run: EACCES/,
+  ],
+  [
+    'plugin',
+    withCni({ plugins: [{ path: '/p', version: '0.9.0' }] }),
+    /^warning \/p has version 0\.9\.0/,
+  ],
+  ['plugin', withCni({ binDirs: [], plugins: [] }), /^skipped .* not mounted/],
+  ['networks', withCni({ confDirs: [], networks: [] }), /^skipped .* not mounted/],
+  ['networks', withCni({ networks: [] }), /^warning no network in \/etc\/cni\/net\.d/],
+  [
+    'networks',
+    withNetwork({ problem: 'it is no JSON' }),
+    /^problem .*pods\.conflist cannot be read/,
+  ],
+  [
+    'networks',
+    withNetwork({ missing: ['ptp'] }),
+    /^problem .*not installed: ptp .*containernetworking/,
+  ],
+  [
+    'networks',
+    withNetwork({ missing: ['hedgerow-ipam'] }),
+    /^problem (?!.*standard).*hedgerow install/,
+  ],
+  [
+    'routes',
+    {
+      config: { ...well.config, routes: 'host-gw' },
+      agent: { status: { ...status, routes: 'none' }, nodes },
+      routes: { count: 0 },
+    },
+    /^warning .*restart the agent/,
+  ],
+  [
+    'operators',
+    { agent: { status: { ...status, membershipWarnings: ['one operator'] } } },
+    /^warning one operator/,
+  ],
+  ['networks', withNetwork({ runDir: '/run/x' }), /^problem .*uses the run directory \/run\/x/],
+  [
+    'networks',
+    withNetwork({ pools: ['lan'] }),
+    /^problem .*unknown pools: lan .*do: use one of: default/,
+  ],
+  ['networks', withNetwork({ refusal: 'a key is wrong' }), /^problem .*conflist: a key is wrong/],
+];
+
+test('a host on which all is well has no problem, and each check says so', () => {
+  const { problems, warnings, findings } = diagnose(well);
+  expect({ problems, warnings }).toEqual({ problems: 0, warnings: 0 });
+  expect(new Set(findings.map(({ level }) => level))).toEqual(new Set(['ok']));
+  const bridges = diagnose({
+    ...well,
+    ...withCni({ networks: [bridged] }),
+    switches: proxied('1', '0'),
+  });
+  expect(bridges.problems + bridges.warnings).toBe(0);
+});
+
+describe('what is wrong is named, with what to do', () => {
+  test.each(cases)('%s %j', (name, change, expected) => {
+    const found = checks[name]?.({ ...well, ...change }) ?? [];
+    const said = found.map(({ level, message, todo }) => `${level} ${message} do: ${todo ?? ''}`);
+    expect(
+      said.find((text) => expected.test(text)),
+      said.join('\n'),
+    ).toBeDefined();
+  });
+
+  test('each check has a case', () => {
+    expect(new Set(cases.map(([name]) => name))).toEqual(new Set(Object.keys(checks)));
+  });
+});
+
+test('a diagnosis begins with what is wrong', () => {
+  const text = doctorText(diagnose({ ...well, agent: down, overlaps: ['x'] }), { colour: false });
+  expect(text).toMatch(
+    /^2 problems, 1 warning\n {2}PROBLEM {2}agent .*\n.*PROBLEM {2}port .*\n +do: /,
+  );
+  expect(text).toMatch(/\n {2}ok +networks {5}\/etc\/cni\/net\.d\/10-pods\.conflist$/);
+  expect(doctorText(diagnose(well), { colour: false })).toMatch(/^no problems found\n/);
+});
+
+test('a node without a quorum that still has addresses is only a warning', () => {
+  const low = waitingFor('space', 'no-quorum', { pool: 'default', free: 3 });
+  const { status: cutOff } = waiting('quorum');
+  const agent = { status: { ...cutOff, hasOpenBlock: true, waiting: [...cutOff.waiting, low] } };
+  expect(diagnose({ ...well, agent })).toMatchObject({ problems: 0, warnings: 2 });
+});
+
+test('a diagnosis counts the space of dead members, and ends with each command after its risk', () => {
+  const context = { nameOf: (member: string) => member, isOperator: false, holdDownMs: 86_400_000 };
+  const recovery = [
+    recoveryStep({ action: 'forget', members: ['cedar', 'elm'] }, context),
+    recoveryStep({ action: 'force-forget', members: ['fir', 'oak'] }, context),
+  ];
+  const dead = ['cedar', 'elm', 'oak'].map((name) => node(name, 'silent', 0));
+  const agent = { status: { ...status, recovery }, nodes: [...nodes, ...dead] };
+  const text = doctorText(diagnose({ ...well, agent }), { colour: false });
+  expect(text).toMatch(/warning +agent .* 3 unreachable members: 192 of pool default\n/);
+  expect(
+    text
+      .split('recovery steps\n')[1]
+      ?.split('\n')
+      .map((line) => line.trim()),
+  ).toEqual([
+    `1. ${recovery[0]?.summary}`,
+    `Risk: ${recovery[0]?.risk}`,
+    'hedgerow forget cedar --authority-key FILE',
+    'hedgerow forget elm --authority-key FILE',
+    `2. ${recovery[1]?.summary}`,
+    `Risk: ${recovery[1]?.risk}`,
+    'hedgerow forget fir oak --unsafe --authority-key FILE',
+  ]);
+});
+
+test('a disabled pool is a warning', () => {
+  const free = { committed: 0, reserve: 0 };
+  const pools = [{ ...pool, holdings: [], free, disabled: true as const }];
+  expect(checkAgent({ ...well, agent: { status: { ...status, pools } } })).toMatchObject([
+    { level: 'ok' },
+    { level: 'warning', message: expect.stringContaining('pool default is disabled') },
+  ]);
+});

@@ -1,0 +1,34 @@
+/** A diagnosis for people. */
+
+import { recoveryLines } from '../text/recoveryText.ts';
+import { plural, type Screen, type Tone, tint } from '../text/terminal.ts';
+import type { Diagnosis } from './diagnose.ts';
+import type { Diagnosed } from './findings.ts';
+
+const signs: Readonly<Record<Diagnosed['level'], readonly [string, Tone]>> = {
+  problem: ['PROBLEM', 'bad'],
+  warning: ['warning', 'doubtful'],
+  skipped: ['skipped', 'quiet'],
+  ok: ['ok', 'good'],
+};
+
+/** A line for each finding, and one below it that says what to do; then the recovery plan. */
+export function doctorText(
+  { problems, warnings, findings, recovery }: Diagnosis,
+  { colour }: Screen,
+): string {
+  const width = Math.max(...findings.map(({ check }) => check.length));
+  const lines = findings.flatMap(({ level, check, message, todo }) => {
+    const [sign, tone] = signs[level];
+    const line = `  ${tint(sign.padEnd(7), tone, colour)}  ${check.padEnd(width)}  ${message}`;
+    return todo === undefined ? [line] : [line, `${' '.repeat(width + 13)}do: ${todo}`];
+  });
+  const found = [
+    ...(problems > 0 ? [plural(problems, 'problem')] : []),
+    ...(warnings > 0 ? [plural(warnings, 'warning')] : []),
+  ];
+  const plan = recovery === undefined ? [] : ['', 'recovery steps', ...recoveryLines(recovery)];
+  return [found.length === 0 ? 'no problems found' : found.join(', '), ...lines, ...plan].join(
+    '\n',
+  );
+}

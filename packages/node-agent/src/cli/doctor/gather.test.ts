@@ -1,0 +1,78 @@
+import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { envIn, runCommand } from '../testCli.ts';
+import type { Diagnosis } from './diagnose.ts';
+import { gatherCni } from './gatherCni.ts';
+
+let base = '';
+beforeEach(() => {
+  base = mkdtempSync(join(tmpdir(), 'hg-doctor-'));
+  for (const name of ['bin', 'net.d']) mkdirSync(join(base, name));
+  writeFileSync(join(base, 'config.yaml'), '');
+});
+afterEach(() => rmSync(base, { recursive: true, force: true }));
+
+/** A plugin that says its version, and refuses every network. */
+const plugin = `#!/bin/sh
+[ -n "$CNI_COMMAND" ] || { echo "CNI hedgerow-ipam plugin v9.9.9" >&2; exit 0; }
+grep -q '"cniVersion":"1.1.0"' && echo '{"msg":"no block","details":"start it"}'
+exit 1
+`;
+
+function install(name: string, text: string): void {
+  writeFileSync(join(base, 'bin', name), text);
+  chmodSync(join(base, 'bin', name), 0o755);
+}
+
+function places() {
+  return { binDirs: [join(base, 'bin'), join(base, 'none')], confDirs: [join(base, 'net.d')] };
+}
+
+test('networks of ours are found among those of others, and asked by the plugin how they are', async () => {
+  install('hedgerow-ipam', plugin);
+  install('bridge', '');
+  const write = (name: string, content: unknown): void =>
+    writeFileSync(join(base, 'net.d', name), JSON.stringify(content));
+  const ipam = { type: 'hedgerow-ipam', pools: ['lan'] };
+  write('10-a.conflist', { name: 'a', plugins: [{ type: 'bridge', ipam }, { type: 'portmap' }] });
+  write('20-b.conf', { name: 'b', type: 'bridge', bridge: 'br0', ipam: { type: 'host-local' } });
+  write('30-c.conf', { name: 'c', type: 'bridge', bridge: 'br1', ipam: { type: 'hedgerow-ipam' } });
+  write('40-d.conf', { type: 'bridge', ipam });
+  const { plugins, networks } = await gatherCni(places());
+  expect(plugins).toEqual([{ path: join(base, 'bin', 'hedgerow-ipam'), version: '9.9.9' }]);
+  const refusal = 'no block: start it';
+  const file = (name: string): string => join(base, 'net.d', name);
+  expect(networks).toEqual([
+    { file: file('10-a.conflist'), pools: ['lan'], missing: ['portmap'], bridge: 'cni0', refusal },
+    { file: file('30-c.conf'), pools: ['default'], missing: [], bridge: 'br1', refusal },
+    {
+      file: file('40-d.conf'),
+      pools: [],
+      missing: [],
+      problem: 'it is not a network configuration',
+    },
+  ]);
+});
+
+test('a plugin that does not run is one', async () => {
+  install('hedgerow-ipam', 'no program\n');
+  const { plugins } = await gatherCni(places());
+  expect(plugins).toMatchObject([{ problem: expect.any(String) }]);
+});
+
+test('hedgerow doctor works where nothing is, says so, and fails', async () => {
+  const server = createServer().listen(0, '127.0.0.1');
+  await new Promise((resolve) => server.once('listening', resolve));
+  const { port } = server.address() as { port: number };
+  const places = ['--bin-dir', join(base, 'bin'), '--conf-dir', join(base, 'none')];
+  const env = { ...envIn(base), HEDGEROW_LISTEN: `/ip4/0.0.0.0/tcp/${port}` };
+  const { code, out } = await runCommand(['--json', 'doctor', ...places], env);
+  server.close();
+  const { problems, findings } = JSON.parse(out) as Diagnosis;
+  const bad = findings.filter(({ level }) => level === 'problem').map(({ check }) => check);
+  expect(bad).toEqual(expect.arrayContaining(['agent', 'port', 'plugin']));
+  expect({ code, problems }).toEqual({ code: 1, problems: bad.length });
+});

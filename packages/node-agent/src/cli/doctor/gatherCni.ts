@@ -1,0 +1,108 @@
+/** What container runtimes would find: copies of the plugin, and networks that take their addresses from it. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import * as z from 'zod';
+import { readInputBytes } from '../../support/inputFile.ts';
+import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
+import { runProgram } from './runProgram.ts';
+
+const ours = 'hedgerow-ipam';
+
+const plugin = z.looseObject({
+  type: z.string(),
+  bridge: z.string().optional(),
+  ipam: z
+    .looseObject({
+      type: z.string().optional(),
+      pools: z.array(z.string()).optional(),
+      runDir: z.string().optional(),
+    })
+    .optional(),
+});
+/** A list, or a single plugin as older runtimes have it. */
+const network = z.union([
+  z.looseObject({ name: z.string(), plugins: z.array(plugin).min(1) }),
+  plugin.extend({ name: z.string() }).transform((one) => ({ name: one.name, plugins: [one] })),
+]);
+
+type Plugin = z.infer<typeof plugin>;
+
+/** Where to look. */
+export interface CniPlaces {
+  readonly binDirs: readonly string[];
+  readonly confDirs: readonly string[];
+}
+
+/** Runs each copy of the plugin, and asks the first how each network is. */
+export async function gatherCni({ binDirs, confDirs }: CniPlaces): Promise<CniFacts> {
+  const paths = binDirs
+    .map((directory) => join(directory, ours))
+    .filter((path) => existsSync(path));
+  const plugins = await Promise.all(paths.map(aboutPlugin));
+  const working = plugins.find(({ problem }) => problem === undefined)?.path;
+  const files = confDirs.flatMap(networkFiles);
+  const networks = await Promise.all(files.map((file) => aboutNetwork(file, binDirs, working)));
+  return { binDirs, confDirs, plugins, networks: networks.flatMap((each) => each ?? []) };
+}
+
+/** Without a verb it says what it is. */
+async function aboutPlugin(path: string): Promise<PluginFacts> {
+  const { stderr, problem } = await runProgram(path, {}, '');
+  const version = / v(\S+)/.exec(stderr)?.[1];
+  if (problem !== undefined) return { path, problem };
+  return version === undefined
+    ? { path, problem: 'it does not report its version' }
+    : { path, version };
+}
+
+function networkFiles(directory: string): readonly string[] {
+  try {
+    const names = readdirSync(directory).filter((name) => /\.(conflist|conf|json)$/.test(name));
+    return names.sort().map((name) => join(directory, name));
+  } catch {
+    return [];
+  }
+}
+
+/** Undefined for a network of others. */
+async function aboutNetwork(
+  file: string,
+  binDirs: readonly string[],
+  program: string | undefined,
+): Promise<NetworkFacts | undefined> {
+  const nothing = { file, pools: [], missing: [] };
+  let text = '';
+  try {
+    text = readInputBytes(file, 'network file').toString();
+    if (!text.includes(ours)) return undefined;
+    const { name, plugins } = network.parse(JSON.parse(text));
+    const main = plugins.find(({ ipam }) => ipam?.type === ours);
+    if (main === undefined) return undefined;
+    const types = plugins.flatMap(({ type, ipam }) => [type, ...(ipam?.type ? [ipam.type] : [])]);
+    const isThere = (type: string): boolean =>
+      binDirs.some((directory) => existsSync(join(directory, type)));
+    const { pools = ['default'], runDir } = main.ipam ?? {};
+    const refusal = program === undefined ? undefined : await statusOf(program, name, main);
+    return {
+      file,
+      pools,
+      missing: [...new Set(types)].filter((type) => !isThere(type)),
+      ...(runDir === undefined ? {} : { runDir }),
+      ...(main.type === 'bridge' ? { bridge: main.bridge ?? 'cni0' } : {}),
+      ...(refusal === undefined ? {} : { refusal }),
+    };
+  } catch (error) {
+    const isShape = error instanceof z.ZodError;
+    const problem = isShape ? 'it is not a network configuration' : (error as Error).message;
+    return { ...nothing, problem };
+  }
+}
+
+/** What the plugin itself says of the network's keys, the run directory and the pools. Only 1.1.0 has that question. */
+async function statusOf(path: string, name: string, main: Plugin): Promise<string | undefined> {
+  const input = JSON.stringify({ ...main, name, cniVersion: '1.1.0' });
+  const { stdout, problem } = await runProgram(path, { CNI_COMMAND: 'STATUS' }, input);
+  if (problem !== undefined || stdout.trim() === '') return problem;
+  const { msg = '', details = '' } = JSON.parse(stdout) as Readonly<Record<string, string>>;
+  return details === '' ? msg : `${msg}: ${details}`;
+}

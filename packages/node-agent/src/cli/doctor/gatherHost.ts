@@ -1,0 +1,111 @@
+/** The host's directories, pools and routes. */
+import { existsSync, readFileSync, statfsSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
+import {
+  checkHeard,
+  listPools,
+  maxPoolFileBytes,
+  parsePoolFile,
+  poolFilePath,
+  readAgentFile,
+  runPlace,
+  tryWriting,
+  unwritableText,
+} from '@hedgerow/core/claims';
+import type { FencedPool } from '@hedgerow/core/internal/fence';
+import type { Pool } from '@hedgerow/core/pool';
+import {
+  hostRoutes,
+  isPodBridge,
+  neighbourhood,
+  overlapWarnings,
+  strayWarnings,
+  tableOf,
+} from '../../host/routes/index.ts';
+import { nodeFiles, readBootId, readUptimeSeconds, rootProblem } from '../../rundir/index.ts';
+import type { DirectoryFacts, Facts } from './facts.ts';
+
+/** A directory of the agent, as the user sees it who asks. `look`: what else may be wrong with it. */
+export function aboutDirectory(path: string, look: () => string | undefined): DirectoryFacts {
+  const isThere = existsSync(path);
+  if (!isThere) return { isThere, disk: diskOf(path) };
+  const [owner, user] = [statSync(path).uid, process.geteuid?.() ?? 0];
+  const problem =
+    owner === user
+      ? look()
+      : `${path} belongs to user ${owner}, and this is user ${user}: run this as that user`;
+  return { isThere, disk: diskOf(path), ...(problem === undefined ? {} : { problem }) };
+}
+
+function diskOf(path: string): NonNullable<DirectoryFacts['disk']> {
+  let there = path;
+  while (!existsSync(there)) there = dirname(there);
+  const { bavail, bsize, files, ffree } = statfsSync(there);
+  // Some file systems make inodes as they are needed, and count none.
+  return { freeBytes: bavail * bsize, freeFiles: files === 0 ? Number.MAX_SAFE_INTEGER : ffree };
+}
+
+/** What is wrong with the run directory, beside its owner. */
+export function runProblem(run: string): string | undefined {
+  const problem = rootProblem(nodeFiles, run);
+  if (problem !== undefined) return `the run directory ${run} ${problem}`;
+  const place = runPlace(run, readBootId());
+  if (place === undefined || !existsSync(place.boot)) return undefined;
+  const error = tryWriting(nodeFiles, place);
+  return error === undefined ? undefined : unwritableText(error);
+}
+
+/** The pools that the agent wrote down on this boot; they stay while it is down. */
+export function poolsIn(run: string): readonly FencedPool[] {
+  const place = runPlace(run, readBootId());
+  const names = place === undefined ? 'ENOENT' : listPools(nodeFiles, place);
+  if (place === undefined || typeof names === 'string') return [];
+  return names.flatMap((name) => {
+    const read = nodeFiles.readText(poolFilePath(place, name), maxPoolFileBytes);
+    if (typeof read === 'string' || !parsePoolFile(read.text).ok) return [];
+    return [JSON.parse(read.text) as FencedPool];
+  });
+}
+
+/** True if the plugin would refuse an ADD because the agent has not confirmed its blocks. */
+export function isUnconfirmed(run: string): boolean {
+  const agent = readAgentFile(nodeFiles, run);
+  if (typeof agent === 'string' || !agent.ok) return false;
+  return !checkHeard({ bootId: readBootId, uptimeSeconds: readUptimeSeconds }, agent.value).ok;
+}
+
+/** Where pools meet networks of this host; nothing where nobody can tell. */
+export async function overlapsOf(pools: readonly FencedPool[]): Promise<readonly string[]> {
+  try {
+    const near = await neighbourhood();
+    const networks = near.networks.filter((one) => !pools.some((pool) => isPodBridge(one, pool)));
+    const migrating = pools.flatMap(({ name, fenced }) => (fenced === undefined ? [] : [name]));
+    const overlaps = overlapWarnings(pools, { ...near, networks }, await hostRoutes(), migrating);
+    // Which routes are of others is known with the pools.
+    return pools.length === 0 ? overlaps : [...overlaps, ...(await strayWarnings(pools))];
+  } catch {
+    return [];
+  }
+}
+
+/** The routes into these pools that agents wrote here. */
+export async function routesHere(pools: readonly Pool[]): Promise<Facts['routes']> {
+  try {
+    return { count: (await tableOf(() => pools).list()).length };
+  } catch (error) {
+    return { count: 0, problem: (error as Error).message };
+  }
+}
+
+/** Switches of the kernel, by the names that sysctl(8) knows. */
+export function readSwitches(names: readonly string[]): Facts['switches'] {
+  return Object.fromEntries(names.map((name) => [name, readSwitch(name)]));
+}
+
+function readSwitch(name: string): string {
+  try {
+    return readFileSync(`/proc/sys/${name.replaceAll('.', '/')}`, 'utf8').trim();
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,101 @@
+/** The host's side of the network: without it containers have addresses and reach nobody. */
+import { plural, shellWord } from '../text/terminal.ts';
+import type { Facts } from './facts.ts';
+import { type Finding, fine, problem, skipped, warning } from './findings.ts';
+
+/** What lets a host pass on packets, by address family. */
+export const forwardingSwitches = {
+  4: 'net.ipv4.ip_forward',
+  6: 'net.ipv6.conf.all.forwarding',
+} as const;
+
+/** Whether a bridge answers for containers elsewhere, and how soon. */
+export function bridgeSwitches(bridge: string): { readonly arp: string; readonly delay: string } {
+  return {
+    arp: `net.ipv4.conf.${bridge}.proxy_arp`,
+    delay: `net.ipv4.neigh.${bridge}.proxy_delay`,
+  };
+}
+
+function familyOf({ prefix }: { readonly prefix: string }): 4 | 6 {
+  return prefix.includes(':') ? 6 : 4;
+}
+
+/** Are the addresses of a pool somebody else's here? */
+export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
+  if (overlaps.length > 0) return overlaps.map((text) => warning(text));
+  if (pools.length === 0)
+    return [skipped('skipped: the agent has not run since boot, so the pools are unknown')];
+  return [fine('no pool overlaps another network of this host')];
+}
+
+/** Does this host forward packets of the pools' families? */
+export function checkForwarding({ pools, switches }: Facts): readonly Finding[] {
+  const routed = pools.filter(({ routes }) => routes !== 'none');
+  const families = new Set(routed.map(familyOf));
+  if (families.size === 0) families.add(4);
+  return [...families].sort().map((family) => {
+    const name = forwardingSwitches[family];
+    if (switches[name] !== '0') return fine(`${name} is on`);
+    const todo = `sysctl -w ${name}=1, and to make it permanent: echo ${name}=1 >>/etc/sysctl.d/90-hedgerow.conf`;
+    return problem(
+      `this host does not forward IPv${family}: its containers cannot reach other hosts`,
+      todo,
+    );
+  });
+}
+
+/** Do packets find the containers of other nodes? */
+export function checkRoutes({ agent, config, routes }: Facts): readonly Finding[] {
+  if (routes.problem !== undefined) return [problem(routes.problem, 'install iproute2')];
+  const others = agent.nodes?.filter(({ state, owned }) => state !== 'here' && owned.length > 0);
+  const missing = agent.status?.waiting.filter(({ code }) => code.startsWith('route')) ?? [];
+  if (missing.length > 0) return missing.map(({ message }) => problem(message));
+  const mode = agent.status?.routes ?? config.routes;
+  if (mode === 'host-gw' || routes.count > 0) {
+    return [fine(`containers of other nodes are reached by ${plural(routes.count, 'route')}`)];
+  }
+  if (others === undefined)
+    return [skipped('skipped: the space of other nodes is known only while the agent runs')];
+  if (others.length === 0) return [fine('no other node has containers')];
+  const todo =
+    config.routes === 'host-gw'
+      ? 'restart the agent: the configuration has routes: host-gw, but the agent was started without it'
+      : 'start the agents with --routes host-gw, unless your own network routes the pools';
+  return [warning('this host has no routes to the containers of other nodes', todo)];
+}
+
+/** On a bridge containers take those of other nodes for neighbours: somebody must answer for them. */
+export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[] {
+  const bridged = cni.networks.flatMap(({ bridge, pools: names }) => {
+    const shared = pools.filter((p) => names.includes(p.name) && p.subnet === 'pool');
+    return bridge === undefined ? [] : [{ bridge, shared: shared.filter((p) => !p.routes) }];
+  });
+  return bridged.flatMap(({ bridge, shared }) => {
+    const { arp, delay } = bridgeSwitches(bridge);
+    const six = shared.filter((pool) => familyOf(pool) === 6);
+    const findings = six.map(({ name }) =>
+      warning(
+        `containers on ${bridge} cannot reach those of other nodes in pool ${name}: IPv6 has no proxy_arp`,
+        'use the ptp plugin for this network',
+      ),
+    );
+    if (six.length === shared.length) return findings;
+    const isSlow = !['0', ''].includes(switches[delay] ?? '');
+    if (switches[arp] === '') {
+      return [...findings, skipped(`the bridge ${bridge} is created with its first container`)];
+    }
+    if (switches[arp] === '0') {
+      const message = `containers on ${bridge} cannot reach those of other nodes`;
+      return [
+        ...findings,
+        problem(message, `sysctl -w ${shellWord(arp)}=1${isSlow ? ` ${shellWord(delay)}=0` : ''}`),
+      ];
+    }
+    if (isSlow) {
+      const message = `the first packet from ${bridge} to each container of another node waits up to 0.8 s`;
+      return [...findings, warning(message, `sysctl -w ${shellWord(delay)}=0`)];
+    }
+    return [...findings, fine(`${bridge} answers ARP for containers of other nodes`)];
+  });
+}

@@ -1,0 +1,146 @@
+/**
+ * Draws the map in a terminal: a cell for each equal part of a pool, with the letter of the member that has most of it,
+ * and under it how it is used.
+ */
+import { addressAt, formatAddress, prefixOf, sizeOf } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { type Badge, badgesOf } from '../../api/map/badges.ts';
+import type { NodeReport } from '../../contract/nodes.ts';
+import type { MapReport, MapShare, PoolMap } from '../../contract/status.ts';
+import { type Cell, cellsOf } from './mapCells.ts';
+import { amount, paint, plural, type Screen, shortId, table, tint } from './terminal.ts';
+
+/** What a picture is drawn from. */
+export interface Drawn extends MapReport {
+  /** Of an agent that knows its members; without them nothing is known of use. */
+  readonly nodes?: readonly NodeReport[];
+}
+
+const maxRows = 4;
+const lineColumns = 64;
+/** Rows are as many cells as find room, in steps that leave round addresses at their start. */
+const step = 16;
+
+/** What signs mean: all but the last stand under the letters. */
+const signs: Readonly<Record<string, string>> = {
+  '1-9': 'tenths of its open blocks are in use',
+  '#': 'full',
+  '-': 'in use, but static, excluded, fenced, outside the ranges or disabled',
+  '~': 'in hold-down: a forgotten node owned it',
+  x: 'its node is unreachable',
+  '!': 'disputed: granted to two members',
+};
+
+/** The picture, ready to print, without a final newline. */
+export function mapText(report: Drawn, screen: Screen): string {
+  const badges = badgesFor(report);
+  const pools = report.pools.map((pool) => poolText(pool, report, badges, screen));
+  return pools.length === 0 ? 'no such pool' : pools.join('\n\n');
+}
+
+/** Only the letters of a pool, in one line: for pictures that change while one looks. */
+export function mapLine(report: Drawn, pool: PoolMap, { colour }: Screen): string {
+  const badges = badgesFor(report);
+  const cells = cellsOf(pool, Math.min(blocksOf(pool), lineColumns));
+  return cells.map((cell) => letterOf(cell, badges, colour)).join('');
+}
+
+type Badges = ReadonlyMap<MemberId, Badge>;
+
+/** Of all members where they are known: a picture of one pool has the letters of the whole. */
+function badgesFor({ pools, nodes = [] }: Drawn): Badges {
+  const known = [...nodes, ...pools.flatMap(({ shares }) => shares)];
+  const names = new Map(known.map(({ member, name }) => [member, name]));
+  return badgesOf(names.keys(), names);
+}
+
+function blocksOf(pool: PoolMap): number {
+  const bits = pool.blockLength - prefixOf(pool.prefix).length;
+  return 2 ** Math.min(Math.max(bits, 0), 30);
+}
+
+function poolText(pool: PoolMap, report: Drawn, badges: Badges, screen: Screen): string {
+  const prefix = prefixOf(pool.prefix);
+  const { width = 80, colour } = screen;
+  const late = addressAt(prefix, (sizeOf(prefix) * 3n) / 4n);
+  const room = width - (late === undefined ? 0 : formatAddress(late).length) - 4;
+  const columns = Math.max(step, Math.floor(room / step) * step);
+  const most = 2 ** Math.floor(Math.log2(columns * maxRows));
+  const cells = cellsOf(pool, Math.min(blocksOf(pool), most), report.nodes);
+  const states = new Map(report.nodes?.map(({ member, state }) => [member, state]));
+  const uses = cells.map((cell) => useSign(cell, states));
+  const rows: string[][] = [];
+  for (let at = 0; at < cells.length; at += columns) {
+    const first = addressAt(prefix, (sizeOf(prefix) / BigInt(cells.length)) * BigInt(at));
+    const row = cells.slice(at, at + columns).map((cell) => letterOf(cell, badges, colour));
+    rows.push([first === undefined ? '' : formatAddress(first), row.join('')]);
+    const under = uses.slice(at, at + columns).join('');
+    if (under.trim() !== '') rows.push(['', under]);
+  }
+  const cell = `one cell is a /${prefix.length + Math.log2(cells.length)}`;
+  const title = `${pool.name}  ${pool.prefix}  ${plural(pool.pieces.length, 'prefix')}, ${cell}`;
+  const legend = [...pool.shares].sort((a, b) => orderOf(a, badges) - orderOf(b, badges));
+  const shares = legend.map((share) => shareRow(share, pool, report, badges, colour));
+  return [title, table(rows), ...keyOf(uses, cells), table(shares), ...rangeNote(pool)].join('\n');
+}
+
+function rangeNote({ range }: PoolMap): readonly string[] {
+  if (range === undefined) return [];
+  return [
+    `  The shares count the whole prefix. Only ${range.join(', ')} is allocated automatically.`,
+  ];
+}
+
+/** As people look for a letter: capitals first, then small ones, then digits. */
+function orderOf({ member }: MapShare, badges: Badges): number {
+  const letter = badges.get(member)?.letter ?? '';
+  return letter.charCodeAt(0) + (/\d/.test(letter) ? 256 : 0);
+}
+
+function letterOf({ owner, disputed }: Cell, badges: Badges, colour: boolean): string {
+  if (disputed) return tint('!', 'bad', colour);
+  const badge = owner === undefined ? undefined : badges.get(owner);
+  return paint(badge?.letter ?? '.', badge?.colour, colour);
+}
+
+/** How a cell is used: a space where nothing of it is, or nobody knows. */
+function useSign(
+  { owner, used, usable, isWithheld, rests }: Cell,
+  states: ReadonlyMap<MemberId, NodeReport['state']>,
+): string {
+  const state = owner === undefined ? undefined : states.get(owner);
+  if (state === 'silent' || state === 'gone') return 'x';
+  if (used === 0 && isWithheld) return '-';
+  if (used === 0) return rests ? '~' : ' ';
+  if (used >= usable) return '#';
+  return `${Math.max(1, Math.floor((10 * used) / usable))}`;
+}
+
+/** What the signs mean that are there. */
+function keyOf(uses: readonly string[], cells: readonly Cell[]): readonly string[] {
+  const there = new Set(uses.map((use) => (/\d/.test(use) ? '1-9' : use)));
+  if (cells.some(({ disputed }) => disputed)) there.add('!');
+  const known = Object.entries(signs).filter(([sign]) => there.has(sign));
+  return known.length === 0 ? [] : [table(known)];
+}
+
+function shareRow(
+  { member, name, share, addresses }: MapShare,
+  pool: PoolMap,
+  { member: self, nodes = [] }: Drawn,
+  badges: Badges,
+  colour: boolean,
+): readonly string[] {
+  const badge = badges.get(member);
+  const node = nodes.find((each) => each.member === member);
+  const used = node?.told?.pools.find((each) => each.pool === pool.name)?.used;
+  const states = { here: '', connected: '', silent: 'unreachable', gone: 'gone', apart: '' };
+  return [
+    paint(badge?.letter ?? '.', badge?.colour, colour),
+    `${name || '?'}${member === self ? ' (this node)' : ''}`,
+    `${(share * 100).toFixed(1)} %`,
+    amount(addresses),
+    used === undefined ? tint(states[node?.state ?? 'here'], 'doubtful', colour) : `${used} in use`,
+    shortId(member),
+  ];
+}

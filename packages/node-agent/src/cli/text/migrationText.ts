@@ -1,0 +1,96 @@
+/** A migration for people: what is fenced, why, and what to run next. */
+import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
+import { amount, shortId, table } from './terminal.ts';
+
+/** Of a longer list only so many are printed. */
+const maxListed = 6;
+
+const stages: Readonly<Record<MigratingMember['stage'], string>> = {
+  none: 'not imported',
+  importing: 'import not finished',
+  imported: 'imported',
+  returned: 'import undone',
+};
+
+/** Text of `hedgerow migration status`, without a final newline. */
+export function migrationsText(reports: readonly MigrationReport[]): string {
+  return reports.map(migrationText).join('\n\n') || 'No pool has had a migration.';
+}
+
+/** Text of one migration, without a final newline. */
+export function migrationText(report: MigrationReport): string {
+  const { pool, state, range, fencedAddresses, members } = report;
+  const count = fencedAddresses === 1 ? '1 address is' : `${amount(fencedAddresses)} addresses are`;
+  const fenced = fencedAddresses === 0 ? 'nothing is' : count;
+  const isOpen = state === 'open';
+  const rows = members
+    .filter(({ held }) => isOpen || held.length > 0)
+    .map((each) => rowOf(each, isOpen));
+  return [
+    `migration of pool ${pool}  ${state}: ${fenced} fenced on this node`,
+    ...(isOpen ? [`  The old allocator may still use ${listed(range)}.`] : []),
+    ...(rows.length === 0 ? [] : [table(rows)]),
+    ...adviceFor(report).map((line) => `  ${line}`),
+  ].join('\n');
+}
+
+function rowOf(member: MigratingMember, isOpen: boolean): readonly string[] {
+  const { stage, isConfirmed, isGone, own, heldByHost } = member;
+  const held = heldByContainers(member);
+  const facts = [
+    ...(isGone ? ['no longer a member'] : isOpen ? [stages[stage]] : []),
+    ...(isConfirmed || isGone ? [] : ['has not confirmed the fence']),
+    ...(own.length === 0 ? [] : [`allocates in ${listed(own)}`]),
+    ...(held.length === 0 ? [] : [`old containers hold ${listed(held)}`]),
+    ...(heldByHost === undefined ? [] : [`its host has ${listed(heldByHost)}`]),
+  ];
+  return [nameOf(member), facts.join('; ')];
+}
+
+function heldByContainers({ held, heldByHost }: MigratingMember): readonly string[] {
+  return held.filter((address) => !heldByHost?.includes(address));
+}
+
+function adviceFor({ pool, state, members }: MigrationReport): readonly string[] {
+  const end = `"hedgerow migration end ${pool}" on an operator node`;
+  const names = (matches: (member: MigratingMember) => boolean): string =>
+    listed(members.filter(matches).map(nameOf));
+  const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
+  const behind = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
+  const resumed = names(({ stage, held }) => stage === 'importing' && held.length > 0);
+  const gone = names(({ isGone }) => isGone);
+  const isHeld = members.some((each) => heldByContainers(each).length > 0 && !each.isGone);
+  const isOnHost = members.some(({ heldByHost, isGone }) => heldByHost !== undefined && !isGone);
+  const next =
+    behind === '' ? 'When no other machine uses' : `Import on ${behind}. When no machine uses`;
+  const lines: readonly (readonly [boolean, string])[] = [
+    [
+      unconfirmed !== '',
+      `No space of this pool goes to ${unconfirmed} without a confirmation. If none arrives, start or upgrade the agent there.`,
+    ],
+    [
+      state === 'open' && resumed !== '',
+      `If the import on ${resumed} had finished, the old allocator has allocated there since. Check that the runtime reads the rewritten file, then import again.`,
+    ],
+    [state === 'open', `${next} the old allocator, run ${end}.`],
+    [
+      isHeld,
+      'Held addresses are released when their containers end, or by "hedgerow migration release ADDRESS" on their node.',
+    ],
+    [
+      state === 'ended' && isOnHost,
+      `A host's address, such as the gateway on a bridge, stays fenced while the host has it. If it is permanent, run "hedgerow pool set ${pool} exclude+=ADDRESS", then "hedgerow migration release ADDRESS" on its node.`,
+    ],
+    [state === 'ended' && gone !== '', `If the containers of ${gone} have ended, run ${end}.`],
+  ];
+  return lines.filter(([applies]) => applies).map(([, line]) => line);
+}
+
+function nameOf({ member, name }: MigratingMember): string {
+  return name || shortId(member);
+}
+
+function listed(items: readonly string[]): string {
+  const more = items.length - maxListed;
+  return `${items.slice(0, maxListed).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}

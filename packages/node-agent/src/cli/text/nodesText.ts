@@ -1,0 +1,110 @@
+/** All members in a table, what is wrong first. */
+import type { NodeReport } from '../../contract/nodes.ts';
+import type { PeerStatus, Status } from '../../contract/status.ts';
+import { plural, type Screen, shortId, timeText, tint, titled } from './terminal.ts';
+
+/** A person reads no more; the rest is in `member ls`. */
+const maxRows = 20;
+
+const order = ['gone', 'silent', 'here', 'connected', 'apart'];
+
+/** The members of a cluster, with how each uses its addresses as far as this node can know. */
+export function nodesText(
+  { peers, member, name }: Pick<Status, 'peers' | 'member' | 'name'>,
+  nodes: readonly NodeReport[] | undefined,
+  { colour }: Screen,
+): string {
+  const all = nodes ?? plainNodes({ peers, member, name });
+  const sorted = [...all].sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
+  const rows = sorted.slice(0, maxRows).map((node) => {
+    const peer = peers.find((each) => each.member === node.member);
+    const { version = '', upMs } = node.told ?? {};
+    return [
+      node.name || '?',
+      stateText(node, peer, colour),
+      node.zone,
+      useText(node),
+      version,
+      upMs === undefined ? '' : timeText(upMs),
+      shortId(node.member),
+    ];
+  });
+  // Names say what they are; a title above them would push the states of short ones away.
+  const titles = ['', 'STATE', 'ZONE', 'IN USE', 'VERSION', 'UP', 'ID'];
+  const more = all.length - rows.length;
+  const end = more > 0 ? `\n  and ${more} more: hedgerow member ls` : '';
+  return `${plural(all.length, 'node')}${totalText(all)}\n${titled(titles, rows)}${end}`;
+}
+
+/** What an agent of an older version tells: who is heard. */
+function plainNodes({
+  peers,
+  member,
+  name,
+}: Pick<Status, 'peers' | 'member' | 'name'>): readonly NodeReport[] {
+  const plain = { zone: '', dial: [], owned: [] };
+  const others = peers.map((peer): NodeReport => {
+    const unheard = peer.apart === true ? 'apart' : 'silent';
+    const state = peer.gone === true ? 'gone' : peer.connected ? 'connected' : unheard;
+    return { ...plain, member: peer.member, name: peer.name, state };
+  });
+  return [{ ...plain, member, name, state: 'here' }, ...others];
+}
+
+function totalText(nodes: readonly NodeReport[]): string {
+  const told = nodes.filter((node) => node.told !== undefined);
+  if (told.length === 0) return '';
+  const used = told.reduce((sum, node) => sum + (usedBy(node)?.used ?? 0), 0);
+  const where = told.length === nodes.length ? '' : ` on the ${told.length} that reported`;
+  return `, ${used} ${used === 1 ? 'address' : 'addresses'} in use${where}`;
+}
+
+function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: boolean): string {
+  const heard = peer?.lastHeardMs ?? null;
+  if (peer?.revoked === true && state !== 'gone') {
+    return tint('revoked: forget it once it is off', 'bad', colour);
+  }
+  const ago = heard === null ? 'no contact yet' : `last contact ${timeText(heard)} ago`;
+  switch (state) {
+    case 'here':
+      return 'this node';
+    case 'connected':
+      return 'connected';
+    case 'apart':
+      return tint('no direct connection needed', 'quiet', colour);
+    case 'gone':
+      return tint(peer === undefined ? 'gone' : 'gone, but still running', 'bad', colour);
+    default:
+      return tint(`unreachable, ${ago}${countdownText(peer)}`, 'doubtful', colour);
+  }
+}
+
+function countdownText(peer: PeerStatus | undefined): string {
+  if (peer?.forgetInMs === undefined) return '';
+  return peer.forgetInMs === 0
+    ? '; due to be forgotten'
+    : `; will be forgotten in ${timeText(peer.forgetInMs)}`;
+}
+
+/** Of all pools together: `24 of 61`, of those that containers may have at once. */
+function useText(node: NodeReport): string {
+  const use = usedBy(node);
+  if (use === undefined) return '';
+  const blocks = node.told?.pools.flatMap((pool) => pool.blocks) ?? [];
+  // A disabled or static pool has no free address, and is not full.
+  const isWithheld =
+    use.free === 0 &&
+    blocks.length > 0 &&
+    !blocks.some(({ used, usable }) => used > 0 && usable > 0) &&
+    use.used > 0;
+  return isWithheld ? `${use.used}` : `${use.used} of ${use.used + use.free}`;
+}
+
+function usedBy({
+  told,
+}: NodeReport): { readonly used: number; readonly free: number } | undefined {
+  return told?.pools.reduce(
+    (sum, { used, free }) => ({ used: sum.used + used, free: sum.free + free }),
+    { used: 0, free: 0 },
+  );
+}

@@ -1,0 +1,62 @@
+import { expect, test } from 'vitest';
+import type { BlockUse, NodeReport } from '../../contract/nodes.ts';
+import { scatteredText, strandedText } from './scattered.ts';
+
+function node(
+  name: string,
+  free: number,
+  more: Partial<NodeReport> = {},
+  use: BlockUse['use'] = 'committed',
+): NodeReport {
+  const blocks = [{ prefix: '10.0.0.0/28', use, used: 3, usable: 16 }];
+  const told = {
+    version: '1',
+    upMs: 1,
+    clockAheadMs: 0,
+    pools: [{ pool: 'p', used: 3, free, blocks }],
+  };
+  return { member: name, name, zone: '', state: 'connected', dial: [], owned: [], told, ...more };
+}
+
+test('says how much is scattered, once nobody has anything in reserve', () => {
+  const nodes = [
+    node('a', 5, { state: 'here' }),
+    node('b', 0),
+    node('c', 2),
+    node('d', 9, { state: 'silent' }),
+  ];
+  const text =
+    '  no node has a block in reserve; 7 free addresses are scattered over open blocks of 2 nodes';
+  expect(scatteredText('p', nodes)).toBe(text);
+  expect(scatteredText('p', [node('a', 0), node('b', 0)])).toMatch(/no node has a free address/);
+  expect(scatteredText('p', [node('a', 1), node('b', 0)])).toMatch(
+    /1 free address is scattered over open blocks of 1 node$/,
+  );
+});
+
+test('says nothing while somebody has reserve, or does not tell, or is alone', () => {
+  expect(scatteredText('p', [node('a', 5), node('b', 0, {}, 'reserve')])).toBeUndefined();
+  const { told: _, ...silent } = node('b', 0);
+  expect(scatteredText('p', [node('a', 5), silent])).toBeUndefined();
+  expect(scatteredText('p', [node('a', 5)])).toBeUndefined();
+  expect(scatteredText('q', [node('a', 5), node('b', 5)])).toBeUndefined();
+  expect(scatteredText('p')).toBeUndefined();
+});
+
+test('says nothing of a starting node, and nothing of what unreachable nodes own', () => {
+  const owned = [{ pool: 'p', addresses: 256 }];
+  const pools = [{ pool: 'p', used: 0, free: 0, blocks: [] }];
+  const starting = { owned, told: { version: '1', upMs: 1, clockAheadMs: 0, pools } };
+  expect(scatteredText('p', [node('a', 0, starting), node('b', 0, starting)])).toBeUndefined();
+  expect(scatteredText('p', [node('a', 0, starting), node('b', 0)])).toBeUndefined();
+  const away = node('c', 0, { state: 'silent', owned });
+  expect(scatteredText('p', [node('a', 0), node('b', 0), away])).toMatch(/^ {2}no connected node/);
+});
+
+test('counts the free addresses in blocks that other nodes use', () => {
+  const here = node('a', 13, { state: 'here' });
+  expect(strandedText('p', [here, node('b', 13), node('c', 13)])).toBe(
+    '  26 free addresses are stranded in blocks that other nodes use',
+  );
+  expect(strandedText('p', [here])).toBeUndefined();
+});

@@ -1,0 +1,58 @@
+/** Free addresses that nobody has in reserve any more: they lie in open blocks, each of use to its own node alone. */
+import type { NodeReport, PoolUse } from '../../contract/nodes.ts';
+import { plural } from './terminal.ts';
+
+/** A member that has more blocks leaves reserve out of what it tells. */
+const mostTold = 1024;
+
+/**
+ * A line for a pool of which no node has a block in reserve; undefined while one has, and where that is not known of all that
+ * are connected.
+ */
+export function scatteredText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
+  const living = nodes.filter(({ state }) => state === 'here' || state === 'connected');
+  const uses = living.flatMap(({ told }): readonly PoolUse[] => {
+    const blocks = told?.pools.reduce((sum, each) => sum + each.blocks.length, 0) ?? mostTold;
+    return blocks < mostTold ? (told?.pools.filter((each) => each.pool === pool) ?? []) : [];
+  });
+  if (living.length < 2 || uses.length < living.length) return undefined;
+  if (uses.some(({ blocks }) => blocks.some(({ use, usable }) => use === 'reserve' && usable > 0)))
+    return undefined;
+  // Nothing is used up in a pool that allocates nothing automatically.
+  if (uses.every(({ blocks }) => blocks.length > 0 && blocks.every(({ usable }) => usable === 0)))
+    return undefined;
+  // A starting node reports no blocks until its register is confirmed.
+  if (living.some((node) => owns(node, pool) && !reportsBlocks(node, pool))) return undefined;
+  const isPartial = nodes.some((node) => !living.includes(node) && owns(node, pool));
+  const none = isPartial ? 'no connected node' : 'no node';
+  const free = uses.filter((each) => each.free > 0);
+  const count = free.reduce((sum, each) => sum + each.free, 0);
+  if (count === 0) return `  ${none} has a free address or a block in reserve`;
+  const where = `scattered over open blocks of ${plural(free.length, 'node')}`;
+  return `  ${none} has a block in reserve; ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} ${where}`;
+}
+
+function owns({ owned }: NodeReport, name: string): boolean {
+  return owned.some(({ pool, addresses }) => pool === name && addresses > 0);
+}
+
+function reportsBlocks({ told }: NodeReport, name: string): boolean {
+  return told?.pools.some(({ pool, blocks }) => pool === name && blocks.length > 0) === true;
+}
+
+/** A pool with fewer usable addresses than this misses those that are stranded. */
+export const smallPool = 4000;
+
+/** How many free addresses of a small pool this node cannot get, because containers on other nodes use their blocks. */
+export function strandedText(pool: string, nodes: readonly NodeReport[] = []): string | undefined {
+  const blocksOf = ({ told }: NodeReport): PoolUse['blocks'] =>
+    told?.pools.find((each) => each.pool === pool)?.blocks ?? [];
+  if (nodes.flatMap(blocksOf).reduce((sum, { usable }) => sum + usable, 0) >= smallPool)
+    return undefined;
+  const count = nodes
+    .filter(({ state }) => state !== 'here')
+    .flatMap(blocksOf)
+    .reduce((sum, { used, usable }) => sum + (used === 0 ? 0 : Math.max(0, usable - used)), 0);
+  if (count === 0) return undefined;
+  return `  ${plural(count, 'free address')} ${count === 1 ? 'is' : 'are'} stranded in blocks that other nodes use`;
+}

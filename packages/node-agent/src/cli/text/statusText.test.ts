@@ -1,0 +1,247 @@
+import { describe, expect, test } from 'vitest';
+import type { NodeReport } from '../../contract/nodes.ts';
+import type { Status } from '../../contract/status.ts';
+import { addressesText, addressText } from './addressText.ts';
+import { statusText } from './statusText.ts';
+
+const plain = { colour: false };
+
+const status: Status = {
+  member: '12D3KooWalderalderalder',
+  name: 'alder',
+  cluster: 'hedge',
+  network: 'sha256:0011223344556677889900',
+  zone: 'rack-1',
+  version: '0.1.0',
+  upMs: 7_200_000,
+  listen: ['/ip4/0.0.0.0/tcp/4710'],
+  routes: 'none',
+  state: 'ready',
+  pools: [
+    {
+      name: 'default',
+      prefix: '10.0.0.0/24',
+      blockLength: 28,
+      holdings: [
+        { prefix: '10.0.0.0/28', version: 1, use: 'committed', used: 13, size: 16, usable: 13 },
+        { prefix: '10.0.0.128/25', version: 1, use: 'reserve', used: 0, size: 128 },
+      ],
+      free: { committed: 0, reserve: 128 },
+    },
+  ],
+  guardians: { epoch: 1, members: [], quorum: 1, reachable: 1, connections: [] },
+  peers: [
+    { member: '12D3b', name: 'birch', connected: true, lastHeardMs: 310 },
+    { member: '12D3c', name: '', connected: false, lastHeardMs: null },
+    { member: '12D3d', name: 'dogwood', connected: true, lastHeardMs: 50, gone: true },
+  ],
+  waiting: [{ code: 'space', pool: 'default', message: 'no member has a free block' }],
+  alarms: [{ code: 'wiped', message: 'block 10.0.0.0/28 vanished' }],
+};
+
+test('a status says first what is wrong, then what is there, and whom this node hears', () => {
+  expect(statusText(status, plain)).toBe(
+    [
+      'alder  ready',
+      '',
+      'ALARMS',
+      '  ! wiped: block 10.0.0.0/28 vanished',
+      '',
+      'waiting',
+      '  - default: no member has a free block',
+      '',
+      '  cluster  hedge  sha256:0011223344556677',
+      '  member   12D3KooWalderald',
+      '  zone     rack-1',
+      '  listens  /ip4/0.0.0.0/tcp/4710',
+      '  agent    version 0.1.0, up 2 h',
+      '',
+      'pool default  10.0.0.0/24  1 block of /28: 13 in use, 0 free, 128 in reserve',
+      '  10.0.0.0/28    committed  13 of 13 in use; 3 of 16 cannot be allocated',
+      '  10.0.0.128/25  reserve    128 addresses',
+      '',
+      'guardians  this node itself',
+      '',
+      '4 nodes',
+      '           STATE                        ID',
+      '  dogwood  gone, but still running      12D3d',
+      '  ?        unreachable, no contact yet  12D3c',
+      '  alder    this node                    12D3KooWalderald',
+      '  birch    connected                    12D3b',
+    ].join('\n'),
+  );
+});
+
+test('news has colours where there are any, and is the same text without them', () => {
+  const coloured = statusText(status, { colour: true });
+  expect(coloured).toContain('\u001b[31mALARMS\u001b[0m');
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
+  expect(coloured.replaceAll(/\u001b\[[\d;]*m/g, '')).toBe(statusText(status, plain));
+});
+
+describe('nodes', () => {
+  const told = (used: number, free: number) => ({
+    version: '0.1.0',
+    upMs: 90_000,
+    clockAheadMs: 0,
+    pools: [{ pool: 'default', used, free, blocks: [] }],
+  });
+  const known = { name: 'x', zone: '', dial: [], owned: [] };
+  const here: NodeReport = { ...known, member: '12D3a', state: 'here', told: told(3, 10) };
+
+  test('are shown with what each has in use, as far as it says', () => {
+    const silent: NodeReport = { ...known, member: '12D3b', name: 'birch', state: 'silent' };
+    const text = statusText({ ...status, nodes: [here, silent] }, plain);
+    expect(text).toContain('2 nodes, 3 addresses in use on the 1 that reported\n');
+    expect(text).toMatch(/^ +STATE +IN USE +VERSION +UP +ID$/m);
+    expect(text).toMatch(
+      /birch +unreachable, last contact 0 s ago .*\n +x +this node +3 of 13 +0\.1\.0 +90 s/,
+    );
+  });
+
+  test('are cut short where there are many, and those with troubles stay', () => {
+    const many = Array.from({ length: 30 }, (_, at): NodeReport => {
+      return { ...known, member: `12D3${at}`, state: at === 29 ? 'silent' : 'connected' };
+    });
+    const text = statusText({ ...status, nodes: many }, plain);
+    expect(text).toMatch(/12D329\n(.*\n){19} {2}and 10 more: hedgerow member ls$/);
+  });
+});
+
+test('guardians are named, and said to be too few when they are', () => {
+  const connections = [
+    { member: '12D3a', name: 'alder', connected: true },
+    { member: '12D3c', name: '', connected: false },
+    { member: '12D3d', name: 'dogwood', connected: false },
+  ];
+  const members = connections.map(({ member }) => member);
+  const guardians = { epoch: 4, members, quorum: 2, reachable: 2, connections };
+  expect(statusText({ ...status, guardians }, plain)).toContain(
+    'guardians  2 of 3 reachable, 2 needed (epoch 4)\n  alder, 12D3c (not connected), dogwood (not connected)\n',
+  );
+  expect(statusText({ ...status, guardians: { ...guardians, reachable: 1 } }, plain)).toContain(
+    'guardians  1 of 3 reachable, TOO FEW: 2 needed (epoch 4)',
+  );
+});
+
+test('the many pieces of a large reserve are one row', () => {
+  const committed = { prefix: 'fd00::/122', version: 1, use: 'committed', used: 3 } as const;
+  const reserve = Array.from({ length: 74 }, (_, index) => ({
+    prefix: `fd00::/${122 - index}`,
+    version: 1,
+    use: 'reserve' as const,
+    used: 0,
+    size: Math.min(2 ** (6 + index), Number.MAX_SAFE_INTEGER),
+  }));
+  const six = {
+    name: 'six',
+    prefix: 'fd00::/48',
+    blockLength: 122,
+    holdings: [{ ...committed, size: 64 }, ...reserve],
+    free: { committed: 61, reserve: Number.MAX_SAFE_INTEGER },
+  };
+  expect(statusText({ ...status, pools: [six] }, plain)).toContain(
+    [
+      'pool six  fd00::/48  1 block of /122: 3 in use, 61 free, 2^53 or more in reserve',
+      '  fd00::/122   committed  3 of 64 in use',
+      '  74 prefixes  reserve    /49 to /122',
+      '',
+    ].join('\n'),
+  );
+});
+
+test('addresses are listed with who holds them, by the name that people know', () => {
+  expect(addressesText([])).toMatch(/^no addresses/);
+  const row = {
+    address: '10.0.0.3',
+    pool: 'default',
+    block: '10.0.0.0/28',
+    network: 'pods',
+    container: '0123456789abcdef',
+    interface: 'eth0',
+  };
+  expect(addressesText([row]).split('\n')[1]).toBe(
+    '  10.0.0.3  0123456789abcdef  eth0       pods     default  10.0.0.0/28',
+  );
+  expect(addressesText([{ ...row, pod: 'default/web-1' }]).split('\n')[1]).toBe(
+    '  10.0.0.3  default/web-1  0123456789ab  eth0       pods     default  10.0.0.0/28',
+  );
+});
+
+test('a status with a thousand disputes tells three, and how many more there are', () => {
+  const disputes = Array.from({ length: 1_000 }, (_, at) => ({
+    code: 'dispute' as const,
+    message: `dispute ${at}`,
+  }));
+  const text = statusText({ ...status, alarms: [...disputes, ...status.alarms] }, plain);
+  expect(text.match(/dispute \d+/g)).toEqual(['dispute 0', 'dispute 1', 'dispute 2']);
+  expect(text).toContain(
+    '\n    997 more dispute alarms: hedgerow status --json lists all\n  ! wiped:',
+  );
+});
+
+test('steps follow the alarms of one code, and each runbook is named once', () => {
+  const advice = { steps: ['Stop it.', 'Start it.'], runbook: 'clone.md' };
+  const alarms = ['one', 'two'].map((message) => ({ code: 'clone' as const, message, ...advice }));
+  const waiting = [
+    { code: 'route', message: 'a', severity: 'warning', runbook: 'routes.md' },
+    { code: 'route', message: 'b', severity: 'warning', runbook: 'routes.md' },
+    { code: 'leaving', message: 'c', severity: 'info', runbook: 'leave.md' },
+  ] as const;
+  const paragraphs = statusText({ ...status, alarms, waiting }, plain).split('\n\n');
+  expect(paragraphs.slice(1, 3)).toEqual([
+    'ALARMS\n  ! clone: one\n  ! clone: two\n    1. Stop it.\n    2. Start it.\n    Runbook: clone.md',
+    'waiting\n  - a\n  - b\n  - c\n    Runbook: routes.md',
+  ]);
+});
+
+test('a pool says that it is disabled, or when its hold-down ends', () => {
+  const textOf = (more: Partial<Status['pools'][number]>): string =>
+    statusText({ ...status, pools: status.pools.map((pool) => ({ ...pool, ...more })) }, plain);
+  expect(textOf({ disabled: true })).toMatch(/disabled: .* hedgerow pool enable default/);
+  const holdings = [
+    { prefix: '10.0.0.9/32', version: 1, use: 'resting', used: 0, size: 1 } as const,
+  ];
+  expect(textOf({ holdings, holdDownLeftMs: 82_800_000 })).toMatch(
+    /hold-down +1 address\n.* usable in 23 h/,
+  );
+});
+
+test('an address in hold-down says so, and for how long', () => {
+  const block = '10.0.0.9/32';
+  const owner = { member: 'a', name: '', prefix: block, version: 1, disputed: false, isSelf: true };
+  const detail = { address: '10.0.0.9', pool: 'default', block, owner, holdDownLeftMs: 600_000 };
+  expect(addressText({ ...detail, blockState: 'absent' })).toMatch(
+    /not open\n.*this node.*\n.*in hold-down for another 10 min/,
+  );
+});
+
+describe('a pool in the status', () => {
+  const textOf = (changed: Partial<Status['pools'][number]>): string =>
+    statusText({ ...status, pools: status.pools.map((pool) => ({ ...pool, ...changed })) }, plain);
+  const block = { prefix: '10.0.0.0/28', version: 1, use: 'committed', used: 1, size: 16 } as const;
+
+  test('takes as few lines for 3,000 prefixes as for 30', () => {
+    const uses = ['committed', 'resting', 'reserve'] as const;
+    const lines = (count: number): readonly string[] => {
+      const holdings = uses.flatMap((use) =>
+        Array.from({ length: count }, () => ({ ...block, use })),
+      );
+      return textOf({ holdings }).split('\n');
+    };
+    expect(lines(1000)).toHaveLength(lines(10).length);
+    expect(lines(1000).join('\n')).toMatch(/1000 blocks +committed +1000 of them in use/);
+  });
+
+  test('does not look full when it is disabled', () => {
+    const text = textOf({ disabled: true, holdings: [{ ...block, usable: 0 }] });
+    expect(text).toMatch(/\/28: 1 in use\n.*1 in use; no automatic allocation\n/);
+  });
+});
+
+test('a status lists only the first few waits of one cause', () => {
+  const waiting = Array.from({ length: 100 }, () => status.waiting).flat();
+  const text = statusText({ ...status, waiting }, plain);
+  expect(text.match(/no member has a free block/g)).toHaveLength(8);
+  expect(text).toContain('92 more like these');
+});

@@ -1,0 +1,195 @@
+/** The status of a node for people: what is wrong first, then what it has and whom it hears. */
+
+import type { NodeReport } from '../../contract/nodes.ts';
+import type { HoldingStatus, PoolStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import { checkpointText } from './checkpoint.ts';
+import { migrationText } from './migrationText.ts';
+import { nodesText } from './nodesText.ts';
+import { offlineText } from './offlineText.ts';
+import { recoveryLines } from './recoveryText.ts';
+import { scatteredText, strandedText } from './scattered.ts';
+import {
+  addressCount,
+  amount,
+  plural,
+  type Screen,
+  shortId,
+  type Tone,
+  table,
+  timeText,
+  tint,
+} from './terminal.ts';
+
+/** Prefixes of one use that are listed one by one. */
+const maxRows = { committed: 8, reserve: 4, resting: 4 } as const;
+/** Entries of one cause that a node waits for, and that are listed one by one. */
+const maxWaiting = 8;
+/** Alarms of one kind that are told one by one. */
+const maxAlike = 3;
+
+const tones: Readonly<Record<Status['state'], Tone>> = {
+  ready: 'good',
+  isolated: 'doubtful',
+  joining: 'doubtful',
+  leaving: 'doubtful',
+  quarantined: 'bad',
+  stopped: 'quiet',
+};
+
+/** Text of a status, ready to print, without a final newline. `nodes`: from an agent that tells of all members. */
+export function statusText(
+  status: Status & { readonly nodes?: readonly NodeReport[] },
+  screen: Screen,
+): string {
+  const { colour } = screen;
+  const hasNoQuorum = status.waiting.some(({ code }) => code === 'quorum');
+  const tone = hasNoQuorum && status.state === 'ready' ? 'doubtful' : tones[status.state];
+  return [
+    `${status.name}  ${tint(status.state, tone, colour)}`,
+    ...troubles(status, colour),
+    selfText(status),
+    ...status.pools.map((pool) => poolText(pool, status.nodes)),
+    ...offlineText(status),
+    ...(status.migrations ?? []).map(migrationText),
+    ...checkpointText(status.checkpoint),
+    guardianText(status, colour),
+    nodesText(status, status.nodes, screen),
+  ].join('\n\n');
+}
+
+/** Each as a paragraph; none when all is well. */
+function troubles(status: Status, colour: boolean): readonly string[] {
+  const { alarms, waiting, warnings = [], recovery = [] } = status;
+  const said: readonly (readonly [string, Tone, readonly string[]])[] = [
+    ['ALARMS', 'bad', alarmLines(alarms)],
+    ['waiting', 'doubtful', waitingLines(waiting)],
+    ['recovery steps', 'doubtful', recoveryLines(recovery)],
+    ['warnings', 'doubtful', warnings.map((warning) => `  - ${warning}`)],
+  ];
+  return said
+    .filter(([, , lines]) => lines.length > 0)
+    .map(([title, tone, lines]) => [tint(title, tone, colour), ...lines].join('\n'));
+}
+
+/** A line for each, and of one kind only the first few: a thousand disputes say no more than three. */
+function alarmLines(alarms: Status['alarms']): readonly string[] {
+  return [...new Set(alarms.map(({ code }) => code))].flatMap((code) => {
+    const alike = alarms.filter((one) => one.code === code);
+    const left = alike.length - maxAlike;
+    const lines = alike.slice(0, maxAlike).map(({ message }) => `  ! ${code}: ${message}`);
+    if (left > 0) lines.push(`    ${left} more ${code} alarms: hedgerow status --json lists all`);
+    const steps = (alike[0]?.steps ?? []).map((step, at) => `    ${at + 1}. ${step}`);
+    return [...lines, ...steps, ...runbookLines(alike)];
+  });
+}
+
+/** The runbooks follow the list, each once. An entry that normally clears without action needs none. */
+function waitingLines(waiting: Status['waiting']): readonly string[] {
+  const counts = new Map<string, number>();
+  const shown = waiting.filter(({ code, cause }) => {
+    const count = (counts.get(`${code} ${cause}`) ?? 0) + 1;
+    counts.set(`${code} ${cause}`, count);
+    return count <= maxWaiting;
+  });
+  const left = waiting.length - shown.length;
+  return [
+    ...shown.map(({ pool, message }) => `  - ${pool === undefined ? '' : `${pool}: `}${message}`),
+    ...(left > 0 ? [`    ${left} more like these: hedgerow status --json lists all`] : []),
+    ...runbookLines(waiting.filter(({ severity }) => severity !== 'info')),
+  ];
+}
+
+function runbookLines(all: readonly StatusAdvice[]): readonly string[] {
+  const pages = new Set(all.flatMap(({ runbook }) => runbook ?? []));
+  return [...pages].map((page) => `    Runbook: ${page}`);
+}
+
+function selfText({ member, cluster, network, zone, version, upMs, listen }: Status): string {
+  const rows = [
+    // Of two clusters with one name the network tells which this is.
+    ['cluster', `${cluster}  ${network.slice(0, 23)}`],
+    ['member', shortId(member)],
+    ['zone', zone],
+    ['listens', listen.join(', ')],
+    ['agent', `version ${version}, up ${timeText(upMs)}`],
+  ];
+  return table(rows.filter(([, value]) => value !== ''));
+}
+
+function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): string {
+  const committed = pool.holdings.filter((holding) => holding.use === 'committed');
+  const used = committed.reduce((sum, holding) => sum + holding.used, 0);
+  const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
+  const left = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
+  const free = `${used} in use${pool.disabled === true ? '' : left}`;
+  const rows = rowsOf(pool.holdings);
+  const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
+  const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
+  return [...lines, ...notesOf(pool, nodes).filter((note) => note !== undefined)].join('\n');
+}
+
+function notesOf(
+  { name, disabled, holdDownLeftMs, holdDownExtended }: PoolStatus,
+  nodes: readonly NodeReport[] | undefined,
+): readonly (string | undefined)[] {
+  if (disabled === true)
+    return [
+      `  disabled: no node allocates new addresses. To undo that, run: hedgerow pool enable ${name}`,
+    ];
+  const holdDown =
+    holdDownLeftMs === undefined
+      ? undefined
+      : `  addresses of a forgotten member are in hold-down here; ${holdDownEnd(holdDownLeftMs, holdDownExtended)}`;
+  return [holdDown, scatteredText(name, nodes), strandedText(name, nodes)];
+}
+
+/** Many prefixes of one use are one row. */
+function rowsOf(holdings: readonly HoldingStatus[]): readonly (readonly string[])[] {
+  const many = (['committed', 'resting', 'reserve'] as const)
+    .map((use) => ({ use, all: holdings.filter((each) => each.use === use) }))
+    .filter(({ use, all }) => all.length > maxRows[use]);
+  const few = holdings.filter((each) => !many.some(({ use }) => use === each.use));
+  return [...few.map(rowOf), ...many.map(({ use, all }) => summaryOf(use, all))];
+}
+
+function summaryOf(use: HoldingStatus['use'], all: readonly HoldingStatus[]): readonly string[] {
+  if (use === 'committed') {
+    const closed = all.filter((each) => each.closed).length;
+    const inUse = `${all.filter(({ used }) => used > 0).length} of them in use`;
+    const some = closed === 0 ? '' : `, ${closed} closed to new allocations`;
+    return [`${all.length} blocks`, use, `${inUse}${some}; hedgerow status --json lists all`];
+  }
+  const lengths = [...new Set(all.map(({ prefix }) => Number(prefix.split('/')[1])))];
+  const [least, most] = [Math.min(...lengths), Math.max(...lengths)];
+  const sizes = least === most ? `/${least}` : `/${least} to /${most}`;
+  return [`${all.length} prefixes`, use === 'resting' ? 'hold-down' : use, sizes];
+}
+
+/** A block of 16 addresses may have 13 for containers: the network's own, the gateway's, and excluded ones are no one's. */
+function rowOf(holding: HoldingStatus): readonly string[] {
+  const { prefix, use, used, size, usable = size, closed } = holding;
+  if (use !== 'committed')
+    return [prefix, use === 'resting' ? 'hold-down' : use, addressCount(size)];
+  if (closed) return [prefix, use, `${used} in use; closed to new allocations`];
+  if (usable === 0) return [prefix, use, `${used} in use; no automatic allocation`];
+  const kept = usable < size ? `; ${size - usable} of ${size} cannot be allocated` : '';
+  return [prefix, use, `${used}${used > usable ? '' : ` of ${usable}`} in use${kept}`];
+}
+
+function guardianText({ guardians }: Status, colour: boolean): string {
+  if (guardians.members.length === 0) return 'guardians  this node itself';
+  const { epoch, members, quorum, reachable, connections } = guardians;
+  const names = connections.map(({ member, name, connected }) => {
+    const who = name || shortId(member);
+    return connected ? who : tint(`${who} (not connected)`, 'doubtful', colour);
+  });
+  const needed =
+    reachable < quorum ? tint(`TOO FEW: ${quorum} needed`, 'bad', colour) : `${quorum} needed`;
+  return `guardians  ${reachable} of ${members.length} reachable, ${needed} (epoch ${epoch})\n  ${names.join(', ')}`;
+}
+
+function holdDownEnd(leftMs: number, isExtended = false): string {
+  if (isExtended) return 'it is extended for as long as containers of that member may still run';
+  if (leftMs === 0) return 'the first wait for a probe, which needs a quorum';
+  return `the first are usable in ${timeText(leftMs)} at the earliest`;
+}

@@ -1,0 +1,81 @@
+/** What commands about pools tell. */
+import type { Cidr } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { AdditionBody, PropertiesBody } from '@hedgerow/core/entries';
+import type { AddressReport } from './addresses.ts';
+
+/** The current properties of a pool, with defaults filled in. */
+export interface PoolReport {
+  readonly name: string;
+  readonly prefix: Cidr;
+  readonly blockLength: number;
+  readonly subnet: 'pool' | 'block';
+  /** The prefixes that the pool had before it grew, the earliest first. Absent if it never did. */
+  readonly grownFrom?: readonly Cidr[];
+  /** The containers' gateway, or `none`. Absent if each block has its own, or if the pool has only one address. */
+  readonly gateway?: string;
+  readonly exclude: readonly Cidr[];
+  /** The only addresses that are allocated automatically, as they were written. Absent: the whole pool. */
+  readonly range?: readonly string[];
+  /** Addresses that are allocated only on request. */
+  readonly static?: readonly string[];
+  /** No new address is allocated. */
+  readonly disabled?: true;
+  /** `none`: agents install no routes for this pool. */
+  readonly routes: 'default' | 'none';
+  /** The cooldown of a released address on this node. */
+  readonly restMs: number;
+  /** How long a released address is kept for its sticky name. 0 disables this. */
+  readonly stickyMs: number;
+  /** The percentage of the pool that one member may own. */
+  readonly quota: number;
+  /** Present if `quota` is the default and the pool is so small that containers on one node may use all of it. */
+  readonly isQuotaWaived?: true;
+  /** This node opens a block when it has fewer free addresses than this. */
+  readonly lowFree: number;
+  /** This node returns an empty block to its reserve if more free addresses than this remain without it. */
+  readonly highFree: number;
+  /** The number of spare blocks that this node keeps in reserve. */
+  readonly reserveBlocks: number;
+  /** Addresses that containers on this node hold although the pool no longer allocates them. The containers keep them until they stop. */
+  readonly kept: readonly AddressReport[];
+}
+
+/** The addresses of a disabled pool that containers still hold. */
+export interface PoolRemainder {
+  /** Their number, on all members that replied. */
+  readonly used: number;
+  /** The members that hold some. */
+  readonly nodes: readonly {
+    readonly member: MemberId;
+    readonly name: string;
+    readonly used: number;
+  }[];
+  /** Members that own space of the pool and did not reply. They may hold more. */
+  readonly uncounted: readonly { readonly member: MemberId; readonly name: string }[];
+}
+
+/** What an authority signs to add a pool, and the effect. */
+export interface AdditionPlan {
+  readonly addition: AdditionBody;
+  /** An authority has already signed this addition. */
+  readonly isAsked: boolean;
+  /** What the addition is waiting for, as a phrase that follows "it waits". */
+  readonly waits: string;
+}
+
+/** What an authority signs to widen a pool, and the effect. It signs `addition` with `signAddition`. */
+export interface GrowthPlan extends AdditionPlan {
+  readonly before: PoolReport;
+  readonly after: PoolReport;
+  /** What the growth means for running containers and their networks. */
+  readonly warnings: readonly string[];
+}
+
+/** What an authority signs to change a pool, and the effect. */
+export interface PoolPlan {
+  readonly change: PropertiesBody;
+  readonly before: PoolReport;
+  readonly after: PoolReport;
+  readonly warnings: readonly string[];
+}

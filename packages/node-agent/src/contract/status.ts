@@ -1,0 +1,274 @@
+/**
+ * What a node tells about itself: a stable interface for programs, as JSON on the command line and the
+ * local API. Fields are only ever added.
+ */
+import type { Cidr } from '@hedgerow/core/address';
+import type { Alarm, Phase, Waiting } from '@hedgerow/core/cluster';
+import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { Use } from '@hedgerow/core/estate';
+import type { CheckpointReport } from '../cli/text/checkpoint.ts';
+import type { MigrationReport } from './migrations.ts';
+
+/** `GET /v1/status`. `hedgerow status --json` adds `nodes`. */
+export interface Status {
+  readonly member: MemberId;
+  readonly name: string;
+  /** The cluster's display name. `network`, the cluster id, distinguishes clusters with the same name. */
+  readonly cluster: string;
+  readonly network: NetworkId;
+  /** Failure domain, or ''. */
+  readonly zone: string;
+  /** The agent's version, which may differ from that of the command line. */
+  readonly version: string;
+  /** The uptime of the agent. */
+  readonly upMs: number;
+  /** Multiaddrs on which the agent listens. */
+  readonly listen: readonly string[];
+  /** Whether the agent writes routes to the containers of other nodes. */
+  readonly routes: 'none' | 'host-gw';
+  /** `stopped` is reported only by an embedded agent after it has stopped. */
+  readonly state: Phase | 'stopped';
+  readonly pools: readonly PoolStatus[];
+  readonly guardians: GuardianStatus;
+  readonly peers: readonly PeerStatus[];
+  /** What this node waits for, and why. */
+  readonly waiting: readonly (Waiting & StatusAdvice)[];
+  /** Conditions that need an operator. */
+  readonly alarms: readonly StatusAlarm[];
+  /**
+   * Possible misconfigurations that do not stop the node, such as a pool that overlaps a network of this host. Absent if there are
+   * none.
+   */
+  readonly warnings?: readonly string[];
+  /** Those of `warnings` that are about admitting and forgetting members. Agents of earlier releases do not report it. */
+  readonly membershipWarnings?: readonly string[];
+  /** Migrations from other allocators that still fence addresses. Missing when there are none. */
+  readonly migrations?: readonly MigrationReport[];
+  /** Absent unless the agent runs with `offline-blocks`. */
+  readonly offline?: OfflineStatus;
+  /** Addresses of this node that other machines on a host network use. Absent if there are none. */
+  readonly foreign?: readonly ForeignStatus[];
+  /** False if the node has no block from which containers may get addresses. Absent in events, and from agents of earlier releases. */
+  readonly hasOpenBlock?: boolean;
+  /** What an operator must do to restore service or reclaim space, in order. Absent if there is nothing to do, and in events. */
+  readonly recovery?: readonly RecoveryStatus[];
+  /** Absent in events, and from agents of earlier releases. */
+  readonly checkpoint?: CheckpointReport;
+}
+
+/** An address that this node owns and does not allocate, because another machine uses it. */
+export interface ForeignStatus {
+  readonly address: string;
+  readonly pool: string;
+  readonly mac: string;
+  /** The interface of this host on which the machine was seen. */
+  readonly device: string;
+  /** When it was last seen, as an ISO 8601 time. Absent for a static entry of the neighbour table. */
+  readonly lastSeen?: string;
+  /** The pod or container of this node that has the same address. Absent unless there is such a conflict. */
+  readonly container?: string;
+}
+
+/** One step of a recovery plan. */
+export interface RecoveryStatus {
+  /** One of the actions in docs/reference/diagnostics.md, such as `forget`. Later releases may add actions. */
+  readonly action: string;
+  /** The other members that the step concerns. */
+  readonly members: readonly MemberId[];
+  /** What to do, and under which condition. */
+  readonly summary: string;
+  /** To run on this node, in order. The operator supplies the words in capitals. */
+  readonly commands: readonly string[];
+  /** What can go wrong. Absent if the step is harmless. */
+  readonly risk?: string;
+}
+
+/** The blocks that this node may use after a reboot without reaching any member. */
+export interface OfflineStatus {
+  /** How many blocks of each pool the node is configured to keep. */
+  readonly wanted: number;
+  /** Those that it has. */
+  readonly blocks: readonly { readonly pool: string; readonly prefix: Cidr }[];
+  /**
+   * `standby`: a start could use them until `until`. `in-use`: this start is using them. `expired`: `until` has passed.
+   * `clock-behind`: the clock shows an earlier time than before. `unconfirmed`: the node must first reach its guardians.
+   */
+  readonly state: 'standby' | 'in-use' | 'expired' | 'clock-behind' | 'unconfirmed';
+  /** An ISO 8601 time. It moves forward while the agent runs with its ownership confirmed. */
+  readonly until?: string;
+}
+
+/** This node's part of one pool. */
+export interface PoolStatus {
+  readonly name: string;
+  readonly prefix: Cidr;
+  readonly blockLength: number;
+  /** Empty while the node is joining and has not confirmed what it owns. */
+  readonly holdings: readonly HoldingStatus[];
+  /** Free addresses in open blocks, and addresses in reserve. Capped at 2^53 - 1. */
+  readonly free: { readonly committed: number; readonly reserve: number };
+  /** Present if the pool allocates no new addresses. */
+  readonly disabled?: true;
+  /** Milliseconds until the first of its holdings leaves the hold-down. Absent if none is in hold-down. */
+  readonly holdDownLeftMs?: number;
+  /** Present if that is only the time until the next check. The waiting code `hold-down` says why. */
+  readonly holdDownExtended?: true;
+}
+
+/** One prefix that this node owns. `used` is 0 unless it is an open (`committed`) block. */
+export interface HoldingStatus {
+  readonly prefix: Cidr;
+  readonly version: number;
+  readonly use: Use;
+  readonly used: number;
+  /** The number of addresses, capped at 2^53 - 1. */
+  readonly size: number;
+  /** The number of addresses that are neither reserved nor excluded. Absent unless the block is `committed`. */
+  readonly usable?: number;
+  /** True if no new addresses are allocated from it, because they are in doubt or this node is leaving. Otherwise absent. */
+  readonly closed?: boolean;
+}
+
+/** The guardians of this node's register. If `members` is empty, the node stores the register itself. */
+export interface GuardianStatus {
+  /** Counts the changes of guardians, from 1. */
+  readonly epoch: number;
+  readonly members: readonly MemberId[];
+  readonly quorum: number;
+  readonly reachable: number;
+  /** The connection to each guardian. This node counts as connected to itself. */
+  readonly connections: readonly Pick<PeerStatus, 'member' | 'name' | 'connected'>[];
+}
+
+/**
+ * Another member. `lastHeardMs` is the time since the last contact. It is null if there was none since the agent started or, in a
+ * large cluster, if it is no longer recorded.
+ */
+export interface PeerStatus {
+  readonly member: MemberId;
+  readonly name: string;
+  readonly connected: boolean;
+  readonly lastHeardMs: number | null;
+  /** It left or was forgotten, and its agent still runs. */
+  readonly gone?: boolean;
+  /** It is not connected, which is normal: in a large cluster a node has only a few direct peers. */
+  readonly apart?: boolean;
+  /** An authority revoked it. It keeps its space until it is forgotten. */
+  readonly revoked?: boolean;
+  /** With `forgetAfterMs`: the least time until this node forgets it. At 0 it waits for the hourly limit, or for the guardians. */
+  readonly forgetInMs?: number;
+}
+
+/** What the diagnostics catalogue says about a code. Agents of earlier releases send none of it. */
+export interface StatusAdvice {
+  readonly title?: string;
+  readonly severity?: 'critical' | 'warning' | 'info';
+  readonly impact?: string;
+  /** What to do, in order. Commands stand in backquotes. */
+  readonly steps?: readonly string[];
+  /** A page of the documentation, such as `docs/runbooks/dispute.md`. */
+  readonly runbook?: string;
+}
+
+/** An alarm without its proof. */
+export type StatusAlarm = Pick<Alarm, 'code' | 'cause' | 'args' | 'message' | 'records'> &
+  StatusAdvice;
+
+/** `hedgerow map --json`: this node's ownership view. */
+export interface MapReport {
+  readonly network: NetworkId;
+  /** The member that produced the report. */
+  readonly member: MemberId;
+  readonly pools: readonly PoolMap[];
+}
+
+/** How one pool is divided among its owners. */
+export interface PoolMap {
+  readonly name: string;
+  readonly prefix: Cidr;
+  readonly blockLength: number;
+  /** The pool's ranges, if it has any. Nodes own the addresses outside them too, so `pieces` and `shares` include those. */
+  readonly range?: readonly string[];
+  /** Disjoint, in address order. */
+  readonly pieces: readonly MapPiece[];
+  /** Largest first. */
+  readonly shares: readonly MapShare[];
+}
+
+/** One prefix and its owner. */
+export interface MapPiece {
+  readonly prefix: Cidr;
+  readonly version: number;
+  readonly owner: MemberId;
+  readonly disputed: boolean;
+}
+
+/** One member's share of a pool. */
+export interface MapShare {
+  readonly member: MemberId;
+  readonly name: string;
+  /** The number of addresses, capped at 2^53 - 1. */
+  readonly addresses: number;
+  /** The fraction of the pool, from 0 to 1. */
+  readonly share: number;
+}
+
+/** `hedgerow forget`: what a member owns, and what happens to it. */
+export interface ForgetReport {
+  readonly member: MemberId;
+  readonly name: string;
+  /** It left, or was forgotten before. */
+  readonly isGone: boolean;
+  /** It is running and connected to this node, so it cannot be forgotten now. */
+  readonly isConnected: boolean;
+  /** The time since the last contact, or null if there was none since this agent started. */
+  readonly lastHeardMs: number | null;
+  /** The time since this revoked member last tried to connect to this node, which shows that it is running. */
+  readonly triedMs?: number;
+  /** Why it is not connected, if an agent answers at its address. */
+  readonly answers?: string;
+  /** It was revoked. Members no longer accept its messages, so they cannot tell whether it is running. */
+  readonly isRevoked?: boolean;
+  /** What it owns according to this node. `size` is the number of addresses, capped at 2^53 - 1. */
+  readonly owned: readonly {
+    readonly pool: string;
+    readonly prefix: Cidr;
+    readonly size: number;
+  }[];
+  /** The hold-down that the heir applies to its blocks. */
+  readonly restMs: number;
+  readonly state: 'none' | 'running' | 'done' | 'refused';
+  /** The outcome or, while the operation runs, what it is waiting for. */
+  readonly message?: string;
+  /** The member that now owns its space. */
+  readonly heir?: { readonly member: MemberId; readonly name: string };
+}
+
+/** `hedgerow leave`: the progress of this node. */
+export interface LeaveReport {
+  /** `quarantined`: quarantine interrupted the leave. */
+  readonly state: 'no' | 'leaving' | 'left' | 'quarantined';
+  readonly waiting: Status['waiting'];
+  /** Why the leave stopped, and what still runs on the node. */
+  readonly message?: string;
+}
+
+/** What was lost from the run directory while containers may have been running. */
+export interface LossReport {
+  readonly lost: readonly LostBlock[];
+  /** A description of a running container that has an address in a lost block. */
+  readonly inUse?: string;
+  /** The network namespaces that could not be checked for such containers, and why. */
+  readonly unseen?: string;
+}
+
+/** A block that stays closed until an operator accepts the loss. */
+export interface LostBlock {
+  readonly pool: string;
+  readonly prefix: Cidr;
+  /**
+   * What was lost: the whole block, entries in it, or the block journal that identifies the directory (`notes`). `record`: the
+   * holder of a single address.
+   */
+  readonly lost: 'block' | 'entries' | 'notes' | 'record';
+}

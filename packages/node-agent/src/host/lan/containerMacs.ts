@@ -1,0 +1,74 @@
+/** The MAC addresses with which a container of this node can answer. Any other answer for its address is a conflict. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import type { AddressHolder } from '../../contract/addresses.ts';
+import { type AddressesSeen, addressesSeen, readLinks, readNetFile } from '../leaks/index.ts';
+
+/** Undefined where they cannot be known. */
+export type ContainerMacs = (
+  address: string,
+  holder: AddressHolder,
+) => Promise<readonly string[] | undefined>;
+
+/** A scan of all processes serves the lookups of this time. Milliseconds. */
+const scanMs = 1_000;
+
+/** Lists the interfaces of the namespace, or else reads /proc of a process in it. */
+export function containerMacs(): ContainerMacs {
+  let scan: Promise<AddressesSeen> | undefined;
+  return async (address, { netns, netnsState }) => {
+    const links = netnsState === 'present' && netns ? await linksIn(netns) : undefined;
+    if (links !== undefined) return macsOfLinks(links);
+    if (scan === undefined) {
+      scan = addressesSeen();
+      setTimeout(() => {
+        scan = undefined;
+      }, scanMs).unref();
+    }
+    const user = (await scan).addresses.find(
+      ({ text, process }) => text === address && process !== '',
+    );
+    if (user !== undefined) return macsOfLinkLocals(readNetFile(user.process, 'if_inet6') ?? '');
+    return netnsState === 'gone' ? [] : undefined;
+  };
+}
+
+interface LinkRow {
+  readonly address?: string;
+  readonly linkinfo?: { readonly info_kind?: string };
+}
+
+async function linksIn(netns: string): Promise<readonly LinkRow[] | undefined> {
+  const links = await readLinks(netns);
+  if (links !== undefined)
+    return links.map(({ mac, kind }) => ({
+      ...(mac && { address: mac }),
+      linkinfo: { info_kind: kind },
+    }));
+  // Without the static plugin, this needs CAP_SYS_ADMIN.
+  try {
+    const args = [`-n${netns}`, 'ip', '-json', '-details', 'link', 'show'];
+    return JSON.parse((await promisify(execFile)('nsenter', args, { timeout: 2_000 })).stdout);
+  } catch {
+    return undefined;
+  }
+}
+
+/** From `ip -json -details link show`. A VM behind a bridge or tap device has a MAC address that the namespace does not show. */
+export function macsOfLinks(links: readonly LinkRow[]): readonly string[] | undefined {
+  if (links.some(({ linkinfo }) => /bridge|tun|tap/.test(linkinfo?.info_kind ?? '')))
+    return undefined;
+  return links.flatMap(({ address }) => address ?? []);
+}
+
+/** From /proc/PID/net/if_inet6, if every link-local address is derived from a MAC address (RFC 4291, appendix A). */
+export function macsOfLinkLocals(text: string): readonly string[] | undefined {
+  const lines = text.split('\n').filter((line) => line.startsWith('fe80'));
+  const macs = lines.flatMap((line) => {
+    const [, first = '', vendor, rest] = /^fe800{12}(..)(.{4})fffe(.{6}) /.exec(line) ?? [];
+    if (rest === undefined || /\s(tap|k6t)\S*$/.test(line)) return [];
+    const flipped = (Number.parseInt(first, 16) ^ 2).toString(16).padStart(2, '0');
+    return [`${flipped}${vendor}${rest}`.replace(/(..)(?!$)/g, '$1:')];
+  });
+  return macs.length > 0 && macs.length === lines.length ? macs : undefined;
+}

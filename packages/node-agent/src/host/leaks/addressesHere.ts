@@ -1,0 +1,168 @@
+/**
+ * Asks the kernel which addresses are live in the other network namespaces of this machine.
+ *
+ * Guarantee: each namespace that has a process or a reachable mount is either read, or named in `unseen`. One that cannot be read hides
+ * nothing about the others. Never throws.
+ */
+import { existsSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
+import { eachInTurns } from '../../support/turns.ts';
+import {
+  hasOwnRoot,
+  inodeOrProblem,
+  machineNamespaces,
+  mountedNamespaces,
+  namespaceOf,
+  namespacesOfProcesses,
+  netStatOf,
+  type Seen,
+} from './namespaces.ts';
+import { addressesOfProcess } from './netFiles.ts';
+import { readMounted } from './readMounted.ts';
+
+/** An address, and the network namespace that has it. */
+export interface AddressInUse {
+  readonly address: Address;
+  /** Canonical. */
+  readonly text: string;
+  /** A process in that namespace; '' where none is. */
+  readonly process: string;
+  /** Where the namespace is mounted, if it is known. */
+  readonly path?: string;
+}
+
+/** The result of one look. */
+export interface AddressesSeen {
+  readonly addresses: readonly AddressInUse[];
+  /** What could not be inspected, and why. Undefined if the look was complete. */
+  readonly unseen?: string | undefined;
+}
+
+/** What a look has found so far. */
+interface Found {
+  readonly addresses: AddressInUse[];
+  readonly problems: string[];
+}
+
+/** A namespace may end, or its name be reused, while it is read. After this many attempts it counts as unseen. */
+const mostTries = 3;
+const mostNamed = 3;
+
+/** Looks at all namespaces but this process' own. */
+export async function addressesSeen(): Promise<AddressesSeen> {
+  const found: Found = { addresses: [], problems: [] };
+  if (process.pid === 1)
+    found.problems.push("this process does not share the host's PID namespace");
+  try {
+    const seen = await namespacesOfProcesses();
+    const paths = await pathsOf(seen, found);
+    const read = await readProcesses(seen, paths, found);
+    await readPaths(
+      [...paths].filter(([inode]) => !read.has(inode)),
+      found,
+    );
+  } catch (error) {
+    found.problems.push(`/proc cannot be read: ${(error as Error).message}`);
+  }
+  const { addresses, problems } = found;
+  if (problems.length === 0) return { addresses };
+  const more = problems.length > mostNamed ? [`and ${problems.length - mostNamed} more`] : [];
+  return { addresses, unseen: [...problems.slice(0, mostNamed), ...more].join('; ') };
+}
+
+/** For callers that need a complete look: canonical texts, and a path of each namespace or ''. Code: `blind`. */
+export async function addressesHere(): Promise<Result<ReadonlyMap<string, string>>> {
+  const { addresses, unseen } = await addressesSeen();
+  if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
+  return ok(new Map(addresses.map(({ text, path = '' }) => [text, path])));
+}
+
+/** Canonical texts of the addresses in this process' own namespace. */
+export function addressesOfHost(): readonly string[] {
+  return inUse(addressesOfProcess('self') ?? [], 'self').map(({ text }) => text);
+}
+
+/** Where an address was seen, in words. */
+export function whereSeen({ process, path }: AddressInUse): string {
+  return `the network namespace ${path ?? `of process ${process}`}`;
+}
+
+function inUse(texts: readonly string[], process: string, path?: string): readonly AddressInUse[] {
+  return texts.flatMap((text) => {
+    const parsed = parseAddress(text);
+    if (!parsed.ok) return [];
+    const address = parsed.value;
+    return [{ address, text: formatAddress(address), process, ...(path && { path }) }];
+  });
+}
+
+/** A path for each mounted namespace. In a container, the host's other mounts are reached through process 1. */
+async function pathsOf({ members, closed }: Seen, found: Found): Promise<Map<string, string>> {
+  const paths = new Map<string, string>();
+  const problems = new Map<string, string>();
+  if (!existsSync('/proc/1/mountinfo'))
+    found.problems.push('/proc hides the processes of other users');
+  const isContained = await hasOwnRoot();
+  for (const [pid, root] of [
+    ['self', ''],
+    ['1', '/proc/1/root'],
+  ] as const) {
+    if (!existsSync(`/proc/${pid}/mountinfo`)) continue;
+    await eachInTurns(await mountedNamespaces(pid), ({ inode, path }) => {
+      if (paths.has(inode) || (root !== '' && members.has(inode))) return;
+      // The unit shares /run with process 1. Other processes with the same root and their own /run are hosts of their own.
+      if (root !== '' && !isContained && path.startsWith('/run/')) return;
+      // A mount that a later one covers shows nothing, and belongs to a host around this one.
+      const there = inodeOrProblem(`${root}${path}`);
+      if (there === inode) paths.set(inode, `${root}${path}`);
+      else if (typeof there === 'object') problems.set(inode, there.problem);
+    });
+  }
+  const advice = closed.length > 0 ? '; run as root, with CAP_SYS_PTRACE' : '';
+  for (const [inode, problem] of problems)
+    if (!paths.has(inode) && !members.has(inode)) found.problems.push(`${problem}${advice}`);
+  return paths;
+}
+
+/** Reads each namespace through one of its processes. Returns the inodes that need no further reading. */
+async function readProcesses(
+  { members, closed, own = '' }: Seen,
+  paths: ReadonlyMap<string, string>,
+  found: Found,
+): Promise<ReadonlySet<string>> {
+  const read = new Set([own]);
+  const stats = new Set([netStatOf('self')]);
+  const readOne = (pid: string, inode: string | undefined): void => {
+    const stat = closed.length === 0 ? undefined : netStatOf(pid);
+    if (inode === undefined ? stat !== undefined && stats.has(stat) : read.has(inode)) return;
+    const texts = addressesOfProcess(pid);
+    // The process has ended or moved meanwhile.
+    if (namespaceOf(pid) !== inode) return;
+    if (texts === undefined && machineNamespaces.isAbsent(`/proc/${pid}/net/stat`)) return;
+    if (texts === undefined) found.problems.push(`/proc/${pid}/net cannot be read`);
+    else found.addresses.push(...inUse(texts, pid, paths.get(inode ?? '')));
+    stats.add(stat);
+    if (inode !== undefined) read.add(inode);
+  };
+  await eachInTurns(members, ([inode, pids]) => {
+    for (const pid of pids) if (!read.has(inode)) readOne(pid, inode);
+  });
+  await eachInTurns(closed, (pid) => readOne(pid, undefined));
+  return read;
+}
+
+async function readPaths(all: readonly (readonly [string, string])[], found: Found): Promise<void> {
+  let left = all;
+  for (let tries = 1; left.length > 0; tries += 1) {
+    const readings = await readMounted(left.map(([, path]) => path));
+    left = left.filter(([inode, path], at) => {
+      const reading = readings[at] ?? [];
+      if (!('problem' in reading)) found.addresses.push(...inUse(reading, '', path));
+      else if (inodeOrProblem(path) !== inode) return false;
+      else if (tries < mostTries) return true;
+      else found.problems.push(`${path} has no process and cannot be read (${reading.problem})`);
+      return false;
+    });
+  }
+}

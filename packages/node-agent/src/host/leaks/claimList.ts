@@ -1,0 +1,99 @@
+/**
+ * All claims of this node with their namespaces, cheap enough for a look a minute: what a claim's record
+ * says never changes, so that only attachments that changed are read again.
+ */
+import {
+  type Attachment,
+  attachmentPath,
+  attachmentsPath,
+  claimsOf,
+  type Files,
+  type NamespaceSight,
+  namesIn,
+  networkPath,
+  parseOwnerText,
+  parseRecord,
+  podOf,
+  type RunPlace,
+  recordPath,
+} from '@hedgerow/core/claims';
+import { inTurns, type Steps } from '../../support/turns.ts';
+
+/** A claim, and the path of the namespace for which it was made. */
+export interface NamedClaim {
+  readonly attachment: Attachment;
+  readonly claim: string;
+  /** '' when the caller named none. */
+  readonly netns: string;
+  /** Where its ADD saw that. */
+  readonly sight?: NamespaceSight;
+  readonly pool: string;
+  /** When it was made, by the wall clock. */
+  readonly madeMs: number;
+  /** What people call its container, where its runtime told. */
+  readonly pod?: string;
+}
+
+interface Known {
+  /** Undefined where more may have come in the same tick of the clock. */
+  readonly changedMs: number | undefined;
+  readonly claims: readonly NamedClaim[];
+}
+
+/** File systems tell times no better than this. */
+const tickMs = 1_000;
+
+/** Lists all claims. Calls may overlap. */
+export type ClaimList = () => Promise<readonly NamedClaim[]>;
+
+/** The list remembers what it read for the next time. */
+export function createClaimList(files: Files, place: RunPlace): ClaimList {
+  let known = new Map<string, Known>();
+  function* list(): Steps<readonly NamedClaim[]> {
+    const next = new Map<string, Known>();
+    const claims: NamedClaim[] = [];
+    for (const network of namesIn(files, attachmentsPath(place))) {
+      for (const name of namesIn(files, networkPath(place, network))) {
+        yield;
+        const text = `${network}/${name}`;
+        const found = lookAt(files, place, text, known.get(text));
+        if (found === undefined) continue;
+        next.set(text, found);
+        claims.push(...found.claims);
+      }
+    }
+    known = next;
+    return claims;
+  }
+  return () => inTurns(list());
+}
+
+function lookAt(
+  files: Files,
+  place: RunPlace,
+  text: string,
+  before: Known | undefined,
+): Known | undefined {
+  const attachment = before?.claims[0]?.attachment ?? parseOwnerText(text);
+  if (attachment === undefined) return undefined;
+  const stat = files.lstat(attachmentPath(place, attachment));
+  if (typeof stat === 'string') return undefined;
+  if (before?.changedMs === stat.mtimeMs) return before;
+  const claims = claimsOf(files, place, attachment);
+  if (typeof claims === 'string') return undefined;
+  const pod = podOf(files, place, attachment);
+  const named = pod === undefined ? {} : { pod };
+  return {
+    changedMs: Date.now() - stat.mtimeMs > tickMs ? stat.mtimeMs : undefined,
+    claims: claims.flatMap((claim) => {
+      const path = recordPath(place, attachment, claim);
+      const read = files.readlink(path);
+      const record = typeof read === 'string' ? undefined : parseRecord(read.target);
+      const made = files.lstat(path);
+      if (record === undefined || typeof made === 'string') return [];
+      const { netns, pool, sight } = record;
+      const seen = sight === undefined ? {} : { sight };
+      return [{ attachment, claim, netns, pool, madeMs: made.mtimeMs, ...seen, ...named }];
+    }),
+  };
+}

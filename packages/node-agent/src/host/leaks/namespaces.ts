@@ -1,0 +1,157 @@
+/** Looks at the network namespaces of this machine, through /proc and the file system. Never throws. */
+import { existsSync, lstatSync, readdirSync, readlinkSync, statfsSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { eachInTurns } from '../../support/turns.ts';
+import type { Blind, Namespaces } from './types.ts';
+
+/** Linux, include/uapi/linux/magic.h: NSFS_MAGIC. */
+const nsfs = 0x6e736673;
+
+/** The namespaces of the machine that this process runs on. */
+export const machineNamespaces: Namespaces = {
+  directory(path) {
+    try {
+      const { dev, ino } = statSync(path);
+      return { id: `${dev}:${ino}`, names: new Set(readdirSync(path)) };
+    } catch (error) {
+      return { problem: `${path} cannot be read (${codeOf(error)})` };
+    }
+  },
+  inodeAt(path) {
+    const inode = inodeOrProblem(path);
+    return typeof inode === 'string' ? inode : undefined;
+  },
+  isAbsent(path) {
+    try {
+      return lstatSync(path, { throwIfNoEntry: false }) === undefined;
+    } catch {
+      return false;
+    }
+  },
+  async inUse() {
+    try {
+      const used = new Set((await mountedNamespaces()).map(({ inode }) => inode));
+      const seen = await namespacesOfProcesses();
+      const unknown = await unknownAmong(seen);
+      if (unknown !== undefined) return { problem: unknown };
+      for (const inode of seen.members.keys()) used.add(inode);
+      return used;
+    } catch (error) {
+      return { problem: `/proc cannot be read (${codeOf(error)})` };
+    }
+  },
+};
+
+/** The inode of the namespace that is mounted at a path; undefined if none is. */
+export function inodeOrProblem(path: string): string | Blind | undefined {
+  try {
+    return statfsSync(path).type === nsfs ? String(statSync(path).ino) : undefined;
+  } catch (error) {
+    const code = codeOf(error);
+    if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
+    return { problem: `${path} cannot be read (${code})` };
+  }
+}
+
+/** Namespaces that processes are in. */
+export interface Seen {
+  /** The processes of each, by inode. */
+  readonly members: ReadonlyMap<string, readonly string[]>;
+  /** Processes that may not be looked into. */
+  readonly closed: readonly string[];
+  /** Inode of the namespace that this process is in. */
+  readonly own: string | undefined;
+}
+
+/** Throws when /proc is not that of the machine that this process runs on. */
+export async function namespacesOfProcesses(): Promise<Seen> {
+  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
+  if (!pids.includes(String(process.pid))) throw new Error('it shows other processes');
+  const members = new Map<string, string[]>();
+  const closed: string[] = [];
+  await eachInTurns(pids, (pid) => {
+    const inode = namespaceOf(pid);
+    if (inode === undefined) closed.push(pid);
+    else if (members.has(inode)) members.get(inode)?.push(pid);
+    else if (inode !== '') members.set(inode, [pid]);
+  });
+  return { members, closed, own: namespaceOf('self') };
+}
+
+/** Inode of the network namespace that a process is in; '' for one that ended; undefined if it is closed. */
+export function namespaceOf(pid: string): string | undefined {
+  try {
+    return inodeOf(readlinkSync(`/proc/${pid}/ns/net`));
+  } catch (error) {
+    const code = codeOf(error);
+    return code === 'ENOENT' || code === 'ESRCH' ? '' : undefined;
+  }
+}
+
+/**
+ * Why a closed process may be in a namespace that no other is in, if so. /proc/PID/net/stat needs no
+ * privilege, and its inode is the same for processes of one namespace.
+ */
+async function unknownAmong({ members, closed }: Seen): Promise<string | undefined> {
+  if (closed.length === 0) return undefined;
+  const known = new Set<number | undefined>();
+  await eachInTurns(members.values(), (pids) => known.add(netStatOf(pids.at(-1) ?? '')));
+  let unknown: string | undefined;
+  await eachInTurns(closed, (pid) => {
+    if (unknown !== undefined) return;
+    const own = netStatOf(pid);
+    if (own === undefined ? existsSync(`/proc/${pid}`) : !known.has(own)) unknown = pid;
+  });
+  if (unknown === undefined) return undefined;
+  return `the namespace of process ${unknown} cannot be read; run as root, with CAP_SYS_PTRACE`;
+}
+
+/** Equal for the processes of one namespace. */
+export function netStatOf(pid: string): number | undefined {
+  try {
+    return statSync(`/proc/${pid}/net/stat`).ino;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A mount of a network namespace. */
+interface Mounted {
+  readonly inode: string;
+  readonly path: string;
+}
+
+/** proc_pid_mountinfo(5): the fourth field of a namespace is `net:[inode]`, the fifth is where it is mounted. Rejects without /proc. */
+export async function mountedNamespaces(pid = 'self'): Promise<readonly Mounted[]> {
+  const text = await readFile(`/proc/${pid}/mountinfo`, 'utf8');
+  const mounts: Mounted[] = [];
+  await eachInTurns(
+    text.matchAll(/^\S+ \S+ \S+ net:\[(\d+)\] (\S+)/gm),
+    ([, inode = '', path = '']) => mounts.push({ inode, path: unescaped(path) }),
+  );
+  return mounts;
+}
+
+/** True if this process has another root file system than process 1, as in a container. */
+export async function hasOwnRoot(): Promise<boolean> {
+  const [own, first] = await Promise.all(
+    ['self', '1'].map(async (pid) => {
+      const text = await readFile(`/proc/${pid}/mountinfo`, 'utf8').catch(() => '');
+      return /^\S+ \S+ (\S+ \S+) \/ /m.exec(text)?.[1];
+    }),
+  );
+  return own !== first;
+}
+
+/** The kernel writes white space and backslashes in octal. */
+function unescaped(path: string): string {
+  return path.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
+}
+
+function inodeOf(text: string): string {
+  return /^net:\[(\d+)\]$/.exec(text)?.[1] ?? '';
+}
+
+function codeOf(error: unknown): string {
+  return (error as NodeJS.ErrnoException).code ?? 'unknown error';
+}

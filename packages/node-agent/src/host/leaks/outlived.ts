@@ -1,0 +1,49 @@
+/**
+ * Claims whose namespace ended before anybody saw it, and whose name leads to the namespace of a later container.
+ *
+ * Example: `ip netns del web; ip netns add web` right after a container began there, which is killed without a DEL. One namespace
+ * has no two interfaces of one name. So of two containers with an `eth0` in `web` one is somewhere else, or nowhere.
+ */
+import { onlyInterface } from '@hedgerow/core/claims';
+import { eachInTurns } from '../../support/turns.ts';
+import type { NamedClaim } from './claimList.ts';
+import type { Sight } from './sights.ts';
+
+/** Those of the claims that a later one of another container has followed, at the same path and with the same interface. */
+export async function outlivedOf(claims: readonly NamedClaim[]): Promise<ReadonlySet<NamedClaim>> {
+  const latest = new Map<string, NamedClaim>();
+  const earlier: NamedClaim[] = [];
+  await eachInTurns(claims, (named) => {
+    if (named.attachment.ifname === onlyInterface) return;
+    const key = keyOf(named);
+    const other = latest.get(key);
+    const isLater = other === undefined || other.madeMs < named.madeMs;
+    if (isLater) latest.set(key, named);
+    if (other !== undefined) earlier.push(isLater ? other : named);
+  });
+  const outlived = new Set<NamedClaim>();
+  await eachInTurns(earlier, (named) => {
+    if (isFollowed(named, latest.get(keyOf(named)))) outlived.add(named);
+  });
+  return outlived;
+}
+
+function keyOf({ netns, attachment }: NamedClaim): string {
+  return `${attachment.ifname} ${netns}`;
+}
+
+function isFollowed({ attachment, madeMs }: NamedClaim, latest: NamedClaim | undefined): boolean {
+  if (latest === undefined || latest.madeMs <= madeMs) return false;
+  return latest.attachment.containerId !== attachment.containerId;
+}
+
+/** Who was followed when it was first seen may have had another namespace than the one that was seen. */
+export function noteDoubt(
+  { claim }: NamedClaim,
+  sights: Map<string, Sight>,
+  before: ReadonlyMap<string, Sight>,
+): void {
+  const sight = sights.get(claim);
+  const isSure = before.get(claim)?.isDoubtful === false;
+  if (sight !== undefined && !isSure) sights.set(claim, { ...sight, isDoubtful: true });
+}

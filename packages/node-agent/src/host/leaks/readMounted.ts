@@ -1,0 +1,85 @@
+/** Reads the addresses of network namespaces that have a mount and no process, such as a pod's between two containers. Never throws. */
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { ofList, ofTrie } from './netFiles.ts';
+import type { Blind } from './types.ts';
+
+/** The addresses of one namespace, or why they are unknown. */
+export type Reading = readonly string[] | Blind;
+
+const limits = { timeout: 5_000, killSignal: 'SIGKILL', maxBuffer: 64 * 1024 * 1024 } as const;
+/** Keeps a command line well below the kernel's limit. */
+const pathsPerCall = 1_000;
+
+/** The plugin that came with this program: beside its bundle in a checkout or a package, or from this file in a checkout. */
+const plugin: string | undefined = [
+  '../bin/hedgerow-ipam',
+  '../cni/hedgerow-ipam',
+  '../../../../../dist/bin/hedgerow-ipam',
+]
+  .map((path) => fileURLToPath(new URL(path, import.meta.url)))
+  .find((path) => existsSync(path));
+
+/** One reading per path. Netlink needs CAP_NET_ADMIN and the static plugin; the fallback, `nsenter`, needs CAP_SYS_ADMIN. */
+export async function readMounted(paths: readonly string[]): Promise<readonly Reading[]> {
+  const readings: Reading[] = [];
+  for (let at = 0; at < paths.length; at += pathsPerCall)
+    readings.push(...(await byNetlink(paths.slice(at, at + pathsPerCall))));
+  for (const [at, reading] of readings.entries()) {
+    const path = paths[at] ?? '';
+    if (!('problem' in reading) || !existsSync(path)) continue;
+    const entered = await byEntering(path);
+    if (entered === 'denied') break;
+    readings[at] = entered ?? reading;
+  }
+  return readings;
+}
+
+/** The interfaces of a namespace, by netlink; undefined where they cannot be read. `mac` and `kind` may be empty. */
+export async function readLinks(
+  path: string,
+): Promise<readonly { readonly mac: string; readonly kind: string }[] | undefined> {
+  const [line = ''] = await netlinkLines('list-links', [path]);
+  const [word, ...links] = line.split(' ');
+  if (word !== 'ok') return undefined;
+  return links.map((link) => {
+    const [mac = '', kind = ''] = link.split('/');
+    return { mac, kind };
+  });
+}
+
+/** See scripts/plugin/addresses.c. */
+async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> {
+  const lines = await netlinkLines('list-addresses', paths);
+  return paths.map((_, at) => {
+    const [word, ...rest] = (lines[at] ?? '').split(' ');
+    if (word === 'ok') return rest;
+    const reason = word === 'error' ? rest.join(' ') : 'the static hedgerow-ipam did not answer';
+    return { problem: `${reason}; that needs CAP_NET_ADMIN and Linux 4.20, or CAP_SYS_ADMIN` };
+  });
+}
+
+async function netlinkLines(verb: string, paths: readonly string[]): Promise<readonly string[]> {
+  if (plugin === undefined) return [];
+  const call = promisify(execFile)(plugin, [verb, ...paths], { ...limits, env: {} });
+  call.child.stdin?.end();
+  return (await call.catch(() => ({ stdout: '' }))).stdout.split('\n').slice(0, -1);
+}
+
+/** `denied`: this process can enter no namespace. */
+async function byEntering(path: string): Promise<readonly string[] | 'denied' | undefined> {
+  const files = ['fib_trie', 'if_inet6'].map((name) => `/proc/self/net/${name}`).filter(existsSync);
+  const options = { ...limits, env: { ...process.env, LC_ALL: 'C' } };
+  try {
+    const { stdout } = await promisify(execFile)(
+      'nsenter',
+      [`-n${path}`, 'cat', ...files],
+      options,
+    );
+    return [...ofTrie(stdout), ...ofList(stdout)];
+  } catch (error) {
+    return /not permitted|spawn nsenter/.test(String(error)) ? 'denied' : undefined;
+  }
+}

@@ -1,0 +1,75 @@
+/**
+ * Where each claim's namespace was last seen, kept in the run directory so that a restart of the agent does
+ * not forget it. Losing it is harmless: what was never seen is never freed.
+ */
+import { type Files, isClaimId, type RunPlace } from '@hedgerow/core/claims';
+import { eachInTurns } from '../../support/turns.ts';
+
+/** A namespace that was seen under its name. */
+export interface Sight {
+  /** Identity of the directory that its name was in. */
+  readonly directory: string;
+  readonly inode: string;
+  /** True while it may be the namespace of a later container: see `outlived.ts`. */
+  readonly isDoubtful: boolean;
+}
+
+const maxBytes = 16 * 1024 * 1024;
+
+/** What the file says; nothing when there is none. */
+export async function readSights(files: Files, place: RunPlace): Promise<Map<string, Sight>> {
+  const sights = new Map<string, Sight>();
+  await eachInTurns(readAll(files, place).split('\n'), (line) => {
+    const found = parseLine(line);
+    if (found !== undefined) sights.set(...found);
+  });
+  return sights;
+}
+
+/** What the file says of one claim. The other lines are not parsed. */
+export function readSight(files: Files, place: RunPlace, claim: string): Sight | undefined {
+  const text = `\n${readAll(files, place)}\n`;
+  const at = text.indexOf(`\n${claim} `) + 1;
+  return at === 0 ? undefined : parseLine(text.slice(at, text.indexOf('\n', at)))?.[1];
+}
+
+function readAll(files: Files, place: RunPlace): string {
+  const read = files.readText(pathOf(place), maxBytes);
+  return typeof read === 'string' ? '' : read.text;
+}
+
+function parseLine(line: string): readonly [string, Sight] | undefined {
+  const match = /^([0-9a-f]+) (\d+:\d+) (\d+)( \?)?$/.exec(line);
+  const [, claim = '', directory = '', inode = '', doubt] = match ?? [];
+  if (!isClaimId(claim)) return undefined;
+  return [claim, { directory, inode, isDoubtful: doubt !== undefined }];
+}
+
+/** Replaces the file, unless `before` says the same of the same claims. */
+export async function writeSights(
+  files: Files,
+  place: RunPlace,
+  sights: ReadonlyMap<string, Sight>,
+  before: ReadonlyMap<string, Sight>,
+): Promise<void> {
+  let isSame = sights.size === before.size;
+  await eachInTurns(isSame ? sights : [], ([claim, sight]) => {
+    isSame &&= areSame(sight, before.get(claim));
+  });
+  if (isSame) return;
+  const lines: string[] = [];
+  await eachInTurns(sights, ([claim, sight]) => lines.push(`${claim} ${textOf(sight)}\n`));
+  files.writeText(pathOf(place), lines.join(''));
+}
+
+function areSame({ directory, inode, isDoubtful }: Sight, other: Sight | undefined): boolean {
+  return directory === other?.directory && inode === other.inode && isDoubtful === other.isDoubtful;
+}
+
+function textOf({ directory, inode, isDoubtful }: Sight): string {
+  return `${directory} ${inode}${isDoubtful ? ' ?' : ''}`;
+}
+
+function pathOf(place: RunPlace): string {
+  return `${place.boot}/seen`;
+}

@@ -1,0 +1,215 @@
+/**
+ * `hedgerow controller`: forgets members whose Nodes are gone, through the agent of its own node, and has those leave whose Nodes say so.
+ * It also reports alarms as Events. Several replicas may run, and one is active. It records each order before sending it, so the rate limit survives a failover.
+ */
+import { randomBytes } from 'node:crypto';
+import { hostname } from 'node:os';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { Order } from '@hedgerow/core/entries';
+import type { Log } from '../../agent/index.ts';
+import { callAgent, type Encoded, type Endpoint } from '../../api/index.ts';
+import type { PeerStatus, Status } from '../../contract/status.ts';
+import { type KubernetesClient, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
+import { createAlarmPoll } from './alarms.ts';
+import { decide } from './decide.ts';
+import { createReporter, type Reporter } from './events.ts';
+import { type Lease, openLease } from './lease.ts';
+import { serveProbes } from './probes.ts';
+
+/** What a controller needs. */
+export interface ControllerOptions {
+  readonly client: KubernetesClient;
+  /** Run directory of the agent of this node. */
+  readonly runDir: string;
+  /** Name of the Lease in its own namespace. It must be there. */
+  readonly lease: string;
+  /** For so long a Node must be gone. */
+  readonly afterMs: number;
+  readonly lookMs: number;
+  /** Where to serve `/healthz` and `/readyz`. */
+  readonly health: Endpoint | undefined;
+  readonly hasEvents: boolean;
+  /** Stops the controller. The client must have the same one. */
+  readonly signal: AbortSignal;
+  /** What the agent takes beside the name of a member: nothing, where its own word counts. */
+  readonly order: (
+    member: MemberId,
+    what: 'forget' | 'leave',
+  ) => Promise<Result<{ readonly order?: Encoded<Order> }>>;
+  readonly log: Log;
+}
+
+/** A member that others still hear is ordered to be forgotten no more often than this. */
+const againMs = 300_000;
+/** A controller that is gone is replaced after so many looks. */
+const looksHeld = 3;
+/** Every call has a deadline, so a loop that makes no progress for this long is stuck. */
+const stuckMs = 300_000;
+/** A series of Events is written at most once in so many looks. */
+const looksQuiet = 4;
+const noNodes = 'the Kubernetes Nodes are not known: no watch is open';
+
+/** What one controller keeps from look to look. */
+interface Run {
+  readonly options: ControllerOptions;
+  readonly lease: Lease;
+  readonly nodes: () => Nodes | undefined;
+  readonly say: (problems: readonly string[]) => void;
+  /** When it last ordered to forget a member. */
+  readonly ordered: Map<MemberId, number>;
+  /** The agent's status at the last look, while this controller holds the Lease. */
+  acting: Status | undefined;
+  /** Why the last look failed. */
+  failure: string | undefined;
+  progressMs: number;
+}
+
+/** Runs until the signal. Code: `http`. */
+export async function runController(options: ControllerOptions): Promise<Result<undefined>> {
+  const { client, log, lookMs, signal, health } = options;
+  const holder = `${hostname()}_${randomBytes(4).toString('hex')}`;
+  const run: Run = {
+    options,
+    lease: openLease(client, options.lease, holder, looksHeld * lookMs),
+    nodes: watchNodes(client, signal, (problem) => log.warn({}, problem)),
+    say: sayOnce(log),
+    ordered: new Map(),
+    acting: undefined,
+    failure: noNodes,
+    progressMs: performance.now(),
+  };
+  const notLive = (): string | undefined =>
+    performance.now() - run.progressMs > lookMs + stuckMs ? 'the controller is stuck' : undefined;
+  const probes = health && (await serveProbes(health, { notLive, notReady: () => run.failure }));
+  if (probes?.ok === false) return probes;
+  log.info({ holder, healthPort: probes?.value.port }, 'watching Kubernetes Nodes');
+  try {
+    await Promise.all([keepLooking(run), options.hasEvents && keepReporting(run)]);
+  } finally {
+    probes?.value.close();
+  }
+  return ok(undefined);
+}
+
+async function keepLooking(run: Run): Promise<void> {
+  const { log, lookMs, signal } = run.options;
+  const sayFailure = sayOnce(log);
+  let lastMs: number | undefined;
+  while (!signal.aborted) {
+    const nowMs = performance.now();
+    // A process that was suspended did not look meanwhile.
+    const passedMs = lastMs === undefined ? 0 : Math.min(nowMs - lastMs, looksHeld * lookMs);
+    const looked = await look(run, passedMs);
+    if (signal.aborted) return;
+    run.progressMs = performance.now();
+    run.acting = looked.ok ? looked.value : undefined;
+    run.failure = looked.ok ? undefined : looked.error.message;
+    lastMs = run.acting && nowMs;
+    // The watch logs its own failures, and a look without Nodes sends no request.
+    const isBlind = run.failure === noNodes;
+    if (!isBlind) sayFailure(run.failure === undefined ? [] : [run.failure]);
+    await pause(isBlind ? Math.min(lookMs, 1_000) : lookMs, signal);
+  }
+}
+
+/** A loop of its own, so that slow members or rejected Events never delay the renewal of the Lease. */
+async function keepReporting(run: Run): Promise<void> {
+  const { client, runDir, log, lookMs, signal } = run.options;
+  const say = sayOnce(log);
+  const poll = createAlarmPoll(async (member) => {
+    if (signal.aborted) return undefined;
+    const answer = await callAgent(runDir, 'GET /v1/node/alarms', { member });
+    return answer.ok ? answer.value : undefined;
+  });
+  let report: Reporter | undefined;
+  while (!signal.aborted) {
+    const [status, nodes] = [run.acting, run.nodes()];
+    if (status === undefined) report = undefined;
+    else if (nodes?.has(status.name)) {
+      report ??= createReporter(client, looksQuiet * lookMs);
+      const done = await report(await poll(status), nodes, performance.now());
+      if (signal.aborted) return;
+      say(done.ok ? [] : [`cannot report alarms as Events: ${done.error.message} ${eventsAdvice}`]);
+    }
+    await pause(lookMs, signal);
+  }
+}
+
+const eventsAdvice =
+  'The controller needs get, list, create and update on Events in the namespace default.';
+
+/** Returns the agent's status while this controller is the one that acts. */
+async function look(run: Run, passedMs: number): Promise<Result<Status | undefined>> {
+  const { options, lease } = run;
+  const { runDir, afterMs, signal } = options;
+  if (run.nodes() === undefined) return refuse('not-ready', noNodes);
+  const memory = await lease.look();
+  if (!memory.ok) return memory;
+  // Read after the Lease, which may have taken a minute. Without its agent this controller leaves the Lease to another one.
+  const status = await callAgent(runDir, 'GET /v1/status');
+  if (!status.ok) return status;
+  if (!/^(ready|isolated)$/.test(status.value.state)) {
+    return refuse('not-ready', `the agent of this node is ${status.value.state}`);
+  }
+  const nodes = run.nodes();
+  if (nodes === undefined) return refuse('not-ready', noNodes);
+  if (memory.value === undefined) return ok(undefined);
+  const decided = decide(memory.value, { nodes, status: status.value, passedMs, afterMs });
+  const held = await lease.hold(decided.memory);
+  if (!held.ok || !held.value) return held.ok ? ok(undefined) : held;
+  run.say(decided.problems);
+  const orders = [
+    ...decided.leave.map((peer) => () => haveLeave(options, peer)),
+    ...decided.forget.map((peer) => () => forget(options, peer, run.ordered)),
+  ];
+  for (const order of orders) {
+    run.progressMs = performance.now();
+    if (!signal.aborted) await order();
+  }
+  // Last, as another controller goes on then: this one's agent orders nothing any more.
+  const left = decided.leavesHere ? await callAgent(runDir, 'POST /v1/leave') : ok(undefined);
+  return left.ok ? status : left;
+}
+
+async function forget(
+  { runDir, order, log, afterMs }: ControllerOptions,
+  { member, name }: PeerStatus,
+  ordered: Map<MemberId, number>,
+): Promise<void> {
+  const nowMs = performance.now();
+  for (const [other, atMs] of ordered) if (nowMs - atMs >= againMs) ordered.delete(other);
+  const lastMs = ordered.get(member) ?? Number.NEGATIVE_INFINITY;
+  if (nowMs - lastMs < Math.min(againMs, afterMs)) return;
+  const before = await callAgent(runDir, 'GET /v1/forget', { member });
+  if (before.ok && (before.value.isGone || before.value.state === 'running')) return;
+  if (before.ok && before.value.state === 'refused')
+    log.warn({ member, name }, `not forgotten: ${before.value.message}`);
+  ordered.set(member, nowMs);
+  const signed = await order(member, 'forget');
+  const body = { member, ...(signed.ok ? signed.value : {}) };
+  const begun = signed.ok ? await callAgent(runDir, 'POST /v1/forget', body) : signed;
+  if (begun.ok)
+    log.info({ member, name }, `forgetting ${name}: its Node was deleted, and it is unreachable`);
+  else log.warn({ member, name }, `cannot forget ${name}: ${begun.error.message}`);
+}
+
+async function haveLeave(
+  { runDir, order, log }: ControllerOptions,
+  { member, name }: PeerStatus,
+): Promise<void> {
+  const signed = await order(member, 'leave');
+  const body = { member, ...(signed.ok ? signed.value : {}) };
+  const told = signed.ok ? await callAgent(runDir, 'POST /v1/members/leave', body) : signed;
+  if (!told.ok) log.warn({ member, name }, `cannot order ${name} to leave: ${told.error.message}`);
+  else log.info({ member, name }, `ordered ${name} to leave, as its Node requests`);
+}
+
+/** Tells each problem when it begins. */
+function sayOnce(log: Log): (problems: readonly string[]) => void {
+  let said: readonly string[] = [];
+  return (problems) => {
+    for (const problem of problems) if (!said.includes(problem)) log.warn({}, problem);
+    said = problems;
+  };
+}

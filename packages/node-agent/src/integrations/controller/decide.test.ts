@@ -1,0 +1,107 @@
+import { expect, test } from 'vitest';
+import type { Memory } from '../../agent/forgetting/policy.ts';
+import type { PeerStatus } from '../../contract/status.ts';
+import type { NodeFacts } from '../kubernetes/index.ts';
+import { type Decision, decide, type Look } from './decide.ts';
+
+const day = 24 * 3_600_000;
+const here: NodeFacts = { uid: '', isOut: false, isLeaving: false };
+const nothing: Memory = { gone: {}, forgotten: {} };
+
+function peer(name: string, more: Partial<PeerStatus> = {}): PeerStatus {
+  return { member: `12D3KooW-id-of-${name}`, name, connected: false, lastHeardMs: null, ...more };
+}
+
+/** One controller in a cluster of these members, whose Nodes come and go. */
+function controller(...members: readonly PeerStatus[]) {
+  const peers = [...members];
+  const nodes = new Map<string, NodeFacts>();
+  for (const name of ['me', ...peers.map((each) => each.name)]) nodes.set(name, here);
+  let memory = nothing;
+  const look = (passedMs: number, more: Partial<Look> = {}): Decision => {
+    const status = { name: 'me', peers };
+    const decision = decide(memory, { nodes, status, passedMs, afterMs: day, ...more });
+    memory = decision.memory;
+    return decision;
+  };
+  const forgets = (...given: Parameters<typeof look>): readonly string[] =>
+    look(...given).forget.map(({ name }) => name);
+  return { peers, nodes, look, forgets };
+}
+
+test('a member is forgotten when its Node has been gone for a day, and again until that is done', () => {
+  const { nodes, forgets } = controller(peer('a'), peer('b'));
+  expect(forgets(0)).toEqual([]);
+  nodes.delete('a');
+  expect(forgets(day - 1000)).toEqual([]);
+  expect(forgets(2000)).toEqual(['a']);
+  expect(forgets(2000)).toEqual(['a']);
+  nodes.set('a', here);
+  expect(forgets(2000)).toEqual([]);
+});
+
+test('nobody is forgotten who is heard, never had a Node, or shares its name', () => {
+  const heard = [peer('a', { connected: true }), peer('b', { lastHeardMs: 60_000 })];
+  const alike = [peer('c'), peer('c', { member: 'another' })];
+  const { nodes, look, forgets } = controller(...heard, ...alike, peer('edge'));
+  nodes.delete('edge');
+  look(0);
+  for (const name of ['a', 'b', 'c']) nodes.delete(name);
+  expect(forgets(9 * day)).toEqual([]);
+  expect(look(0).problems.join()).toMatch(/^two members are named c: .*with the id/);
+});
+
+test('the day begins anew when a member was heard meanwhile', () => {
+  const { peers, nodes, look, forgets } = controller(peer('a'));
+  look(0);
+  nodes.delete('a');
+  look(day - 1000);
+  peers[0] = peer('a', { connected: true });
+  look(1000);
+  peers[0] = peer('a', { lastHeardMs: 200_000 });
+  expect(forgets(day - 1000)).toEqual([]);
+  expect(forgets(1000)).toEqual(['a']);
+});
+
+test('somebody vouches by a taint that a machine is off: it is forgotten at once, unless it is heard', () => {
+  const { nodes, forgets } = controller(peer('a'), peer('b', { connected: true }));
+  for (const name of ['a', 'b']) nodes.set(name, { uid: '', isOut: true, isLeaving: false });
+  expect(forgets(0)).toEqual(['a']);
+});
+
+test.each([
+  [5, 1],
+  [39, 4],
+])(
+  'of %i others %i are forgotten within an hour, those that are gone for longest first',
+  (count, most) => {
+    const peers = Array.from({ length: count }, (_, at) => peer(`n${at}`));
+    const { nodes, look, forgets } = controller(...peers);
+    look(0);
+    nodes.delete('n4');
+    look(1000);
+    for (const { name } of peers) nodes.delete(name);
+    const first = forgets(day);
+    expect(first).toHaveLength(most);
+    expect(first[0]).toBe('n4');
+    expect(forgets(3_500_000)).toEqual(first);
+    expect(forgets(200_000)).toHaveLength(most);
+  },
+);
+
+test('a member leaves while its Node says so and it is there to hear it', () => {
+  const { nodes, look } = controller(peer('a', { connected: true }), peer('b'));
+  for (const name of ['a', 'b']) nodes.set(name, { uid: '', isOut: false, isLeaving: true });
+  expect(look(0).leave.map(({ name }) => name)).toEqual(['a']);
+  expect(look(0).leavesHere).toBe(false);
+  nodes.set('me', { uid: '', isOut: false, isLeaving: true });
+  expect(look(0).leavesHere).toBe(true);
+});
+
+test('the Nodes of another cluster mean nothing', () => {
+  const { nodes, look } = controller(peer('a'));
+  look(0);
+  nodes.clear();
+  const { forget, problems } = look(9 * day);
+  expect([forget, problems]).toEqual([[], [expect.stringContaining("has this agent's name, me")]]);
+});

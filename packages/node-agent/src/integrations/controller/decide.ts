@@ -1,0 +1,47 @@
+/**
+ * What the Nodes of Kubernetes mean for the members: the evidence for the policy in `forgetting/`, and the requests to leave. Pure.
+ * A member that never had a Node is left alone.
+ */
+import {
+  dueToForget,
+  type Memory,
+  type Observation,
+  uniquelyNamed,
+  wasTracked,
+} from '../../agent/forgetting/policy.ts';
+import type { PeerStatus } from '../../contract/status.ts';
+import type { Nodes } from '../kubernetes/index.ts';
+
+/** One look. */
+export interface Look extends Observation {
+  readonly nodes: Nodes;
+}
+
+/** What comes of it. */
+export interface Decision extends ReturnType<typeof dueToForget> {
+  readonly leave: readonly PeerStatus[];
+  /** The node of this controller's own agent is to leave too. */
+  readonly leavesHere: boolean;
+}
+
+/** Decides nothing if the agent's own Node is missing. */
+export function decide(memory: Memory, look: Look): Decision {
+  const { nodes, status } = look;
+  if (!nodes.has(status.name)) {
+    const problem = `no Node has this agent's name, ${status.name}: no member is forgotten, because these Nodes may belong to another cluster`;
+    return { memory, forget: [], leave: [], leavesHere: false, problems: [problem] };
+  }
+  const verdict = dueToForget(memory, look, ({ member, name }) => {
+    const node = nodes.get(name);
+    if (node !== undefined) return node.isOut ? 'off' : 'present';
+    return wasTracked(memory, member) ? 'absent' : 'untracked';
+  });
+  const { peers, shared } = uniquelyNamed(status);
+  const isLeaving = (name: string): boolean => nodes.get(name)?.isLeaving === true;
+  return {
+    ...verdict,
+    // The order itself connects to a member that is apart.
+    leave: peers.filter(({ name, connected, apart }) => (connected || apart) && isLeaving(name)),
+    leavesHere: !shared.has(status.name) && isLeaving(status.name),
+  };
+}

@@ -1,0 +1,174 @@
+/**
+ * Reports alarms as Kubernetes Events on Nodes. Each node and alarm code has two Event objects with fixed names, a warning and its
+ * clearing, which are updated in place. A label marks the warnings that are raised, so that the next controller can clear them.
+ */
+import { ok, type Result } from '@hedgerow/core';
+import { adviceFor } from '@hedgerow/core/internal/diagnostics';
+import type { NodeAlarm } from '../../contract/nodes.ts';
+import { printable } from '../../support/printable.ts';
+import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
+import type { AlarmsByNode } from './alarms.ts';
+
+/** Nodes have no namespace, and the API accepts their Events only in `default`. */
+const eventsPath = '/api/v1/namespaces/default/events';
+/** Its value is the controller's namespace. */
+const raisedLabel = 'hedgerow.dev/raised-by';
+const codeLabel = 'hedgerow.dev/alarm';
+const component = 'hedgerow-controller';
+/** Kubernetes deletes an Event an hour after its last update. */
+const repeatMs = 600_000;
+/** Series that one report may write; the others follow in later reports. */
+const maxWrites = 20;
+/** Keeps a message under the API's limit of 1,024 characters, with its title and runbook. */
+const maxDetail = 750;
+
+/** The fields of https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/ that are read back, in core/v1. */
+interface EventObject {
+  readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
+  readonly involvedObject?: { readonly name?: string };
+  readonly count?: number;
+  readonly firstTimestamp?: string;
+}
+
+/** The Events of one node and code. */
+interface Series {
+  readonly node: string;
+  readonly code: string;
+  /** The warning as last written; '' if unknown, undefined once cleared. */
+  message: string | undefined;
+  writtenMs: number;
+}
+
+/** Writes what is due for the nodes that answered. `nowMs` is monotonic. Codes: those of the client. */
+export type Reporter = (alarms: AlarmsByNode, nodes: Nodes, nowMs: number) => Promise<Result<void>>;
+
+/** A reporter for one term as the active controller. It writes a series at most once in `quietMs`, however its alarm flaps. */
+export function createReporter(client: KubernetesClient, quietMs: number): Reporter {
+  let known: Map<string, Series> | undefined;
+  return async (alarms, nodes, nowMs) => {
+    const read = known === undefined ? await readRaised(client) : ok(known);
+    if (!read.ok) return read;
+    known = read.value;
+    for (const [key, { node }] of known) if (!nodes.has(node)) known.delete(key);
+    const wanted = messagesOf(alarms, nodes, known);
+    const due = [...known.values()].filter((series) => {
+      const message = wanted.get(series);
+      if (!alarms.has(series.node)) return false;
+      if (message !== series.message) return nowMs - series.writtenMs >= quietMs;
+      return message !== undefined && nowMs - series.writtenMs >= repeatMs;
+    });
+    for (const series of due.sort((a, b) => a.writtenMs - b.writtenMs).slice(0, maxWrites)) {
+      const message = wanted.get(series);
+      // Also after a failure, so that one rejected Event does not block the others.
+      series.writtenMs = nowMs;
+      const written = await write(client, series, nodes.get(series.node)?.uid, message);
+      if (!written.ok) return written;
+      series.message = message;
+    }
+    return ok(undefined);
+  };
+}
+
+const never = Number.MIN_SAFE_INTEGER;
+
+async function readRaised(client: KubernetesClient): Promise<Result<Map<string, Series>>> {
+  const selector = encodeURIComponent(`${raisedLabel}=${client.namespace}`);
+  const path = `${eventsPath}?labelSelector=${selector}`;
+  const list = await client.ask<{ readonly items?: readonly EventObject[] }>('GET', path);
+  if (!list.ok) return list;
+  const known = new Map<string, Series>();
+  for (const { metadata, involvedObject } of list.value.items ?? []) {
+    const [node, code] = [involvedObject?.name, metadata?.labels?.[codeLabel]];
+    if (node && code) known.set(`${node} ${code}`, { node, code, message: '', writtenMs: never });
+  }
+  return ok(known);
+}
+
+/** The message of each raised series. Adds new series to `known`. */
+function messagesOf(
+  alarms: AlarmsByNode,
+  nodes: Nodes,
+  known: Map<string, Series>,
+): ReadonlyMap<Series, string> {
+  const messages = new Map<Series, string>();
+  for (const [node, all] of alarms) {
+    if (!nodes.has(node)) continue;
+    for (const code of new Set(all.map(codeOf))) {
+      const key = `${node} ${code}`;
+      const series = known.get(key) ?? { node, code, message: undefined, writtenMs: never };
+      known.set(key, series);
+      const ofCode = all.filter((each) => codeOf(each) === code);
+      messages.set(series, warningText(code, ofCode));
+    }
+  }
+  return messages;
+}
+
+/** Codes of later versions share one series, so a member cannot create Events without bound. */
+function codeOf({ code }: NodeAlarm): string {
+  return adviceFor('alarm', code) === undefined ? 'alarm' : code;
+}
+
+function warningText(code: string, [first, ...others]: readonly NodeAlarm[]): string {
+  const { title = 'The agent reports an alarm', runbook = 'docs/reference/diagnostics.md' } =
+    adviceFor('alarm', code) ?? {};
+  const detail = printable(first?.message ?? '').slice(0, maxDetail);
+  const more = others.length === 0 ? '' : ` (and ${others.length} more in \`hedgerow status\`)`;
+  return `${title}: ${detail}${more}. See ${runbook}`;
+}
+
+/** Raises or repeats the warning; without a message, records the clearing and then removes the warning's label. */
+async function write(
+  client: KubernetesClient,
+  { node, code }: Series,
+  uid: string | undefined,
+  message: string | undefined,
+): Promise<Result<unknown>> {
+  const name = `${node}.${client.namespace}-${code}`;
+  const reason = `Hedgerow${code.replace(/(?:^|-)(\w)/g, (_, letter) => letter.toUpperCase())}`;
+  const involvedObject = { apiVersion: 'v1', kind: 'Node', name: node, uid };
+  const labels = { [codeLabel]: code };
+  if (message !== undefined) {
+    const raised = { ...labels, [raisedLabel]: client.namespace };
+    return record(client, name, raised, { involvedObject, type: 'Warning', reason, message });
+  }
+  const title = adviceFor('alarm', code)?.title;
+  const cleared = await record(client, `${name}-cleared`, labels, {
+    involvedObject,
+    type: 'Normal',
+    reason: 'HedgerowAlarmCleared',
+    message: `${reason} has cleared${title === undefined ? '' : ` (${title})`}`,
+  });
+  if (!cleared.ok) return cleared;
+  const path = `${eventsPath}/${name}`;
+  const warning = await client.ask<EventObject>('GET', path);
+  if (!warning.ok) return warning.error.code === 'not-found' ? ok(undefined) : warning;
+  const metadata = { ...warning.value.metadata, labels };
+  return client.ask('PUT', path, { ...warning.value, metadata });
+}
+
+/** Creates the Event, or counts one more occurrence of it. */
+async function record(
+  client: KubernetesClient,
+  name: string,
+  labels: Readonly<Record<string, string>>,
+  fields: object,
+): Promise<Result<unknown>> {
+  const path = `${eventsPath}/${name}`;
+  const read = await client.ask<EventObject>('GET', path);
+  if (!read.ok && read.error.code !== 'not-found') return read;
+  const before = read.ok ? read.value : {};
+  const now = new Date().toISOString().replace(/\.\d+/, '');
+  const event = {
+    apiVersion: 'v1',
+    kind: 'Event',
+    metadata: { ...before.metadata, name, labels },
+    ...fields,
+    source: { component },
+    reportingComponent: component,
+    count: (before.count ?? 0) + 1,
+    firstTimestamp: before.firstTimestamp ?? now,
+    lastTimestamp: now,
+  };
+  return read.ok ? client.ask('PUT', path, event) : client.ask('POST', eventsPath, event);
+}

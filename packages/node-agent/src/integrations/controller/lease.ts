@@ -1,0 +1,101 @@
+/**
+ * Which of several controllers acts: who holds a Lease, as other controllers of Kubernetes do it. What a controller must know of the ones
+ * before it is kept in the same object, so that it is written by the holder alone.
+ */
+import { ok, type Result } from '@hedgerow/core';
+import type { Memory } from '../../agent/forgetting/policy.ts';
+import type { KubernetesClient } from '../kubernetes/index.ts';
+
+/** https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/lease-v1/ */
+interface LeaseObject {
+  readonly metadata?: {
+    readonly name: string;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
+  readonly spec?: {
+    readonly holderIdentity?: string;
+    readonly leaseDurationSeconds?: number;
+    readonly acquireTime?: string;
+    readonly renewTime?: string;
+    readonly leaseTransitions?: number;
+  };
+}
+
+const memoryKey = 'hedgerow.dev/memory';
+
+/** The Lease as one controller sees it. */
+export interface Lease {
+  /**
+   * What is remembered, if this controller holds the Lease or may take it; undefined while another one holds it. Nothing is written
+   * yet. Codes: those of the client.
+   */
+  look(): Promise<Result<Memory | undefined>>;
+  /** Holds it for some time from now on, with this memory. False where another controller was faster. */
+  hold(memory: Memory): Promise<Result<boolean>>;
+}
+
+/** `holder`: a name that no other controller has. `forMs`: how long it is held without another word. */
+export function openLease(
+  client: KubernetesClient,
+  name: string,
+  holder: string,
+  forMs: number,
+): Lease {
+  const path = `/apis/coordination.k8s.io/v1/namespaces/${client.namespace}/leases/${name}`;
+  let seen: LeaseObject = {};
+  /** By the clock of this process: those of others may be wrong. */
+  let unchanged = { text: '', sinceMs: 0 };
+  return {
+    async look() {
+      const read = await client.ask<LeaseObject>('GET', path);
+      if (!read.ok) return read;
+      seen = read.value;
+      const { spec = {}, metadata = { name } } = seen;
+      const { holderIdentity = '', renewTime = '' } = spec;
+      const text = `${holderIdentity} ${renewTime}`;
+      const nowMs = performance.now();
+      if (text !== unchanged.text) unchanged = { text, sinceMs: nowMs };
+      const isFree = holderIdentity === '' || nowMs - unchanged.sinceMs > forMs;
+      if (holderIdentity !== holder && !isFree) return ok(undefined);
+      return ok(memoryIn(metadata.annotations?.[memoryKey]));
+    },
+    async hold(memory) {
+      const { metadata = { name }, spec = {}, ...rest } = seen;
+      const annotations = { ...metadata.annotations, [memoryKey]: JSON.stringify(memory) };
+      // The API wants microseconds.
+      const now = new Date().toISOString().replace('Z', '000Z');
+      const isNew = spec.holderIdentity !== holder;
+      const written = await client.ask('PUT', path, {
+        ...rest,
+        metadata: { ...metadata, annotations },
+        spec: {
+          ...spec,
+          holderIdentity: holder,
+          leaseDurationSeconds: Math.ceil(forMs / 1000),
+          acquireTime: isNew ? now : spec.acquireTime,
+          renewTime: now,
+          leaseTransitions: (spec.leaseTransitions ?? 0) + (isNew ? 1 : 0),
+        },
+      });
+      if (written.ok) return ok(true);
+      return written.error.code === 'conflict' ? ok(false) : written;
+    },
+  };
+}
+
+/** What somebody else wrote there counts as nothing: then every Node is seen anew. */
+function memoryIn(text = ''): Memory {
+  try {
+    const { gone, forgotten } = JSON.parse(text) as Partial<Record<keyof Memory, unknown>>;
+    return { gone: secondsIn(gone), forgotten: secondsIn(forgotten) };
+  } catch {
+    return { gone: {}, forgotten: {} };
+  }
+}
+
+function secondsIn(value: unknown): Readonly<Record<string, number>> {
+  const entries = Object.entries(value ?? {});
+  return Object.fromEntries(
+    entries.filter((entry): entry is [string, number] => Number.isFinite(entry[1])),
+  );
+}

@@ -1,0 +1,193 @@
+/**
+ * `RequestAddress` and `ReleaseAddress`. Docker 28 and older name neither container nor network. A MAC address comes with those that are
+ * for a container, and with no others: it tells `--ip` from `--aux-address`.
+ */
+import { randomBytes } from 'node:crypto';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import {
+  type Address,
+  contains,
+  formatAddress,
+  formatPrefix,
+  parseAddress,
+  prefixOf,
+  subtract,
+} from '@hedgerow/core/address';
+import type { Allocator, Wish } from '../../allocator/index.ts';
+import { noteAdd } from '../../rundir/addNotes.ts';
+import type { Kept } from './kept.ts';
+import { type PoolId, parsePoolId } from './poolId.ts';
+import { gatewayLabel } from './pools.ts';
+import { partIn, type Said, textIn } from './said.ts';
+import { stickyNameOf } from './stickyName.ts';
+
+/** What calls work with. */
+export interface DriverState {
+  readonly allocator: Allocator;
+  readonly kept: Kept;
+  /** Whether the last container was refused because the agent was not there, or knew too little. */
+  isAgentMissing: boolean;
+}
+
+/** Under this name all that Docker has stands in the run directory. */
+export const networkName = 'docker';
+
+const macOption = 'com.docker.network.endpoint.macaddress';
+const nameOption = 'com.docker.network.endpoint.name';
+
+/** An address as Docker wants it. */
+type Answer = Result<{ readonly Address: string; readonly Data: object }>;
+
+/** See the head of this file. */
+export async function requestAddress(state: DriverState, said: Said): Promise<Answer> {
+  const idText = textIn(said, 'PoolID');
+  if (idText === '') return refuse('no-content', lostContent);
+  const id = parsePoolId(idText);
+  if (id === undefined) return refuse('bad-pool-id', strangeNetwork);
+  const options = partIn(said, 'Options');
+  const text = textIn(said, 'Address');
+  const mac = textIn(options, macOption);
+  if (text === '' && mac === '') {
+    const isGateway = textIn(options, 'RequestAddressType') === gatewayLabel;
+    return isGateway ? gatewayOf(state, id) : refuse('no-mac', noMac);
+  }
+  const address = text === '' ? undefined : parseAddress(text);
+  if (address?.ok === false) return address;
+  if (mac !== '') return give(state, id, options, address?.value);
+  return address === undefined ? refuse('no-mac', noMac) : keep(state, id, address.value);
+}
+
+const lostContent =
+  "The driver restarted during an address request, and Docker's retry does not identify the network: start the container again";
+const strangeNetwork =
+  'This network was not created by this version of the driver: remove the network and create it again';
+const noMac =
+  'Docker requested an address without stating its purpose. For a Swarm network, create a network ' +
+  'with --config-only on each node, then the Swarm network with --config-from';
+
+/** The pool's own gateway, which no container gets anyway. */
+function gatewayOf({ allocator }: DriverState, { pool, prefix }: PoolId): Answer {
+  const pools = allocator.pools();
+  if (!pools.ok) return pools;
+  const gateway = pools.value.find(({ name }) => name === pool)?.gateway;
+  if (gateway !== undefined) return ok({ Address: `${gateway}/${prefix.length}`, Data: {} });
+  return refuse('no-gateway', `Pool ${pool} has no gateway: specify one with --gateway`);
+}
+
+/** Answers what was asked for and claims nothing: every host is asked for the same. */
+function keep({ allocator, kept }: DriverState, id: PoolId, address: Address): Answer {
+  const { prefix, network } = id;
+  const text = formatAddress(address);
+  if (!contains(prefix, address)) {
+    return refuse('outside', `${text} is outside the subnet ${formatPrefix(prefix)}`);
+  }
+  const holder = allocator.holder(text);
+  if (!holder.ok) return holder;
+  if (holder.value !== undefined) {
+    return refuse('taken', `A container already has ${text}: see \`hedgerow addr show ${text}\``);
+  }
+  const added = kept.add(`${text} ${network}`);
+  return added.ok ? ok({ Address: `${text}/${prefix.length}`, Data: {} }) : added;
+}
+
+/** An address for a container. `--ip` may lie outside `--ip-range`, as with Docker's own allocator. */
+async function give(
+  state: DriverState,
+  id: PoolId,
+  options: Said,
+  address: Address | undefined,
+): Promise<Answer> {
+  const [mac, name] = [textIn(options, macOption), textIn(options, nameOption)];
+  const requested = address && formatAddress(address);
+  const reserved = state.kept.all();
+  if (requested !== undefined && reserved.has(requested)) {
+    const why = 'is reserved by --gateway or --aux-address of a network on this host';
+    return refuse('not-given', `${requested} ${why}`);
+  }
+  const isRanged = id.range !== undefined && requested === undefined;
+  const outside = isRanged ? subtract(id.prefix, [id.range]) : [];
+  const stickyName = stickyNameOf(id, name, mac);
+  const beganMs = performance.now();
+  const given = await allocateInSubnet(state, id, {
+    attachment: attachmentOf(id, mac),
+    pools: [id.pool],
+    exclude: [...reserved, ...(id.exclude ?? []), ...outside.map(formatPrefix)],
+    ...(requested === undefined ? {} : { requested: [requested] }),
+    ...(stickyName === undefined ? {} : { stickyName }),
+    ...(name === '' ? {} : { pod: name }),
+  });
+  noteAdd(state.allocator.runDir, { isGiven: given.ok, ms: performance.now() - beganMs });
+  if (!given.ok) return given;
+  return ok({ Address: `${given.value[0]?.address}/${id.prefix.length}`, Data: {} });
+}
+
+/** A network keeps its subnet when its pool grows, so it gets none of the pool's new addresses. */
+async function allocateInSubnet(
+  state: DriverState,
+  { pool, prefix }: PoolId,
+  wish: Wish,
+): ReturnType<Allocator['allocate']> {
+  const { allocator } = state;
+  const attempt = (): ReturnType<Allocator['allocate']> => {
+    const pools = allocator.pools();
+    const now = pools.ok ? pools.value.find(({ name }) => name === pool) : undefined;
+    const beyond = now?.grownFrom === undefined ? [] : subtract(prefixOf(now.prefix), [prefix]);
+    const exclude = [...(wish.exclude ?? []), ...beyond.map(formatPrefix)];
+    return allocateWithAgent(state, { ...wish, exclude });
+  };
+  const given = await attempt();
+  const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
+  if (!address.ok || contains(prefix, address.value)) return given;
+  // The pool grew, or the agent started, while the allocation waited.
+  const released = allocator.release({ attachment: wish.attachment });
+  return released.ok ? attempt() : released;
+}
+
+/**
+ * Of a name that was never used: two endpoints with one MAC address, as `--mac-address` may make them, never share an address.
+ * An interface's name has room for both halves.
+ */
+function attachmentOf({ network }: PoolId, mac: string): Exclude<Wish['attachment'], string> {
+  const interfaceName = `${network}.${randomBytes(3).toString('hex')}`;
+  return { container: mac.replaceAll(':', '-'), interface: interfaceName };
+}
+
+/** What an agent that starts will mend by itself. */
+const later: ReadonlySet<string> = new Set(['not-started', 'silent']);
+
+/** A machine's first containers may come before its agent is up. */
+const agentWaitMs = 25_000;
+
+/** Docker starts the containers of a network one after the other: where no agent comes, only the first waits for it. */
+async function allocateWithAgent(
+  state: DriverState,
+  wish: Wish,
+): ReturnType<Allocator['allocate']> {
+  const { allocator, isAgentMissing } = state;
+  let given = await allocator.allocate({ ...wish, ...(isAgentMissing ? { waitMs: 0 } : {}) });
+  const isLate = (): boolean => !given.ok && later.has(given.error.code);
+  if (isLate() && !isAgentMissing) {
+    given = await allocator.allocate({ ...wish, waitMs: agentWaitMs });
+  }
+  state.isAgentMissing = isLate();
+  return given;
+}
+
+/**
+ * Frees what that network reserves, or a container of it holds. After a reboot Docker gives back addresses of before: others may have them by
+ * now, and keep them.
+ */
+export function releaseAddress({ allocator, kept }: DriverState, said: Said): Result<object> {
+  const id = parsePoolId(textIn(said, 'PoolID'));
+  const address = textIn(said, 'Address');
+  if (id === undefined || address === '') return ok({});
+  const removed = kept.remove([`${address} ${id.network}`]);
+  if (!removed.ok) return removed;
+  const holder = allocator.holder(address);
+  if (!holder.ok) return holder;
+  if (holder.value?.network !== networkName) return ok({});
+  const { attachment } = holder.value;
+  if (!attachment.interface.startsWith(`${id.network}.`)) return ok({});
+  const freed = allocator.release({ attachment, address });
+  return freed.ok ? ok({}) : freed;
+}

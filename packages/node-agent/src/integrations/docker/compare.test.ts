@@ -1,0 +1,30 @@
+// What is left of a comparison with Docker. Pure.
+import { expect, it } from 'vitest';
+import type { Held } from '../../allocator/index.ts';
+import { compare } from './compare.ts';
+
+function claim(address: string, container: string): Held {
+  const attachment = { container, interface: 'a.b' };
+  const rest = { cidr: `${address}/24`, gateway: undefined, pool: 'lan', changedMs: 0 };
+  return { address, attachment, ...rest };
+}
+
+const nobody = { inUse: new Set<string>(), named: new Set<string>() };
+const [one, two] = [claim('10.0.0.4', 'm1'), claim('10.0.0.4', 'm2')];
+
+it('frees nothing at the first look, and what is still missing at the second', () => {
+  const first = compare([one], ['10.0.0.9'], nobody, new Set());
+  expect(first).toMatchObject({ left: [], unnamed: [] });
+  expect(compare([one], ['10.0.0.9'], nobody, first.missing)).toMatchObject({
+    left: [one],
+    unnamed: ['10.0.0.9'],
+  });
+});
+
+it('begins anew with what was there in between, and with the next holder of an address', () => {
+  const first = compare([one], [], nobody, new Set());
+  const between = compare([one], [], { ...nobody, inUse: new Set(['10.0.0.4']) }, first.missing);
+  expect(between).toMatchObject({ left: [], missing: new Set() });
+  expect(compare([one], [], nobody, between.missing).left).toEqual([]);
+  expect(compare([two], [], nobody, first.missing).left).toEqual([]);
+});

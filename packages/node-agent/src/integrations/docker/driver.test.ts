@@ -1,0 +1,369 @@
+// The driver on its socket, beside an agent that runs, and without one.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { Agent as HttpAgent, request } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { must, ok } from '@hedgerow/core';
+import { encodeEntry, signAddition } from '@hedgerow/core/entries';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { type Agent, createAgent, initCluster } from '../../agent/index.ts';
+import { type Allocator, openAllocator } from '../../allocator/index.ts';
+import { silent } from '../../contract/log.ts';
+import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';
+import { type Driver, startDriver } from './driver.ts';
+import { type Answer, bodies, callDriver, type FakeEngine, startEngine } from './testing.ts';
+
+const home = mkdtempSync(join(tmpdir(), 'hg-docker-'));
+const [stateDir, runDir] = [join(home, 'state'), join(home, 'run')];
+const socket = join(home, 'driver.sock');
+const engineSocket = join(home, 'engine.sock');
+let agent: Agent;
+let driver: Driver;
+let engine: FakeEngine;
+let docker: Allocator;
+
+const call = (name: string, body?: object): Promise<Answer> => callDriver(socket, name, body);
+const held = (): readonly string[] => must(docker.list()).map(({ address }) => address);
+
+/** The id of a new network's pool. */
+async function networkOn(subnet: string, range?: string): Promise<string> {
+  const { PoolID = '', ...answer } = await call('RequestPool', bodies.pool(subnet, range));
+  expect(answer).toMatchObject({ Pool: subnet });
+  return PoolID;
+}
+
+let macs = 0;
+const newMac = (): string => `02:42:0a:00:00:${(++macs).toString(16).padStart(2, '0')}`;
+
+async function start(): Promise<void> {
+  const places = { runDir, stateDir, socket, engine: engineSocket };
+  driver = must(await startDriver({ ...places, lookMs: 20, log: silent }));
+}
+
+beforeAll(async () => {
+  const pools = [
+    'default=10.244.0.0/22,block=28',
+    'six=fd00::/112',
+    'kept=10.7.0.0/24,block=28,sticky=10m',
+    'lan=10.8.0.0/28,block=28',
+    'slice=10.5.0.0/24,range=10.5.0.200-204,static=10.5.0.9',
+    'grows=10.4.0.16/29,block=30',
+    'bare=10.6.0.0/24,gateway=none',
+    'blocks=10.9.0.0/24,subnet=block,block=28',
+  ];
+  must(initCluster({ stateDir, cluster: 'one', pools }));
+  agent = must(await createAgent({ stateDir, runDir, listen: ['/ip4/127.0.0.1/tcp/0'] }));
+  docker = must(openAllocator({ network: 'docker', runDir }));
+  await start();
+}, 120_000);
+afterAll(async () => {
+  await driver.close();
+  await agent.stop();
+  engine?.close();
+  rmSync(home, { recursive: true });
+});
+beforeEach(() => {
+  for (const { attachment } of must(docker.list())) must(docker.release({ attachment }));
+});
+
+it('introduces itself as Docker wants it', async () => {
+  expect(await call('Plugin.Activate')).toEqual({ Implements: ['IpamDriver'] });
+  expect(await call('GetCapabilities')).toMatchObject({ RequiresMACAddress: true });
+  const spaces = { LocalDefaultAddressSpace: 'docker', GlobalDefaultAddressSpace: 'docker' };
+  expect(await call('GetDefaultAddressSpaces')).toEqual(spaces);
+  expect(await call('NetworkDriver.CreateNetwork')).toHaveProperty('Err');
+});
+
+it('ends each connection with its answer: Docker repeats a call without its content where one has ended', async () => {
+  const ended = await new Promise((resolve, reject) => {
+    const options = { socketPath: socket, path: '/Plugin.Activate', method: 'POST' };
+    const agent = new HttpAgent({ keepAlive: true });
+    request({ ...options, agent }, ({ headers }) => resolve(headers.connection))
+      .on('error', reject)
+      .end();
+  });
+  expect(ended).toBe('close');
+  const answer = await call('RequestAddress');
+  expect(answer.Error).toMatch(/start the container again/);
+});
+
+it('obeys --ipam-opt exclude, and serves --ip from the static area', async () => {
+  const create = (exclude: string): Promise<Answer> =>
+    call('RequestPool', { ...bodies.pool('10.5.0.0/24'), Options: { exclude } });
+  expect((await create('10.5.0.9-3')).Error).toMatch(/--ipam-opt exclude: .* lower one first/);
+  expect((await create('10.4.0.1-9')).Error).toMatch(/is in no pool/);
+  const { PoolID = '' } = await create('10.5.0.200-10.5.0.202, 10.5.0.204,fd00::1-fd00::9');
+  const start = async (Address: string): Promise<unknown> => {
+    const Options = { 'com.docker.network.endpoint.macaddress': newMac() };
+    const answer = await call('RequestAddress', { PoolID, Address, Options });
+    return answer.Address ?? answer.Error;
+  };
+  expect([await start(''), await start('10.5.0.9'), await start('10.5.0.201')]).toEqual([
+    '10.5.0.203/24',
+    '10.5.0.9/24',
+    expect.stringContaining('this network excludes it'),
+  ]);
+});
+
+describe('a network', () => {
+  it.each([
+    ['', undefined, /Specify the pool: .*--subnet 10\.244\.0\.0\/22 for default/],
+    ['10.1.0.0/16', undefined, /No pool has the prefix 10\.1\.0\.0\/16/],
+    ['10.244.1.0/24', undefined, /--subnet 10\.244\.0\.0\/22 --ip-range 10\.244\.1\.0\/24/],
+    ['10.244.0.0/22', '10.9.0.0/28', /--ip-range 10\.9\.0\.0\/28 is outside pool default/],
+    ['10.9.0.0/24', undefined, /subnet=pool/],
+  ])('of subnet "%s" and range %s is refused in words', async (subnet, range, words) => {
+    const answer = await call('RequestPool', bodies.pool(subnet, range));
+    expect(answer).toEqual({ Error: expect.stringMatching(words) });
+  });
+
+  it.each([
+    ['10.244.0.0/22', { 'com.docker.network.gateway': '10.244.0.1/22' }],
+    ['fd00::/112', { 'com.docker.network.gateway': 'fd00::1/112' }],
+    ['10.6.0.0/24', {}],
+  ])('on %s is told its gateway without asking', async (subnet, Data) => {
+    expect((await call('RequestPool', bodies.pool(subnet))).Data).toEqual(Data);
+  });
+
+  it.each([
+    ['10.244.0.1/22', '10.244.0.77/28', '10.244.0.0/22', /^10\.244\.0\.(6[4-9]|7\d)\/22$/],
+    ['10.244.0.0/22', '10.0.0.0/8', '10.244.0.0/22', /^10\.244\./],
+    ['FD00:0::5/112', '', 'fd00::/112', /^fd00::/],
+  ])('may write subnet %s and range "%s"', async (subnet, range, Pool, address) => {
+    const { PoolID = '', ...answer } = await call('RequestPool', bodies.pool(subnet, range));
+    expect(answer).toMatchObject({ Pool });
+    const given = await call('RequestAddress', bodies.container(PoolID, newMac()));
+    expect(given.Address).toMatch(address);
+  });
+
+  it('reserves an address until the last network that names it is removed', async () => {
+    const address = '10.244.0.12';
+    const subnet = '10.244.0.0/22';
+    const [first, second] = [await networkOn(subnet), await networkOn(subnet)];
+    for (const id of [first, second]) await call('RequestAddress', bodies.auxiliary(id, address));
+    await driver.close();
+    await start();
+    const wish = bodies.container(await networkOn(subnet), newMac(), address);
+    await call('ReleaseAddress', bodies.release(first, address));
+    expect((await call('RequestAddress', wish)).Error).toMatch(/is reserved by/);
+    await call('ReleasePool', { PoolID: second });
+    expect(await call('RequestAddress', wish)).toMatchObject({ Address: `${address}/22` });
+  });
+
+  it('gets the gateway of its pool, for which nothing is claimed', async () => {
+    const id = await networkOn('10.244.0.0/22');
+    expect(await call('RequestAddress', bodies.gateway(id))).toMatchObject({
+      Address: '10.244.0.1/22',
+    });
+    expect(held()).toEqual([]);
+    expect(await call('ReleaseAddress', bodies.release(id, '10.244.0.1'))).toEqual({});
+    expect(await call('ReleasePool', { PoolID: id })).toEqual({});
+  });
+
+  it('keeps what it names for others out of the hands of containers, also after a restart', async () => {
+    const id = await networkOn('10.8.0.0/28');
+    const [router, printer] = ['10.8.0.14', '10.8.0.5'];
+    expect(await call('RequestAddress', bodies.gateway(id, router))).toMatchObject({
+      Address: `${router}/28`,
+    });
+    expect(await call('RequestAddress', bodies.auxiliary(id, printer))).toMatchObject({
+      Address: `${printer}/28`,
+    });
+    expect(held()).toEqual([]);
+    await driver.close();
+    await start();
+    const wanted = await call('RequestAddress', bodies.container(id, newMac(), printer));
+    expect(wanted.Error).toMatch(/10\.8\.0\.5 is reserved by/);
+    // 16 addresses without network, broadcast, the pool's own gateway, and these two.
+    for (let count = 0; count < 11; count++)
+      expect(await call('RequestAddress', bodies.container(id, newMac()))).toHaveProperty(
+        'Address',
+      );
+    expect(held()).toHaveLength(11);
+    expect(held()).not.toContain(router);
+    expect(held()).not.toContain(printer);
+    const taken = held()[0] ?? '';
+    const late = await call('RequestAddress', bodies.auxiliary(id, taken));
+    expect(late.Error).toContain(`A container already has ${taken}`);
+  });
+});
+
+describe('a container', () => {
+  it('gets an address of each family, and gives back both', async () => {
+    const ids = [await networkOn('10.244.0.0/22'), await networkOn('fd00::/112')] as const;
+    const mac = newMac();
+    const four = await call('RequestAddress', bodies.container(ids[0], mac));
+    const six = await call('RequestAddress', bodies.container(ids[1], mac));
+    expect(four.Address).toMatch(/^10\.244\.[\d.]+\/22$/);
+    expect(six.Address).toMatch(/^fd00::[\da-f]+\/112$/);
+    expect(held()).toHaveLength(2);
+    for (const [at, { Address = '' }] of [four, six].entries()) {
+      const [address = ''] = Address.split('/');
+      expect(await call('ReleaseAddress', bodies.release(ids[at] ?? '', address))).toEqual({});
+    }
+    expect(held()).toEqual([]);
+  });
+
+  it('gets the address that it asks for, or is told who has it', async () => {
+    const id = await networkOn('10.244.0.0/22');
+    const wanted = '10.244.0.9';
+    const mac = newMac();
+    expect(await call('RequestAddress', bodies.container(id, mac, wanted))).toMatchObject({
+      Address: `${wanted}/22`,
+    });
+    const second = await call('RequestAddress', bodies.container(id, newMac(), wanted));
+    expect(second.Error).toContain(`in use by docker/${mac.replaceAll(':', '-')}`);
+  });
+
+  it('gets one of the range of its network, unless it requests another', async () => {
+    const id = await networkOn('10.244.0.0/22', '10.244.0.64/30');
+    const given = await call('RequestAddress', bodies.container(id, newMac()));
+    expect(given.Address).toMatch(/^10\.244\.0\.6[4-7]\/22$/);
+    const outside = await call('RequestAddress', bodies.container(id, newMac(), '10.244.0.9'));
+    expect(outside).toMatchObject({ Address: '10.244.0.9/22' });
+  });
+
+  it('is counted for the metrics, with or without an address', async () => {
+    const id = await networkOn('10.244.0.0/22', '10.244.0.2/32');
+    agent.takeAdds();
+    for (const address of ['10.244.0.2', ''])
+      await call('RequestAddress', bodies.container(id, newMac(), address));
+    expect(agent.takeAdds()).toMatchObject([{ isGiven: true }, { isGiven: false }]);
+  });
+
+  it('has an address of its own also where two have one MAC address', async () => {
+    const id = await networkOn('10.244.0.0/22');
+    const mac = newMac();
+    const both = [await call('RequestAddress', bodies.container(id, mac))];
+    both.push(await call('RequestAddress', bodies.container(id, mac)));
+    expect(new Set(both.map(({ Address }) => Address)).size).toBe(2);
+  });
+});
+
+describe('a sticky pool', () => {
+  /** Starts a container and stops it again. */
+  async function run(id: string, mac: string, name?: string): Promise<string> {
+    const body = name === undefined ? bodies.container(id, mac) : bodies.named(id, mac, name);
+    const [address = ''] = (await call('RequestAddress', body)).Address?.split('/') ?? [];
+    expect(address).toMatch(/^10\.7\./);
+    await call('ReleaseAddress', bodies.release(id, address));
+    return address;
+  }
+  const network = (): Promise<string> => networkOn('10.7.0.0/24');
+  const task = (digit: string): string => `web.1.${digit.repeat(25)}`;
+
+  it.each([
+    ['a chosen MAC address', ['0a:00:00:00:00:01'], ['0a:00:00:00:00:01']],
+    ['a name', ['6a:00:00:00:00:01', 'db'], ['ba:00:00:00:00:02', 'db']],
+    ['a slot of a service', ['6a:00:00:00:00:03', task('a')], ['ba:00:00:00:00:04', task('b')]],
+  ] as const)('keeps the address of %s, also in a new network', async (_, before, after) => {
+    const first = await run(await network(), before[0], before[1]);
+    const id = await network();
+    expect(await run(id, newMac())).not.toBe(first);
+    expect(await run(id, after[0], after[1])).toBe(first);
+  });
+
+  it('starts a new task beside the old one, whose address the slot keeps', async () => {
+    const id = await network();
+    const slot = (digit: string): string => `api.1.${digit.repeat(25)}`;
+    const old = await call('RequestAddress', bodies.named(id, newMac(), slot('a')));
+    const [own = ''] = old.Address?.split('/') ?? [];
+    expect(await run(id, newMac(), slot('b'))).not.toBe(own);
+    await call('ReleaseAddress', bodies.release(id, own));
+    expect(await run(id, newMac(), slot('c'))).toBe(own);
+  });
+
+  it('keeps nothing for a generated MAC address', async () => {
+    const [id, mac] = [await network(), newMac()];
+    expect(await run(id, mac)).not.toBe(await run(id, mac));
+  });
+
+  it('finds what release 45f18412 kept', async () => {
+    const mac = '0a:00:00:00:00:02';
+    const wish = { attachment: 'old', pools: ['kept'], stickyName: `3f9a01bc/${mac}` };
+    const [before] = must(await docker.allocate(wish));
+    must(docker.release({ attachment: 'old' }));
+    expect(await run('kept 10.7.0.0/24 3f9a01bc', mac)).toBe(before?.address);
+  });
+});
+
+describe('an address that Docker gives back', () => {
+  it('stays with whoever has it now: a container of another runtime, or of another network', async () => {
+    const podman = must(openAllocator({ network: 'podman', runDir }));
+    const [theirs] = must(await podman.allocate({ attachment: 'a', pools: ['default'] }));
+    const [id, other] = [await networkOn('10.244.0.0/22'), await networkOn('10.244.0.0/22')];
+    const given = await call('RequestAddress', bodies.container(id, newMac()));
+    const [address = ''] = given.Address?.split('/') ?? [];
+    for (const each of [theirs?.address ?? '', address])
+      expect(await call('ReleaseAddress', bodies.release(other, each))).toEqual({});
+    expect(must(podman.list())).toHaveLength(1);
+    expect(held()).toEqual([address]);
+    must(podman.release({ attachment: 'a' }));
+  });
+});
+
+it('keeps a network in its subnet when the pool grows, and accepts either prefix for a new one', async () => {
+  const narrow = await networkOn('10.4.0.16/29');
+  const authority = signerOf(must(loadAuthorityKey(join(stateDir, 'authority.key'))));
+  const { addition } = must(agent.planGrowth('grows', '10.4.0.0/27', authority.member));
+  must(agent.publishMembership([encodeEntry(signAddition(authority, addition))]));
+  await expect
+    .poll(() => must(docker.pools()).map(({ prefix }) => prefix), { timeout: 20_000 })
+    .toContain('10.4.0.0/27');
+  const give = async (id: string, address?: string): Promise<string | undefined> =>
+    (await call('RequestAddress', bodies.container(id, newMac(), address))).Address;
+  expect(await give(await networkOn('10.4.0.0/27'), '10.4.0.5')).toBe('10.4.0.5/27');
+  const given = [];
+  for (const id of [narrow, await networkOn('10.4.0.16/29')])
+    given.push(await give(id), await give(id));
+  for (const address of given) expect(address).toMatch(/^10\.4\.0\.(18|19|2[0-2])\/29$/);
+  expect(await call('RequestAddress', bodies.gateway(narrow))).toMatchObject({
+    Address: '10.4.0.17/29',
+  });
+});
+
+describe('beside a Docker that answers, and no agent', () => {
+  beforeAll(async () => {
+    await agent.stop();
+    engine = await startEngine(engineSocket);
+  });
+
+  /** Waits for two whole looks. The engine counts a look midway: the first may have begun earlier, and the last has not ended. */
+  async function twoLooks(): Promise<void> {
+    const until = engine.looks + 4;
+    while (engine.looks < until) await sleep(5);
+  }
+
+  it('frees what no endpoint has in two looks, and keeps the rest', async () => {
+    const id = await networkOn('10.8.0.0/28');
+    engine.addresses = ['10.8.0.4/28'];
+    for (const address of ['10.8.0.4', '10.8.0.6'])
+      await call('RequestAddress', bodies.container(id, newMac(), address));
+    await twoLooks();
+    expect(held()).toEqual(['10.8.0.4']);
+  });
+
+  it('gives again what no network names any more', async () => {
+    const id = await networkOn('10.8.0.0/28');
+    engine.auxiliary = ['10.8.0.7'];
+    await call('RequestAddress', bodies.auxiliary(id, '10.8.0.7'));
+    await twoLooks();
+    const kept = await call('RequestAddress', bodies.container(id, newMac(), '10.8.0.7'));
+    expect(kept.Error).toMatch(/is reserved by/);
+    engine.auxiliary = [];
+    await twoLooks();
+    const given = await call('RequestAddress', bodies.container(id, newMac(), '10.8.0.7'));
+    expect(given).toMatchObject({ Address: '10.8.0.7/28' });
+  });
+
+  it('frees nothing while Docker is down', async () => {
+    const id = await networkOn('10.8.0.0/28');
+    engine.close();
+    await call('RequestAddress', bodies.container(id, newMac(), '10.8.0.8'));
+    // Ten times as long as two looks take.
+    await sleep(400);
+    expect(held()).toEqual(['10.8.0.8']);
+    expect(docker.holder('10.8.0.8')).toMatchObject(ok({ network: 'docker' }));
+  });
+});

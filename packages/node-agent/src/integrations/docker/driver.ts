@@ -1,0 +1,94 @@
+/** The driver as a whole: calls are answered at once, and looks at Docker go on beside them. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result } from '@hedgerow/core';
+import type { Log } from '../../agent/index.ts';
+import { openAllocator } from '../../allocator/index.ts';
+import { type DriverState, networkName } from './addresses.ts';
+import { answerCall } from './calls.ts';
+import { createLook } from './compare.ts';
+import { readNetworks } from './engine.ts';
+import { openKept } from './kept.ts';
+import { defaultSocket } from './places.ts';
+import { createCallServer, isHanded, listen } from './serve.ts';
+
+/** Where things are. */
+export interface DriverOptions {
+  /** The run directory of the machine's agent, which need not be there yet. */
+  readonly runDir: string;
+  /** Keeps the files that must outlive the next start of the machine. */
+  readonly stateDir: string;
+  /** Where Docker calls. Default: the socket that systemd hands over; without one, `defaultSocket`. */
+  readonly socket?: string | undefined;
+  /** The socket of Docker's API. */
+  readonly engine: string;
+  /** From one look at Docker to the next, milliseconds. */
+  readonly lookMs: number;
+  readonly log: Log;
+}
+
+/** Runs the driver until `untilStopped` says why it ends. Codes: those of `startDriver`. */
+export async function runDriver(
+  options: DriverOptions,
+  untilStopped: () => Promise<string>,
+): Promise<Result<undefined>> {
+  const driver = await startDriver(options);
+  if (!driver.ok) return driver;
+  const reason = await untilStopped();
+  options.log.info({ reason }, 'stopping');
+  await driver.value.close();
+  return ok(undefined);
+}
+
+/** A driver that runs. */
+export interface Driver {
+  /** Answers what was asked, and ends. What is held stays held. */
+  close(): Promise<void>;
+}
+
+/** Codes: `already-running`, `socket`, `relative-path`, `kept-io`, `kept-file`. */
+export async function startDriver(options: DriverOptions): Promise<Result<Driver>> {
+  const { runDir, stateDir, engine, lookMs, log } = options;
+  const allocator = openAllocator({ network: networkName, runDir });
+  if (!allocator.ok) return allocator;
+  const kept = openKept(`${stateDir}/docker-kept`);
+  if (!kept.ok) return kept;
+  const state: DriverState = {
+    allocator: allocator.value,
+    kept: kept.value,
+    isAgentMissing: false,
+  };
+  const server = createCallServer(
+    (path, said) => answerCall(state, path, said),
+    (error) => log.error({ error: String(error) }, 'internal error in the driver'),
+  );
+  const handed = isHanded(process.env, process.pid);
+  const socket = options.socket ?? (handed ? undefined : defaultSocket);
+  const listening = await listen(server, socket);
+  if (!listening.ok) return listening;
+  log.info({ socket: socket ?? 'of systemd' }, 'answers Docker');
+  const look = createLook({
+    ...state,
+    ask: () => readNetworks(engine),
+    tell: (message) => log.info({}, message),
+  });
+  const end = new AbortController();
+  const looking = keepLooking(look, lookMs, end.signal);
+  return ok({
+    async close() {
+      end.abort();
+      await new Promise((resolve) => server.close(resolve));
+      await looking;
+    },
+  });
+}
+
+async function keepLooking(
+  look: () => Promise<void>,
+  everyMs: number,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    await look();
+    await sleep(everyMs, undefined, { signal }).catch(() => undefined);
+  }
+}

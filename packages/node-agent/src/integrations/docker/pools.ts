@@ -1,0 +1,98 @@
+/** `RequestPool` and `ReleasePool`: a network names the pool that it wants by `--subnet`. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { covers, formatPrefix, type Prefix, parsePrefix } from '@hedgerow/core/address';
+import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
+import { excludedIn } from './exclude.ts';
+import type { Kept } from './kept.ts';
+import { formatPoolId, newNetwork, parsePoolId } from './poolId.ts';
+import { parseMasked } from './prefix.ts';
+import { partIn, type Said, textIn } from './said.ts';
+
+/** Docker's name for a gateway, in requests and in answers. */
+export const gatewayLabel = 'com.docker.network.gateway';
+
+/**
+ * Without a subnet it is refused in words: Docker would throw away each answer that overlaps one of its bridges, and ask again,
+ * for ever.
+ */
+export function requestPool(
+  { allocator }: { readonly allocator: Allocator },
+  said: Said,
+): Result<object> {
+  const pools = allocator.pools();
+  if (!pools.ok) return pools;
+  const text = textIn(said, 'Pool');
+  if (text === '') return refuse('no-subnet', `Specify the pool: ${subnetsOf(pools.value)}`);
+  const subnet = parseMasked(text);
+  if (!subnet.ok) return subnet;
+  const wanted = formatPrefix(subnet.value);
+  // Compose files and Swarm configurations go on naming the prefix that a pool had before it grew.
+  const pool = pools.value.find(({ prefix, grownFrom = [] }) =>
+    [prefix, ...grownFrom].includes(wanted),
+  );
+  if (pool === undefined) return refuse('no-pool', whyNone(pools.value, subnet.value));
+  if (pool.subnet === 'block') return refuse('blocks', noCommonSubnet(pool));
+  const range = rangeIn(pool, subnet.value, textIn(said, 'SubPool'));
+  if (!range.ok) return range;
+  const exclude = excludedIn(partIn(said, 'Options'), subnet.value, pools.value);
+  if (!exclude.ok) return exclude;
+  const network = newNetwork();
+  const id = {
+    pool: pool.name,
+    prefix: subnet.value,
+    network,
+    ...range.value,
+    exclude: exclude.value,
+  };
+  // From Docker 29 on, macvlan does not request a gateway: it has this one, that of --gateway, or none.
+  const Data = pool.gateway ? { [gatewayLabel]: `${pool.gateway}/${subnet.value.length}` } : {};
+  return ok({ PoolID: formatPoolId(id), Pool: wanted, Data });
+}
+
+/** Ends what the network reserved. Docker releases its containers' addresses one by one. */
+export function releasePool({ kept }: { readonly kept: Kept }, said: Said): Result<object> {
+  const id = parsePoolId(textIn(said, 'PoolID'));
+  if (id === undefined) return ok({});
+  const removed = kept.remove(kept.entries().filter((entry) => entry.endsWith(` ${id.network}`)));
+  return removed.ok ? ok({}) : removed;
+}
+
+function subnetsOf(pools: readonly OpenPoolInfo[]): string {
+  const known = pools.map(({ name, prefix }) => `--subnet ${prefix} for ${name}`);
+  return known.join(', ') || 'the cluster has none yet, see `hedgerow pool ls`';
+}
+
+function whyNone(pools: readonly OpenPoolInfo[], subnet: Prefix): string {
+  const text = formatPrefix(subnet);
+  const whole = pools.find(({ prefix }) => {
+    const outer = parsePrefix(prefix);
+    return outer.ok && covers(outer.value, subnet);
+  });
+  if (whole === undefined) {
+    return `No pool has the prefix ${text}. Specify one of: ${subnetsOf(pools)}`;
+  }
+  const both = `--subnet ${whole.prefix} --ip-range ${text}`;
+  return `${text} is only part of pool ${whole.name}, and containers see the whole pool as their subnet: write ${both}`;
+}
+
+function noCommonSubnet({ name }: OpenPoolInfo): string {
+  return (
+    `Pool ${name} has a subnet for each block, but a Docker network has one subnet for all its ` +
+    'containers. Use a pool that was created with subnet=pool'
+  );
+}
+
+function rangeIn(
+  { name }: OpenPoolInfo,
+  subnet: Prefix,
+  text: string,
+): Result<{ readonly range?: Prefix }> {
+  if (text === '') return ok({});
+  const range = parseMasked(text);
+  if (!range.ok) return range;
+  // Docker's own allocator reads a range that is larger than the subnet as the whole subnet.
+  if (covers(range.value, subnet)) return ok({});
+  if (covers(subnet, range.value)) return ok({ range: range.value });
+  const where = `pool ${name}, which is ${formatPrefix(subnet)}`;
+  return refuse('outside', `--ip-range ${text} is outside ${where}`);
+}

@@ -1,0 +1,79 @@
+/** The socket on which Docker calls: HTTP, one JSON object each way. */
+import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { clearSocket, listenPrivately } from '../../api/socket.ts';
+import type { Said } from './said.ts';
+
+/** Undefined where there is no such call. */
+export type Answer = (path: string, said: Said) => Promise<object | undefined>;
+
+const contentType = 'application/vnd.docker.plugins.v1.2+json';
+/** No call of Docker has more than a few hundred. */
+const maxBytes = 64 * 1024;
+
+/** Serves `answer`; what it throws is told to Docker, and to `onBug`. */
+export function createCallServer(answer: Answer, onBug: (error: unknown) => void): Server {
+  const server = createServer(async (request, response) => {
+    const { status, body } = await replyTo(request, answer).catch((error: unknown) => {
+      onBug(error);
+      return { status: 200, body: { Error: `internal error in the driver: ${error}` } };
+    });
+    // Docker would keep the connection. When a call meets one that has ended, as with a driver that is started anew, Docker repeats the
+    // call without its content.
+    response.writeHead(status, { 'content-type': contentType, connection: 'close' });
+    response.end(JSON.stringify(body));
+  });
+  return server;
+}
+
+async function replyTo(request: IncomingMessage, answer: Answer) {
+  const said = await read(request);
+  const body = said.ok
+    ? await answer(request.url ?? '', said.value)
+    : { Error: said.error.message };
+  if (body !== undefined) return { status: 200, body };
+  return { status: 404, body: { Err: `Unknown endpoint ${request.url}.` } };
+}
+
+async function read(request: IncomingMessage): Promise<Result<Said>> {
+  let text = '';
+  request.setEncoding('utf8');
+  for await (const chunk of request) {
+    text += chunk;
+    if (text.length > maxBytes)
+      return refuse('too-long', `The request body must be at most ${maxBytes} bytes.`);
+  }
+  if (text.trim() === '') return ok({});
+  try {
+    const value: unknown = JSON.parse(text);
+    if (typeof value === 'object' && value !== null) return ok({ ...value });
+  } catch {
+    // told below
+  }
+  return refuse('no-json', 'The request body must be a JSON object.');
+}
+
+/** sd_listen_fds(3): the first socket that systemd hands over. */
+const firstHanded = 3;
+
+/** True where systemd, or somebody like it, has opened the socket for this very process. */
+export function isHanded(env: Readonly<Record<string, string | undefined>>, pid: number): boolean {
+  return Number(env.LISTEN_PID) === pid && Number(env.LISTEN_FDS) >= 1;
+}
+
+/** Listens on the path, or with undefined on the socket that was handed over. Codes: `already-running`, `socket`. */
+export async function listen(server: Server, path: string | undefined): Promise<Result<unknown>> {
+  if (path !== undefined) {
+    const cleared = await clearSocket(
+      path,
+      `Another driver already serves ${path}. Stop it first.`,
+    );
+    return cleared.ok ? listenPrivately(server, path) : cleared;
+  }
+  return new Promise((resolve) => {
+    server.once('error', ({ message }) => {
+      resolve(refuse('socket', `Cannot use the socket that systemd passed: ${message}`));
+    });
+    server.listen({ fd: firstHanded }, () => resolve(ok(undefined)));
+  });
+}

@@ -1,0 +1,238 @@
+/**
+ * A Docker network as a source of an import. Docker cannot change a network's allocator, so the old one allocates until the network
+ * is removed. The state directory remembers the network's ranges for the run that follows its removal.
+ */
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix, parseAddress, prefixOf, subtract } from '@hedgerow/core/address';
+import type { Allocator } from '../../allocator/index.ts';
+import { shellWord } from '../../cli/text/terminal.ts';
+import { addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { type DockerNetwork, readAllNetworks, readNetwork } from '../docker/index.ts';
+import { duplicatesHere } from './duplicates.ts';
+import { type ClusterState, heldHere, placeOf, rangesIn, readCluster } from './fence.ts';
+import { addressIn } from './goJson.ts';
+import { lookAtMachine, type Machine } from './machine.ts';
+import { otherNetworks, signsInFiles } from './otherNetworks.ts';
+import { isIn, isReserved, planSteps, poolOf } from './plan.ts';
+import { allowedIn, fitOf, poolAdvice } from './poolFit.ts';
+import { single } from './ranges.ts';
+import type { Foreign, Plan, PoolRange, Site, Source, Step } from './types.ts';
+
+/** What one run has read of this node, its cluster and Docker. */
+interface Known {
+  readonly allocator: Allocator;
+  readonly cluster: ClusterState;
+  readonly machine: Machine;
+  readonly networks: ReadonlyMap<string, DockerNetwork>;
+}
+
+/** Codes of its plan: `engine`, `unknown`, `other-ipam`, `blind`, `io`, and those of `callAgent`. */
+export function dockerSource(site: Site, engine: string, name: string): Source {
+  return {
+    ranges: 'unknown',
+    async plan() {
+      const found = await readNetwork(engine, name);
+      if (!found.ok) return found;
+      const known = await readKnown(site, engine);
+      if (!known.ok) return known;
+      if (found.value?.driver === 'default')
+        return ok(planNetwork(site, name, found.value, known.value));
+      const ranges = rememberedRanges(site, name);
+      if (!ranges.ok) return ranges;
+      if (ranges.value !== undefined && (found.value?.driver ?? 'hedgerow') === 'hedgerow')
+        return planRemoved(site, name, ranges.value, known.value);
+      if (found.value === undefined)
+        return refuse('unknown', `Docker has no network ${name}. See "docker network ls".`);
+      const has = `Network ${name} uses the IPAM driver "${found.value.driver}"`;
+      return refuse('other-ipam', `${has}; only Docker's default driver can be imported.`);
+    },
+    remember({ ranges }) {
+      const path = recordPath(site, name);
+      try {
+        mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+      } catch (error) {
+        return refuse('io', `Cannot create ${dirname(path)}: ${fileErrorText(error)}.`);
+      }
+      return site.placeFile(path, Buffer.from(JSON.stringify(ranges)), 0o600);
+    },
+  };
+}
+
+async function readKnown(site: Site, engine: string): Promise<Result<Known>> {
+  const allocator = site.allocatorOf('docker');
+  if (!allocator.ok) return allocator;
+  const cluster = await readCluster(site);
+  if (!cluster.ok) return cluster;
+  const machine = await lookAtMachine();
+  if (!machine.ok) return machine;
+  const networks = await readAllNetworks(engine);
+  if (!networks.ok) return networks;
+  return ok({
+    allocator: allocator.value,
+    cluster: cluster.value,
+    machine: machine.value,
+    networks: networks.value,
+  });
+}
+
+/** The part of a plan that names this network, its ranges, and the other networks in them. */
+function inRanges(
+  site: Site,
+  name: string,
+  ranges: readonly PoolRange[],
+  { cluster, networks }: Known,
+): Pick<Plan, 'ranges' | 'names' | 'otherNetworks'> {
+  const signs = [...networks]
+    .filter(([other, { driver }]) => other !== name && driver === 'default')
+    .map(([other, { space }]) => ({
+      name: other,
+      space,
+      evidence: "it uses Docker's own allocator",
+    }));
+  const own = { ranges, names: [name] };
+  return {
+    ...own,
+    otherNetworks: otherNetworks(site, cluster, { ...own, sharing: 'unknown' }, [
+      ...signs,
+      ...signsInFiles(),
+    ]),
+  };
+}
+
+/** The driver and the agent would release the removed network's addresses within minutes, but its successor requests them now. */
+async function planRemoved(
+  site: Site,
+  name: string,
+  ranges: readonly PoolRange[],
+  known: Known,
+): Promise<Result<Plan>> {
+  const { allocator, cluster, machine, networks } = known;
+  const [listed, place] = [allocator.list(), placeOf(site)];
+  if (!listed.ok) return listed;
+  if (!place.ok) return place;
+  const held = [...heldHere(cluster)];
+  const live = new Set([
+    ...[...networks.values()].flatMap(({ endpoints }) => endpoints.map(({ address }) => address)),
+    ...machine.here.keys(),
+    ...addressesOfHost(),
+    ...(await inSandboxes(place.value, held)),
+  ]);
+  const steps = [
+    ...listed.value.filter(({ attachment }) => attachment.interface.startsWith('import.')),
+    ...held.map((address) => ({ address, attachment: { container: '', interface: '' } })),
+  ].flatMap(({ address, attachment }): Step[] => {
+    const pool = poolOf(cluster, address)?.name ?? '';
+    if (live.has(address) || !ranges.some((each) => each.pool === pool)) return [];
+    const reason = 'its container has ended, so it is released';
+    return [{ ...attachment, address, pool, network: 'docker', netns: '', state: 'gone', reason }];
+  });
+  return ok({
+    ...inRanges(site, name, ranges, known),
+    steps,
+    objections: [],
+    exclusions: [],
+    notes: [`Docker's own allocator no longer has a network ${name}`],
+    isSwitched: true,
+  });
+}
+
+function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known): Plan {
+  const { allocator, cluster, machine } = known;
+  const { subnets, space } = old;
+  const leases = old.endpoints.map(foreignOf);
+  const duplicates = duplicatesHere(machine, leases);
+  // Docker's API is never out of date. So an endpoint counts without an interface, and an unlisted address is another network's.
+  const facts = { allocator, cluster, duplicates, here: machine.here, onHost: [], subnets, space };
+  const outside = subnets.filter((subnet) => rangesIn(cluster, [subnet]).length === 0);
+  const exclusions = missingExclusions(cluster, old.reserved);
+  const inUse = exclusions.filter(({ address }) => {
+    const holder = allocator.holder(address);
+    return holder.ok && holder.value !== undefined;
+  });
+  return {
+    ...inRanges(site, name, rangesIn(cluster, space), known),
+    steps: planSteps(facts, leases),
+    exclusions,
+    duplicates: [...duplicates.values()],
+    notes: poolNotes(cluster, old),
+    objections: [
+      ...outside.map((subnet) => {
+        const gateway =
+          addressIn(old.reserved.find((each) => isIn([subnet], each)) ?? '') ?? 'none';
+        const command = poolAdvice(cluster, { subnet, gateway, isRouted: true });
+        return `no pool contains ${formatPrefix(subnet)}: ${command} adds one`;
+      }),
+      ...inUse.map(
+        ({ address }) =>
+          `network ${name} reserves ${address}, but Hedgerow allocated it: stop that container`,
+      ),
+    ],
+    isSwitched: false,
+    manualStep: `Move the containers off network ${name} and remove it with "docker network rm ${shellWord(name)}"`,
+  };
+}
+
+/** What the pools would refuse to the network that replaces this one. */
+function poolNotes(cluster: ClusterState, old: DockerNetwork): readonly string[] {
+  const reserved = old.reserved.flatMap((each) => addressIn(each) ?? []).map(single);
+  const ranges = rangesIn(
+    cluster,
+    old.space.flatMap((part) => subtract(part, reserved)),
+  );
+  return cluster.pools.flatMap((pool) => {
+    const space = ranges.find((each) => each.pool === pool.name)?.range.map(prefixOf);
+    if (space === undefined) return [];
+    const fixed = old.endpoints
+      .map(({ address }) => address)
+      .filter((address) => poolOf(cluster, address) === pool)
+      .filter((address) => allowedIn(pool, [single(must(parseAddress(address)))]).length === 0);
+    const command = `hedgerow pool set ${pool.name} ${fixed.map((each) => `static+=${each}`).join(' ')}`;
+    return [
+      ...fitOf(pool, { space, mayRequest: true, hasFallback: true, nodes: 1 }).notes,
+      ...(fixed.length > 0
+        ? [
+            `pool ${pool.name} would refuse a request for ${fixed.join(', ')}. For fixed addresses, run \`${command}\``,
+          ]
+        : []),
+    ];
+  });
+}
+
+/** The driver names a container by its MAC address. An ipvlan endpoint has none. */
+export function foreignOf({ address, mac, id, name }: DockerNetwork['endpoints'][number]): Foreign {
+  const container = mac.replaceAll(':', '-') || id;
+  // Each address of a container is an allocation of its own, because the driver releases them separately.
+  const ifname = `import.${randomBytes(3).toString('hex')}`;
+  return { address, name, network: 'docker', container, interface: ifname };
+}
+
+function missingExclusions(cluster: ClusterState, reserved: readonly string[]): Plan['exclusions'] {
+  return reserved.flatMap((address) => {
+    const pool = poolOf(cluster, address);
+    return pool === undefined || isReserved(pool, address) ? [] : [{ pool: pool.name, address }];
+  });
+}
+
+function recordPath({ stateDir }: Site, name: string): string {
+  return join(stateDir, 'docker-imports', `${encodeURIComponent(name)}.json`);
+}
+
+/** The ranges of a network that was imported on this node; undefined if it was not. Code: `io`. */
+export function rememberedRanges(
+  site: Site,
+  name: string,
+): Result<readonly PoolRange[] | undefined> {
+  const path = recordPath(site, name);
+  try {
+    const ranges: readonly PoolRange[] = JSON.parse(readFileSync(path, 'utf8'));
+    for (const { range } of ranges) range.forEach(prefixOf);
+    return ok(ranges);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ok(undefined);
+    return refuse('io', `Cannot read ${path}: ${fileErrorText(error)}.`);
+  }
+}

@@ -1,0 +1,149 @@
+/** Files of JSON or YAML as runtimes and kubectl have them: one object, a list, or several YAML documents. */
+import { statSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { stringify } from 'yaml';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { type InputKind, readInputText } from '../../support/inputFile.ts';
+import { badFile, type Fields, isFields } from './goJson.ts';
+import { type KeyPath, parseYaml, withScalar, type Yaml } from './kubectlYaml.ts';
+
+/** One object of a file. */
+export interface Item {
+  readonly fields: Fields;
+  /** The text of the whole file with this item's `spec.config` replaced. */
+  withConfig(config: string): string;
+}
+
+/** The objects of a file, with Kubernetes lists unpacked. */
+export interface Documents {
+  readonly items: readonly Item[];
+  readonly isJson: boolean;
+}
+
+interface Parsed {
+  readonly value: unknown;
+  replaced(keys: KeyPath, text: string): string;
+}
+
+/** A pipe can be read only once, and import plans several times in one run. */
+const pipes = new Map<string, string>();
+
+/** The text of a file. Code: `input`. */
+export function readText(path: string, kind: InputKind): Result<string> {
+  try {
+    const text = pipes.get(path) ?? readInputText(path, kind);
+    if (!statSync(path).isFile()) pipes.set(path, text);
+    return ok(text);
+  } catch (error) {
+    return refuse('input', `${path} cannot be read: ${fileErrorText(error)}. Nothing was changed.`);
+  }
+}
+
+/** Text that begins like JSON, or like a comment or code fence around it, must be JSON unless it has Kubernetes objects; any other is YAML. Code: `input`. */
+export function readDocuments(path: string, kind: InputKind): Result<Documents> {
+  const text = readText(path, kind);
+  if (!text.ok) return text;
+  const json = /^\s*[{[/`]/.test(text.value) ? fromJson(path, text.value) : undefined;
+  const isJson = json?.ok === true;
+  const parsed = isJson ? json : orYaml(path, text.value, json);
+  if (!parsed.ok) return parsed;
+  const items: Item[] = [];
+  for (const { value, replaced } of parsed.value) {
+    if (isFields(value) && isFields(value['metadata']) && value['metadata']['continue'])
+      return badFile(path, 'it is one page of a longer list: save the whole list with kubectl');
+    for (const [keys, fields] of unpacked(value)) {
+      if (!isFields(fields)) return badFile(path, 'it must contain JSON or YAML objects');
+      items.push({ fields, withConfig: (config) => replaced([...keys, 'spec', 'config'], config) });
+    }
+  }
+  return parsed.value.length > 0 ? ok({ items, isJson }) : badFile(path, 'it is empty');
+}
+
+function unpacked(value: unknown): readonly (readonly [KeyPath, unknown])[] {
+  if (Array.isArray(value)) return value.map((each, at) => [[at], each]);
+  if (!isFields(value) || !('items' in value)) return [[[], value]];
+  const items = value['items'] ?? [];
+  return Array.isArray(items) ? items.map((each, at) => [['items', at], each]) : [[[], items]];
+}
+
+/** Code: `input`. */
+export function parseJson(path: string, text: string): Result<unknown> {
+  try {
+    return ok(JSON.parse(text));
+  } catch (error) {
+    return badFile(
+      path,
+      `it is not valid JSON: ${(error as Error).message.replaceAll(/\s+/g, ' ')}`,
+    );
+  }
+}
+
+/** JSON as import writes it. */
+export function jsonText(value: unknown): string {
+  return `${JSON.stringify(value, undefined, 2)}\n`;
+}
+
+function fromJson(path: string, text: string): Result<readonly Parsed[]> {
+  const parsed = parseJson(path, text);
+  if (!parsed.ok) return parsed;
+  const { value } = parsed;
+  return ok([{ value, replaced: (keys, by) => jsonText(replacedIn(value, keys, by)) }]);
+}
+
+function replacedIn(value: unknown, keys: KeyPath, by: string): unknown {
+  const [key, ...rest] = keys;
+  if (key === undefined) return by;
+  if (Array.isArray(value)) return value.map((x, at) => (at === key ? replacedIn(x, rest, by) : x));
+  return { ...(value as Fields), [key]: replacedIn((value as Fields)[key], rest, by) };
+}
+
+/** kubectl also reads JSON objects that follow each other, and YAML in braces. `json`: why the text is not one JSON value. */
+function orYaml(
+  path: string,
+  text: string,
+  json: Result<readonly Parsed[]> | undefined,
+): Result<readonly Parsed[]> {
+  if (json === undefined) return fromYaml(path, text);
+  const yaml = fromYaml(path, text.replaceAll(/}[ \t\r\n]*\n(?={)/g, '}\n---\n'));
+  const isObject = ({ value }: Parsed): boolean => isFields(value) && 'kind' in value;
+  return yaml.ok && yaml.value.length > 0 && yaml.value.every(isObject) ? yaml : json;
+}
+
+function fromYaml(path: string, text: string): Result<readonly Parsed[]> {
+  try {
+    const yaml = parseYaml(text);
+    const values = valuesOf(yaml);
+    const parsed = yaml.documents.map((document, at): Parsed => {
+      const replaced: Parsed['replaced'] = (keys, by) => {
+        const edited = /^\s*{/.test(text) ? undefined : withScalar(yaml, document, keys, by);
+        const folded = by.trim().replaceAll(/\n */g, ' ');
+        if (edited && hasValues(edited, replacedIn(values, [at, ...keys], folded))) return edited;
+        // An alias or a repeated key leads to the value, so the file cannot be edited in place.
+        return (replacedIn(values, [at, ...keys], by) as readonly unknown[])
+          .flatMap((each) => (each === null ? [] : stringify(each, { compat: 'yaml-1.1' })))
+          .join('---\n');
+      };
+      return { value: values[at], replaced };
+    });
+    return ok(parsed.filter(({ value }) => value !== null));
+  } catch (error) {
+    return notYaml(path, error as Error);
+  }
+}
+
+function valuesOf({ documents }: Yaml): readonly unknown[] {
+  return documents.map((document) => document.toJS());
+}
+
+function hasValues(text: string, values: unknown): boolean {
+  try {
+    return isDeepStrictEqual(valuesOf(parseYaml(text)), values);
+  } catch {
+    return false;
+  }
+}
+
+function notYaml(path: string, { message }: Error): Result<never> {
+  return badFile(path, `it is neither JSON nor YAML: ${message.replace(/:?\n.*/s, '')}`);
+}

@@ -1,0 +1,101 @@
+/** Finds addresses that two containers had before the import. Hedgerow cannot repair these, so it reports them. */
+import { prefixOf } from '@hedgerow/core/address';
+import { callAgent } from '../../api/index.ts';
+import type { MigratingMember } from '../../contract/migrations.ts';
+import type { NodeReport } from '../../contract/nodes.ts';
+import { machineNamespaces } from '../../host/leaks/index.ts';
+import { migrationOf, readCluster } from './fence.ts';
+import { groupBy } from './groupBy.ts';
+import type { Machine } from './machine.ts';
+import { isIn } from './plan.ts';
+import { entryFor } from './runtimeCache.ts';
+import type { Foreign, Plan, Site, Step } from './types.ts';
+
+/** A line for each address that is a duplicate, by this machine's namespaces and the old allocator's data. */
+export function duplicatesHere(
+  { places, cache }: Machine,
+  leases: readonly Foreign[],
+  ofOthers: readonly Foreign[] = [],
+): ReadonlyMap<string, string> {
+  const { inodeAt } = machineNamespaces;
+  const found = new Map<string, string>();
+  const others = groupBy(ofOthers, ({ address }) => address);
+  for (const [address, own] of groupBy(leases, ({ address }) => address)) {
+    const listed = [...own, ...(others.get(address) ?? [])];
+    const owners = new Map(listed.map(({ container, name }) => [container, name || container]));
+    if (owners.size > 1)
+      found.set(
+        address,
+        `${address} is a duplicate: the old allocator lists it for ${[...owners.values()].join(' and ')}`,
+      );
+    const seen = places.get(address) ?? [];
+    const cached =
+      seen.length === 1 ? own.flatMap((each) => entryFor(cache, each)?.netns || []) : [];
+    // The lease's own sandbox may use the address without an interface.
+    const hidden = cached.filter((path) => {
+      const [inode, other] = [
+        path,
+        seen[0]?.replace(/^process (\d+)$/, '/proc/$1/ns/net') ?? '',
+      ].map(inodeAt);
+      return inode !== undefined && other !== undefined && inode !== other;
+    });
+    const all = [...seen, ...hidden];
+    if (all.length > 1)
+      found.set(address, `${address} is a duplicate: it is in use in ${all.join(' and in ')}`);
+  }
+  return found;
+}
+
+/** The plan with what other members report about the addresses that are in use here. */
+export async function withDuplicatesElsewhere(site: Site, plan: Plan): Promise<Plan> {
+  const live = plan.steps.filter(
+    (step) => step.state !== 'gone' && !step.isUncertain && (step.container || step.netns),
+  );
+  if (live.length === 0) return plan;
+  const [cluster, nodes] = [await readCluster(site), await callAgent(site.runDir, 'GET /v1/nodes')];
+  const unchecked = (why: string): string => `duplicates on other nodes were not ruled out: ${why}`;
+  if (!cluster.ok) return { ...plan, notes: [...plan.notes, unchecked(cluster.error.message)] };
+  if (!nodes.ok) return { ...plan, notes: [...plan.notes, unchecked(nodes.error.message)] };
+  const others = nodes.value.filter(({ state }) => state !== 'here' && state !== 'gone');
+  const found = live.flatMap((step) =>
+    others.flatMap((node) => {
+      const { members = [] } = migrationOf(cluster.value, step.pool ?? '') ?? {};
+      return (
+        rivalry(
+          step,
+          node,
+          members.find(({ member }) => member === node.member),
+        ) ?? []
+      );
+    }),
+  );
+  const silent = others
+    .filter(({ state, told }) => state !== 'apart' && !told)
+    .map(({ name }) => name);
+  return {
+    ...plan,
+    duplicates: [...(plan.duplicates ?? []), ...found],
+    notes: [
+      ...plan.notes,
+      ...(silent.length > 0 ? [unchecked(`no answer from ${silent.join(', ')}`)] : []),
+    ],
+  };
+}
+
+/** Members report only how full each block is, so a duplicate is certain only in a full one. */
+function rivalry(
+  { address, pool }: Step,
+  { name, told }: NodeReport,
+  migrating: MigratingMember | undefined,
+): string | undefined {
+  const block = told?.pools
+    .find((each) => each.pool === pool)
+    ?.blocks.find(({ prefix, used }) => used > 0 && isIn([prefixOf(prefix)], address));
+  if (block !== undefined && block.used >= block.usable)
+    return `${address} is a duplicate: a container on node ${name} has it too`;
+  if (migrating?.held.includes(address))
+    return `${address} may be a duplicate: node ${name} also holds it for an old container`;
+  if (block !== undefined && isIn(migrating?.own.map(prefixOf) ?? [], address))
+    return `${address} may be a duplicate: node ${name} has containers in the same range. Run "hedgerow addr show ${address}" there`;
+  return undefined;
+}

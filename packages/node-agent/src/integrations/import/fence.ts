@@ -1,0 +1,77 @@
+/** What an import asks of the agent: the pools, their migrations, and the steps that change the fence. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { covers, formatPrefix, overlaps, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { type RunPlace, runPlace } from '@hedgerow/core/claims';
+import { callAgent } from '../../api/index.ts';
+import type { MigrationReport, MigrationStep } from '../../contract/migrations.ts';
+import type { PoolReport } from '../../contract/pools.ts';
+import { readBootId } from '../../rundir/index.ts';
+import type { PoolRange, Site } from './types.ts';
+
+/** The cluster as this node's agent knows it. */
+export interface ClusterState {
+  readonly pools: readonly PoolReport[];
+  readonly migrations: readonly MigrationReport[];
+  /** The number of members. */
+  readonly members: number;
+}
+
+/** Codes: those of `callAgent`. */
+export async function readCluster({ runDir }: Site): Promise<Result<ClusterState>> {
+  const pools = await callAgent(runDir, 'GET /v1/pools');
+  if (!pools.ok) return pools;
+  const migrations = await callAgent(runDir, 'GET /v1/migrations');
+  if (!migrations.ok) return migrations;
+  const all = await callAgent(runDir, 'GET /v1/members');
+  if (!all.ok) return all;
+  const members = all.value.filter(({ isGone }) => !isGone).length;
+  return ok({ pools: pools.value, migrations: migrations.value, members });
+}
+
+/** This boot's part of the run directory. Code: `io`. */
+export function placeOf({ runDir }: Site): Result<RunPlace> {
+  const place = runPlace(runDir, readBootId());
+  return place ? ok(place) : refuse('io', 'Cannot read the boot id of this machine: mount /proc.');
+}
+
+/** Takes the steps in order and stops at the first refusal. Each step can be repeated. */
+export async function migrate(
+  { runDir }: Site,
+  steps: readonly MigrationStep[],
+): Promise<Result<void>> {
+  for (const step of steps) {
+    const taken = await callAgent(runDir, 'POST /v1/migrations', step);
+    if (!taken.ok) return taken;
+  }
+  return ok(undefined);
+}
+
+/** The latest migration of a pool, if it ever had one. */
+export function migrationOf(cluster: ClusterState, pool: string): MigrationReport | undefined {
+  return cluster.migrations.find((migration) => migration.pool === pool);
+}
+
+/** This node's stage in the open migration of a pool; undefined while none is open. */
+export function stageIn(
+  cluster: ClusterState,
+  pool: string,
+): MigrationReport['members'][number]['stage'] | undefined {
+  const migration = migrationOf(cluster, pool);
+  return migration?.state === 'open' ? migration.members[0]?.stage : undefined;
+}
+
+/** The addresses that stay fenced because they are in use on this node. */
+export function heldHere({ migrations }: ClusterState): ReadonlySet<string> {
+  return new Set(migrations.flatMap(({ members }) => members[0]?.held ?? []));
+}
+
+/** The parts of `space` that lie in pools, by pool. */
+export function rangesIn({ pools }: ClusterState, space: readonly Prefix[]): readonly PoolRange[] {
+  return pools.flatMap(({ name, prefix }) => {
+    const whole = prefixOf(prefix);
+    const range = space
+      .filter((part) => overlaps(whole, part))
+      .map((part) => formatPrefix(covers(whole, part) ? part : whole));
+    return range.length === 0 ? [] : [{ pool: name, range }];
+  });
+}

@@ -1,0 +1,254 @@
+/**
+ * host-local: its configuration, and its directory with one file for each allocated address.
+ * https://www.cni.dev/plugins/current/ipam/host-local/
+ */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import {
+  type Address,
+  contains,
+  formatAddress,
+  formatPrefix,
+  lastAddress,
+  type Prefix,
+  sizeOf,
+} from '@hedgerow/core/address';
+import * as z from 'zod';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { readInputText } from '../../support/inputFile.ts';
+import { readText } from './documents.ts';
+import {
+  addressIn,
+  badFile,
+  cidrIn,
+  type Fields,
+  goObject,
+  isFields,
+  optionalAddress,
+  readAs,
+  routeList,
+  textOf,
+} from './goJson.ts';
+import type { NetworkFile } from './networkFile.ts';
+import { type Leases, type Range, type Settings, shifted, single } from './ranges.ts';
+import type { Foreign } from './types.ts';
+
+const defaultDataDir = '/var/lib/cni/networks';
+
+const rangeShape = {
+  subnet: z.string().optional(),
+  rangeStart: optionalAddress,
+  rangeEnd: optionalAddress,
+  gateway: optionalAddress,
+};
+
+const rangeSets = z
+  .array(z.array(goObject(rangeShape)).min(1, 'is an empty set of ranges'))
+  .default([]);
+
+const section = goObject({
+  ...rangeShape,
+  type: z.string(),
+  name: z.string().optional(),
+  ranges: rangeSets,
+  routes: routeList.default([]),
+  dataDir: z.string().optional(),
+  resolvConf: z.string().optional(),
+  dns: z.unknown().optional(),
+});
+
+type Written = z.output<typeof rangeSets>[number][number];
+type Source = Pick<NetworkFile, 'path' | 'ipam' | 'main'>;
+
+/** The lease directory of a network. */
+export function hostLocalFolder({ name, ipam }: Pick<NetworkFile, 'name' | 'ipam'>): string {
+  const named = Object.entries(ipam).find(
+    ([key, value]) => key.toLowerCase() === 'datadir' && value,
+  );
+  return join(textOf(named?.[1]) || defaultDataDir, name);
+}
+
+/** What a file says: two lines, for a container and its interface. Before 0.8 there was only one. */
+export function ownerFile({ container, interface: ifname }: Foreign): string {
+  return `${container}\r\n${ifname}`;
+}
+
+/** Every lease in the directory, also those outside today's ranges. Code: `input`. */
+export function readHostLocal(file: Pick<NetworkFile, 'name' | 'ipam'>): Result<Leases> {
+  const where = hostLocalFolder(file);
+  const names = unlessGone(where, () => readdirSync(where));
+  if (!names.ok) return names;
+  const held: Foreign[] = [];
+  const notes: string[] = [];
+  for (const name of names.value ?? []) {
+    const path = join(where, name);
+    const address = addressIn(name);
+    if (address === undefined) {
+      if (!/^(lock|last_reserved_ip(\.\d+)?)$/.test(name))
+        notes.push(`${path} is not a lease and is skipped`);
+      continue;
+    }
+    // A container that ends meanwhile removes its own file only.
+    const text = unlessGone(path, () => readInputText(path, 'lease file'));
+    if (!text.ok) return text;
+    if (text.value === undefined) continue;
+    const [container = '', ifname = 'eth0'] = text.value.trim().split(/\s+/);
+    held.push({
+      address: formatAddress(address),
+      network: file.name,
+      container,
+      interface: ifname,
+    });
+  }
+  return ok({ held, isFound: names.value !== undefined, where, notes });
+}
+
+function unlessGone<T>(path: string, read: () => T): Result<T | undefined> {
+  try {
+    return ok(read());
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return ok(undefined);
+    return refuse('input', `${path} cannot be read: ${fileErrorText(error)}.`);
+  }
+}
+
+/** What host-local makes of a file. `given`: this node's subnets, where the file takes them from elsewhere. Code: `input`. */
+export function hostLocalSettings(file: Source, given: readonly Prefix[]): Result<Settings> {
+  const { path } = file;
+  const read = readAs(section, file.ipam, path, 'ipam');
+  if (!read.ok) return read;
+  const { subnet, ranges, routes, resolvConf, dns: unread } = read.value;
+  const passed = runtimeRanges(file, given);
+  if (!passed.ok) return passed;
+  const written = [...passed.value, ...(subnet === undefined ? [] : [[read.value]]), ...ranges];
+  if (written.length === 0)
+    return badFile(
+      path,
+      'ipam has no "subnet" or "ranges": if the runtime supplies them (capability ipRanges), pass this node\'s subnet with --subnet',
+    );
+  const sets = setsOf(path, written, given);
+  if (!sets.ok) return sets;
+  const dns = resolvConf ? readResolvConf(path, resolvConf) : ok({});
+  if (!dns.ok) return dns;
+  const loose = (['rangeStart', 'rangeEnd', 'gateway'] as const).filter(
+    (key) => subnet === undefined && read.value[key],
+  );
+  const notes = [
+    ...loose.map(
+      (key) => `ipam.${key} is not carried over: host-local ignores it without ipam.subnet`,
+    ),
+    ...(unread === undefined ? [] : ['ipam.dns is not carried over: host-local ignores it']),
+    ...(resolvConf
+      ? [`ipam.dns is a copy of ${resolvConf}: later changes of that file have no effect`]
+      : []),
+  ];
+  return ok({ sets: sets.value, routes, dns: dns.value, statics: [], notes });
+}
+
+/** The ranges that a runtime adds to the call, which come before those of `ipam`. */
+function runtimeRanges(
+  { path, main }: Source,
+  given: readonly Prefix[],
+): Result<readonly (readonly Written[])[]> {
+  const { capabilities, runtimeConfig } = main;
+  if (isFields(capabilities) && capabilities['ipRanges'] === true && given.length > 0)
+    return ok(given.map((prefix) => [{ subnet: formatPrefix(prefix) }]));
+  const inline = isFields(runtimeConfig) ? runtimeConfig['ipRanges'] : undefined;
+  return readAs(rangeSets, inline ?? undefined, path, 'runtimeConfig.ipRanges');
+}
+
+function setsOf(
+  path: string,
+  written: readonly (readonly Written[])[],
+  given: readonly Prefix[],
+): Result<Settings['sets']> {
+  const sets: Range[][] = [];
+  for (const each of written) {
+    const set: Range[] = [];
+    sets.push(set);
+    for (const one of each) {
+      const range = rangeOf(one, given);
+      if (!range.ok) return badFile(path, range.error.message);
+      const { subnet, first, last } = range.value;
+      const text = `${formatAddress(first)}-${formatAddress(last)}`;
+      if (set.some((other) => other.subnet.family !== subnet.family))
+        return badFile(
+          path,
+          `the range ${text} shares a set with the other address family, which host-local rejects`,
+        );
+      const meets = (other: Range): boolean =>
+        other.subnet.family === subnet.family &&
+        other.first.value <= last.value &&
+        first.value <= other.last.value;
+      if (sets.flat().some(meets))
+        return badFile(path, `the range ${text} overlaps another, which host-local rejects`);
+      set.push(range.value);
+    }
+  }
+  return ok(sets);
+}
+
+function rangeOf(written: Written, given: readonly Prefix[]): Result<Range> {
+  const found = subnetOf(written.subnet ?? '', given);
+  if (!found.ok) return found;
+  const subnet = found.value;
+  const text = formatPrefix(subnet);
+  if (sizeOf(subnet) < 4n) return refuse('input', `subnet ${text} is too small for host-local`);
+  const first = written.rangeStart ?? shifted(subnet, 1n);
+  const last = written.rangeEnd ?? shifted(lastAddress(subnet), subnet.family === 4 ? -1n : 0n);
+  const outside = (key: string, address: Address): Result<never> =>
+    refuse('input', `${key} ${formatAddress(address)} is not in subnet ${text}`);
+  if (!contains(subnet, first)) return outside('rangeStart', first);
+  if (!contains(subnet, last)) return outside('rangeEnd', last);
+  if (last.value < first.value)
+    return refuse(
+      'input',
+      `rangeEnd ${formatAddress(last)} is before rangeStart ${formatAddress(first)}`,
+    );
+  const gateway = written.gateway ?? shifted(subnet, 1n);
+  if (gateway.family !== subnet.family) return outside('gateway', gateway);
+  return ok({ subnet, first, last, gateway, excluded: [single(gateway)] });
+}
+
+/** Calico replaces `usePodCidr` and `usePodCidrIPv6` with the subnet of the Node object. */
+function subnetOf(text: string, given: readonly Prefix[]): Result<Prefix> {
+  if (/^usePodCidr(IPv6)?$/i.test(text)) {
+    const family = /6$/.test(text) ? 6 : 4;
+    const own = given.find((prefix) => prefix.family === family);
+    const how = "`kubectl get node NAME -o jsonpath='{.spec.podCIDRs}'` prints it";
+    return own
+      ? ok(own)
+      : refuse(
+          'input',
+          `the subnet is ${text}: pass this node's IPv${family} subnet with --subnet (${how})`,
+        );
+  }
+  const read = cidrIn(text);
+  if (read === undefined)
+    return refuse(
+      'input',
+      `subnet must be a CIDR such as 192.0.2.0/24, not ${JSON.stringify(text)}`,
+    );
+  if (read.address.value === read.prefix.value) return ok(read.prefix);
+  return refuse(
+    'input',
+    `subnet ${text} has host bits, which host-local rejects: write ${formatPrefix(read.prefix)}`,
+  );
+}
+
+/** The last `domain` counts; the other lines add up. */
+function readResolvConf(conf: string, path: string): Result<Fields> {
+  const text = readText(path, 'configuration file');
+  if (!text.ok) return refuse('input', `${conf}: ipam.resolvConf: ${text.error.message}`);
+  const lines = text.value.split(/[\r\n]/).map((line) => line.trim().split(/\s+/));
+  const of = (key: string): string[][] =>
+    lines.filter((words) => words[0] === key && words.length > 1).map((words) => words.slice(1));
+  const dns = {
+    nameservers: of('nameserver').map(([server]) => server),
+    domain: of('domain').at(-1)?.[0] ?? '',
+    search: of('search').flat(),
+    options: of('options').flat(),
+  };
+  return ok(Object.fromEntries(Object.entries(dns).filter(([, value]) => value.length > 0)));
+}

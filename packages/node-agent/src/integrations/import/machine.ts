@@ -1,0 +1,83 @@
+/**
+ * The containers of this machine, and which of them a lease may belong to. DPDK applications and VMs use addresses that no kernel
+ * interface shows, so a lease counts for as long as its sandbox may exist.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Allocator } from '../../allocator/index.ts';
+import {
+  addressesSeen,
+  machineNamespaces,
+  mountedSandboxes,
+  type Sandbox,
+} from '../../host/leaks/index.ts';
+import { groupBy } from './groupBy.ts';
+import { entryFor, type RuntimeCache, readRuntimeCache } from './runtimeCache.ts';
+import type { Foreign, Step } from './types.ts';
+
+/** One look at this machine. */
+export interface Machine {
+  /** Addresses on the interfaces of containers, each with a path of its namespace or ''. */
+  readonly here: ReadonlyMap<string, string>;
+  /** Every namespace that has an address: its path, or `process PID`. */
+  readonly places: ReadonlyMap<string, readonly string[]>;
+  readonly sandboxes: readonly Sandbox[];
+  readonly cache: RuntimeCache;
+}
+
+/** The sandboxes that may use a lease. None if its container has ended or runs on another machine. */
+export type Locate = (
+  lease: Foreign,
+) => Required<Pick<Step, 'sandboxes'>> & Pick<Step, 'isUncertain'>;
+
+/** Code: `blind`. */
+export async function lookAtMachine(): Promise<Result<Machine>> {
+  const { addresses, unseen } = await addressesSeen();
+  if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
+  const places = Array.from(
+    groupBy(addresses, ({ text }) => text),
+    ([text, all]) =>
+      [text, [...new Set(all.map((each) => each.path ?? `process ${each.process}`))]] as const,
+  );
+  return ok({
+    here: new Map(addresses.map(({ text, path = '' }) => [text, path])),
+    places: new Map(places),
+    sandboxes: await mountedSandboxes(),
+    cache: readRuntimeCache(),
+  });
+}
+
+/**
+ * A sandbox belongs to the container that the runtime's cache names, or whose address it has. One that belongs to no known container
+ * may be that of any lease.
+ */
+export function locator(
+  { here, sandboxes, cache }: Machine,
+  leases: readonly Foreign[],
+  allocator: Pick<Allocator, 'holder'>,
+  namespaces: Pick<typeof machineNamespaces, 'inodeAt' | 'isAbsent'> = machineNamespaces,
+): Locate {
+  const known = new Map<string, Sandbox>();
+  const identified = new Set<string>();
+  const identify = (container: string, path: string): void => {
+    const inode = container && path && namespaces.inodeAt(path);
+    if (!inode) return;
+    identified.add(inode);
+    known.set(container, sandboxes.find((each) => each.inode === inode) ?? { path: '', inode });
+  };
+  for (const { container, address } of leases) identify(container, here.get(address) ?? '');
+  for (const [address, path] of here) {
+    const holder = allocator.holder(address);
+    if (holder.ok) identify(holder.value?.attachment.container ?? '', path);
+  }
+  for (const { container, netns } of cache.entries) identify(container, netns);
+  const others = sandboxes.filter(({ inode }) => !identified.has(inode));
+  return (lease) => {
+    const own = known.get(lease.container);
+    if (own !== undefined) return { sandboxes: [own] };
+    const path = entryFor(cache, lease)?.netns;
+    if (!path) return { sandboxes: others, isUncertain: true };
+    // The name may lead to a namespace in another mount namespace.
+    const named = { path, inode: namespaces.inodeAt(path) ?? '' };
+    return { sandboxes: namespaces.isAbsent(path) ? [] : [named], isUncertain: true };
+  };
+}

@@ -1,0 +1,436 @@
+/** The `ipam` that replaces another plugin's: the same addresses, prefix lengths, gateways, routes and DNS. */
+import { must, ok, type Result } from '@hedgerow/core';
+import {
+  type Address,
+  contains,
+  covers,
+  formatAddress,
+  formatPrefix,
+  lastAddress,
+  mergePrefixes,
+  overlaps,
+  type Prefix,
+  parseAddress,
+  parsePrefix,
+  subtract,
+} from '@hedgerow/core/address';
+import { defaultRunDir } from '@hedgerow/core/claims';
+import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
+import type { ClusterState } from './fence.ts';
+import { addressIn, type Fields, isFields, textOf } from './goJson.ts';
+import { isRewritable } from './networkFile.ts';
+import type { OldNetwork } from './oldNetwork.ts';
+import { fitOf, poolAdvice } from './poolFit.ts';
+import { type Range, shifted, single, spaceOf } from './ranges.ts';
+
+/** The rewritten network. */
+export interface NewNetwork {
+  readonly ipam: Fields;
+  /** The whole new file. */
+  readonly text: string;
+  /** The gateways that new containers get. */
+  readonly gateways: readonly string[];
+  /** Why the file must not be written. */
+  readonly objections: readonly string[];
+  /** What differs from the old network, including the notes of `OldNetwork`. */
+  readonly notes: readonly string[];
+}
+
+/** A range in the pool that covers it. */
+interface Placed extends Range {
+  readonly pool: OpenPoolInfo;
+}
+
+/** For a file that is older than any version that hedgerow-ipam supports. */
+const raisedVersion = '0.3.1';
+
+/** hedgerow-ipam rejects these beside `ipam`. */
+const onlyInside = [
+  'pools',
+  'poolsByNamespace',
+  'allowedPools',
+  'exclude',
+  'staticAddresses',
+  'fallbackPools',
+];
+
+/** hedgerow-ipam obeys these beside `ipam`, where the old allocators ignore them. */
+const routingKey =
+  /^((default[-_]?)?(gw|gateway|via|next[-_]?hop|router)[-_]?(ip|addr|address|v?[46])?|routes?)$/i;
+
+/** Main plugins that are known to ignore them too. */
+const standardPlugins: readonly unknown[] = [
+  'bridge',
+  'ptp',
+  'macvlan',
+  'ipvlan',
+  'vlan',
+  'host-device',
+];
+
+/** Changes nothing. Codes: those of `Allocator.pools`. */
+export function newIpam(
+  allocator: Pick<Allocator, 'pools' | 'probe' | 'runDir'>,
+  old: OldNetwork,
+  cluster: Pick<ClusterState, 'pools' | 'members'>,
+): Result<NewNetwork> {
+  const known = allocator.pools();
+  if (!known.ok) return known;
+  const sets = old.sets.map((set) =>
+    set.flatMap((range): Placed[] => {
+      const pool = known.value.find((each) => covers(prefixOf(each), range.subnet));
+      return pool === undefined ? [] : [{ ...range, pool }];
+    }),
+  );
+  const widened = sets.flatMap((set) => (isWidened(old, set) ? set : []));
+  const exact = sets.flat().filter((range) => !widened.includes(range));
+  const narrowed = exact.filter((range) => isNarrowed(range, exact));
+  const exclude = mergePrefixes([...excludedBy(exact), ...widened.flatMap(reservedIn)]);
+  const ipam = withoutEmpty({
+    type: 'hedgerow-ipam',
+    ...poolKeys(sets),
+    ...subnetKeys(exact, narrowed, widened.length > 0),
+    routes: old.routes,
+    dns: old.dns,
+    staticAddresses: old.statics.map(staticEntry),
+    exclude: exclude.map(formatPrefix),
+    runDir: allocator.runDir === defaultRunDir ? undefined : allocator.runDir,
+  });
+  const fits = sets.flatMap((set) => fitsOf(old, set, cluster));
+  const file = rewrite(old, ipam);
+  const gateways = [
+    ...exact.map(({ gateway }) => gateway && formatAddress(gateway)),
+    ...widened.map(({ pool }) => pool.gateway),
+  ];
+  const objections = [
+    ...poolObjections(old, known.value, cluster),
+    ...fits.flatMap((fit) => fit.objections),
+    ...setObjections(sets),
+    ...sets.flatMap((set) => fallbackObjections(old, set)),
+    ...fileObjections(old),
+  ];
+  const notes = [
+    ...old.notes,
+    ...file.notes,
+    ...widened.map(widenedNote),
+    ...exact.flatMap((range) => lostIn(allocator, range)),
+    ...fits.flatMap((fit) => fit.notes),
+  ];
+  return ok({
+    ipam,
+    text: file.text,
+    gateways: [...new Set(gateways.flatMap((each) => each ?? []))],
+    objections: [...new Set(objections)],
+    notes: [...new Set(notes)],
+  });
+}
+
+function staticEntry({
+  address: { address, prefix },
+  gateway,
+}: OldNetwork['statics'][number]): Fields {
+  return {
+    address: `${formatAddress(address)}/${prefix.length}`,
+    ...(gateway && { gateway: formatAddress(gateway) }),
+  };
+}
+
+/** How the pools of one set serve it. One that serves nothing is no reason to object while another does. */
+function fitsOf(
+  old: OldNetwork,
+  set: readonly Placed[],
+  { pools, members }: Pick<ClusterState, 'pools' | 'members'>,
+): readonly ReturnType<typeof fitOf>[] {
+  const { capabilities, args, runtimeConfig } = old.file.main;
+  const mayRequest = /"ips":(true|\[)/.test(JSON.stringify([capabilities, args, runtimeConfig]));
+  const nodes = old.source === 'whereabouts' ? members : 1;
+  const fits = (hasFallback: boolean): readonly ReturnType<typeof fitOf>[] =>
+    pools.flatMap((pool) => {
+      const own = set.filter((range) => range.pool.name === pool.name);
+      if (own.length === 0) return [];
+      const space = isWidened(old, set) ? [must(parsePrefix(pool.prefix))] : own.flatMap(spaceOf);
+      const fit = fitOf(pool, { space, mayRequest, hasFallback, nodes });
+      return space.length === 0 ? [] : isWidened(old, set) ? { ...fit, notes: [] } : fit;
+    });
+  return fits(fits(false).some(({ objections }) => objections.length === 0));
+}
+
+/**
+ * True for a network that may use only part of its subnet. Its `exclude` lists the rest of today's pool, so it must name its subnet, or
+ * it would allocate all that the pool gains when it grows.
+ */
+function isNarrowed({ subnet }: Range, all: readonly Range[]): boolean {
+  // whereabouts skips the last address of an IPv6 subnet too.
+  const last = single(lastAddress(subnet));
+  const own = all.filter((range) => overlaps(range.subnet, subnet));
+  return excludedBy(own).some((part) => !covers(last, part));
+}
+
+function prefixOf(pool: OpenPoolInfo): Prefix {
+  return must(parsePrefix(pool.prefix));
+}
+
+function withoutEmpty(fields: Fields): Fields {
+  const isSet = (value: unknown): boolean =>
+    value !== undefined && (typeof value !== 'object' || Object.keys(value ?? {}).length > 0);
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => isSet(value)));
+}
+
+/**
+ * With ptp, a node's plain subnet was only its static share of the pool, which Hedgerow replaces with blocks. Any other
+ * subnet belongs to a link, a bridge or another program's routes, and stays.
+ */
+function isWidened(
+  { source, file, routes }: OldNetwork,
+  [range, ...others]: readonly Placed[],
+): boolean {
+  if (
+    source !== 'host-local' ||
+    file.main['type'] !== 'ptp' ||
+    range === undefined ||
+    others.length > 0
+  )
+    return false;
+  const { subnet, first, last, gateway, pool } = range;
+  const bottom = subnet.value + 1n;
+  const isPlain =
+    first.value === bottom &&
+    gateway?.value === bottom &&
+    last.value >= lastAddress(subnet).value - 1n;
+  const hasGateway = pool.gateway !== undefined || pool.subnet === 'block';
+  return (
+    isPlain &&
+    hasGateway &&
+    formatPrefix(subnet) !== pool.prefix &&
+    !routes.some((route) => 'gw' in route)
+  );
+}
+
+function widenedNote({ subnet, pool }: Placed): string {
+  return `new containers get addresses and the gateway of the whole pool ${pool.name} (${pool.prefix}), not only of ${formatPrefix(subnet)}: routes between nodes must follow Hedgerow's blocks`;
+}
+
+/** The first pool of each set, and the pools that follow when it is full. */
+function poolKeys(sets: readonly (readonly Placed[])[]): Fields {
+  const names = sets.map((set) => [...new Set(set.map(({ pool }) => pool.name))]);
+  const chains = names.filter((each) => each.length > 1).map(([first, ...rest]) => [first, rest]);
+  return {
+    pools: names.flatMap(([first]) => first ?? []),
+    fallbackPools: Object.fromEntries(chains),
+  };
+}
+
+/** The shortest way to give each range its prefix length and gateway: nothing, `gateway`, or `subnets`. */
+function subnetKeys(
+  ranges: readonly Placed[],
+  narrowed: readonly Placed[],
+  hasWidened: boolean,
+): Fields {
+  const gatewayOf = ({ gateway }: Range): string | undefined => gateway && formatAddress(gateway);
+  const isPool = (range: Placed): boolean =>
+    range.pool.subnet === 'pool' &&
+    range.pool.prefix === formatPrefix(range.subnet) &&
+    !narrowed.includes(range);
+  const differing = ranges.filter(
+    (range) => !isPool(range) || gatewayOf(range) !== range.pool.gateway,
+  );
+  const [first] = differing;
+  if (first === undefined) return {};
+  const gateway = gatewayOf(first);
+  if (!hasWidened && ranges.every((range) => isPool(range) && gatewayOf(range) === gateway))
+    return { gateway: gateway ?? 'none' };
+  const bySubnet = new Map(
+    differing.map((range) => [formatPrefix(range.subnet), gatewayOf(range)]),
+  );
+  return { subnets: [...bySubnet].map(([subnet, gateway]) => withoutEmpty({ subnet, gateway })) };
+}
+
+/** What hedgerow-ipam never allocates in a subnet. */
+function reservedIn({ subnet, gateway }: Range): readonly Prefix[] {
+  const broadcast = subnet.family === 4 ? lastAddress(subnet) : undefined;
+  return [subnet, broadcast, gateway].flatMap((each) => (each ? [single(each)] : []));
+}
+
+/** The parts of the subnets that no range allocates. */
+function excludedBy(ranges: readonly Range[]): readonly Prefix[] {
+  const space = ranges.flatMap(spaceOf);
+  const reserved = ranges.flatMap(reservedIn);
+  return ranges
+    .flatMap(({ subnet }) => subtract(subnet, space))
+    .filter((part) => subtract(part, reserved).length > 0);
+}
+
+/** Addresses that the old allocator could allocate and Hedgerow reserves. */
+function lostIn(allocator: Pick<Allocator, 'probe'>, range: Placed): readonly string[] {
+  const space = spaceOf(range);
+  const isInSpace = (address: Address): boolean => space.some((part) => contains(part, address));
+  const own = reservedIn(range).filter(isInSpace).map(formatAddress);
+  const whole = prefixOf(range.pool);
+  const edges = [shifted(whole, 1n), shifted(lastAddress(whole), -1n)];
+  const router = range.pool.gateway === undefined ? [] : [must(parseAddress(range.pool.gateway))];
+  const ofPool = [...edges, ...router]
+    .filter(isInSpace)
+    .map(formatAddress)
+    .filter((each) => !own.includes(each));
+  return [
+    ...own.map(
+      (each) => `${each} is no longer allocated: it is the gateway, network or broadcast address`,
+    ),
+    ...ofPool.flatMap((each) => {
+      const probed = allocator.probe(each);
+      return probed.ok || probed.error.code !== 'reserved'
+        ? []
+        : [`${each} is no longer allocated: pool ${range.pool.name} reserves or excludes it`];
+    }),
+    ...(range.pool.subnet === 'block'
+      ? [
+          `pool ${range.pool.name} has subnet=block and reserves up to three addresses of each block`,
+        ]
+      : []),
+    ...routerNote(range),
+  ];
+}
+
+function routerNote({ gateway, pool }: Placed): readonly string[] {
+  const text = gateway && contains(prefixOf(pool), gateway) ? formatAddress(gateway) : undefined;
+  if (text === undefined || text === pool.gateway) return [];
+  return [
+    `only this network skips its gateway ${text}: if other networks use pool ${pool.name}, run \`hedgerow pool set ${pool.name} exclude+=${text}\``,
+  ];
+}
+
+/** The pool for a subnet that has none, or for flannel's range of all nodes. */
+function adviceFor(
+  old: OldNetwork,
+  subnet: Prefix,
+  cluster: Pick<ClusterState, 'members'>,
+): string {
+  const ofAll = old.clusterSubnets.find(
+    (each) => each.length < subnet.length && covers(each, subnet),
+  );
+  if (ofAll !== undefined)
+    return `${poolAdvice(cluster, { subnet: ofAll, gateway: undefined, isRouted: false })} adds one for all nodes`;
+  const ranges = old.sets.flat().filter((range) => covers(subnet, range.subnet));
+  const command = poolAdvice(cluster, {
+    subnet,
+    space: mergePrefixes(ranges.flatMap(spaceOf)),
+    gateway: ranges[0]?.gateway ?? 'none',
+    isRouted: ['ptp', 'bridge'].includes(String(old.file.main['type'])),
+  });
+  if (old.source === 'whereabouts') return `${command} adds one`;
+  return `${command} adds one. If other nodes have other subnets or ranges, widen it to cover those too`;
+}
+
+function poolObjections(
+  old: OldNetwork,
+  pools: readonly OpenPoolInfo[],
+  cluster: Pick<ClusterState, 'members'>,
+): readonly string[] {
+  const { subnets, statics } = old;
+  const missing = subnets
+    .filter((subnet) => !pools.some((pool) => covers(prefixOf(pool), subnet)))
+    .map((subnet) => {
+      const text = formatPrefix(subnet);
+      const part = pools.find((pool) => overlaps(prefixOf(pool), subnet));
+      if (part === undefined) return `no pool has ${text}: ${adviceFor(old, subnet, cluster)}`;
+      return `no pool has all of ${text}: pool ${part.name} is only ${part.prefix}. \`hedgerow pool grow ${part.name} ${text}\` widens it`;
+    });
+  const shared = statics.flatMap(({ address: { address } }) => {
+    const pool = pools.find((each) => contains(prefixOf(each), address));
+    return pool === undefined
+      ? []
+      : [
+          `ipam.addresses assigns ${formatAddress(address)} to every container, but an address of pool ${pool.name} belongs to one: remove it from the file`,
+        ];
+  });
+  return [...missing, ...shared];
+}
+
+function setObjections(sets: readonly (readonly Placed[])[]): readonly string[] {
+  const all = sets.flatMap((set, at) => set.map((range) => ({ ...range, at })));
+  return all.flatMap((one, index) =>
+    all.slice(index + 1).flatMap((other) => {
+      const both = `${formatPrefix(one.subnet)} and ${formatPrefix(other.subnet)}`;
+      if (one.at !== other.at && one.pool === other.pool)
+        return [
+          `a container gets an address from each of ${both}, but only one from pool ${one.pool.name}: use a separate pool for each, or remove one from the file`,
+        ];
+      const isSame =
+        one.subnet.length === other.subnet.length && one.gateway?.value === other.gateway?.value;
+      if (isSame || !overlaps(one.subnet, other.subnet)) return [];
+      return [
+        `the ranges in ${both} differ in gateway or prefix length, but hedgerow-ipam has one of each for a subnet: make them equal in the file`,
+      ];
+    }),
+  );
+}
+
+/** What hedgerow-ipam would refuse at every ADD, in a set whose ranges lie in several pools. */
+function fallbackObjections(
+  { file, routes }: OldNetwork,
+  set: readonly Placed[],
+): readonly string[] {
+  const names = [...new Set(set.map(({ pool }) => pool.name))];
+  if (names.length < 2) return [];
+  const why = (what: string): string =>
+    `a set of ranges lies in the pools ${names.join(' and ')}, but ${what}: keep the ranges of one pool in the file`;
+  const { type, isGateway, isDefaultGateway } = file.main;
+  if (type === 'bridge' && (isGateway || isDefaultGateway) && set[0]?.subnet.family === 4)
+    return [why('a bridge is the gateway of only one IPv4 subnet')];
+  return routes.flatMap(({ gw }) => {
+    const hop = addressIn(textOf(gw));
+    const isLocal = hop && set.some(({ pool }) => contains(prefixOf(pool), hop));
+    const isGatewayOfSet = set.some(({ gateway }) => gateway?.value === hop?.value);
+    return isLocal && !isGatewayOfSet ? [why(`only one of them reaches the router ${gw}`)] : [];
+  });
+}
+
+function fileObjections({ file, space }: OldNetwork): readonly string[] {
+  const misplaced = onlyInside.filter((key) => file.main[key] !== undefined);
+  const routing = standardPlugins.includes(file.main['type'])
+    ? []
+    : Object.keys(file.main).filter((key) => routingKey.test(key));
+  return [
+    ...routing.map(
+      (key) =>
+        `"${key}" stands beside ipam, where the old allocator ignores it and hedgerow-ipam would obey it: move or remove it`,
+    ),
+    ...misplaced.map(
+      (key) =>
+        `"${key}" stands beside ipam, where it has no effect and hedgerow-ipam rejects it: move or remove it`,
+    ),
+    ...(/^(|0\.[1-4]\.0|0\.3\.1|1\.[01]\.0)$/.test(file.cniVersion)
+      ? []
+      : [
+          `hedgerow-ipam does not support cniVersion ${JSON.stringify(file.cniVersion)}: write 1.0.0 into the file`,
+        ]),
+    ...(isRewritable(file.path)
+      ? []
+      : [`${file.path} is not a regular file and cannot be rewritten: save it as one`]),
+    ...(space.length > 0 ? [] : ['the ranges and exclusions of the file leave no address']),
+  ];
+}
+
+/** The whole file, without what hedgerow-ipam would reject in a call. */
+function rewrite({ file }: OldNetwork, ipam: Fields): Pick<NewNetwork, 'text' | 'notes'> {
+  const notes: string[] = [];
+  const main: Record<string, unknown> = { ...file.main, ipam };
+  for (const key of ['capabilities', 'runtimeConfig']) {
+    const fields = main[key];
+    if (!isFields(fields) || !('ipRanges' in fields)) continue;
+    main[key] = { ...fields, ipRanges: undefined };
+    notes.push(`${key}.ipRanges is removed: the runtime no longer chooses the subnet`);
+  }
+  for (const key of Object.keys(main).filter((each) => routingKey.test(each))) {
+    main[key] = undefined;
+    notes.push(
+      `"${key}" beside ipam is removed: it had no effect, and hedgerow-ipam would obey it`,
+    );
+  }
+  const isOld = ['', '0.1.0', '0.2.0'].includes(file.cniVersion);
+  if (isOld)
+    notes.push(
+      `cniVersion becomes ${raisedVersion} (it was ${file.cniVersion || 'missing'}): hedgerow-ipam needs 0.3.0 or later`,
+    );
+  return { text: file.rewritten(main, isOld ? raisedVersion : file.cniVersion), notes };
+}

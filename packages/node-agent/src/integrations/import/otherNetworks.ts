@@ -1,0 +1,204 @@
+/**
+ * Finds other networks whose old allocator allocates in the fenced range. A node counts as imported only when none is left, so the
+ * migration cannot end before that. The state directory remembers which networks this node has imported.
+ */
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
+import { coversAll } from '@hedgerow/core/internal/fence';
+import { spanOf, spansOverlap } from '@hedgerow/core/internal/pool';
+import type { Allocator } from '../../allocator/index.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { readText } from './documents.ts';
+import { type ClusterState, migrationOf } from './fence.ts';
+import { addressIn, cidrIn } from './goJson.ts';
+import { hostLocalFolder } from './hostLocal.ts';
+import type { Locate, Machine } from './machine.ts';
+import { networksIn } from './networkFile.ts';
+import { type OldNetwork, spaceOfNetwork } from './oldNetwork.ts';
+import { allowedIn } from './poolFit.ts';
+import { type Leases, single } from './ranges.ts';
+import { entryFor, isOfOldAllocator, oldAllocator } from './runtimeCache.ts';
+import type { Plan, Site, Source } from './types.ts';
+
+/** A sign of another network. */
+export interface Sign {
+  readonly name: string;
+  /** Where it allocates. Missing where that could not be read. */
+  readonly space?: readonly Prefix[] | undefined;
+  readonly evidence: string;
+  /** The sign is an allocation, which outlasts the import of its network. */
+  readonly isPast?: boolean;
+}
+
+/** What the state directory has about one network. */
+type Imported = Pick<Plan, 'ranges'> & {
+  readonly names: readonly string[];
+  readonly isDone: boolean;
+};
+
+function recordPath({ stateDir }: Site, name = ''): string {
+  return join(stateDir, 'imports', encodeURIComponent(name));
+}
+
+/** Codes: `io`, `install`. */
+export function recordImport(
+  site: Site,
+  { names = [], ranges }: Plan,
+  isDone: boolean,
+): Result<void> {
+  const path = recordPath(site, names[0]);
+  try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+  } catch (error) {
+    return refuse('io', `Cannot create ${dirname(path)}: ${fileErrorText(error)}.`);
+  }
+  return site.placeFile(path, Buffer.from(JSON.stringify({ names, ranges, isDone })), 0o600);
+}
+
+/** For an undo. Code: `io`. */
+export function forgetImport(site: Site, name: string): Result<void> {
+  try {
+    return ok(rmSync(recordPath(site, name), { force: true }));
+  } catch (error) {
+    return refuse('io', `Cannot remove ${recordPath(site, name)}: ${fileErrorText(error)}.`);
+  }
+}
+
+/** One line for each network that keeps this node's import of `plan` unfinished. */
+export function otherNetworks(
+  site: Site,
+  cluster: ClusterState,
+  plan: Pick<Plan, 'ranges' | 'names'> & { readonly sharing: Source['ranges'] },
+  signs: readonly Sign[],
+): readonly string[] {
+  const fenced = cluster.pools.flatMap((pool) => {
+    const own = plan.ranges.find((each) => each.pool === pool.name)?.range.map(prefixOf);
+    if (own === undefined) return [];
+    const range = migrationOf(cluster, pool.name)?.range.map(prefixOf) ?? [];
+    const isWhole = plan.sharing !== 'shared' && !coversAll(range, own);
+    return allowedIn(pool, isWhole ? [prefixOf(pool.prefix)] : [...own, ...range]);
+  });
+  const done = new Set(plan.names);
+  const recorded = inFolder(recordPath(site), (path): readonly Sign[] => {
+    const { names, ranges, isDone }: Imported = JSON.parse(readFileSync(path, 'utf8'));
+    const [name = ''] = names;
+    if (isDone) for (const each of names) done.add(each);
+    if (isDone || name === plan.names?.[0]) return [];
+    const space = ranges.flatMap(({ range }) => range.map(prefixOf));
+    return [{ name, space, evidence: 'its import on this node is not finished' }];
+  });
+  const found = [...recorded, ...signs].filter(
+    ({ name, space, isPast }) =>
+      ![name, name.replace(/.*\//, '')].some((each) => site.ignoredNetworks?.includes(each)) &&
+      !(isPast && done.has(name)) &&
+      (space?.some((part) => fenced.some((span) => spansOverlap(span, spanOf(part)))) ?? true),
+  );
+  const first = found.filter(
+    ({ name }, at) => found.findIndex((each) => each.name === name) === at,
+  );
+  return first.map(({ name, space, evidence }) =>
+    space === undefined
+      ? `${name} could not be checked for a network in the fenced range: ${evidence}`
+      : `network ${name} also allocates in the fenced range: ${evidence}`,
+  );
+}
+
+/** A directory or entry that exists and cannot be read is a sign itself. */
+function inFolder(
+  folder: string,
+  read: (path: string, name: string) => readonly Sign[],
+): readonly Sign[] {
+  const tried = (path: string, work: () => readonly Sign[]): readonly Sign[] => {
+    try {
+      return work();
+    } catch (error) {
+      const isGone = ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '');
+      return isGone ? [] : [{ name: path, evidence: fileErrorText(error) }];
+    }
+  };
+  return tried(folder, () =>
+    readdirSync(folder)
+      .filter((name) => !name.startsWith('.'))
+      .flatMap((name) => tried(join(folder, name), () => read(join(folder, name), name))),
+  );
+}
+
+/** Networks of host-local and whereabouts in the runtime's directory and beside `own`. A file of the same name is a copy of `own`. */
+export function signsInFiles(own?: OldNetwork['file']): readonly Sign[] {
+  const folders = new Set(['/etc/cni/net.d', ...(own ? [dirname(resolve(own.path))] : [])]);
+  return [...folders].flatMap((folder) =>
+    inFolder(folder, (path) => {
+      if (!/\.(conf|conflist|json|ya?ml)$/.test(path) || !statSync(path).isFile()) return [];
+      const text = readText(path, 'IPPool dump');
+      if (!text.ok) return [{ name: path, evidence: 'it cannot be read' }];
+      if (!oldAllocator.test(text.value)) return [];
+      const networks = networksIn(path);
+      if (!networks.ok)
+        return [{ name: path, space: subnetsIn(text.value), evidence: 'it is not valid' }];
+      return networks.value.flatMap((network) => {
+        const { label, name, isObject, config } = network;
+        const isOwn = isObject && own?.isObject ? label === own.label : name === own?.name;
+        const isOwnFile = !isObject && own !== undefined && path === resolve(own.path);
+        if (isOwn || isOwnFile || !oldAllocator.test(config)) return [];
+        const space = spaceOfNetwork(network) ?? subnetsIn(config);
+        const evidence = space ? `see ${path}` : `import cannot read a range from ${path}`;
+        return [{ name: label || path, space, evidence }];
+      });
+    }),
+  );
+}
+
+/** The subnets that a configuration names, for one that import would refuse. Undefined unless it has some, and all are CIDRs. */
+function subnetsIn(config: string): readonly Prefix[] | undefined {
+  const texts = [...config.matchAll(/"(?:subnet|range)\\?"\s*:\s*\\?"(?:[^"-]*-)?([^"\\]*)/gi)];
+  const subnets = texts.flatMap(([, text = '']) => cidrIn(text)?.prefix ?? []);
+  return subnets.length > 0 && subnets.length === texts.length ? subnets : undefined;
+}
+
+/** Networks whose old allocator has containers: by the runtime's cache, the IPPools, and host-local's other directories. */
+export function signsInUse(
+  old: OldNetwork,
+  leases: Leases,
+  { cache, here }: Machine,
+  { locate, allocator }: { readonly locate: Locate; readonly allocator: Pick<Allocator, 'holder'> },
+): readonly Sign[] {
+  const signOf = (name: string, text: string, evidence: string): readonly Sign[] => {
+    const [address, holder] = [addressIn(text), allocator.holder(text)];
+    const isHedgerows = holder.ok && holder.value?.network === name;
+    return address && !isHedgerows
+      ? [{ name, space: [single(address)], evidence, isPast: true }]
+      : [];
+  };
+  const cached = [
+    ...leases.held.map((lease) => ({ ...lease, entry: entryFor(cache, lease) })),
+    ...cache.entries.flatMap((entry) =>
+      entry.addresses.map((address) => ({ ...entry, address, entry, interface: '' })),
+    ),
+  ].flatMap(({ entry, ...lease }) => {
+    if (!entry?.network || !isOfOldAllocator(entry)) return [];
+    if (!here.has(lease.address) && locate(lease).sandboxes.length === 0) return [];
+    return signOf(
+      entry.network,
+      lease.address,
+      `a container of this node has ${lease.address} on it`,
+    );
+  });
+  const dataDir = dirname(hostLocalFolder(old.file));
+  const leased = inFolder(dataDir, (path, name) =>
+    inFolder(path, (_, file) => {
+      const address = addressIn(file);
+      const isLive = address !== undefined && here.has(formatAddress(address));
+      return isLive ? signOf(name, file, `${path} has the lease of ${file}`) : [];
+    }),
+  );
+  return [
+    ...cache.unread.map(({ path, why }) => ({ name: path, evidence: why })),
+    ...cached,
+    ...leased,
+    ...(leases.ofOthers ?? []).flatMap(({ network, address }) =>
+      signOf(network, address, `the IPPool of this name lists ${address}`),
+    ),
+  ];
+}

@@ -1,0 +1,180 @@
+/**
+ * Decides what becomes of each address, and changes nothing. The old allocator's data is compared with the interfaces of all
+ * network namespaces, so an address that is in use never counts as free because the data was missing or out of date.
+ */
+import { must } from '@hedgerow/core';
+import { contains, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
+import type { Allocator, Holder } from '../../allocator/index.ts';
+import type { PoolReport } from '../../contract/pools.ts';
+import { type ClusterState, heldHere, stageIn } from './fence.ts';
+import type { Locate } from './machine.ts';
+import type { Foreign, Step } from './types.ts';
+
+/** What is known of this machine and the old network. */
+export interface Facts {
+  readonly allocator: Pick<Allocator, 'holder' | 'probe'>;
+  readonly cluster: ClusterState;
+  /** Addresses in the containers' namespaces, each with the path of its namespace. */
+  readonly here: ReadonlyMap<string, string>;
+  /** Finds the sandbox of a lease whose address is on no interface. Missing where the old allocator lists running containers only. */
+  readonly locate?: Locate;
+  /** Its keys are the addresses that two containers have. */
+  readonly duplicates?: ReadonlyMap<string, string>;
+  /** Addresses that must not become an allocation of their listed owner, each with the reason. */
+  readonly doubts?: ReadonlyMap<string, string>;
+  /** Addresses on the host's own interfaces that new containers could get. */
+  readonly onHost: readonly string[];
+  /** The subnets of the old network. */
+  readonly subnets: readonly Prefix[];
+  /** The part of them in which the old allocator allocates. */
+  readonly space: readonly Prefix[];
+  /** Why the import stops at an address of `space` that the data does not list. Missing where such an address is held instead. */
+  readonly whyUnlisted?: string;
+  /** The addresses of different nodes share blocks, so blocks are requested only for pods with a sticky address. */
+  readonly isInterleaved?: boolean;
+  /** The gateways that new containers get. */
+  readonly gateways?: readonly string[];
+}
+
+type Verdict = Omit<Step, keyof Foreign | 'netns'> & { readonly interface?: string };
+
+/** One step for each listed address, and for each unlisted one that is in use in the old subnets. Sorted by address. */
+export function planSteps(facts: Facts, listed: readonly Foreign[]): Step[] {
+  const known = new Set(listed.map(({ address }) => address));
+  const unlisted = [...new Set([...facts.here.keys(), ...facts.onHost])]
+    .filter((address) => !known.has(address) && isIn(facts.subnets, address))
+    .flatMap((address) => unlistedStep(facts, address) ?? []);
+  const steps = listed.map((each) => listedStep(facts, each));
+  return [...steps, ...unlisted].sort((a, b) =>
+    a.address.localeCompare(b.address, 'en', { numeric: true }),
+  );
+}
+
+/** True when one of the prefixes contains this canonical address. */
+export function isIn(prefixes: readonly Prefix[], address: string): boolean {
+  const parsed = must(parseAddress(address));
+  return prefixes.some((prefix) => contains(prefix, parsed));
+}
+
+/** The pool that contains an address. */
+export function poolOf({ pools }: ClusterState, address: string): PoolReport | undefined {
+  return pools.find(({ prefix }) => isIn([prefixOf(prefix)], address));
+}
+
+/** True when the pool's own settings keep the address from every container. */
+export function isReserved({ gateway, exclude }: PoolReport, address: string): boolean {
+  return gateway === address || isIn(exclude.map(prefixOf), address);
+}
+
+/** True when the allocation belongs to this container. The interface of a Docker allocation has a random name. */
+export function isOwner(each: Foreign, { network, attachment }: Holder): boolean {
+  const isSame = network === each.network && attachment.container === each.container;
+  return isSame && (attachment.interface === each.interface || network === 'docker');
+}
+
+function listedStep(facts: Facts, each: Foreign): Step {
+  const seen = facts.here.get(each.address);
+  const pool = poolOf(facts.cluster, each.address);
+  const found = seen === undefined ? facts.locate?.(each) : undefined;
+  const netns = seen ?? (found?.isUncertain ? '' : (found?.sandboxes[0]?.path ?? ''));
+  const isAbsent = found?.sandboxes.length === 0;
+  const step = { ...each, netns, ...(pool && { pool: pool.name }), ...(isAbsent ? {} : found) };
+  const gone = { ...step, state: 'gone', reason: 'no container of this machine has it' } as const;
+  if (pool === undefined)
+    return isAbsent || found?.isUncertain
+      ? gone
+      : { ...step, state: 'refused', reason: 'no pool contains it' };
+  if (seen === undefined && facts.onHost.includes(each.address))
+    return { ...step, ...hold(facts, each.address, 'an interface of the host has it') };
+  if (isAbsent) return gone;
+  if (found?.isUncertain) return { ...step, ...judgeUncertain(facts, step, pool) };
+  const note = found && {
+    reason: `it is on no interface, but its sandbox ${netns || 'still'} exists`,
+  };
+  return { ...step, ...note, ...judge(facts, step, pool) };
+}
+
+/** Nothing would release an allocation whose container may have ended already, so the address is held instead. */
+function judgeUncertain(
+  facts: Facts,
+  each: Foreign & Pick<Step, 'sandboxes'>,
+  pool: PoolReport,
+): Verdict {
+  const holder = facts.allocator.holder(each.address);
+  if (
+    holder.ok &&
+    holder.value !== undefined &&
+    stageIn(facts.cluster, pool.name) !== 'importing'
+  ) {
+    const verdict = judgeAllocated(facts, each, holder.value, pool);
+    if (verdict.state !== 'refused') return verdict;
+  }
+  const [first, ...more] = each.sandboxes ?? [];
+  const where = `${first?.path}${more.length > 0 ? ` or ${more.length} more namespaces` : ''}`;
+  const reason = `it is on no interface, but ${where} may be its sandbox: the runtime's cache does not tell`;
+  return hold(facts, each.address, reason);
+}
+
+function judge(facts: Facts, each: Foreign & Pick<Step, 'stickyName'>, pool: PoolReport): Verdict {
+  const { address } = each;
+  const holder = facts.allocator.holder(address);
+  if (!holder.ok) return { state: 'refused', reason: holder.error.message };
+  if (holder.value !== undefined) return judgeAllocated(facts, each, holder.value, pool);
+  if (heldHere(facts.cluster).has(address)) return { state: 'held' };
+  if (facts.duplicates?.has(address))
+    return { state: 'refused', reason: 'two containers have it: stop one of them' };
+  const doubt = facts.doubts?.get(address);
+  if (doubt !== undefined) return hold(facts, address, doubt);
+  if (facts.gateways?.includes(address)) {
+    const reason = 'new containers would get it as their gateway: remove this container first';
+    return { state: 'refused', reason };
+  }
+  if (each.container === '') return hold(facts, address, 'its container is unknown');
+  const probed = facts.allocator.probe(address);
+  if (!probed.ok) return hold(facts, address, probed.error.message);
+  const { from } = probed.value;
+  if (from === undefined) return { state: 'adopt' };
+  const isSticky = pool.stickyMs > 0 && each.stickyName !== undefined;
+  if (facts.isInterleaved && !isSticky) return hold(facts, address, `node ${from} owns its block`);
+  return { state: 'adopt', from, reason: `its block is being requested from node ${from}` };
+}
+
+/** Hedgerow already has an allocation for the address on this node. */
+function judgeAllocated(facts: Facts, each: Foreign, holder: Holder, pool: PoolReport): Verdict {
+  const { network, attachment } = holder;
+  // Networks that share an IPPool list each other's containers.
+  const isSame = attachment.container === each.container && attachment.interface === each.interface;
+  if (isSame || isOwner(each, holder)) return { state: 'adopted', interface: attachment.interface };
+  const other = `${network}/${attachment.container}:${attachment.interface}`;
+  const stage = stageIn(facts.cluster, pool.name);
+  const isComplete = facts.whyUnlisted === undefined && (stage ?? 'imported') === 'imported';
+  if (isComplete) return { state: 'gone', reason: `Hedgerow has since allocated it to ${other}` };
+  // After an undo, an allocation outlives its container until the agent collects it.
+  if (network === each.network)
+    return hold(facts, each.address, `it is still allocated to ${other}`);
+  return { state: 'refused', reason: `Hedgerow allocated it to ${other}: stop one of the two` };
+}
+
+function unlistedStep(facts: Facts, address: string): Step | undefined {
+  const pool = poolOf(facts.cluster, address);
+  const netns = facts.here.get(address);
+  const needsLease = isIn(facts.space, address) && !facts.gateways?.includes(address);
+  // An old allocator may have leased the pool's gateway. Unless it is held, the agent concludes that this allocator still runs.
+  const isLeasedGateway = pool?.gateway === address && netns !== undefined && needsLease;
+  if (pool === undefined || (isReserved(pool, address) && !isLeasedGateway)) return undefined;
+  const holder = facts.allocator.holder(address);
+  if (holder.ok && holder.value !== undefined) return undefined;
+  const owner = { address, network: '', container: '', interface: '' };
+  const step = { ...owner, pool: pool.name, netns: netns ?? '' };
+  if (netns === undefined)
+    return { ...step, ...hold(facts, address, 'an interface of the host has it') };
+  const where = `in use in ${netns || 'a network namespace of this machine'}`;
+  const verdict = hold(facts, address, `${where}, without a lease`);
+  if (verdict.state === 'held' || facts.whyUnlisted === undefined || !needsLease || isLeasedGateway)
+    return { ...step, ...verdict };
+  return { ...step, state: 'refused', reason: `${where}, but ${facts.whyUnlisted}` };
+}
+
+function hold({ cluster }: Facts, address: string, reason: string): Verdict {
+  return heldHere(cluster).has(address) ? { state: 'held' } : { state: 'hold', reason };
+}

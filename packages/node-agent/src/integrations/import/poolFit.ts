@@ -1,0 +1,148 @@
+/** Compares what an old allocator allocates with what the pools allow, and advises a pool where there is none. */
+import { must } from '@hedgerow/core';
+import {
+  type Address,
+  bitsOf,
+  contains,
+  formatAddress,
+  formatPrefix,
+  type Prefix,
+  prefixOf,
+  sizeOf,
+} from '@hedgerow/core/address';
+import {
+  countSpans,
+  formatSpan,
+  parseSpan,
+  type Span,
+  spanOf,
+  withoutSpans,
+} from '@hedgerow/core/internal/pool';
+import { parsePoolSpec } from '@hedgerow/core/pool';
+import type { PoolReport } from '../../contract/pools.ts';
+import type { ClusterState } from './fence.ts';
+import type { Plan } from './types.ts';
+
+type Findings = Pick<Plan, 'objections' | 'notes'>;
+
+/** A pool has at most this many ranges. */
+const maxRanges = 32;
+/** An advised pool has this many blocks for each member, where it has that many addresses. */
+const blocksPerMember = 8;
+
+function spansIn(items: readonly string[] = []): readonly Span[] {
+  return items.map((item) => must(parseSpan(item)));
+}
+
+function common(spans: readonly Span[], others: readonly Span[]): readonly Span[] {
+  return withoutSpans(spans, withoutSpans(spans, others));
+}
+
+/** Disjoint prefixes as the fewest spans. */
+function joined(prefixes: readonly Prefix[]): readonly Span[] {
+  const spans: Span[] = [];
+  for (const span of prefixes.map(spanOf).sort((a, b) => Number(a.first - b.first))) {
+    const last = spans.at(-1);
+    if (last?.last === span.first - 1n) spans[spans.length - 1] = { ...last, last: span.last };
+    else spans.push(span);
+  }
+  return spans;
+}
+
+/** The addresses of `space` that the pool allocates, automatically or on request. */
+export function allowedIn(pool: PoolReport, space: readonly Prefix[]): readonly Span[] {
+  const listed = spansIn([...(pool.range ?? [pool.prefix]), ...(pool.static ?? [])]);
+  return withoutSpans(common(space.map(spanOf), listed), spansIn(pool.exclude));
+}
+
+/** What a network needs of a pool. */
+export interface Demand {
+  /** What the old allocator allocates in the pool. */
+  readonly space: readonly Prefix[];
+  /** Containers can start although the pool allocates them nothing automatically: they request an address. */
+  readonly mayRequest: boolean;
+  /** The network has another pool to fall back on. */
+  readonly hasFallback: boolean;
+  /** The number of nodes that share `space`. */
+  readonly nodes: number;
+}
+
+/** Objects where no container could start, and notes each part of the old range that is no longer allocated automatically. */
+export function fitOf(pool: PoolReport, demand: Demand): Findings {
+  const { name } = pool;
+  const old = joined(demand.space);
+  const excluded = common(old, spansIn(pool.exclude));
+  const onRequest = withoutSpans(common(old, spansIn(pool.static)), excluded);
+  const rest = withoutSpans(old, [...excluded, ...onRequest]);
+  const left = common(rest, spansIn(pool.range ?? [pool.prefix]));
+  const line = (spans: readonly Span[], verb: string, edit: string): readonly string[] => {
+    const texts = spans.map(formatSpan);
+    const command = `hedgerow pool set ${name} ${texts.map((text) => edit + text).join(' ')}`;
+    return texts.length === 0
+      ? []
+      : [`pool ${name} ${verb} ${texts.join(', ')} of the old range (\`${command}\` changes that)`];
+  };
+  const lost = [
+    ...line(withoutSpans(rest, left), 'has no range for', 'range+='),
+    ...line(onRequest, 'allocates only on request', 'static-='),
+    ...line(excluded, 'excludes', 'exclude-='),
+  ];
+  const disabled = `pool ${name} is disabled (\`hedgerow pool enable ${name}\` changes that)`;
+  const causes = [...(pool.disabled ? [disabled] : []), ...lost];
+  const isServed =
+    !pool.disabled && (left.length > 0 || (demand.mayRequest && onRequest.length > 0));
+  if (!isServed && !demand.hasFallback)
+    return { objections: [`no container would get an address: ${causes.join('; ')}`], notes: [] };
+  return { objections: [], notes: [...causes, ...blockNote(pool, left, demand.nodes)] };
+}
+
+function blockNote(pool: PoolReport, spans: readonly Span[], nodes: number): readonly string[] {
+  const bits = BigInt(bitsOf(prefixOf(pool.prefix).family) - pool.blockLength);
+  const inBlocks = spans.map(({ family, first, last }) => ({
+    family,
+    first: first >> bits,
+    last: last >> bits,
+  }));
+  const blocks = countSpans(
+    inBlocks.flatMap((each, at) => withoutSpans([each], inBlocks.slice(0, at))),
+  );
+  if (bits === 0n || blocks === 0n || blocks >= nodes) return [];
+  return [
+    `only ${blocks} of ${nodes} nodes can run containers of this network at a time: the old range lies in so few blocks of pool ${pool.name} (block=${pool.blockLength}), and a block belongs to one node. Widen the network's range`,
+  ];
+}
+
+/** The old network in one subnet that no pool contains. */
+export interface Wanted {
+  readonly subnet: Prefix;
+  /** What the pool may allocate. Missing: the whole subnet. */
+  readonly space?: readonly Prefix[];
+  readonly gateway: Address | 'none' | undefined;
+  /** False where the link or another program carries the traffic between nodes. */
+  readonly isRouted: boolean;
+}
+
+/** The command that adds a pool whose blocks are small enough for every member. A pool's block size cannot be changed later. */
+export function poolAdvice({ members }: Pick<ClusterState, 'members'>, wanted: Wanted): string {
+  const { subnet, space = [subnet], gateway, isRouted } = wanted;
+  const spans = joined(space);
+  const [first, last] = [spans[0], spans.at(-1)];
+  const ranges =
+    first && last && spans.length > maxRanges ? [{ ...first, last: last.last }] : spans;
+  const size = countSpans(spans);
+  // Network, broadcast and gateway are reserved without a range.
+  const isWhole = size + 3n >= sizeOf(subnet);
+  const router =
+    typeof gateway === 'object' && contains(subnet, gateway) ? formatAddress(gateway) : 'none';
+  const spec = [
+    `=${formatPrefix(subnet)}`,
+    ...(gateway === undefined ? [] : [`gateway=${router}`]),
+    ...(isWhole ? [] : ranges.map((each) => `range=${formatSpan(each)}`)),
+    ...(isRouted ? [] : ['routes=none']),
+  ].join(',');
+  const fitted = parsePoolSpec(`name${spec}`);
+  const bits = Math.floor(Math.log2(Math.max(1, Number(size) / (members * blocksPerMember))));
+  const length = bitsOf(subnet.family) - bits;
+  const block = fitted.ok && fitted.value.blockLength < length ? `,block=${length}` : '';
+  return `\`hedgerow pool add NAME${spec}${block} --migrating\``;
+}

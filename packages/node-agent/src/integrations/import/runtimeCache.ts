@@ -1,0 +1,136 @@
+/**
+ * What libcni remembers of each ADD on this machine: one file `NETWORK-CONTAINER-INTERFACE` for each attachment. Not every runtime
+ * keeps this cache, so a missing entry never proves that a container has ended.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { formatAddress } from '@hedgerow/core/address';
+import { lastingName } from '@hedgerow/core/internal/podNames';
+import * as z from 'zod';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { cidrIn } from './goJson.ts';
+import { groupBy } from './groupBy.ts';
+import type { Foreign, Step } from './types.ts';
+
+/** For containerd, CRI-O and Podman, and for Multus. */
+const cacheDirs = ['/var/lib/cni/results', '/var/lib/cni/multus/results'];
+
+/** Matches a configuration that uses host-local or whereabouts, also one that is quoted in another file. */
+export const oldAllocator: RegExp = /type\W{1,8}(whereabouts|host-local|flannel)/i;
+
+const text = z.string().catch('');
+const listOf = <T>(item: z.ZodType<T>): z.ZodType<T[]> => z.array(item).catch([]);
+
+const cached = z.object({
+  containerId: text,
+  networkName: text,
+  netns: text,
+  config: text,
+  cniArgs: listOf(z.tuple([z.string(), z.string()])),
+  result: z
+    .object({
+      interfaces: listOf(z.object({ sandbox: text })),
+      ips: listOf(z.object({ address: text })),
+    })
+    .catch({ interfaces: [], ips: [] }),
+});
+
+/** One attachment. All but `file` is empty where the file lacks it or cannot be read. */
+export interface CacheEntry {
+  readonly file: string;
+  readonly network: string;
+  readonly container: string;
+  readonly netns: string;
+  /** The network's configuration at the time of the ADD. */
+  readonly config: string;
+  readonly pod: string;
+  readonly addresses: readonly string[];
+}
+
+/** The whole cache. */
+export interface RuntimeCache {
+  readonly entries: readonly CacheEntry[];
+  readonly byContainer: ReadonlyMap<string, readonly CacheEntry[]>;
+  /** Directories that exist and cannot be listed. */
+  readonly unread: readonly { readonly path: string; readonly why: string }[];
+}
+
+/** Never throws. */
+export function readRuntimeCache(folders: readonly string[] = cacheDirs): RuntimeCache {
+  const unread: RuntimeCache['unread'][number][] = [];
+  const entries = folders.flatMap((path) => {
+    try {
+      return readdirSync(path).map((file) => entryOf(path, file));
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
+        unread.push({ path, why: fileErrorText(error) });
+      return [];
+    }
+  });
+  return { entries, byContainer: groupBy(entries, ({ container }) => container), unread };
+}
+
+function entryOf(folder: string, file: string): CacheEntry {
+  const { networkName, containerId, netns, config, cniArgs, result } = fieldsIn(
+    `${folder}/${file}`,
+  );
+  const args = new Map(cniArgs);
+  const [namespace, pod = ''] = [args.get('K8S_POD_NAMESPACE'), args.get('K8S_POD_NAME')];
+  return {
+    file,
+    network: networkName,
+    container: containerId,
+    // libcni before 1.2 has the namespace only in the result.
+    netns: netns || (result.interfaces.find(({ sandbox }) => sandbox !== '')?.sandbox ?? ''),
+    config: Buffer.from(config, 'base64').toString(),
+    pod: namespace && pod ? `${namespace}/${pod}` : pod,
+    addresses: result.ips.flatMap(({ address }) => {
+      const read = cidrIn(address);
+      return read === undefined ? [] : [formatAddress(read.address)];
+    }),
+  };
+}
+
+function fieldsIn(path: string): z.output<typeof cached> {
+  try {
+    return cached.parse(JSON.parse(readFileSync(path, 'utf8')));
+  } catch {
+    return cached.parse({});
+  }
+}
+
+/** True unless the entry shows that another plugin allocated its addresses. */
+export function isOfOldAllocator({ config }: CacheEntry): boolean {
+  return config === '' || oldAllocator.test(config);
+}
+
+/** What the old allocator answered to the ADDs of a network. */
+export function cachedLeases({ entries }: RuntimeCache, network: string): readonly Foreign[] {
+  return entries
+    .filter((entry) => entry.network === network && isOfOldAllocator(entry))
+    .flatMap(({ file, container, addresses }) => {
+      const ifname = file.slice(`${network}-${container}-`.length);
+      return addresses.map((address) => ({ address, network, container, interface: ifname }));
+    });
+}
+
+/** The entry of a lease's attachment, in whichever network, with the name of that network. */
+export function entryFor({ byContainer }: RuntimeCache, each: Foreign): CacheEntry | undefined {
+  const ending = `-${each.container}-${each.interface}`;
+  const found = [...(byContainer.get(each.container) ?? []), ...(byContainer.get('') ?? [])]
+    .filter(({ file }) => file.endsWith(ending))
+    .filter(({ addresses }) => addresses.length === 0 || addresses.includes(each.address))
+    .map((entry) => ({ ...entry, network: entry.file.slice(0, -ending.length) }));
+  return found.find(({ network }) => network === each.network) ?? found[0];
+}
+
+/** Adds the pod's name for `addr ls`, and the sticky name that the plugin derives from it. */
+export function withPodName(
+  cache: RuntimeCache,
+  each: Foreign,
+): Foreign & Pick<Step, 'stickyName'> {
+  const name = each.name || entryFor(cache, each)?.pod;
+  if (!name) return each;
+  const lasting = lastingName(name);
+  if (lasting === undefined) return { ...each, name };
+  return { ...each, name, stickyName: `${lasting}:${each.interface}` };
+}

@@ -1,0 +1,234 @@
+/** CNI networks of host-local and whereabouts as sources of an import. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatAddress, prefixOf } from '@hedgerow/core/address';
+import { maxHeld } from '@hedgerow/core/internal/fence';
+import type { Allocator } from '../../allocator/index.ts';
+import { addressesOfHost } from '../../host/leaks/index.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { duplicatesHere } from './duplicates.ts';
+import { type ClusterState, rangesIn, readCluster } from './fence.ts';
+import type { Fields } from './goJson.ts';
+import { locator, lookAtMachine, type Machine } from './machine.ts';
+import { keptPath } from './networkFile.ts';
+import { type NewNetwork, newIpam } from './newIpam.ts';
+import { type OldNetwork, type ReadOptions, readLeases, readOldNetwork } from './oldNetwork.ts';
+import { otherNetworks, signsInFiles, signsInUse } from './otherNetworks.ts';
+import { isIn, planSteps } from './plan.ts';
+import type { Leases } from './ranges.ts';
+import { cachedLeases, entryFor, withPodName } from './runtimeCache.ts';
+import type { Plan, Site, Source, Step } from './types.ts';
+
+/** A network's file, and how to read it. */
+export interface CniNetwork {
+  readonly allocator: OldNetwork['source'];
+  readonly conf: string;
+  readonly options: ReadOptions;
+}
+
+/** Codes of its plan: `blind`, those of the readers, of `Allocator` and of `callAgent`. */
+export function cniSource(site: Site, network: CniNetwork): Source {
+  return {
+    ranges: sharingOf(network.allocator),
+    listsAllNodes: network.options.ippools !== undefined,
+    plan: () => planNetwork(site, network),
+    remember({ isSwitched, manualStep }) {
+      // A file of several NetworkAttachmentDefinitions is imported once for each, and only the first copy has them all unchanged.
+      const isKept = isSwitched || (manualStep !== undefined && existsSync(keptPath(network.conf)));
+      return isKept ? ok(undefined) : keepOld(site, network.conf);
+    },
+  };
+}
+
+function sharingOf(allocator: CniNetwork['allocator']): Source['ranges'] {
+  return allocator === 'host-local' ? 'per-node' : 'shared';
+}
+
+async function planNetwork(site: Site, network: CniNetwork): Promise<Result<Plan>> {
+  const { conf, options } = network;
+  const read = readOldNetwork(conf, network.allocator, options);
+  if (!read.ok) return read;
+  const old = read.value;
+  const allocator = site.allocatorOf('import');
+  if (!allocator.ok) return allocator;
+  const cluster = await readCluster(site);
+  if (!cluster.ok) return cluster;
+  const made = newIpam(allocator.value, old, cluster.value);
+  if (!made.ok) return made;
+  // Interfaces first: a container that starts meanwhile has its lease before it has its address.
+  const machine = await lookAtMachine();
+  if (!machine.ok) return machine;
+  const leases = readLeases(old, options);
+  if (!leases.ok) return leases;
+  const known = { allocator: allocator.value, cluster: cluster.value, machine: machine.value };
+  const found = planLeases(site, old, made.value, withCached(old, leases.value, known), known);
+  const { ipam, text, objections, notes } = made.value;
+  const isCopy = old.file.isObject || options.name !== undefined;
+  const manualStep = `Put the new contents of ${conf} into the NetworkAttachmentDefinition with kubectl`;
+  return ok({
+    ...found,
+    exclusions: [],
+    notes: [...notes, ...dataNotes(old, leases.value, machine.value)],
+    isSwitched: old.isDone,
+    objections: [
+      ...(old.isDone ? [] : [...objections, ...withoutData(leases.value, known)]),
+      ...tooManyHeld(found.steps),
+    ],
+    ...(old.isDone ? {} : { file: { path: conf, text, ipam }, ...(isCopy && { manualStep }) }),
+  });
+}
+
+/** What one run has read of this node and its cluster. */
+interface Known {
+  readonly allocator: Allocator;
+  readonly cluster: ClusterState;
+  readonly machine: Machine;
+}
+
+/** Adds the leases that only the runtime's cache knows and no interface shows, as of a DPDK pod that started after the dump. */
+function withCached(old: OldNetwork, leases: Leases, { machine, allocator }: Known): Leases {
+  const locate = locator(machine, [], allocator);
+  const unlisted = cachedLeases(machine.cache, old.file.name).filter(
+    (each) =>
+      isIn(old.subnets, each.address) &&
+      !machine.here.has(each.address) &&
+      locate(each).sandboxes.length > 0 &&
+      !leases.held.some(
+        ({ address, container }) => address === each.address && container === each.container,
+      ),
+  );
+  return { ...leases, held: [...leases.held, ...unlisted] };
+}
+
+/** Without the IPPools, nothing tells the address of a sandbox that neither the cache nor an interface explains. */
+function withoutData({ where }: Leases, { machine, allocator }: Known): readonly string[] {
+  if (where !== '') return [];
+  const unknown = { address: '', network: '', container: '', interface: '' };
+  const [first] = locator(machine, [], allocator)(unknown).sandboxes;
+  return first === undefined
+    ? []
+    : [
+        `--ippools was not given, and ${first.path} may use an address that no interface shows: pass the IPPools`,
+      ];
+}
+
+function planLeases(
+  site: Site,
+  old: OldNetwork,
+  { ipam, gateways }: NewNetwork,
+  leases: Leases,
+  { allocator, cluster, machine }: Known,
+): Pick<Plan, 'steps' | 'ranges' | 'names' | 'otherNetworks' | 'duplicates'> {
+  const locate = locator(machine, leases.held, allocator);
+  const duplicates = duplicatesHere(machine, leases.held, leases.ofOthers);
+  const { doubts, suspects } = doubtsAbout(old, leases, machine);
+  const facts = {
+    ...{ allocator, cluster, locate, duplicates, doubts, gateways },
+    here: machine.here,
+    onHost: addressesOfHost().filter((address) => isAtRisk(old, ipam, address)),
+    subnets: old.subnets,
+    space: old.space,
+    isInterleaved: old.source === 'whereabouts',
+    ...(old.isDone ? {} : { whyUnlisted: whyUnlisted(old, leases) }),
+  };
+  const ranges = rangesIn(cluster, old.space);
+  const names = [old.file.label, old.file.name, ...(leases.ipPools ?? [])];
+  const signs = [...signsInFiles(old.file), ...signsInUse(old, leases, machine, facts)];
+  const named = leases.held.map((each) => withPodName(machine.cache, each));
+  return {
+    steps: planSteps(facts, named),
+    ranges,
+    names,
+    otherNetworks: otherNetworks(
+      site,
+      cluster,
+      { ranges, names, sharing: sharingOf(old.source) },
+      signs,
+    ),
+    duplicates: [...duplicates.values(), ...suspects],
+  };
+}
+
+/**
+ * Leases of whereabouts that the runtime's cache contradicts. A dump that is out of date names the previous owner of an address, and a
+ * late DEL or a GC for that owner would release the address while its present pod runs.
+ */
+function doubtsAbout(
+  { source, file }: OldNetwork,
+  leases: Leases,
+  { cache, here }: Machine,
+): { doubts: ReadonlyMap<string, string>; suspects: readonly string[] } {
+  const doubts = new Map<string, string>();
+  const suspects: string[] = [];
+  const isCached = cache.entries.some((entry) => entry.file.startsWith(`${file.name}-`));
+  for (const each of source === 'whereabouts' ? leases.held : []) {
+    const { address, name, container } = each;
+    const { network = file.name, file: entry } = entryFor(cache, each) ?? {};
+    if (network !== file.name) doubts.set(address, `its container is on network ${network}`);
+    if (entry !== undefined || !isCached || !here.has(address)) continue;
+    doubts.set(address, 'its container is unknown');
+    suspects.push(
+      `${address} may be a duplicate: it is in use here, but the IPPools list it for ${name || container}, which this node's runtime does not know`,
+    );
+  }
+  return { doubts, suspects };
+}
+
+function dataNotes(old: OldNetwork, leases: Leases, { cache }: Machine): readonly string[] {
+  const isUncached =
+    old.source === 'whereabouts' && cache.entries.length === 0 && leases.held.length > 0;
+  return [
+    ...leases.notes,
+    ...(leases.isFound ? [] : [missingText(old, leases)]),
+    ...(isUncached
+      ? [
+          "the runtime's cache in /var/lib/cni is empty, so import cannot tell which network a pod is on: import every network that shares this range",
+        ]
+      : []),
+  ];
+}
+
+/** One sandbox that nothing identifies makes this node hold the addresses of all other nodes. */
+function tooManyHeld(steps: readonly Step[]): readonly string[] {
+  const held = steps.filter(({ state }) => state === 'hold' || state === 'held');
+  const paths = held.find(({ isUncertain }) => isUncertain)?.sandboxes?.map(({ path }) => path);
+  if (held.length <= maxHeld || paths === undefined) return [];
+  return [
+    `${held.length} addresses may be in use here, and a node can fence ${maxHeld}: stop the containers of ${paths.join(', ')}, or remove these namespaces if they are unused`,
+  ];
+}
+
+/** False for an address of the host that the network's new file excludes anyway. Files on other nodes may not exclude this node's gateway. */
+function isAtRisk(old: OldNetwork, ipam: Fields, address: string): boolean {
+  if (gatewaysOf(old).includes(address)) return true;
+  const excluded: readonly string[] = Array.isArray(ipam['exclude']) ? ipam['exclude'] : [];
+  return !isIn(excluded.map(prefixOf), address);
+}
+
+/** The gateways of the old network's containers. */
+export function gatewaysOf({ sets }: OldNetwork): readonly string[] {
+  return sets.flat().flatMap(({ gateway }) => (gateway ? [formatAddress(gateway)] : []));
+}
+
+function missingText({ source }: OldNetwork, { where }: Leases): string {
+  if (source === 'host-local') return `the lease directory ${where} does not exist`;
+  return where === '' ? '--ippools was not given' : `${where} has no IPPool for this network`;
+}
+
+function whyUnlisted(old: OldNetwork, leases: Leases): string {
+  const cause = leases.isFound ? `${leases.where} does not list it` : missingText(old, leases);
+  const todo =
+    old.source === 'host-local'
+      ? 'Check the network\'s "name" and "dataDir"'
+      : 'Pass the current output of "kubectl get ippools.whereabouts.cni.cncf.io -A -o json" as --ippools';
+  return `${cause}. ${todo}, or add --partly to fence the address while it is in use`;
+}
+
+/** Copies the network's file for `--undo` and later runs. Codes: `io`, `install`. */
+function keepOld({ placeFile }: Site, path: string): Result<void> {
+  try {
+    return placeFile(keptPath(path), readFileSync(path), statSync(path).mode & 0o777);
+  } catch (error) {
+    return refuse('io', `Cannot copy ${path}: ${fileErrorText(error)}. Nothing was changed.`);
+  }
+}

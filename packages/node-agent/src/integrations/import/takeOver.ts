@@ -1,0 +1,212 @@
+/**
+ * Carries out an import. The order makes it safe to kill at any point and to run again:
+ *
+ * 1. Fence the old allocator's range on every node.
+ * 2. Switch the network's file. Neither allocator allocates in the range on this node now.
+ * 3. Wait for ADDs that are under way, then adopt or hold every address in use.
+ * 4. Report this node as imported, unless another network still allocates in the range. Only this step shrinks the fence.
+ */
+import { statSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { MigrationStep } from '../../contract/migrations.ts';
+import { noteSandboxes } from '../../host/leaks/index.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { adopt, releaseEnded } from './adopt.ts';
+import {
+  type ClusterState,
+  heldHere,
+  migrate,
+  migrationOf,
+  placeOf,
+  readCluster,
+  stageIn,
+} from './fence.ts';
+import { groupBy } from './groupBy.ts';
+import { recordImport } from './otherNetworks.ts';
+import { untilAddsEnd } from './runningAdds.ts';
+import type { Plan, Site, Source, Step } from './types.ts';
+
+/** What an import did. */
+export interface Outcome extends Plan {
+  /** False while the old allocator still allocates on this machine. */
+  readonly isComplete: boolean;
+  /** The pools whose migration is still open. */
+  readonly fenced: readonly string[];
+  /** The pools whose migration this import also ended. */
+  readonly ended: readonly string[];
+}
+
+/** A plan with objections leaves the network's file as it is. Codes: those of the plan, of the migration steps, and `busy`. */
+export async function takeOver(site: Site, source: Source, plan: Plan): Promise<Result<Outcome>> {
+  const before = await readCluster(site);
+  if (!before.ok) return before;
+  const begun = await migrate(site, beginSteps(source, plan, before.value));
+  const recorded = begun.ok && !plan.isSwitched ? recordImport(site, plan, false) : begun;
+  const remembered = recorded.ok ? source.remember(plan) : recorded;
+  if (!remembered.ok) return remembered;
+  const fenced = await readCluster(site);
+  if (!fenced.ok) return fenced;
+  await requestBlocks(site, plan);
+  const switched = await switchFile(site, source, plan);
+  if (!switched.ok) return switched;
+  const secured = await secure(site, source, fenced.value);
+  if (!secured.ok) return secured;
+  const steps = secured.value;
+  const isStopped = plan.objections.length === 0 && plan.manualStep === undefined;
+  const held = await holdAll(site, steps, fenced.value);
+  const stopped = held.ok && isStopped ? recordImport(site, plan, true) : held;
+  if (!stopped.ok) return stopped;
+  const isComplete = isStopped && (plan.otherNetworks ?? []).length === 0;
+  const open = plan.ranges.map(({ pool }) => pool).filter((pool) => stageIn(fenced.value, pool));
+  const ended = open.filter((pool) => {
+    const isOurs = isComplete && stageIn(before.value, pool) === undefined;
+    return isOurs && isOnlyUser(source, steps, fenced.value, pool);
+  });
+  const reported = await migrate(site, [
+    ...(isComplete ? importedSteps(source, plan, open) : []),
+    ...ended.map((pool) => ({ pool, step: 'end' as const })),
+  ]);
+  if (!reported.ok) return reported;
+  const left = open.filter((pool) => !ended.includes(pool));
+  return ok({ ...plan, steps, isComplete, fenced: left, ended });
+}
+
+/** A repeated run after the switch must not begin a new migration, nor take back a finished import without a reason. */
+function beginSteps(source: Source, plan: Plan, cluster: ClusterState): readonly MigrationStep[] {
+  const hasOthers = (plan.otherNetworks ?? []).length > 0;
+  const isPartial = source.ranges !== 'shared';
+  return plan.ranges
+    .filter(({ pool }) => {
+      const stage = stageIn(cluster, pool);
+      return !plan.isSwitched || (stage !== undefined && (stage !== 'imported' || hasOthers));
+    })
+    .map(({ pool, range }) => ({ pool, step: 'begin', range, isPartial, isImport: true }));
+}
+
+/** Asks other nodes for blocks before the switch, to keep the time without an allocator short. */
+async function requestBlocks(site: Site, { steps }: Plan): Promise<void> {
+  const allocator = site.allocatorOf('import');
+  const wanted = steps.filter(({ state }) => state === 'adopt').map(({ address }) => address);
+  if (allocator.ok) await allocator.value.prepare(wanted);
+}
+
+async function switchFile(site: Site, source: Source, plan: Plan): Promise<Result<void>> {
+  const { file, objections } = plan;
+  if (file !== undefined && objections.length === 0) {
+    const mode = (statSync(file.path, { throwIfNoEntry: false })?.mode ?? 0o644) & 0o777;
+    const written = site.placeFile(file.path, Buffer.from(file.text), mode);
+    if (!written.ok) return written;
+  }
+  return source.ranges === 'unknown' ? ok(undefined) : untilAddsEnd('hedgerow-ipam');
+}
+
+/** Adopts what can be adopted. In the steps that it returns, every other address in use is to be held. */
+async function secure(
+  site: Site,
+  source: Source,
+  cluster: ClusterState,
+): Promise<Result<readonly Step[]>> {
+  const late = await source.plan();
+  if (!late.ok) return late;
+  // Once this node has imported, the plugin allocates again, and earlier allocations are no longer this command's to touch.
+  const isImporting = ({ pool = '' }: Step): boolean => stageIn(cluster, pool) === 'importing';
+  const wanted = late.value.steps.filter((step) =>
+    step.state === 'adopt'
+      ? step.from === undefined
+      : step.state === 'adopted' && isImporting(step),
+  );
+  await adopt(site, wanted);
+  const last = await source.plan();
+  if (!last.ok) return last;
+  const isNew = (address: string): boolean =>
+    wanted.some((step) => step.address === address && step.state === 'adopt');
+  // One that may have ended is held in place of its allocation, which no DEL would release.
+  const isEnded = ({ state, isUncertain }: Step): boolean =>
+    state === 'gone' || (isUncertain === true && state !== 'adopted');
+  const seen = new Set(last.value.steps.map(({ address }) => address));
+  releaseEnded(site, [
+    ...last.value.steps.filter(
+      (step) => isEnded(step) && (isImporting(step) || isNew(step.address)),
+    ),
+    ...wanted.filter(({ address }) => !seen.has(address)),
+  ]);
+  return ok(last.value.steps.map((step) => finalStep(step, isNew(step.address))));
+}
+
+function finalStep(step: Step, isNew: boolean): Step {
+  const { state, from, pool } = step;
+  if (state === 'adopted' && isNew) return { ...step, state: 'adopt' };
+  if (state === 'refused' && pool !== undefined) return { ...step, state: 'hold' };
+  if (state !== 'adopt') return step;
+  const reason = from ? `node ${from} did not grant its block` : 'it could not be allocated here';
+  return { ...step, state: 'hold', reason };
+}
+
+/** Holds what is in use without an allocation, and releases what was held for Docker containers that have ended. */
+async function holdAll(
+  site: Site,
+  steps: readonly Step[],
+  cluster: ClusterState,
+): Promise<Result<void>> {
+  const place = placeOf(site);
+  if (!place.ok) return place;
+  const hidden = steps.filter(
+    ({ state, sandboxes }) => sandboxes && ['hold', 'held'].includes(state),
+  );
+  try {
+    for (const [address, group] of groupBy(hidden, (step) => step.address))
+      noteSandboxes(
+        place.value,
+        address,
+        group.flatMap(({ sandboxes = [] }) => sandboxes),
+      );
+  } catch (error) {
+    const why = `Cannot write to ${site.runDir}: ${fileErrorText(error)}`;
+    return refuse('io', `${why}. The range stays fenced. Run this command again.`);
+  }
+  const byPool = (step: 'hold' | 'release', chosen: readonly Step[]): readonly MigrationStep[] =>
+    Array.from(
+      groupBy(chosen, ({ pool = '' }) => pool),
+      ([pool, group]) => ({ pool, step, held: group.map(({ address }) => address) }),
+    );
+  const held = heldHere(cluster);
+  const ended = steps.filter(
+    (each) => each.state === 'gone' && each.network === 'docker' && held.has(each.address),
+  );
+  return migrate(site, [
+    ...byPool(
+      'hold',
+      steps.filter(({ state }) => state === 'hold'),
+    ),
+    ...byPool('release', ended),
+  ]);
+}
+
+function importedSteps(
+  source: Source,
+  plan: Plan,
+  open: readonly string[],
+): readonly MigrationStep[] {
+  return plan.ranges
+    .filter(({ pool }) => open.includes(pool))
+    .map(({ pool, range }) => ({
+      pool,
+      step: 'imported',
+      own: source.ranges === 'per-node' ? range : [],
+    }));
+}
+
+/** True for a single machine: the cluster has no other member, and whereabouts lists no address on another machine. */
+function isOnlyUser(
+  source: Source,
+  steps: readonly Step[],
+  cluster: ClusterState,
+  pool: string,
+): boolean {
+  const isAlone = migrationOf(cluster, pool)?.members.length === 1;
+  return (
+    source.listsAllNodes === true &&
+    isAlone &&
+    steps.every(({ state, isUncertain }) => state !== 'gone' && !isUncertain)
+  );
+}

@@ -1,0 +1,269 @@
+/**
+ * Returns a network to its old allocator, at any stage of an import or after the migration has ended. The range is fenced first, the
+ * old allocator learns the addresses in use second, and the network's file is restored last, so a killed undo can be run again.
+ */
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { mergePrefixes, prefixOf } from '@hedgerow/core/address';
+import type { MigrationStep } from '../../contract/migrations.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { rememberedRanges } from './dockerSource.ts';
+import { readText } from './documents.ts';
+import {
+  type ClusterState,
+  heldHere,
+  migrate,
+  migrationOf,
+  rangesIn,
+  readCluster,
+  stageIn,
+} from './fence.ts';
+import { hostLocalFolder, ownerFile } from './hostLocal.ts';
+import { locator, lookAtMachine } from './machine.ts';
+import { keptPath } from './networkFile.ts';
+import { type OldNetwork, readLeases, readOldNetwork } from './oldNetwork.ts';
+import { forgetImport } from './otherNetworks.ts';
+import { isIn } from './plan.ts';
+import { single } from './ranges.ts';
+import { untilAddsEnd } from './runningAdds.ts';
+import { type CniNetwork, gatewaysOf } from './sources.ts';
+import type { Foreign, PoolRange, Site } from './types.ts';
+
+/** What an undo hands back. */
+export type WayBack = Returned | (Returned & { readonly folder: string });
+
+/** `folder` is always present for host-local. */
+interface Returned {
+  /** The allocations that belong to the old allocator again. */
+  readonly held: readonly Foreign[];
+  /** host-local's lease directory. */
+  readonly folder?: string;
+  readonly notes: readonly string[];
+}
+
+/** How an undo is to run. */
+export interface UndoOptions {
+  /** False: only report what would be done. */
+  readonly isReal: boolean;
+  /** The operator confirms that the old allocator knows the addresses of the other nodes. */
+  readonly isForced: boolean;
+}
+
+/** Codes: `outside`, `unlisted`, `busy`, `blind`, `io`, those of the readers and of the migration steps. */
+export async function undoNetwork(
+  site: Site,
+  network: CniNetwork,
+  { isReal, isForced }: UndoOptions,
+): Promise<Result<WayBack>> {
+  const read = readOldNetwork(network.conf, network.allocator, network.options);
+  if (!read.ok) return read;
+  const old = read.value;
+  const alone = old.isDone ? checkOnlyChange(network.conf) : ok(undefined);
+  if (!alone.ok) return alone;
+  const cluster = await readCluster(site);
+  if (!cluster.ok) return cluster;
+  const ranges = returnedRanges(old, cluster.value).filter(
+    ({ pool }) => old.isDone || stageIn(cluster.value, pool) === 'importing',
+  );
+  const isShared = old.source === 'whereabouts';
+  if (isReal) {
+    const fenced = await migrate(site, undoSteps(cluster.value, ranges, { isShared, isForced }));
+    const forgotten = fenced.ok ? forgetImport(site, old.file.label) : fenced;
+    if (!forgotten.ok) return forgotten;
+  }
+  if (!old.isDone) return ok({ held: [], notes: [`${network.conf} already uses ${old.source}`] });
+  const quiet = isReal ? await untilAddsEnd() : ok(undefined);
+  const way = quiet.ok ? wayBack(site, old) : quiet;
+  if (!way.ok) return way;
+  const { held } = way.value;
+  const isKnown = isShared && ranges.every(({ pool }) => isFirstAndOpen(cluster.value, pool));
+  const checked =
+    isShared && !isKnown ? checkListed(old, network, held, cluster.value) : ok(undefined);
+  if (!checked.ok) return checked;
+  if (!isReal) return way;
+  const filled = isShared ? ok(undefined) : await fillHostLocal(site, old, held);
+  const restored = filled.ok ? restore(network.conf) : filled;
+  return restored.ok ? way : restored;
+}
+
+/** Releases what an import of this Docker network adopted. Its range stays fenced. Codes: `unknown`, `io`, those of the migration steps. */
+export async function undoDocker(
+  site: Site,
+  name: string,
+  { isReal, isForced }: UndoOptions,
+): Promise<Result<WayBack>> {
+  const ranges = rememberedRanges(site, name);
+  if (!ranges.ok) return ranges;
+  if (ranges.value === undefined)
+    return refuse('unknown', `Docker network ${name} was not imported on this node.`);
+  const cluster = await readCluster(site);
+  if (!cluster.ok) return cluster;
+  const steps = undoSteps(cluster.value, ranges.value, { isShared: true, isForced });
+  const fenced = await migrate(site, isReal ? steps : []);
+  const forgotten = fenced.ok && isReal ? forgetImport(site, name) : fenced;
+  const allocator = forgotten.ok ? site.allocatorOf('docker') : forgotten;
+  if (!allocator.ok) return allocator;
+  const listed = allocator.value.list();
+  if (!listed.ok) return listed;
+  const space = ranges.value.flatMap(({ range }) => range.map(prefixOf));
+  const inside = listed.value.filter(({ address }) => isIn(space, address));
+  const own = inside.filter(({ attachment }) => !attachment.interface.startsWith('import.'));
+  if (own.length > 0) {
+    const addresses = own.map(({ address }) => address).join(', ');
+    const todo = 'Remove those containers, then run this command again';
+    return refuse(
+      'unlisted',
+      `Hedgerow allocated ${addresses}, which Docker's allocator would not know. ${todo}.`,
+    );
+  }
+  for (const { attachment, address } of isReal ? inside : []) {
+    const released = allocator.value.release({ attachment, address });
+    if (!released.ok) return released;
+  }
+  const held = inside.map(({ address, attachment }) => ({
+    address,
+    network: 'docker',
+    ...attachment,
+  }));
+  return ok({
+    held,
+    notes: ["the network's gateway and auxiliary addresses stay excluded from the pool"],
+  });
+}
+
+/** Until the first migration of a pool ends, every allocation in a shared range is an imported one, which the old allocator knows. */
+function isFirstAndOpen(cluster: ClusterState, pool: string): boolean {
+  const migration = migrationOf(cluster, pool);
+  return migration?.state === 'open' && migration.generation === 1;
+}
+
+/** The old allocator's space, and its gateways where the end of a migration may have lifted their fence. */
+function returnedRanges(old: OldNetwork, cluster: ClusterState): readonly PoolRange[] {
+  const gateways = old.sets.flat().flatMap(({ gateway }) => (gateway ? [single(gateway)] : []));
+  const plain = rangesIn(cluster, old.space);
+  if (plain.every(({ pool }) => isFirstAndOpen(cluster, pool))) return plain;
+  return rangesIn(cluster, mergePrefixes([...old.space, ...gateways]));
+}
+
+function undoSteps(
+  cluster: ClusterState,
+  ranges: readonly PoolRange[],
+  { isShared, isForced }: { readonly isShared: boolean; readonly isForced: boolean },
+): readonly MigrationStep[] {
+  return ranges.map(({ pool, range }) => {
+    const force = isForced || (isShared && isFirstAndOpen(cluster, pool));
+    return { pool, step: 'undo', range, force };
+  });
+}
+
+/** The network's allocations, divided by whether the old allocator's subnets contain them. */
+function wayBack(site: Site, old: OldNetwork): Result<WayBack> {
+  const network = old.file.name;
+  const allocator = site.allocatorOf(network);
+  const listed = allocator.ok ? allocator.value.list() : allocator;
+  if (!listed.ok) return listed;
+  const all = listed.value.map(({ address, attachment }) => ({ address, network, ...attachment }));
+  const gateways = gatewaysOf(old);
+  const onGateway = all.find(({ address }) => gateways.includes(address));
+  if (onGateway !== undefined) {
+    const has = `Container ${onGateway.container} has ${onGateway.address}, the gateway of the old network`;
+    return refuse('outside', `${has}. Remove that container, then run this command again.`);
+  }
+  const notes = all
+    .filter(({ address }) => !isIn(old.subnets, address))
+    .map(
+      ({ address }) =>
+        `${address} is outside the old subnets: Hedgerow keeps it allocated until its container ends`,
+    );
+  if (old.file.isObject) notes.push('apply the restored NetworkAttachmentDefinition with kubectl');
+  const held = all.filter(({ address }) => isIn(old.subnets, address));
+  return ok({
+    held,
+    notes,
+    ...(old.source === 'host-local' && { folder: hostLocalFolder(old.file) }),
+  });
+}
+
+/** whereabouts keeps its data in Kubernetes, where this command does not write: it must list every address in use here already. */
+function checkListed(
+  old: OldNetwork,
+  { options }: CniNetwork,
+  held: readonly Foreign[],
+  cluster: ClusterState,
+): Result<void> {
+  const leases = readLeases(old, options);
+  if (!leases.ok) return leases;
+  const owners = new Map(leases.value.held.map(({ address, container }) => [address, container]));
+  const missing = [
+    ...held
+      .filter(({ address, container }) => owners.get(address) !== container)
+      .map(({ address }) => address),
+    ...[...heldHere(cluster)].filter((address) => !owners.has(address)),
+  ].filter((address) => isIn(old.space, address));
+  if (missing.length === 0) return ok(undefined);
+  return refuse(
+    'unlisted',
+    `Pods of this node have ${missing.join(', ')}, which the IPPools do not list for them, so whereabouts would allocate these addresses ` +
+      "again. Delete those pods, and run this command again with a current --ippools file. The network's file was not changed.",
+  );
+}
+
+/** Writes a lease for each allocation, and removes the leases of containers that have ended. */
+async function fillHostLocal(
+  site: Site,
+  old: OldNetwork,
+  held: readonly Foreign[],
+): Promise<Result<void>> {
+  const machine = await lookAtMachine();
+  if (!machine.ok) return machine;
+  const allocator = site.allocatorOf('import');
+  if (!allocator.ok) return allocator;
+  const before = readLeases(old);
+  if (!before.ok) return before;
+  const { here } = machine.value;
+  const locate = locator(machine.value, before.value.held, allocator.value);
+  const folder = hostLocalFolder(old.file);
+  const leased = new Set([...before.value.held, ...held].map(({ address }) => address));
+  const unleased = [...here.keys()]
+    .filter((address) => isIn(old.space, address) && !leased.has(address))
+    .map((address) => ({
+      address,
+      network: old.file.name,
+      container: 'unknown',
+      interface: 'eth0',
+    }));
+  try {
+    mkdirSync(folder, { recursive: true });
+    for (const each of before.value.held)
+      if (!here.has(each.address) && locate(each).sandboxes.length === 0)
+        rmSync(join(folder, each.address), { force: true });
+    for (const each of [...held, ...unleased])
+      writeFileSync(join(folder, each.address), ownerFile(each));
+    return ok(undefined);
+  } catch (error) {
+    return refuse('io', `Cannot write to ${folder}: ${fileErrorText(error)}.`);
+  }
+}
+
+/** Restoring a file would also return every other network that was imported from it, without a fence. */
+function checkOnlyChange(conf: string): Result<void> {
+  const [now, before] = [conf, keptPath(conf)].map((path) => readText(path, 'network file'));
+  const count = (text: typeof now): number =>
+    text?.ok ? text.value.split('hedgerow-ipam').length : 1;
+  if (count(now) - count(before) <= 1) return ok(undefined);
+  return refuse(
+    'input',
+    `${conf} has several imported networks. Save this one alone as FILE, and its entry of ${keptPath(conf)} as ${keptPath('FILE')}, ` +
+      'then undo FILE. Nothing was changed.',
+  );
+}
+
+function restore(conf: string): Result<void> {
+  try {
+    renameSync(keptPath(conf), conf);
+    return ok(undefined);
+  } catch (error) {
+    return refuse('io', `Cannot restore ${conf} from ${keptPath(conf)}: ${fileErrorText(error)}.`);
+  }
+}

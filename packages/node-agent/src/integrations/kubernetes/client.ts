@@ -1,0 +1,182 @@
+/**
+ * Asks the API of the Kubernetes cluster that this process is a pod of, with the rights of its service account. For commands that
+ * run once, and for the controller; no agent needs that API. Every call has a deadline, and none is sent before a `Retry-After` is over.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { backoffMs, pause } from './backoff.ts';
+import { type Access, type Exchange, exchange, type Reply } from './exchange.ts';
+
+/** Where every pod finds its service account. */
+const accountDir = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+const defaultTiming = {
+  /** For the response headers. A watch may also outlast its own timeout by this much. */
+  headersMs: 10_000,
+  /** For a whole response other than a watch. */
+  totalMs: 30_000,
+  /** For all attempts of one call. On a node that has just started, no route leads to the API yet. */
+  patienceMs: 60_000,
+  /** The server ends a watch after this time, and the next watch shows that it is still there. */
+  watchMs: 60_000,
+  /** After the first failure. */
+  backoffMs: 1_000,
+};
+
+/** A longer `Retry-After` is taken for a fault of the server. */
+const maxRetryAfterMs = 600_000;
+
+const codes: Readonly<Record<number, string>> = {
+  403: 'forbidden',
+  404: 'not-found',
+  409: 'conflict',
+  410: 'expired',
+  429: 'kubernetes-busy',
+};
+
+/** The API, as seen from a pod. */
+export interface KubernetesClient {
+  /** Of this pod. */
+  readonly namespace: string;
+  /**
+   * Repeats a request that got 429, and a GET that got 5xx or no answer, for up to a minute. Codes: `kubernetes-down` (no answer),
+   * `kubernetes-busy` (429), `forbidden`, `not-found`, `conflict`, `expired` (410), `no-pod`, and `kubernetes` for all other refusals.
+   */
+  ask<T>(
+    method: 'GET' | 'PUT' | 'POST' | 'PATCH',
+    path: string,
+    body?: unknown,
+  ): Promise<Result<T>>;
+  /** Passes each event to `read` until the server ends the watch. `path` must have a query. It makes one attempt; codes as `ask`. */
+  watch<T>(path: string, read: (event: T) => void, onOpen: () => void): Promise<Result<void>>;
+}
+
+/** Changes to the defaults. */
+interface ClientOptions {
+  /** Ends all requests and pauses. */
+  readonly signal?: AbortSignal;
+  /** Of the service account. */
+  readonly folder?: string;
+  readonly timing?: Partial<typeof defaultTiming>;
+}
+
+/** The service account is read anew for each request: its token is renewed while a pod runs. Code: `no-pod`. */
+export function openKubernetes(
+  env: Readonly<Record<string, string | undefined>>,
+  { signal = new AbortController().signal, folder = accountDir, timing }: ClientOptions = {},
+): Result<KubernetesClient> {
+  const account = (): Result<Account> => readAccount(env, folder);
+  const first = account();
+  if (!first.ok) return first;
+  return ok(createClient(first.value.namespace, account, signal, { ...defaultTiming, ...timing }));
+}
+
+type Account = Access & { readonly namespace: string };
+
+function readAccount(
+  env: Readonly<Record<string, string | undefined>>,
+  folder: string,
+): Result<Account> {
+  const host = env['KUBERNETES_SERVICE_HOST'];
+  const port = Number(env['KUBERNETES_SERVICE_PORT'] ?? 443);
+  const read = (name: string): string => readFileSync(join(folder, name), 'utf8').trim();
+  try {
+    if (host === undefined) throw new Error('KUBERNETES_SERVICE_HOST is not set');
+    if (!Number.isInteger(port) || port < 1 || port > 65_535)
+      throw new Error('KUBERNETES_SERVICE_PORT is not a port number');
+    const namespace = read('namespace');
+    return ok({ host, port, namespace, ca: read('ca.crt'), token: read('token') });
+  } catch (error) {
+    return refuse(
+      'no-pod',
+      `This command must run in a pod with a service account, as in deploy/kubernetes: ${fileErrorText(error)}.`,
+    );
+  }
+}
+
+function createClient(
+  namespace: string,
+  account: () => Result<Account>,
+  signal: AbortSignal,
+  { headersMs, totalMs, patienceMs, watchMs, backoffMs: firstMs }: typeof defaultTiming,
+): KubernetesClient {
+  let notBeforeMs = 0;
+  const send = async (what: Omit<Exchange, 'headersMs' | 'signal'>): Promise<Result<Reply>> => {
+    const waitMs = Math.ceil(notBeforeMs - performance.now());
+    if (waitMs > patienceMs)
+      return refuse('kubernetes-busy', 'The Kubernetes API is overloaded and asked for a pause.');
+    if (waitMs > 0) await pause(waitMs, signal);
+    const access = account();
+    if (!access.ok) return access;
+    const reply = await exchange(access.value, { ...what, headersMs, signal });
+    if (reply.ok)
+      notBeforeMs = Math.max(notBeforeMs, performance.now() + retryAfterMs(reply.value));
+    return reply;
+  };
+  return {
+    namespace,
+    async ask<T>(method: string, path: string, body?: unknown) {
+      const deadlineMs = performance.now() + patienceMs;
+      for (let failures = 1; ; failures += 1) {
+        const reply = await send({ method, path, body, totalMs });
+        const waitMs = backoffMs(Math.min(failures, 4), firstMs);
+        const isLate = Math.max(performance.now() + waitMs, notBeforeMs) > deadlineMs;
+        if (isLate || signal.aborted || !mayRepeat(method, reply))
+          return reply.ok ? readReply<T>(reply.value, path) : reply;
+        await pause(waitMs, signal);
+      }
+    },
+    async watch(path, read, onOpen) {
+      const reply = await send({
+        method: 'GET',
+        path: `${path}&timeoutSeconds=${Math.ceil(watchMs / 1000)}`,
+        totalMs: watchMs + headersMs,
+        stream: { onOpen, onLine: (line) => read(JSON.parse(line)) },
+      });
+      if (!reply.ok) return reply;
+      return reply.value.status === 200 ? ok(undefined) : refusalOf(reply.value, path);
+    },
+  };
+}
+
+/** The server did nothing if it answered 429. Any other write may have counted although it failed here. */
+function mayRepeat(method: string, reply: Result<Reply>): boolean {
+  if (!reply.ok) return method === 'GET' && reply.error.code === 'kubernetes-down';
+  return reply.value.status === 429 || (method === 'GET' && reply.value.status >= 500);
+}
+
+/** The header holds seconds or a date (RFC 9110, 10.2.3). */
+function retryAfterMs({ status, retryAfter = '' }: Reply): number {
+  if (status !== 429 && status < 500) return 0;
+  const isSeconds = /^\d+$/.test(retryAfter);
+  const ms = isSeconds ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - Date.now();
+  return ms > 0 ? Math.min(ms, maxRetryAfterMs) : 0;
+}
+
+function readReply<T>(reply: Reply, path: string): Result<T> {
+  if (reply.status < 200 || reply.status >= 300) return refusalOf(reply, path);
+  const answer = objectIn(reply.text);
+  if (answer !== undefined) return ok(answer as T);
+  return refuse(
+    'kubernetes',
+    `The Kubernetes response to ${path} is not JSON (HTTP ${reply.status}).`,
+  );
+}
+
+/** Proxies and API Priority and Fairness answer in plain text. */
+function refusalOf({ status, text }: Reply, path: string): Result<never> {
+  const why = objectIn(text)?.message ?? (text.trim().slice(0, 200) || path);
+  const sentence = `Kubernetes refused (${status}): ${why}`.replace(/\.?$/, '.');
+  return refuse(codes[status] ?? 'kubernetes', sentence);
+}
+
+function objectIn(text: string): { readonly message?: unknown } | undefined {
+  try {
+    const value = JSON.parse(text);
+    return typeof value === 'object' && value !== null ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}

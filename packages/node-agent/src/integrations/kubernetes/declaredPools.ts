@@ -1,0 +1,148 @@
+/**
+ * Compares the pools that a configuration declares with those of the cluster. Like `kubectl apply`, it also knows the previous
+ * declaration, so it resets only what was declared before. A property that was only ever set by `hedgerow pool set` stays.
+ * A pool can neither be removed nor shrink, but an earlier declaration must still be accepted, because tools roll back to it.
+ */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { covers, formatPrefix, mergePrefixes, prefixOf, subtract } from '@hedgerow/core/address';
+import { namesBlock, poolProperties } from '@hedgerow/core/internal/pool';
+import { checkPools, type Pool, parsePoolSpec } from '@hedgerow/core/pool';
+import type { PoolReport } from '../../contract/pools.ts';
+
+/** What to do for one declaration that is new or edited. */
+export interface PoolStep {
+  /** The declaration as written. */
+  readonly spec: string;
+  readonly pool: Pool;
+  /** Arguments for `pool set`, which may all hold already. Absent if the pool must be added. */
+  readonly changes?: readonly string[];
+  /** The pool must first grow to the declared prefix. */
+  readonly isWider?: true;
+}
+
+type Existing = Pick<
+  PoolReport,
+  'name' | 'prefix' | 'blockLength' | 'subnet' | 'exclude' | 'grownFrom' | 'range' | 'disabled'
+>;
+
+/**
+ * The steps that make the cluster match `specs`. `applied` has the last applied declaration of each pool, by name. Refuses all of it
+ * if one pool is invalid, or differs in a way that cannot change. Codes: `pool-fixed`, and those of `parsePoolSpec` and `checkPools`.
+ */
+export function planPools(
+  specs: readonly string[],
+  applied: ReadonlyMap<string, string>,
+  existing: readonly Existing[],
+): Result<readonly PoolStep[]> {
+  const declared: PoolStep[] = [];
+  for (const spec of specs) {
+    const pool = parsePoolSpec(spec);
+    if (!pool.ok) return pool;
+    declared.push({ spec, pool: pool.value });
+  }
+  const problem = existing
+    .map((now) => fixedProblem(now, declared))
+    .find((text) => text !== undefined);
+  if (problem !== undefined) return refuse('pool-fixed', `${problem} No pool was changed.`);
+  const undeclared = existing
+    .filter(({ name }) => !declared.some(({ pool }) => pool.name === name))
+    .map(({ name, prefix, blockLength, subnet }) => ({ name, prefix, blockLength, subnet }));
+  const sound = checkPools([...undeclared, ...declared.map(({ pool }) => pool)]);
+  if (!sound.ok) return sound;
+  return ok(
+    declared.flatMap((step) => {
+      const now = existing.find(({ name }) => name === step.pool.name);
+      const last = applied.get(step.pool.name);
+      if (now === undefined) return step;
+      if (last === step.spec) return [];
+      const before = parsePoolSpec(last ?? '');
+      // `disabled=false` leaves no field in the pool, and must still undo `hedgerow pool disable`.
+      const isEnabled = now.disabled === true && /,\s*disabled\s*=/i.test(step.spec);
+      const former = {
+        ...(before.ok && revertible(before.value, step.pool)),
+        ...(isEnabled && { disabled: now.disabled }),
+      };
+      const changes = changesOf(step.pool, former, now);
+      return { ...step, changes, ...(isWider(step.pool, now) ? { isWider: true as const } : {}) };
+    }),
+  );
+}
+
+/** A warning for each pool that stays although it is no longer declared, or stays wider than declared. */
+export function unrevertedPools(
+  specs: readonly string[],
+  applied: ReadonlyMap<string, string>,
+  existing: readonly Existing[],
+): readonly string[] {
+  const declared = specs
+    .map((spec) => parsePoolSpec(spec))
+    .flatMap((pool) => (pool.ok ? pool.value : []));
+  return existing.flatMap(({ name, prefix, grownFrom, disabled }) => {
+    const pool = declared.find((each) => each.name === name);
+    if (pool === undefined && applied.has(name) && !disabled)
+      return `Pool ${name} is no longer listed, but stays: a pool cannot be removed. To stop its use, list it with disabled=true.`;
+    if (pool !== undefined && grownFrom?.includes(pool.prefix))
+      return `Pool ${name} is listed as ${pool.prefix}, but stays ${prefix}: a pool cannot shrink. To limit it, list a range.`;
+    return [];
+  });
+}
+
+/** The last declaration without what must stay when growth is rolled back: the limits that protect hosts among the added addresses. */
+function revertible(last: Pool, pool: Pool): Partial<Pool> {
+  if (!isWider(last, pool)) return last;
+  const { range: _, exclude = [], ...rest } = last;
+  const inside = exclude.filter((each) => covers(prefixOf(pool.prefix), prefixOf(each)));
+  return { ...rest, ...(inside.length > 0 && { exclude: inside }) };
+}
+
+function fixedProblem(now: Existing, declared: readonly PoolStep[]): string | undefined {
+  const { pool, spec = '' } = declared.find((step) => step.pool.name === now.name) ?? {};
+  if (pool === undefined) return undefined;
+  const fixed = [
+    ['block size', `/${now.blockLength}`, `/${(namesBlock(spec) ? pool : now).blockLength}`],
+    ['subnet', now.subnet, pool.subnet],
+  ];
+  const [what, from, to] = fixed.find(([, one, other]) => one !== other) ?? [];
+  if (what === undefined) return prefixProblem(now, pool);
+  return (
+    `The ${what} of pool ${now.name} cannot change from ${from} to ${to}, because allocated blocks and running pods depend on it. ` +
+    'Restore it, and add a pool with another name instead.'
+  );
+}
+
+function isWider({ prefix }: Pool, now: Pick<Existing, 'prefix'>): boolean {
+  return prefix !== now.prefix && covers(prefixOf(prefix), prefixOf(now.prefix));
+}
+
+function prefixProblem(now: Existing, pool: Pool): string | undefined {
+  const { name, prefix } = now;
+  if (pool.prefix === prefix) return undefined;
+  if (isWider(pool, now)) {
+    // The pool grows first, and gets its properties a moment later.
+    const isHeld = now.disabled === true || now.range !== undefined;
+    const excludesNew = pool.exclude?.some((each) => !covers(prefixOf(prefix), prefixOf(each)));
+    if (isHeld || !(excludesNew || pool.range || pool.static)) return undefined;
+    return (
+      `Pool ${name} would allocate any address of ${pool.prefix} before its range, static and exclude apply there. ` +
+      `Apply it with the prefix ${prefix} and disabled=true first, and then as it is now.`
+    );
+  }
+  // After `hedgerow pool grow` or a rollback, a declaration names a prefix that the pool had.
+  if (now.grownFrom?.includes(pool.prefix)) return undefined;
+  return (
+    `The prefix of pool ${name} cannot change from ${prefix} to ${pool.prefix}: a pool can only grow to a prefix that contains it. ` +
+    'Restore it, and add a pool with another name instead.'
+  );
+}
+
+function changesOf(pool: Pool, before: Partial<Pool>, now: Existing): readonly string[] {
+  const dropped = (before.exclude ?? []).map(prefixOf);
+  const kept = now.exclude.flatMap((prefix) => subtract(prefixOf(prefix), dropped));
+  const exclude = mergePrefixes([...kept, ...(pool.exclude ?? []).map(prefixOf)]).map(formatPrefix);
+  const wanted = { ...pool, exclude: exclude.length === 0 ? undefined : exclude };
+  return poolProperties.flatMap(({ key, field, format }) => {
+    const value = wanted[field];
+    if (value !== undefined) return format(value).map((text) => `${key}=${text}`);
+    return before[field] === undefined ? [] : [`${key}=default`];
+  });
+}

@@ -1,0 +1,206 @@
+/**
+ * The second step on each node: it becomes a founder of the new cluster, with its old key. The new database is made in a folder of
+ * the state directory and replaces the old one by one rename. An import that is killed before that starts again from nothing.
+ */
+import { closeSync, existsSync, linkSync, openSync, readSync, renameSync, rmSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { must, ok, type Result, refuse } from '@hedgerow/core';
+import {
+  covers,
+  formatPrefix,
+  mergePrefixes,
+  type Prefix,
+  prefixOf,
+  subtract,
+} from '@hedgerow/core/address';
+import { firstEstate, type Holding } from '@hedgerow/core/estate';
+import { decodeGenesis } from '@hedgerow/core/membership';
+import { authorityKeyPath, type Born, initCluster, joinCluster } from '../../agent/index.ts';
+import { nodeFiles, readBlockNotes } from '../../rundir/index.ts';
+import {
+  databasePath,
+  exportedSchema,
+  importedNameNote,
+  openState,
+  prepareKey,
+  type Store,
+  syncDirectory,
+} from '../../store/index.ts';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { checkFounding, type Division } from './divide.ts';
+import { type NodeExport, prefixesIn } from './nodeExport.ts';
+import { type OldNode, type Places, withOldNode } from './oldNode.ts';
+import { convertRunDirectory } from './oldRunDirectory.ts';
+
+/** A node that is a member of the new cluster. */
+export interface Imported extends Born {
+  readonly name: string;
+  readonly blocks: number;
+  readonly addresses: number;
+}
+
+/** Founds the new cluster on this node. With `isDry` it only checks, and `network` is the old cluster's. */
+export function foundFromExports(
+  places: Places,
+  { cluster, network, pools, founders }: Division,
+  isDry: boolean,
+): Promise<Result<Imported>> {
+  return withOldNode(places, (node) => {
+    const { exported } = node;
+    if (exported.network !== network || !founders.some(({ member }) => member === exported.member))
+      return refuse(
+        'input',
+        'None of the exports is of this node. Run the command on one of their nodes. Nothing was changed.',
+      );
+    const named = founders.map(({ member, prefixes }) => ({ member, prefixes }));
+    const fits = checkFounding({ cluster, pools }, named);
+    if (!fits.ok) return fits;
+    // As for `init`, a key that is there already is the authority: the operator's own, or that of a founding that was killed.
+    const authorityKey = authorityKeyPath(node.stateDir);
+    const given = existsSync(authorityKey) ? { authorityKey } : {};
+    return importNode(node, isDry, (stateDir) =>
+      initCluster({ stateDir, cluster, pools, founders: named, ...given }),
+    );
+  });
+}
+
+/** Joins the cluster that another node founded from the exports. `isDry` as above. Codes: also those of `joinCluster`. */
+export function joinAsFounder(
+  places: Places,
+  token: string,
+  isDry: boolean,
+): Promise<Result<Imported>> {
+  return withOldNode(places, (node) =>
+    importNode(node, isDry, (stateDir) => joinCluster({ stateDir, token })),
+  );
+}
+
+/** True when an import has replaced the database of this state directory. Works while the agent runs. */
+export function importedHere(stateDir: string): boolean {
+  const path = databasePath(stateDir);
+  if (!existsSync(keptPath(stateDir)) || !existsSync(path)) return false;
+  // An agent may hold the lock, so the schema is read from the header (sqlite.org/fileformat.html, "user version").
+  const [file, version] = [openSync(path, 'r'), Buffer.alloc(4)];
+  try {
+    readSync(file, version, { position: 60 });
+    return version.readUInt32BE() !== exportedSchema;
+  } finally {
+    closeSync(file);
+  }
+}
+
+function keptPath(stateDir: string): string {
+  return join(stateDir, 'hedgerow.623671a.db');
+}
+
+async function importNode(
+  node: OldNode,
+  isDry: boolean,
+  beBorn: (stateDir: string) => Result<Born> | Promise<Result<Born>>,
+): Promise<Result<Imported>> {
+  const { exported, addresses } = node;
+  if (!node.isExported) {
+    return refuse(
+      'not-exported',
+      'This node was not exported. Run "hedgerow import 623671a --export FILE --yes" on every node first. Nothing was changed.',
+    );
+  }
+  const { member, network, name } = exported;
+  const summary = { member, network, name, blocks: exported.blocks.length, addresses };
+  if (isDry) return ok(summary);
+  const converted = convertRunDirectory(node.place, exported);
+  if (!converted.ok) return converted;
+  const staging = join(node.stateDir, 'importing');
+  rmSync(staging, { recursive: true, force: true });
+  try {
+    const prepared = prepareKey(staging, node.key);
+    const born = prepared.ok ? await beBorn(staging) : prepared;
+    if (!born.ok) return born;
+    const filled = fill(staging, node);
+    const replaced = filled.ok ? replaceDatabase(staging, node) : filled;
+    return replaced.ok ? ok({ ...summary, network: born.value.network }) : replaced;
+  } finally {
+    rmSync(staging, { recursive: true, force: true });
+  }
+}
+
+/** A founder starts with all its space in reserve, which others may be granted. Its blocks are committed before any agent runs. */
+function fill(staging: string, { exported, bootId, place }: OldNode): Result<unknown> {
+  const state = openState(staging);
+  if (!state.ok) return state;
+  const { store } = state.value;
+  try {
+    const register = store.loadRegister();
+    if (!register.ok) return register;
+    const { ballot, estate } = register.value;
+    const holdings = estate.holdings.flatMap((holding) => byUse(holding, exported));
+    if (!isMadeFrom(exported, store, holdings)) return otherCluster(exported);
+    const stored = store.persist({
+      register: { ballot, estate: firstEstate(estate.member, holdings) },
+    });
+    if (!stored.ok) return stored;
+    const isNamed = exported.name !== '' && exported.name !== hostname();
+    const named = store.putNotes(isNamed ? { [importedNameNote]: exported.name } : {});
+    // Notes the blocks of the run directory, so that the first start notices if it was removed meanwhile.
+    return named.ok ? readBlockNotes(store, bootId, nodeFiles, place) : named;
+  } finally {
+    store.close();
+  }
+}
+
+/** What this node did not have as blocks or reserve may be live on a machine that is taken for off, and is held down. */
+function byUse(holding: Holding, exported: NodeExport): readonly Holding[] {
+  const whole = prefixOf(holding.prefix);
+  const blocks = prefixesIn(holding.pool, exported.blocks).filter((block) => covers(whole, block));
+  const spare = mergePrefixes([...blocks, ...prefixesIn(holding.pool, exported.reserve)]);
+  const resting = subtract(whole, spare);
+  const as = (use: Holding['use'], prefixes: readonly Prefix[]): Holding[] =>
+    prefixes.map((prefix) => ({ ...holding, prefix: formatPrefix(prefix), use }));
+  const reserve = subtract(whole, [...blocks, ...resting]);
+  return [...as('committed', blocks), ...as('resting', resting), ...as('reserve', reserve)];
+}
+
+function isMadeFrom(exported: NodeExport, store: Store, holdings: readonly Holding[]): boolean {
+  const { pools, founders } = must(decodeGenesis(store.identity.genesis));
+  const textOf = (all: NodeExport['pools']): string =>
+    all
+      .map(({ name, prefix, blockLength, subnet }) => [name, prefix, blockLength, subnet])
+      .sort()
+      .join(' ');
+  return (
+    founders.some(({ member }) => member === exported.member) &&
+    textOf(pools) === textOf(exported.pools) &&
+    holdings.filter(({ use }) => use === 'committed').length === exported.blocks.length
+  );
+}
+
+function otherCluster({ member }: NodeExport): Result<never> {
+  return refuse(
+    'other-network',
+    'That cluster was not founded from the export of this node, and does not leave it its blocks. This node is unchanged. ' +
+      `Use a token of the cluster that was, and run "hedgerow member revoke ${member}" in the other one. If this node was named with --gone, ` +
+      'stop its containers, reboot it, move its state directory away, and run "hedgerow join TOKEN".',
+  );
+}
+
+function replaceDatabase(staging: string, { stateDir, database }: OldNode): Result<void> {
+  const path = databasePath(stateDir);
+  try {
+    // The write-ahead log goes by the name of the file, and would be taken for that of the new database. The lock stays.
+    database.exec('PRAGMA journal_mode = MEMORY');
+    rmSync(keptPath(stateDir), { force: true });
+    linkSync(path, keptPath(stateDir));
+    if (existsSync(authorityKeyPath(staging)))
+      renameSync(authorityKeyPath(staging), authorityKeyPath(stateDir));
+    syncDirectory(stateDir);
+    renameSync(databasePath(staging), path);
+    syncDirectory(stateDir);
+    return ok(undefined);
+  } catch (error) {
+    return refuse(
+      'state-io',
+      `Cannot replace ${path}: ${fileErrorText(error)}. Repair that and run the command again.`,
+    );
+  }
+}

@@ -1,0 +1,93 @@
+/** The file that one node of 623671a contributes to the new cluster. It holds no secret. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { type Prefix, parseCidr, prefixOf } from '@hedgerow/core/address';
+import * as z from 'zod';
+import { fileErrorText } from '../../support/fileErrorText.ts';
+import { readInputText } from '../../support/inputFile.ts';
+
+/** The first field of an export. */
+export const exportFormat = 'hedgerow/623671a-export/1';
+
+/** A prefix of a pool. */
+export interface Part {
+  readonly pool: string;
+  readonly prefix: string;
+}
+
+/** A pool of 623671a had these properties and no others. */
+export interface OldPool {
+  readonly name: string;
+  readonly prefix: string;
+  readonly blockLength: number;
+  readonly subnet: 'pool' | 'block';
+}
+
+/** What a node owned and knew when its agent stopped. */
+export interface NodeExport {
+  readonly format: typeof exportFormat;
+  readonly cluster: string;
+  readonly network: string;
+  readonly pools: readonly OldPool[];
+  readonly member: string;
+  readonly name: string;
+  /** Blocks in which it has live addresses, or may allocate without an agent. */
+  readonly blocks: readonly Part[];
+  /** Space of forgotten members that is in hold-down here. */
+  readonly holdDown: readonly Part[];
+  /** Unused space, with grants that were not acknowledged. Others may have reclaimed or accepted some of it. */
+  readonly reserve: readonly Part[];
+  /** Every member that it has heard of. */
+  readonly members: readonly {
+    readonly member: string;
+    readonly name: string;
+    readonly isGone: boolean;
+  }[];
+}
+
+const cidr = z.string().refine((text) => parseCidr(text).ok, 'is not a prefix');
+
+/** The shape of a `Part`. */
+export const partShape: z.ZodType<Part> = z.object({ pool: z.string(), prefix: cidr });
+
+/** The shape of an `OldPool`. */
+export const poolShape: z.ZodType<OldPool> = z.strictObject({
+  name: z.string(),
+  prefix: cidr,
+  blockLength: z.int(),
+  subnet: z.enum(['pool', 'block']),
+});
+
+const exportShape: z.ZodType<NodeExport> = z.strictObject({
+  format: z.literal(exportFormat),
+  cluster: z.string(),
+  network: z.string(),
+  pools: z.array(poolShape),
+  member: z.string(),
+  name: z.string(),
+  blocks: z.array(partShape),
+  holdDown: z.array(partShape),
+  reserve: z.array(partShape),
+  members: z.array(z.strictObject({ member: z.string(), name: z.string(), isGone: z.boolean() })),
+});
+
+/** Reads and checks an export. Code: `input`. */
+export function readExport(path: string): Result<NodeExport> {
+  let why: string;
+  try {
+    const parsed = exportShape.safeParse(JSON.parse(readInputText(path, 'founders file')));
+    if (parsed.success) return ok(parsed.data);
+    const [issue] = parsed.error.issues;
+    why = `${issue?.path.join('.') || 'its content'}: ${issue?.message}`;
+  } catch (error) {
+    why = error instanceof SyntaxError ? 'it is not JSON' : fileErrorText(error);
+  }
+  return refuse(
+    'input',
+    `Cannot read the export ${path}: ${why}. Write it again on its node with "hedgerow import 623671a --export FILE --yes". Nothing was changed.`,
+  );
+}
+
+/** The prefixes of these parts that lie in one pool. */
+export function prefixesIn(pool: string, parts: readonly Part[]): Prefix[] {
+  return parts.filter((part) => part.pool === pool).map(({ prefix }) => prefixOf(prefix));
+}

@@ -1,0 +1,116 @@
+/** A node of 623671a, opened for one step of its import. The lock on its database keeps out agents and other imports. */
+import { existsSync, statSync } from 'node:fs';
+import type { DatabaseSync } from 'node:sqlite';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { type RunPlace, runPlace } from '@hedgerow/core/claims';
+import { type AgentKey, loadKey } from '../../identity/keys/index.ts';
+import { readBootId } from '../../rundir/index.ts';
+import {
+  checkStateDirectory,
+  databasePath,
+  exportedSchema,
+  keyPath,
+  openDatabase,
+  schemaOf,
+  schemaOf623671a,
+} from '../../store/index.ts';
+import type { NodeExport } from './nodeExport.ts';
+import { readOldState } from './oldDatabase.ts';
+import { readOldClaims } from './oldRunDirectory.ts';
+
+/** Where the node keeps its things. */
+export interface Places {
+  readonly stateDir: string;
+  readonly runDir: string;
+}
+
+/** The open node. */
+export interface OldNode {
+  readonly stateDir: string;
+  readonly bootId: string;
+  readonly place: RunPlace;
+  readonly database: DatabaseSync;
+  readonly key: AgentKey;
+  /** True once no agent can start on its database. */
+  readonly isExported: boolean;
+  readonly exported: NodeExport;
+  /** How many are live. */
+  readonly addresses: number;
+}
+
+/** Does the work on the open node. Codes: `not-623671a`, `agent-running`, `gone`, and those of the two directories. */
+export async function withOldNode<T>(
+  places: Places,
+  work: (node: OldNode) => Result<T> | Promise<Result<T>>,
+): Promise<Result<T>> {
+  const checked = checkStateDirectory(places.stateDir);
+  if (!checked.ok && checked.error.code !== 'state-missing') return checked;
+  const path = databasePath(places.stateDir);
+  if (!existsSync(path)) return notOld(`There is no database ${path}`);
+  const { ino } = statSync(path);
+  const opened = openDatabase(path);
+  if (!opened.ok) return opened.error.code === 'storage-busy' ? running(path) : opened;
+  try {
+    // Another import may have replaced the file while this one waited for the lock.
+    const node = statSync(path).ino === ino ? readNode(places, opened.value) : running(path);
+    return node.ok ? await work(node.value) : node;
+  } finally {
+    opened.value.close();
+  }
+}
+
+function readNode({ stateDir, runDir }: Places, database: DatabaseSync): Result<OldNode> {
+  const path = databasePath(stateDir);
+  const schema = schemaOf(database, path);
+  if (!schema.ok) return schema;
+  const isExported = schema.value === exportedSchema;
+  if (!isExported && schema.value !== schemaOf623671a)
+    return notOld(
+      `The database ${path} has schema ${schema.value}, and 623671a wrote ${schemaOf623671a}`,
+    );
+  const bootId = readBootId();
+  const place = runPlace(runDir, bootId);
+  if (place === undefined) return refuse('run-directory', `"${bootId}" is not a boot id.`);
+  const state = readOldState(database, path, bootId);
+  if (!state.ok) return state;
+  const { stored } = state.value;
+  const key = memberKey(stateDir, stored);
+  if (!key.ok) return key;
+  const claims = readOldClaims(place, state.value);
+  if (!claims.ok) return claims;
+  const all = [...stored.blocks, ...claims.value.blocks];
+  const blocks = [...new Map(all.map((block) => [block.prefix, block])).values()];
+  const { addresses } = claims.value;
+  const exported = { ...stored, blocks };
+  return ok({ stateDir, bootId, place, database, key: key.value, isExported, exported, addresses });
+}
+
+function memberKey(stateDir: string, { member, members }: NodeExport): Result<AgentKey> {
+  if (members.some((each) => each.member === member && each.isGone)) {
+    return refuse(
+      'gone',
+      `This node left its cluster or was forgotten, so it has nothing to import. Stop its containers, reboot it, move ${stateDir} away, ` +
+        'and run "hedgerow join TOKEN". Nothing was changed.',
+    );
+  }
+  const key = loadKey(keyPath(stateDir));
+  if (!key.ok || key.value.member === member) return key;
+  return refuse(
+    'state-mixed',
+    `The key in ${stateDir} is that of ${key.value.member}, and the database belongs to ${member}. Nothing was changed.`,
+  );
+}
+
+function notOld(why: string): Result<never> {
+  return refuse(
+    'not-623671a',
+    `${why}: there is nothing to import. Name the state directory of a node of 623671a with --state. Nothing was changed.`,
+  );
+}
+
+function running(path: string): Result<never> {
+  return refuse(
+    'agent-running',
+    `An agent or another import has ${path} open. Stop the agent of this node and run the command again; containers keep running. Nothing was changed.`,
+  );
+}

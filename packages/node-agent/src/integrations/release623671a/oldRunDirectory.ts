@@ -1,0 +1,118 @@
+/** The run directory of a node of 623671a: which blocks and addresses it has, and its conversion. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix, prefixOf } from '@hedgerow/core/address';
+import {
+  agentPath,
+  areaPath,
+  blockState,
+  defaultRestMs,
+  layoutVersion,
+  listEntries,
+  parseBlockName,
+  poolFilePath,
+  type RunPlace,
+} from '@hedgerow/core/claims';
+import { layoutIn } from '@hedgerow/core/internal/layouts';
+import { convertLayout1 } from '@hedgerow/core/internal/release623671a';
+import * as z from 'zod';
+import { nodeFiles, rootProblem } from '../../rundir/index.ts';
+import type { NodeExport, Part } from './nodeExport.ts';
+import type { OldState } from './oldDatabase.ts';
+
+/** What lies in the run directory of this boot. */
+export interface OldClaims {
+  /** Blocks that are open, and draining ones with live addresses. */
+  readonly blocks: readonly Part[];
+  readonly addresses: number;
+}
+
+const agentShape = z.object({
+  member: z.string(),
+  name: z.string(),
+  bootId: z.string(),
+  uptimeSeconds: z.number(),
+  wasReady: z.boolean(),
+  forgetRestMs: z.number(),
+});
+const poolFileShape = z.object({ restMs: z.number() });
+
+/** Refuses a directory that does not show all live addresses of this node. Code: `run-directory`. */
+export function readOldClaims(place: RunPlace, { stored, published }: OldState): Result<OldClaims> {
+  const lost = published.find(({ pool, prefix }) => {
+    const state = blockState(nodeFiles, place, pool, prefixOf(prefix));
+    return state !== 'open' && state !== 'draining';
+  });
+  if (lost !== undefined) {
+    const why = `lacks the block ${lost.prefix}, which the agent opened on this boot, so its live addresses are unknown`;
+    return unusable(place, why, 'If it was removed, stop all containers and reboot the node.');
+  }
+  if (!isThere(place)) return ok({ blocks: [], addresses: 0 });
+  const problem = rootProblem(nodeFiles, place.root);
+  if (problem !== undefined)
+    return refuse('run-directory', `The run directory ${place.root} ${problem}`);
+  const owner = readJson(agentPath(place.root), agentShape)?.member;
+  if (owner !== stored.member) {
+    const why =
+      owner === undefined ? 'has no readable agent.json' : `belongs to the member ${owner}`;
+    return unusable(place, why, 'An agent of 623671a rewrites that file when it starts.');
+  }
+  const entries = [...listEntries(nodeFiles, place)].filter(({ claim }) => claim !== '');
+  const blocks = entries.map(({ pool, block }) => ({ pool, prefix: formatPrefix(block) }));
+  for (const { name: pool } of stored.pools) {
+    const names = nodeFiles.readdir(areaPath(place, pool, 'blocks'));
+    if (typeof names === 'string')
+      return unusable(place, `cannot list the pool ${pool} (${names})`, '');
+    for (const block of names.flatMap((name) => parseBlockName(name) ?? []))
+      blocks.push({ pool, prefix: formatPrefix(block) });
+  }
+  const foreign = blocks.find(({ pool }) => !stored.pools.some(({ name }) => name === pool));
+  if (foreign === undefined) return ok({ blocks, addresses: entries.length });
+  const why = `has live addresses in ${foreign.prefix} of the pool ${foreign.pool}, which this cluster does not have`;
+  return unusable(place, why, 'Otherwise stop the containers that have them.');
+}
+
+/** From then on today's plugin allocates there, and that of 623671a refuses. Does nothing the second time. Code: `run-directory`. */
+export function convertRunDirectory(place: RunPlace, { pools }: NodeExport): Result<void> {
+  const agent = readJson(agentPath(place.root), agentShape);
+  const isDone = layoutIn(nodeFiles, place.root) === layoutVersion;
+  if (!isThere(place) || agent === undefined || isDone) return ok(undefined);
+  const withCooldown = pools.map((pool) => {
+    const file = readJson(poolFilePath(place, pool.name), poolFileShape);
+    return { pool, restMs: file?.restMs ?? defaultRestMs };
+  });
+  const error = convertLayout1(nodeFiles, place, withCooldown, {
+    ...agent,
+    // The plugin stops as long after the old agent's last heartbeat as the old plugin would have.
+    confirmedSeconds: agent.uptimeSeconds,
+    ready: false,
+    reasons: ['this node is being imported from 623671a: finish with `hedgerow import 623671a`'],
+    pools: {},
+  });
+  if (error === undefined) return ok(undefined);
+  return refuse(
+    'run-directory',
+    `Cannot write to the run directory ${place.boot}: ${error}. Repair that and run the command again.`,
+  );
+}
+
+/** False when no agent has run since the machine started. */
+function isThere(place: RunPlace): boolean {
+  return nodeFiles.lstat(place.boot) !== 'ENOENT';
+}
+
+function readJson<T>(path: string, shape: z.ZodType<T>): T | undefined {
+  const read = nodeFiles.readText(path, 65_536);
+  try {
+    return typeof read === 'string' ? undefined : shape.parse(JSON.parse(read.text));
+  } catch {
+    return undefined;
+  }
+}
+
+function unusable({ root }: RunPlace, why: string, otherwise: string): Result<never> {
+  const advice = `Specify the run directory of this node with --run. ${otherwise}`.trim();
+  return refuse(
+    'run-directory',
+    `The run directory ${root} ${why}. Nothing was changed. ${advice}`,
+  );
+}
