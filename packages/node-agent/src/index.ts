@@ -24,19 +24,19 @@ export {
   type Unsafe,
 } from './agent/index.ts';
 export type { AddressWish, Allocation, AllocationRefusal } from './allocator/index.ts';
-export type { CheckpointReport } from './cli/text/checkpoint.ts';
 export type {
   AddressDetail,
   AddressHolder,
   AddressReport,
+  BlockAddress,
+  BlockReport,
   DroppedName,
   GcReport,
   LeakReport,
   PodUse,
   ReleaseReport,
 } from './contract/addresses.ts';
-export type { BlockAddress, BlockReport } from './contract/blocks.ts';
-export type { Counts } from './contract/counts.ts';
+export type { CheckpointReport } from './contract/checkpoints.ts';
 export type {
   DisputeReport,
   DisputesReport,
@@ -50,12 +50,12 @@ export type {
   KeyChangeReport,
   MemberReport,
   RevocationPlan,
-  TokenReport,
 } from './contract/members.ts';
 export type { MigratingMember, MigrationReport, MigrationStep } from './contract/migrations.ts';
 export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse } from './contract/nodes.ts';
 export type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './contract/pools.ts';
 export type {
+  Counts,
   ForeignStatus,
   ForgetReport,
   GuardianStatus,
@@ -75,4 +75,5 @@ export type {
   StatusAdvice,
   StatusAlarm,
 } from './contract/status.ts';
+export type { TokenReport } from './contract/tokens.ts';
 export type { TokenWish } from './identity/token/index.ts';

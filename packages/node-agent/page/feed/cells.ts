@@ -7,7 +7,7 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
-import type { BlockReport } from '../../src/contract/blocks.ts';
+import type { BlockReport } from '../../src/contract/addresses.ts';
 import type { Block } from '../map/scene.ts';
 import type { Cell } from '../paint/picture.ts';
 import { ask } from './ask.ts';

@@ -1,6 +1,6 @@
 /** What the painter is given. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { BlockAddress } from '../../src/contract/blocks.ts';
+import type { BlockAddress } from '../../src/contract/addresses.ts';
 import type { Frame, Size, Transform } from '../map/camera.ts';
 import type { Colours } from '../map/colours.ts';
 import type { Rect } from '../map/hilbert.ts';

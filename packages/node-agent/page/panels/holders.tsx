@@ -1,6 +1,5 @@
 /** Who has addresses in a block of this node, or one address of it. */
-import type { AddressDetail } from '../../src/contract/addresses.ts';
-import type { BlockReport } from '../../src/contract/blocks.ts';
+import type { AddressDetail, BlockReport } from '../../src/contract/addresses.ts';
 import { useAnswer } from '../feed/useAnswer.ts';
 import type { Block } from '../map/scene.ts';
 

@@ -3,11 +3,11 @@ export type {
   AgentEvents,
   AgentOptions,
   AttachmentName,
+  MachineIds,
   Prepared,
   Unsafe,
 } from '../contract/agent.ts';
 export type { Log } from '../contract/log.ts';
-export type { MachineIds } from '../host/machine/machine.ts';
 export { createAgent } from './createAgent.ts';
 export { renewMember } from './operations/renewMember.ts';
 export type { Born } from './setup/born.ts';

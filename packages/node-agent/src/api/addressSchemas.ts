@@ -3,11 +3,11 @@ import * as z from 'zod';
 import type {
   AddressDetail,
   AddressHolder,
+  BlockReport,
   DroppedName,
   GcReport,
   ReleaseReport,
 } from '../contract/addresses.ts';
-import type { BlockReport } from '../contract/blocks.ts';
 import type { LossReport } from '../contract/status.ts';
 import { count } from './schemas.ts';
 

@@ -7,8 +7,8 @@ import type {
   KeyChangeReport,
   MemberReport,
   RevocationPlan,
-  TokenReport,
 } from '../contract/members.ts';
+import type { TokenReport } from '../contract/tokens.ts';
 import { maxTokenTtlMs, type TokenWish } from '../identity/token/index.ts';
 import {
   authoritiesPlanSchema,

@@ -7,8 +7,8 @@ import type {
   KeyChangeReport,
   MemberReport,
   RevocationPlan,
-  TokenReport,
 } from '../contract/members.ts';
+import type { TokenReport } from '../contract/tokens.ts';
 import { rulingSchema } from './disputes.ts';
 import { changeSchema } from './poolSchemas.ts';
 

@@ -1,6 +1,6 @@
 /** Operations on checkpoints. */
 import * as z from 'zod';
-import type { CheckpointReport } from '../cli/text/checkpoint.ts';
+import type { CheckpointReport } from '../contract/checkpoints.ts';
 import type { Handlers, Route } from './operation.ts';
 import { checkpointSchema } from './schemas.ts';
 

@@ -4,11 +4,11 @@ import * as z from 'zod';
 import type {
   AddressDetail,
   AddressReport,
+  BlockReport,
   DroppedName,
   GcReport,
   ReleaseReport,
 } from '../contract/addresses.ts';
-import type { BlockReport } from '../contract/blocks.ts';
 import type { NodeAlarm, NodeReport } from '../contract/nodes.ts';
 import type { LossReport, MapReport, Status } from '../contract/status.ts';
 import {

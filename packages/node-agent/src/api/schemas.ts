@@ -2,8 +2,8 @@
 
 import { alarms } from '@hedgerow/core/internal/diagnostics';
 import * as z from 'zod';
-import type { CheckpointReport } from '../cli/text/checkpoint.ts';
 import type { AddressReport } from '../contract/addresses.ts';
+import type { CheckpointReport } from '../contract/checkpoints.ts';
 import type { MigrationReport } from '../contract/migrations.ts';
 import type { MapReport, Status, StatusAlarm } from '../contract/status.ts';
 

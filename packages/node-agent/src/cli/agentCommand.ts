@@ -4,10 +4,10 @@
  */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
+import { shellWord } from '../support/text.ts';
 import { commonOptions, nodeOptions } from './config/index.ts';
 import { camelCase, valuesOf } from './options.ts';
 import type { Surroundings } from './surroundings.ts';
-import { shellWord } from './text/terminal.ts';
 
 /** Where the packages put the unit of the agent. */
 const units = ['/usr/lib/systemd/system', '/lib/systemd/system'];

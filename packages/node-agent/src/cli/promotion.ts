@@ -3,8 +3,8 @@ import { ok, type Result } from '@hedgerow/core';
 import type { Role } from '@hedgerow/core/entries';
 import { callAgent } from '../api/index.ts';
 import type { MemberReport } from '../contract/members.ts';
+import { shortId } from '../support/text.ts';
 import type { Config } from './config/index.ts';
-import { shortId } from './text/terminal.ts';
 import { waitFor } from './waitFor.ts';
 
 /** How long the agent may take to store an admission. */

@@ -3,9 +3,9 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
 import { callAgent } from '../api/index.ts';
+import { promotionCommand } from '../contract/advice.ts';
 import type { MemberReport } from '../contract/members.ts';
-import { promotionCommand } from './text/admittingText.ts';
-import { shortId } from './text/terminal.ts';
+import { shortId } from '../support/text.ts';
 
 /** A busy sponsor may miss one request. */
 const tries = 3;

@@ -5,20 +5,17 @@ import type { Alarm, ClusterEvent, Tuning } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { GiveUpOrder, MemberBody, Order, SignedRecord } from '@hedgerow/core/entries';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressWish, Allocation, AllocationRefusal } from '../allocator/index.ts';
-import type { CheckpointReport } from '../cli/text/checkpoint.ts';
-import type { MachineIds } from '../host/machine/machine.ts';
-import type { TokenWish } from '../identity/token/index.ts';
 import type {
   AddressDetail,
   AddressReport,
+  BlockReport,
   DroppedName,
   GcReport,
   PodUse,
   ReleaseReport,
 } from './addresses.ts';
-import type { BlockReport } from './blocks.ts';
-import type { Counts } from './counts.ts';
+import type { AddressWish, Allocation, AllocationRefusal } from './allocator.ts';
+import type { CheckpointReport } from './checkpoints.ts';
 import type { DisputesReport, NamedMember, RulingPlan } from './disputes.ts';
 import type { JournalEntry } from './journal.ts';
 import type { Log } from './log.ts';
@@ -28,12 +25,12 @@ import type {
   KeyChangeReport,
   MemberReport,
   RevocationPlan,
-  TokenReport,
 } from './members.ts';
 import type { MigrationReport, MigrationStep } from './migrations.ts';
 import type { NodeAlarm, NodeReport, NodeTold } from './nodes.ts';
 import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './pools.ts';
-import type { ForgetReport, LeaveReport, LossReport, MapReport, Status } from './status.ts';
+import type { Counts, ForgetReport, LeaveReport, LossReport, MapReport, Status } from './status.ts';
+import type { TokenReport, TokenWish } from './tokens.ts';
 
 /** Options of `createAgent`. Only `stateDir` is required. */
 export interface AgentOptions {
@@ -293,4 +290,12 @@ export interface Agent {
   stop(): Promise<void>;
   /** Calls `stop`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
+}
+
+/** The ids of a machine. An id that cannot be read is absent. */
+export interface MachineIds {
+  /** The id of the installed system (machine-id(5)), or else that of the hardware. */
+  readonly machine?: string;
+  /** Changes when a virtual machine is cloned or restored from a snapshot. */
+  readonly generation?: string;
 }

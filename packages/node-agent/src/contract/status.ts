@@ -6,7 +6,7 @@ import type { Cidr } from '@hedgerow/core/address';
 import type { Alarm, Phase, Waiting } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Use } from '@hedgerow/core/estate';
-import type { CheckpointReport } from '../cli/text/checkpoint.ts';
+import type { CheckpointReport } from './checkpoints.ts';
 import type { MigrationReport } from './migrations.ts';
 
 /** `GET /v1/status`. `hedgerow status --json` adds `nodes`. */
@@ -271,4 +271,24 @@ export interface LostBlock {
    * holder of a single address.
    */
   readonly lost: 'block' | 'entries' | 'notes' | 'record';
+}
+
+/** A node's activity counters since its agent started. */
+export interface Counts {
+  /** Writes to this node's register. */
+  readonly registerWrites: number;
+  /** Messages between members, including gossip. */
+  readonly messages: { readonly sent: number; readonly received: number };
+  /** The size of those messages, without transport overhead. */
+  readonly bytes: { readonly sent: number; readonly received: number };
+}
+
+// Separates the two kinds of warning in a status.
+
+/** The warnings that are about this host, without those about membership. */
+export function hostWarningsOf({
+  warnings = [],
+  membershipWarnings = [],
+}: Status): readonly string[] {
+  return warnings.filter((warning) => !membershipWarnings.includes(warning));
 }

@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { checkpointLevel } from '@hedgerow/core/internal/levels';
-import { shortId } from '../../cli/text/terminal.ts';
+import { shortId } from '../../support/text.ts';
 
 /** What a running agent knows about the other members. */
 interface Known {

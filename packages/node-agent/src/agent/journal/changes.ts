@@ -4,9 +4,9 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { SignedRecord } from '@hedgerow/core/entries';
 import { poolProperties } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
-import { shortId } from '../../cli/text/terminal.ts';
 import type { News } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
+import { shortId } from '../../support/text.ts';
 
 /** Names of members, for people. */
 export type NameOf = (member: MemberId) => string;

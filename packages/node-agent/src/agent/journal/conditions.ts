@@ -1,9 +1,9 @@
 /** What lasts: somebody is not heard, something is waited for, an alarm stands. It has a beginning and an end. */
 
 import { identityOf } from '@hedgerow/core/internal/diagnostics';
-import { shortId } from '../../cli/text/terminal.ts';
 import type { News } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
+import { shortId } from '../../support/text.ts';
 
 /** Something that lasts, while it does. */
 export interface Condition {

@@ -12,7 +12,7 @@ import {
 } from '@hedgerow/core/address';
 import { bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
 import { blockState, restLeft } from '@hedgerow/core/claims';
-import type { BlockAddress, BlockReport } from '../../contract/blocks.ts';
+import type { BlockAddress, BlockReport } from '../../contract/addresses.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import { placeOf, restMsOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';

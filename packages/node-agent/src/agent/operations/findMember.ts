@@ -2,7 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Replica } from '@hedgerow/core/replica';
-import { shortId } from '../../cli/text/terminal.ts';
+import { shortId } from '../../support/text.ts';
 
 /** Longest list of members in a refusal. */
 const maxListed = 8;

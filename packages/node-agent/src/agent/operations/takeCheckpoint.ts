@@ -1,7 +1,7 @@
 /** An operator confirms a checkpoint that this node cannot confirm itself. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
-import type { CheckpointReport } from '../../cli/text/checkpoint.ts';
+import type { CheckpointReport } from '../../contract/checkpoints.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { checkpointOf } from '../status/checkpoint.ts';
 import { stopped } from './untilReady.ts';

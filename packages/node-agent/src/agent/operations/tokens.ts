@@ -4,7 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
 import type { Prepared } from '../../contract/agent.ts';
-import type { TokenReport } from '../../contract/members.ts';
+import type { TokenReport } from '../../contract/tokens.ts';
 import { tokenDialOf, withMember } from '../../host/machine/told.ts';
 import { createKey, seedOf, signerOf } from '../../identity/keys/index.ts';
 import {

@@ -1,7 +1,7 @@
 /** This node's checkpoint, with the names of members. */
 import type { MemberId } from '@hedgerow/core/crypto';
 import { checkpointStatus } from '@hedgerow/core/internal/checkpoint';
-import type { CheckpointReport } from '../../cli/text/checkpoint.ts';
+import type { CheckpointReport } from '../../contract/checkpoints.ts';
 import type { NamedMember } from '../../contract/disputes.ts';
 import type { Parts } from '../runtime/parts.ts';
 

@@ -1,7 +1,7 @@
 /** Warns while the loss of one node or one key would leave the cluster unable to admit or forget members. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { promotionCommand, twoKeysWarning } from '../../cli/text/admittingText.ts';
-import { shortId } from '../../cli/text/terminal.ts';
+import { promotionCommand, twoKeysWarning } from '../../contract/advice.ts';
+import { shortId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 const oneKey =

@@ -28,9 +28,8 @@ import {
   waitingForHoldDowns,
 } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import { shortId } from '../../cli/text/terminal.ts';
-import type { Counts } from '../../contract/counts.ts';
 import type {
+  Counts,
   GuardianStatus,
   PeerStatus,
   PoolStatus,
@@ -39,6 +38,7 @@ import type {
 } from '../../contract/status.ts';
 import { forwardingProblems } from '../../host/machine/forwarding.ts';
 import type { Readiness } from '../../rundir/index.ts';
+import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { heldInForce } from '../runtime/held.ts';
 import { listenOf } from '../runtime/network.ts';

@@ -7,7 +7,7 @@ import { defaultTuning } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { durationText } from '@hedgerow/core/pool';
 import * as z from 'zod';
-import { forgetAfterProblem } from '../../cli/config/relations.ts';
+import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
 import {
   forgetInMs,

@@ -1,6 +1,6 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { describe, expect, it } from 'vitest';
-import type { MachineIds } from '../../host/machine/machine.ts';
+import type { MachineIds } from '../../contract/agent.ts';
 import { type LastStart, type Notes, noteStart, whyIdIsNeeded } from './lastStart.ts';
 
 /** Notes in memory. */

@@ -4,7 +4,7 @@
  * a copy of this store.
  */
 import { ok, type Result } from '@hedgerow/core';
-import type { MachineIds } from '../../host/machine/machine.ts';
+import type { MachineIds } from '../../contract/agent.ts';
 import type { Store } from '../../store/index.ts';
 
 /** The part of a store that this needs. */

@@ -32,9 +32,9 @@ import {
   neighbourhood,
   onlyRouted,
 } from '../../host/routes/index.ts';
-import { type FormerHosts, trackFormerHosts } from '../operations/formerHosts.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
+import { type FormerHosts, trackFormerHosts } from './formerHosts.ts';
 
 /** Addresses in one round, which then takes about a minute. A larger prefix has a round to itself. */
 const mostAddresses = 4_096;

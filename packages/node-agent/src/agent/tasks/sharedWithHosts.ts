@@ -3,9 +3,9 @@
  * before anybody knew of that host; only whoever runs them can end it.
  */
 import { contains, overlaps, type Prefix, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { shortId } from '../../cli/text/terminal.ts';
 import type { AddressReport } from '../../contract/addresses.ts';
 import { toldIn } from '../../host/routes/index.ts';
+import { shortId } from '../../support/text.ts';
 import { hostsInPools } from '../runtime/hostsInPools.ts';
 import type { Parts } from '../runtime/parts.ts';
 

@@ -1,9 +1,13 @@
 /** Makes a snapshot of what an agent reports. Pure. */
 
 import type { MemberId } from '@hedgerow/core/crypto';
-import { hostWarningsOf } from '../../contract/hostWarnings.ts';
 import type { MemberReport } from '../../contract/members.ts';
-import type { MapReport, PeerStatus, Status } from '../../contract/status.ts';
+import {
+  hostWarningsOf,
+  type MapReport,
+  type PeerStatus,
+  type Status,
+} from '../../contract/status.ts';
 import { keyOf, type MemberRow, type NoticeRow, type Rows, type Snapshot } from './snapshot.ts';
 
 const minuteMs = 60_000;

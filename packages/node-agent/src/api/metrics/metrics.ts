@@ -1,8 +1,7 @@
 /** What Prometheus reads of a running agent. Names and units are those of docs/reference/metrics.md, which a test compares. */
 import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { Agent } from '../../agent/index.ts';
-import type { Counts } from '../../contract/counts.ts';
-import type { Status } from '../../contract/status.ts';
+import type { Counts, Status } from '../../contract/status.ts';
 import { eachInTurns } from '../../support/turns.ts';
 import { podMetric } from './podMetric.ts';
 import { capacityOf, withheldOf } from './poolSpace.ts';

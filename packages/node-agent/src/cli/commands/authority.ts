@@ -1,10 +1,11 @@
 /** `hedgerow authority`: the keys that say who is a member. */
 import { type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
+import { twoKeysWarning } from '../../contract/advice.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { newPassphrase, passphraseOf, passphraseOption } from '../passphrase.ts';
-import { authoritiesText, twoKeysWarning, votedText } from '../text/admittingText.ts';
+import { authoritiesText, votedText } from '../text/admittingText.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 

@@ -4,6 +4,7 @@ import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport } from '../../contract/status.ts';
+import { shortId } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { authorityOf, withAuthorityKey } from '../authority.ts';
 import { parseDuration } from '../config/index.ts';
@@ -15,7 +16,6 @@ import {
   lateNowText,
   unsafePlanText,
 } from '../text/departureText.ts';
-import { shortId } from '../text/terminal.ts';
 import { badTimeout, waitFor } from '../waitFor.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 

@@ -1,11 +1,11 @@
 /** `hedgerow member`: who belongs to the cluster, and who does not any more. */
 import { ok } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
+import { shortId } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
 import { confirm } from '../confirm.ts';
 import { membersText, revocationPlanText, revokedText } from '../text/admittingText.ts';
-import { shortId } from '../text/terminal.ts';
 import { show } from './ask.ts';
 import type { CommandSpec } from './types.ts';
 

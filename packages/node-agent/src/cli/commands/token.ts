@@ -3,8 +3,9 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
 import type { Role, SignedEntry } from '@hedgerow/core/entries';
 import { callAgent, type TokenRequest } from '../../api/index.ts';
-import type { TokenReport } from '../../contract/members.ts';
+import type { TokenReport } from '../../contract/tokens.ts';
 import type { TokenWish } from '../../identity/token/index.ts';
+import { shortId } from '../../support/text.ts';
 import { admission } from '../admission.ts';
 import { say } from '../answer.ts';
 import { countingAuthority, publish, withAuthorityKey } from '../authority.ts';
@@ -12,7 +13,6 @@ import { type Config, parseDuration } from '../config/index.ts';
 import { existingMember, roleOutcome } from '../promotion.ts';
 import { checkSponsorAnswers } from '../sponsors.ts';
 import { tokensText } from '../text/admittingText.ts';
-import { shortId } from '../text/terminal.ts';
 import { show } from './ask.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 

@@ -1,5 +1,6 @@
 /** Options that are sound alone and may not be together. */
 import { defaultTuning, silentHeartbeats } from '@hedgerow/core/internal/defaults';
+import { forgetAfterProblem } from '../../contract/advice.ts';
 
 /** The options that are about each other, by their keys; times in milliseconds. */
 export interface Related {
@@ -14,19 +15,6 @@ export interface Related {
 interface Clash {
   readonly key: keyof Related;
   readonly message: string;
-}
-
-/** Why a node cannot forget members after this time; undefined if it can, or if no time is set. */
-export function forgetAfterProblem(
-  afterMs: number | undefined,
-  heartbeatMs: number,
-): string | undefined {
-  const leastMs = silentHeartbeats * heartbeatMs;
-  if (afterMs === undefined || (afterMs >= leastMs && Number.isFinite(afterMs))) return undefined;
-  return (
-    `must be at least ${leastMs / 1000}s (${silentHeartbeats} heartbeats): a few lost messages would make a live node look dead. ` +
-    'Choose a time that is longer than any reboot or network outage'
-  );
 }
 
 /** Everything that does not go together. */

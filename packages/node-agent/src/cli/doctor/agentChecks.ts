@@ -1,5 +1,5 @@
 /** The agent, its directories, and how it reaches the others. */
-import { plural, timeText } from '../text/terminal.ts';
+import { plural, timeText } from '../../support/text.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 import { type Finding, fine, problem, skipped, warning } from './findings.ts';
 import { serviceFindings } from './serviceChecks.ts';

@@ -1,7 +1,8 @@
 /** A diagnosis for people. */
 
+import { plural } from '../../support/text.ts';
 import { recoveryLines } from '../text/recoveryText.ts';
-import { plural, type Screen, type Tone, tint } from '../text/terminal.ts';
+import { type Screen, type Tone, tint } from '../text/terminal.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Diagnosed } from './findings.ts';
 

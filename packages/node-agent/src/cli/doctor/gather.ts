@@ -1,7 +1,7 @@
 /** Collects what checks look at. Each part works whatever became of the others. */
 import { callAgent } from '../../api/index.ts';
-import { hostWarningsOf } from '../../contract/hostWarnings.ts';
 import type { NodeReport } from '../../contract/nodes.ts';
+import { hostWarningsOf } from '../../contract/status.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';

@@ -1,5 +1,5 @@
 /** The host's side of the network: without it containers have addresses and reach nobody. */
-import { plural, shellWord } from '../text/terminal.ts';
+import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fine, problem, skipped, warning } from './findings.ts';
 

@@ -1,7 +1,7 @@
 /** Whether containers can start on this node, and whether unreachable members hold space. */
 
 import type { Status } from '../../contract/status.ts';
-import { plural } from '../text/terminal.ts';
+import { plural } from '../../support/text.ts';
 import type { AgentFacts } from './facts.ts';
 import { type Finding, problem, warning } from './findings.ts';
 

@@ -8,7 +8,8 @@ import type {
   LeakReport,
   ReleaseReport,
 } from '../../contract/addresses.ts';
-import { shortId, table, timeText, titled } from './terminal.ts';
+import { shortId, timeText } from '../../support/text.ts';
+import { table, titled } from './terminal.ts';
 
 /** Who has an address, for messages: `lab/web-1 (pods/8f1c:eth0)`, or the latter alone. */
 export function containerText(

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import type { RevocationPlan, TokenReport } from '../../contract/members.ts';
+import type { RevocationPlan } from '../../contract/members.ts';
+import type { TokenReport } from '../../contract/tokens.ts';
 import {
   authoritiesText,
   keyChangeText,

@@ -6,9 +6,10 @@ import type {
   KeyChangeReport,
   MemberReport,
   RevocationPlan,
-  TokenReport,
 } from '../../contract/members.ts';
-import { shortId, table, titled } from './terminal.ts';
+import type { TokenReport } from '../../contract/tokens.ts';
+import { shortId } from '../../support/text.ts';
+import { table, titled } from './terminal.ts';
 
 /** Text of `token ls`. */
 export function tokensText(tokens: readonly TokenReport[]): string {
@@ -93,13 +94,3 @@ export function keyChangeText({ keys, lacking }: KeyChangeReport): string {
   const first = names === '' ? '' : `\nFirst wait until these members have the new key: ${names}`;
   return `A new pre-shared key is being distributed, and new tokens contain it. Retire the previous key with: hedgerow key rotate --end${first}`;
 }
-
-/** The command that makes a member an operator. */
-export function promotionCommand(member: string): string {
-  return `hedgerow token create --role operator --for ${member} --authority-key FILE`;
-}
-
-/** A change of the authorities needs a majority of them, and a majority of two is both. */
-export const twoKeysWarning: string =
-  'with two authority keys, a change of the keys needs both, so a lost key can never be replaced. Create a third with ' +
-  '"hedgerow authority create FILE", and add it with "hedgerow authority set KEY KEY KEY", run once with each of the two';

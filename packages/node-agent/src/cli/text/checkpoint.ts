@@ -1,28 +1,7 @@
 /** A node's checkpoint, for programs and for people. */
-import type { NamedMember } from '../../contract/disputes.ts';
-import { plural, shortId } from './terminal.ts';
 
-/** The checkpoint that a node's replicated set starts from. */
-export interface CheckpointReport {
-  /** Counts checkpoints from 1; 0 before the first. */
-  readonly generation: number;
-  /** Absent before the first checkpoint. */
-  readonly id?: string;
-  /** The entries in this node's logs, which the next checkpoint replaces. */
-  readonly entries: number;
-  /** The number of entries at which the next checkpoint is due. */
-  readonly dueAt: number;
-  /** True while the alarm `checkpoint` has the cause `overdue`. */
-  readonly isOverdue: boolean;
-  /** Before the first checkpoint: the members that are not known to support checkpoints. */
-  readonly waitsFor: readonly NamedMember[];
-  /** A checkpoint that other members offer and this node has not taken. */
-  readonly offered?: {
-    readonly generation: number;
-    readonly id: string;
-    readonly members: readonly NamedMember[];
-  };
-}
+import type { CheckpointReport } from '../../contract/checkpoints.ts';
+import { plural, shortId } from '../../support/text.ts';
 
 const maxNamed = 20;
 

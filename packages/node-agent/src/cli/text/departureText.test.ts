@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ForgetReport } from '../../contract/status.ts';
+import { timeText } from '../../support/text.ts';
 import { forgetPlanText, forgottenText, lateNowText, unsafePlanText } from './departureText.ts';
-import { timeText } from './terminal.ts';
 
 const report: ForgetReport = {
   member: '12D3b',

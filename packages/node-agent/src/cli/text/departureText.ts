@@ -1,7 +1,7 @@
 /** What `hedgerow forget` says, for people. */
 
 import type { ForgetReport } from '../../contract/status.ts';
-import { addressCount, plural, shortId, timeText } from './terminal.ts';
+import { addressCount, plural, shortId, timeText } from '../../support/text.ts';
 
 /** Pieces that are listed one by one. */
 const maxRows = 8;

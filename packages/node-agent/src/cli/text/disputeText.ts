@@ -1,6 +1,7 @@
 /** Disputes, for people. */
 import type { DisputesReport, NamedMember, RulingPlan } from '../../contract/disputes.ts';
-import { plural, shortId, titled } from './terminal.ts';
+import { plural, shortId } from '../../support/text.ts';
+import { titled } from './terminal.ts';
 
 /** Members that one line names. */
 const maxNamed = 4;

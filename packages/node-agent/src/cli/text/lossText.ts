@@ -1,7 +1,7 @@
 /** What `hedgerow run-dir accept-loss` says, for people. */
 
 import type { LossReport } from '../../contract/status.ts';
-import { plural } from './terminal.ts';
+import { plural } from '../../support/text.ts';
 
 /** Blocks that are listed one by one. */
 const maxRows = 8;

@@ -7,8 +7,9 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import { type Badge, badgesOf } from '../../api/map/badges.ts';
 import type { NodeReport } from '../../contract/nodes.ts';
 import type { MapReport, MapShare, PoolMap } from '../../contract/status.ts';
+import { amount, plural, shortId } from '../../support/text.ts';
 import { type Cell, cellsOf } from './mapCells.ts';
-import { amount, paint, plural, type Screen, shortId, table, tint } from './terminal.ts';
+import { paint, type Screen, table, tint } from './terminal.ts';
 
 /** What a picture is drawn from. */
 export interface Drawn extends MapReport {

@@ -1,6 +1,7 @@
 /** A migration for people: what is fenced, why, and what to run next. */
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
-import { amount, shortId, table } from './terminal.ts';
+import { amount, shortId } from '../../support/text.ts';
+import { table } from './terminal.ts';
 
 /** Of a longer list only so many are printed. */
 const maxListed = 6;

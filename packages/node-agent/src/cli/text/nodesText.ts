@@ -1,7 +1,8 @@
 /** All members in a table, what is wrong first. */
 import type { NodeReport } from '../../contract/nodes.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
-import { plural, type Screen, shortId, timeText, tint, titled } from './terminal.ts';
+import { plural, shortId, timeText } from '../../support/text.ts';
+import { type Screen, tint, titled } from './terminal.ts';
 
 /** A person reads no more; the rest is in `member ls`. */
 const maxRows = 20;

@@ -1,9 +1,10 @@
 /** Pools, for people. */
 import { type PoolProperty, poolProperties } from '@hedgerow/core/internal/pool';
 import type { PoolPlan, PoolReport } from '../../contract/pools.ts';
+import { plural, shortId } from '../../support/text.ts';
 import { containerText } from './addressText.ts';
 import type { ListedPool } from './poolDrain.ts';
-import { plural, shortId, table } from './terminal.ts';
+import { table } from './terminal.ts';
 
 /** Text of `pool ls`. */
 export function poolsText(pools: readonly ListedPool[]): string {

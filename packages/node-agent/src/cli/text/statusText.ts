@@ -2,23 +2,14 @@
 
 import type { NodeReport } from '../../contract/nodes.ts';
 import type { HoldingStatus, PoolStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import { addressCount, amount, plural, shortId, timeText } from '../../support/text.ts';
 import { checkpointText } from './checkpoint.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import { offlineText } from './offlineText.ts';
 import { recoveryLines } from './recoveryText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
-import {
-  addressCount,
-  amount,
-  plural,
-  type Screen,
-  shortId,
-  type Tone,
-  table,
-  timeText,
-  tint,
-} from './terminal.ts';
+import { type Screen, type Tone, table, tint } from './terminal.ts';
 
 /** Prefixes of one use that are listed one by one. */
 const maxRows = { committed: 8, reserve: 4, resting: 4 } as const;

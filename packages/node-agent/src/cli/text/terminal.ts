@@ -1,5 +1,4 @@
 /** Small helpers for text on a terminal. */
-import type { MemberId } from '@hedgerow/core/crypto';
 
 /** What a text is made for. */
 export interface Screen {
@@ -48,40 +47,6 @@ export function titled(titles: readonly string[], rows: readonly (readonly strin
   return table([titles, ...rows].map((row) => row.filter((_, column) => used[column])));
 }
 
-/** `1 block`, `2 blocks`. */
-export function plural(count: number, noun: string): string {
-  const ending = /[sx]$/.test(noun) ? 'es' : 's';
-  return `${count} ${noun}${count === 1 ? '' : ending}`;
-}
-
-/** A number of addresses. Reports end at 2^53 - 1, where numbers of JSON stop being exact. */
-export function amount(addresses: number): string {
-  return addresses < Number.MAX_SAFE_INTEGER ? `${addresses}` : '2^53 or more';
-}
-
-/** An `amount` with its noun: "1 address", "256 addresses". */
-export function addressCount(addresses: number): string {
-  return addresses === 1 ? '1 address' : `${amount(addresses)} addresses`;
-}
-
-/** Characters of an id that a person reads: the first 8 are the same for all, and nobody makes a key for 8 others. */
-const idLength = 16;
-
-/** The start of a member's id, which commands take for the whole. */
-export function shortId(member: MemberId): string {
-  return member.slice(0, idLength);
-}
-
-/** Whole units, the largest that fits: `24 h`, `90 min`, `3 s`. */
-export function timeText(ms: number): string {
-  const seconds = Math.round(ms / 1000);
-  if (seconds < 120) return `${seconds} s`;
-  const minutes = Math.round(seconds / 60);
-  if (minutes < 120) return `${minutes} min`;
-  const hours = Math.round(minutes / 60);
-  return hours < 72 ? `${hours} h` : `${Math.round(hours / 24)} days`;
-}
-
 function pad(cell: string, width: number): string {
   return cell + ' '.repeat(width - visibleLength(cell));
 }
@@ -89,9 +54,4 @@ function pad(cell: string, width: number): string {
 function visibleLength(text: string): number {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
   return text.replaceAll(/\u001b\[[\d;]*m/g, '').length;
-}
-
-/** The word as a shell takes it: in single quotes if it has a character that a shell would interpret. */
-export function shellWord(word: string): string {
-  return /^[\w./:@=-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -1,14 +1,7 @@
 /** By what this machine is known: what changes when a state directory, or a whole virtual machine, is copied. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-
-/** The ids of a machine. An id that cannot be read is absent. */
-export interface MachineIds {
-  /** The id of the installed system (machine-id(5)), or else that of the hardware. */
-  readonly machine?: string;
-  /** Changes when a virtual machine is cloned or restored from a snapshot. */
-  readonly generation?: string;
-}
+import type { MachineIds } from '../../contract/agent.ts';
 
 const machineFiles = ['etc/machine-id', 'sys/class/dmi/id/product_uuid'];
 

@@ -10,7 +10,7 @@ import {
   prefixOf,
 } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
-import { shellWord } from '../../cli/text/terminal.ts';
+import { shellWord } from '../../support/text.ts';
 import { isGiven, type Neighbourhood, routerProblem } from './heldBack.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 

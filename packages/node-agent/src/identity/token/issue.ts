@@ -1,7 +1,7 @@
 /** Makes a token on a member. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId, Signer } from '@hedgerow/core/crypto';
-import type { Role } from '@hedgerow/core/entries';
+import type { TokenWish } from '../../contract/tokens.ts';
 import { type Invitation, signInvitation } from './invitation.ts';
 import { encodeToken, maxDialAddresses } from './token.ts';
 
@@ -9,17 +9,6 @@ import { encodeToken, maxDialAddresses } from './token.ts';
 const defaultTokenTtlMs = 86_400_000;
 /** A year: nobody should have to remember a token for longer. */
 export const maxTokenTtlMs: number = 365 * 86_400_000;
-
-/** The options of a join token. */
-export interface TokenWish {
-  readonly ttlMs?: number;
-  /** How many members may join with it. Default: 1,024. */
-  readonly uses?: number;
-  /** Default: `member`. */
-  readonly role?: Role;
-  /** Restricts the token to this member. */
-  readonly member?: MemberId;
-}
 
 /** Who makes it, where and when. */
 interface Issuer {

@@ -1,9 +1,10 @@
 import { signAdmission, signRevocation } from '@hedgerow/core/entries';
 import { Admissions } from '@hedgerow/core/membership';
 import { beforeEach, expect, test } from 'vitest';
+import type { TokenWish } from '../../contract/tokens.ts';
 import { type AgentKey, keyFromSeed, signerOf, verify } from '../keys/index.ts';
 import { signBearing } from './invitation.ts';
-import { invite, type TokenWish } from './issue.ts';
+import { invite } from './issue.ts';
 import { judgeInvitation } from './judge.ts';
 
 const [authority, founder, sponsor, newcomer, other, bearer] = [1, 2, 3, 4, 5, 6].map((n) =>

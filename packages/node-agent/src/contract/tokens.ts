@@ -1,0 +1,31 @@
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { Role } from '@hedgerow/core/entries';
+
+/** The options of a join token. */
+export interface TokenWish {
+  readonly ttlMs?: number;
+  /** How many members may join with it. Default: 1,024. */
+  readonly uses?: number;
+  /** Default: `member`. */
+  readonly role?: Role;
+  /** Restricts the token to this member. */
+  readonly member?: MemberId;
+}
+
+/** A join token that was created or used on this node. */
+export interface TokenReport {
+  readonly id: MemberId;
+  readonly role: Role;
+  /** ISO 8601, UTC. */
+  readonly expiresAt: string;
+  /** `used`: it has reached its limit of uses. `void`: its signer may no longer admit members, or the member that it is for was revoked. */
+  readonly state: 'open' | 'expired' | 'used' | 'revoked' | 'void';
+  /** How many members may join with it. Absent means 1,024. */
+  readonly uses?: number;
+  /** The only member that may use it. */
+  readonly member?: MemberId;
+  /** The members that joined with it through this node. */
+  readonly joined: readonly { readonly member: MemberId; readonly name: string }[];
+  /** The sponsors that admitted a member with it. */
+  readonly acceptedBy: readonly MemberId[];
+}
