@@ -17,7 +17,7 @@ import {
   createVerify,
   signerOf,
 } from '../packages/node-agent/src/identity/keys/index.ts';
-import { toText } from '../packages/node-agent/src/store/registerText.ts';
+import { toText } from '../packages/node-agent/src/store/registerRow.ts';
 
 const network = 'a'.repeat(64);
 const nonce = 'c'.repeat(32);

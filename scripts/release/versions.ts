@@ -17,7 +17,7 @@ export const versionPlaces: Readonly<Record<string, RegExp>> = {
   'packages/node-agent/package.json': manifest,
   'package-lock.json': /(?<="name": "hedgerow",\n +"version": ")[^"]+/g,
   'pnpm-lock.yaml': /(?<='@hedgerow\/[\w-]+':\n +specifier: )\d\S*/g,
-  'packages/cni/src/contract/about.ts': constant,
+  'packages/cni/src/contract/versions.ts': constant,
   'packages/node-agent/src/support/version.ts': constant,
   'deploy/helm/Chart.yaml': /(?<=^(?:version|appVersion): )\S+/gm,
   'deploy/kubernetes/kustomization.yaml': imageTag,

@@ -1,6 +1,5 @@
 /** One call of the plugin: reads the request, runs its verb, prints one answer, gives the exit status. */
 import { ok } from '@hedgerow/core';
-import { about } from './contract/about.ts';
 import { errorAnswer, versionAnswer } from './contract/answer.ts';
 import { chainedResult } from './contract/chain.ts';
 import { type CniError, type CniResult, cniError, errorCode } from './contract/errors.ts';
@@ -8,6 +7,7 @@ import { type JsonObject, readText } from './contract/fields.ts';
 import { readConfig } from './contract/input.ts';
 import { sourceOf } from './contract/source.ts';
 import {
+  about,
   atLeast,
   type CniVersion,
   isSupported,

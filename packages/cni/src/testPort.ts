@@ -13,8 +13,8 @@ import {
 } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import { main } from './main.ts';
-import { maxNotesBytes } from './notes.ts';
 import type { Port } from './port.ts';
+import { maxNotesBytes } from './verbs/add.ts';
 
 const testBootId = 'b0071d00-0000-4000-8000-000000000001';
 

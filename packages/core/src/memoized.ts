@@ -12,3 +12,21 @@ export function memoized<T>(most: number, compute: (text: string) => T): (text: 
     return result;
   };
 }
+
+/** Cells, sets and proofs are never changed, and the same ones are asked about again and again: what follows from one is worked out once. */
+
+/** A map, weak or not. */
+interface Memory<K, T> {
+  get(key: K): T | undefined;
+  set(key: K, value: T): unknown;
+}
+
+/** What `known` has for this key, or else what `make` says, which is kept there. */
+export function once<K, T>(known: Memory<K, T>, key: K, make: (key: K) => T): T {
+  let value = known.get(key);
+  if (value === undefined) {
+    value = make(key);
+    known.set(key, value);
+  }
+  return value;
+}

@@ -4,10 +4,7 @@ import { join } from 'node:path';
 import { errorCode } from '@hedgerow/cni';
 import { must } from '@hedgerow/core';
 import { startHealth } from '../../../packages/node-agent/src/api/health.ts';
-import {
-  createMetrics,
-  type Measured,
-} from '../../../packages/node-agent/src/api/metrics/metrics.ts';
+import { createMetrics, type Measured } from '../../../packages/node-agent/src/api/metrics.ts';
 import { openApi } from '../../../packages/node-agent/src/api/openApi.ts';
 import { createApi } from '../../../packages/node-agent/src/api/server.ts';
 import { testAgent } from '../../../packages/node-agent/src/api/testAgent.ts';

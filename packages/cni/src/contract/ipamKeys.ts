@@ -4,8 +4,7 @@
  */
 import { ok } from '@hedgerow/core';
 import { type CniResult, cniError } from './errors.ts';
-import { isObject, type JsonObject, readObject } from './fields.ts';
-import { isSlip, plain } from './spelling.ts';
+import { isObject, isSlip, type JsonObject, plain, readObject } from './fields.ts';
 
 const ours = [
   'type',

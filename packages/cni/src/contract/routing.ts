@@ -6,8 +6,7 @@
 import { ok } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import { type CniResult, cniError } from './errors.ts';
-import { badField, isObject, type JsonObject, numberOf } from './fields.ts';
-import { isSlip, plain } from './spelling.ts';
+import { badField, isObject, isSlip, type JsonObject, numberOf, plain } from './fields.ts';
 
 /** Main plugins that are known to have no `gateway` or `routes` key of their own. */
 const reference = ['bridge', 'ptp', 'macvlan', 'ipvlan', 'vlan', 'host-device', 'tap', 'dummy'];

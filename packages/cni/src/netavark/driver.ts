@@ -1,10 +1,12 @@
 /** One call of the driver: `create`, `setup NETNS`, `teardown NETNS` or `info`, JSON in and out, as netavark has it. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { version } from '../contract/about.ts';
+import { isObject, type JsonObject } from '../contract/fields.ts';
+import { version } from '../contract/versions.ts';
+import { mainPlugin } from './chain.ts';
 import { setUp, tearDown } from './connect.ts';
-import { create } from './create.ts';
+import { callPlugin } from './plugins.ts';
 import type { DriverPort } from './port.ts';
-import { readConnection } from './said.ts';
+import { objectsIn, readConnection, readNetwork, textIn } from './said.ts';
 
 /** More than the longest list of ports that Podman takes. */
 const maxInputBytes = 16 * 1024 * 1024;
@@ -59,4 +61,39 @@ function parse(text: string): unknown {
   } catch {
     return undefined;
   }
+}
+
+// `create`: what `podman network create --driver hedgerow` asks for, checked, and as Podman is to keep it.
+
+/** Codes: those of `mainPlugin` and `callPlugin`, `subnet`, `ipam`. */
+export function create(port: DriverPort, said: unknown): Result<JsonObject> {
+  const network = readNetwork(said);
+  if (!network.ok) return network;
+  const { all } = network.value;
+  if (objectsIn(all, 'subnets').length > 0) {
+    const why = 'Containers get their addresses from the pools of the cluster';
+    return refuse('subnet', `${why}: omit --subnet, and select pools with -o pools=default.`);
+  }
+  const ipam = isObject(all['ipam_options']) ? textIn(all['ipam_options'], 'driver') : '';
+  if (ipam !== '' && ipam !== 'none') {
+    return refuse('ipam', `Hedgerow allocates the addresses: omit --ipam-driver ${ipam}.`);
+  }
+  const main = mainPlugin(network.value);
+  if (!main.ok) return main;
+  const pools = checkPools(port, network.value.name, main.value['ipam']);
+  if (!pools.ok) return pools;
+  const { subnets: _, ...kept } = all;
+  // With these Podman keeps no addresses itself, and starts no server of names.
+  return ok({ ...kept, dns_enabled: false, ipam_options: { driver: 'none' } });
+}
+
+/** What the IPAM plugin says of a wrong configuration, such as a pool that is not there: see `errorCode`. */
+const wrong: ReadonlySet<string> = new Set(['no-plugin', 'cni-7']);
+
+/** Asks the IPAM plugin. That this node has no addresses just now, or no agent, is no reason to refuse a network. */
+function checkPools(port: DriverPort, name: string, ipam: unknown): Result<void> {
+  const type = 'hedgerow-ipam';
+  const config = { cniVersion: '1.1.0', name, type, ipam };
+  const asked = callPlugin(port, 'STATUS', config);
+  return !asked.ok && wrong.has(asked.error.code) ? asked : ok(undefined);
 }

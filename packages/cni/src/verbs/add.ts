@@ -3,19 +3,25 @@ import { ok } from '@hedgerow/core';
 import { contains, enclosingPrefix, type Prefix } from '@hedgerow/core/address';
 import { checkRequested } from '@hedgerow/core/book';
 import {
+  type AgentFile,
   type AttachContext,
   type AttachRefusal,
+  addNoteText,
+  addsPath,
   attach,
   checkPlain,
+  type HeldAddress,
   isRunning,
   type OpenPool,
   type PoolWish,
+  type RunPlace,
   takeBack,
   wayToAttachment,
   wayToBlocks,
 } from '@hedgerow/core/claims';
+import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
 import { addAnswer } from '../contract/answer.ts';
-import { readNames } from '../contract/containerName.ts';
+import { readNames } from '../contract/cniArgs.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
 import { chainsOf, checkFallbacks, withFallbackNames } from '../contract/fallbacks.ts';
 import { badField } from '../contract/fields.ts';
@@ -23,15 +29,33 @@ import { readAttachment } from '../contract/input.ts';
 import { type IpamConfig, readCheckedIpam } from '../contract/ipam.ts';
 import { choosePools, hasChoice, isPoolList, type PoolChoice } from '../contract/podPools.ts';
 import { type Link, outsideSubnets } from '../contract/subnets.ts';
-import { noteAdd } from '../notes.ts';
+import type { Port } from '../port.ts';
 import { inCni } from '../runDirectory.ts';
-import { announce } from './announce.ts';
 import { type Entered, enterServed } from './enter.ts';
 import { readPools } from './pools.ts';
 import { orHeld, refusalOf } from './refusal.ts';
 import type { Request, Verb } from './request.ts';
 import { bridgeAddresses, checkRouter } from './router.ts';
 import { type Waiting, waiter } from './waiter.ts';
+
+// After the ADD of a name: gives the agent a moment to tell other nodes, where the container may start next.
+
+const pauseMs = 2;
+
+/** Returns at once unless the name is new in a pool whose addresses follow names. */
+function announce(
+  port: Port,
+  { place, attachment, stickyName }: AttachContext,
+  agent: AgentFile | undefined,
+  given: readonly { readonly held: HeldAddress; readonly pool: OpenPool }[],
+): void {
+  if (stickyName === undefined || given.every(({ pool }) => pool.stickyMs === undefined)) return;
+  const addresses = given.map(({ held, pool }) => ({ pool, address: held.address }));
+  const isListed = announceName(port.files, place, nameKey(attachment, stickyName), addresses);
+  if (isListed() || !isRunning(port, agent)) return;
+  for (let waitedMs = 0; waitedMs < listNameMs && !isListed(); waitedMs += pauseMs)
+    port.sleepMs(pauseMs);
+}
 
 /** For each address of an ADD, the wishes that are tried in turn. */
 type Chains = readonly (readonly PoolWish[])[];
@@ -169,4 +193,16 @@ function wishesOf(
 function gatewayOf({ gateway }: IpamConfig): readonly Prefix[] {
   if (gateway === undefined || gateway === 'none') return [];
   return [enclosingPrefix(gateway, gateway.family === 4 ? 32 : 128)];
+}
+
+// Tells the agent how long an ADD took, where it wants to know: one short write, or one open that fails.
+
+export { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+
+function noteAdd(
+  { port, beganMs }: Pick<Request, 'port' | 'beganMs'>,
+  place: RunPlace,
+  isGiven: boolean,
+): void {
+  port.append(addsPath(place), addNoteText({ isGiven, ms: port.nowMs() - beganMs }));
 }

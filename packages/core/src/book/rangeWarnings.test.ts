@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parsePoolSpec } from '../pool/poolSpec.ts';
 import { must } from '../result.ts';
-import { rangeWarnings } from './rangeWarnings.ts';
+import { rangeWarnings } from './automatic.ts';
 
 const slice = '192.0.2.200-192.0.2.250';
 

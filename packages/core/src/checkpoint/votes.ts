@@ -17,7 +17,7 @@ import {
 } from '../crypto/index.ts';
 import { type SignedRegister, signRegister } from '../entries/index.ts';
 import { idShape, memberShape } from '../entries/shapeFields.ts';
-import { once } from '../register/once.ts';
+import { once } from '../memoized.ts';
 import type { Checkpoint } from './types.ts';
 
 /** The owner that these entries name. */

@@ -8,7 +8,6 @@
 import { ok, type Result } from '../result.ts';
 import { agentPath, heartbeatPath, layoutVersion, type RunPlace, runPlace } from './layout.ts';
 import { type FileRefusal, parseLayoutFile } from './poolFile.ts';
-import { shorten } from './shorten.ts';
 import type { FileErrorCode, Files } from './types.ts';
 
 /** The file, field by field. */
@@ -219,4 +218,24 @@ function textOf(value: unknown): string {
 
 function numberOf(value: unknown): number {
   return typeof value === 'number' && Number.isFinite(value) && value >= 0 ? value : 0;
+}
+
+/** Shortens a reason. It cuts between sentences where it can, so that no command loses its condition or its risk. */
+
+const seeStatus = 'Run `hedgerow status` on the node for more';
+
+/** At most `max` characters: the cause, which comes first, and a command to run next. `max` must be 100 or more. */
+export function shorten(text: string, max: number): string {
+  if (text.length <= max) return text;
+  const room = max - seeStatus.length - 2;
+  const end = text.lastIndexOf('. ', room);
+  if (end > 0) return `${text.slice(0, end)}. ${seeStatus}`;
+  // The first sentence is a long list, such as the answers of donors.
+  const firstEnd = text.indexOf('. ');
+  const rest = firstEnd < 0 ? '' : text.slice(firstEnd + 2);
+  const next = rest.includes('`') && rest.length <= max / 2 ? rest : seeStatus;
+  const listRoom = max - next.length - 4;
+  const clause = text.lastIndexOf('; ', listRoom - 2);
+  const list = clause > 0 ? `${text.slice(0, clause)}; ` : text.slice(0, listRoom);
+  return `${list}... ${next}`;
 }

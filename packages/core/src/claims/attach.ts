@@ -8,18 +8,19 @@
  * is refused. What others hold, which were killed or are under way, is undone: nobody was told of it, nor will be.
  */
 import { ok, type Result, refuse } from '../result.ts';
+import { recordPath } from './attachment.ts';
 import { type Chosen, chainOf, choose } from './choose.ts';
-import { stillHolds } from './claim.ts';
+import { type ClaimContext, stillHolds } from './claim.ts';
 import type { PoolWish, WishContext } from './claimWish.ts';
-import { beAnswered, claimId, endAdd, removeAttachment } from './ending.ts';
-import { type HeldAddress, isAbsent } from './entry.ts';
-import { answeredBefore } from './former.ts';
+import { addOf, beAnswered, claimId, endAdd, removeAttachment } from './ending.ts';
+import { findHeld, type HeldAddress, isAbsent, isHeld } from './entry.ts';
 import { keepFor, nameKey } from './kept.ts';
 import { isMarked, unmarkedText } from './marks.ts';
 import { namePod } from './podName.ts';
-import { sightOf } from './record.ts';
+import { parseRecord, sightOf } from './record.ts';
 import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
 import { endRest } from './resting.ts';
+import type { FileErrorCode } from './types.ts';
 import { claimsOf, undoAll, undoClaim } from './undo.ts';
 
 /** What an ADD needs from the world. */
@@ -147,4 +148,46 @@ function giveBack(context: Claiming, held: readonly HeldAddress[], refused: Refu
   }
   removeAttachment(files, place, attachment);
   return refused;
+}
+
+// What an attachment holds already, and what becomes of an ADD that came before.
+
+type Place = Pick<ClaimContext, 'files' | 'place' | 'attachment'>;
+
+/** What these claims of the attachment hold. */
+export function heldBy(
+  { files, place, attachment }: Place,
+  claims: readonly string[],
+): readonly HeldAddress[] {
+  return claims.flatMap((claim) => {
+    const read = files.readlink(recordPath(place, attachment, claim));
+    const record = typeof read === 'string' ? undefined : parseRecord(read.target);
+    return (record && findHeld(files, place, claim, record)) ?? [];
+  });
+}
+
+/**
+ * What is held by ADDs that were answered. All others of these claims can never be answered from now on, so that they
+ * may be undone.
+ */
+function answeredBefore(
+  where: Place,
+  claims: readonly string[],
+): readonly HeldAddress[] | FileErrorCode {
+  const { files, place, attachment } = where;
+  const held: HeldAddress[] = [];
+  for (const add of new Set(claims.map(addOf))) {
+    const ending = endAdd(files, place, attachment, add, 'undone');
+    // A DEL that came in between has removed all of it.
+    if (ending === 'undone' || isAbsent(ending)) continue;
+    if (ending !== 'answered') return ending;
+    held.push(
+      ...heldBy(
+        where,
+        claims.filter((claim) => addOf(claim) === add),
+      ),
+    );
+  }
+  // Where one is missing a DEL may be at work, which frees the others too.
+  return held.length < claims.length ? held.filter((one) => isHeld(files, place, one)) : held;
 }

@@ -15,8 +15,8 @@ import { type NameLookup, readNames } from './namesFile.ts';
 import type { OpenPool } from './poolFile.ts';
 import { type AttachRefusal, ioRefused, refusalOf, refuseFor, type Shortage } from './refused.ts';
 import { endRest, restLeft } from './resting.ts';
-import { restrictedRefusal } from './restricted.ts';
 import { search, writeCursor } from './search.ts';
+import { restrictedRefusal } from './whyNoSpace.ts';
 import { isClosing, mayOpen, whyNotHere, whyTaken } from './whyNot.ts';
 
 /** How long an ADD waits for a new block where nothing else is said, milliseconds. */

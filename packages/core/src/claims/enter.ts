@@ -7,8 +7,8 @@ import { type AgentFile, readAgentFile, readAgentTimes } from './agentFile.ts';
 import { type Attachment, attachmentPath } from './attachment.ts';
 import { isAbsent } from './entry.ts';
 import { fileProblem, type Host, type HostRefusal, ioProblem, refuseHost } from './host.ts';
-import { type RunPlace, runPlace } from './layout.ts';
-import { hasNewerLayout } from './layouts.ts';
+import { agentPath, layoutVersion, type RunPlace, runPlace } from './layout.ts';
+import type { Files } from './types.ts';
 
 /** The place of this boot, or `absent` when there is no run directory at all. */
 export function findPlace(host: Host, root: string): Result<RunPlace | 'absent', HostRefusal> {
@@ -85,4 +85,26 @@ export function readAgent(
   return typeof read === 'string'
     ? ioProblem(`read ${place.root}/agent.json`, read)
     : fileProblem(read.error);
+}
+
+// Run directories of other versions. Every layout so far keeps a claim's record and entry in the same places, so this version
+// can release addresses in all older ones. It allocates in its own alone.
+
+const maxBytes = 65_536;
+
+/** The layout that `agent.json` names; undefined where there is no such file, or it names none. */
+export function layoutIn(files: Files, root: string): number | undefined {
+  const read = files.readText(agentPath(root), maxBytes);
+  if (typeof read === 'string') return undefined;
+  try {
+    const layout: unknown = JSON.parse(read.text)?.layout;
+    return typeof layout === 'number' && Number.isInteger(layout) ? layout : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** True when a later version laid it out: that one may keep claims where this one would not look. */
+export function hasNewerLayout(files: Files, root: string): boolean {
+  return (layoutIn(files, root) ?? 0) > layoutVersion;
 }

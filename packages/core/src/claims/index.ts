@@ -6,7 +6,7 @@ export { defaultRestMs } from '../book/index.ts';
 export { type AddNote, addNoteText, parseAddNotes } from './addNote.ts';
 export { type AgentFile, readAgentFile, writeAgentFile } from './agentFile.ts';
 export { forget, freeAside, putBack, putBackAll, setAside } from './aside.ts';
-export { type AttachContext, attach } from './attach.ts';
+export { type AttachContext, attach, heldBy } from './attach.ts';
 export {
   type Attachment,
   attachmentName,
@@ -22,14 +22,12 @@ export {
   recordPath,
   wayToAttachment,
 } from './attachment.ts';
-export { isFull } from './capacity.ts';
 export { defaultWaitMs, type PoolWish } from './claimWish.ts';
 export { type Collected, collectGarbage } from './collect.ts';
 export { removeAttachment } from './ending.ts';
 export { checkPlain, findPlace, holdsNothing, readAgent } from './enter.ts';
 export type { HeldAddress } from './entry.ts';
 export { filesOver } from './filesOver.ts';
-export { heldBy } from './former.ts';
 export { checkHeard, isRunning } from './heard.ts';
 export { type Host, type HostRefusal, ioProblem, refuseHost } from './host.ts';
 export { keptLeft } from './kept.ts';
@@ -105,13 +103,18 @@ export {
 } from './publish.ts';
 export { type ClaimRecord, type NamespaceSight, parseRecord } from './record.ts';
 export { areRecordsComplete, completeRecords, giveUpRecords } from './records.ts';
-export { type AttachRefusal, heldAlready, type Shortage } from './refused.ts';
+export {
+  type AttachRefusal,
+  heldAlready,
+  type Shortage,
+  tryWriting,
+  unwritableText,
+} from './refused.ts';
 export { restLeft } from './resting.ts';
 export { type Swept, sweep, sweepSteps } from './sweep.ts';
-export { tryWriting, unwritableText } from './trial.ts';
 export type { FileError, FileErrorCode, FileStat, Files } from './types.ts';
 export { claimsOf, detach, takeBack, undoClaim } from './undo.ts';
-export { blockUsage, type PublishedBlock } from './usage.ts';
+export { blockUsage, isFull, type PublishedBlock } from './usage.ts';
 export {
   askForBlock,
   clearWanted,

@@ -9,6 +9,7 @@ import { contains, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
 import { isAbsent, isOccupied } from './entry.ts';
+import { keepRunning } from './lastingNames.ts';
 import {
   attachmentsPath,
   blockPath,
@@ -25,7 +26,6 @@ import { namesIn } from './namesIn.ts';
 import { formatPoolFile } from './poolFile.ts';
 import { completeRecords } from './records.ts';
 import { restLeft } from './resting.ts';
-import { keepRunning } from './runningNames.ts';
 import type { FileError, FileErrorCode, Files } from './types.ts';
 
 /**

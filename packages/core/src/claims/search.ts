@@ -5,7 +5,6 @@
 import { contains } from '../address/index.ts';
 import type { Address, Prefix } from '../address/types.ts';
 import { blockOf, candidates, searchOrder } from '../book/index.ts';
-import { isFull, type SearchArea } from './capacity.ts';
 import {
   addressName,
   areaPath,
@@ -18,6 +17,7 @@ import {
 import type { OpenPool } from './poolFile.ts';
 import { maxCandidates } from './record.ts';
 import type { FileErrorCode, Files } from './types.ts';
+import { isFull, type SearchArea } from './usage.ts';
 
 /** Names after the cursor that are tried without looking: most of them are free. */
 const blindCandidates = 8;

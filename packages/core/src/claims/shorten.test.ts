@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shorten } from './shorten.ts';
+import { shorten } from './agentFile.ts';
 
 test('a list of donors keeps its start and its command', () => {
   const answers = Array.from({ length: 40 }, (_, at) => `n${at}: is full`).join('; ');

@@ -2,13 +2,12 @@
 import { formatPrefix, prefixOf } from '../address/index.ts';
 import type { Cidr, Prefix } from '../address/types.ts';
 import { blockOf, candidates, usableCount } from '../book/index.ts';
-import { fullnessBy, type SearchArea } from './capacity.ts';
 import { addressName, blockPath, parseAddressName, poolPath, type RunPlace } from './layout.ts';
 import { readPools } from './openPools.ts';
 import { blockState } from './publish.ts';
 import { restLeft } from './resting.ts';
 import type { Files } from './types.ts';
-import { blockUsage, type PublishedBlock } from './usage.ts';
+import { blockUsage, fullnessBy, type PublishedBlock, type SearchArea } from './usage.ts';
 import type { SpaceWish } from './wanted.ts';
 
 /** One block as the run directory has it right now. */

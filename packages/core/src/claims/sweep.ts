@@ -17,6 +17,7 @@ import {
 import { removeAttachment } from './ending.ts';
 import { isAbsent, removeEmpty, removeEntry } from './entry.ts';
 import { keptLeft, sweepKept } from './kept.ts';
+import { keepRunning } from './lastingNames.ts';
 import {
   attachmentsPath,
   isClaimId,
@@ -30,7 +31,6 @@ import { listEntries, ownerOf } from './list.ts';
 import { maxPoolFileBytes, type OpenPool, parsePoolFile } from './poolFile.ts';
 import { hasAllRecords } from './records.ts';
 import { endRest, removeStrayOwner, restLeft } from './resting.ts';
-import { keepRunning } from './runningNames.ts';
 import type { Files } from './types.ts';
 
 /** What a sweep removed. */

@@ -3,7 +3,8 @@
 import { overlaps, sizeOf, subtract } from '../address/index.ts';
 import { prefixesOf } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
-import { withheldSpans } from '../book/automatic.ts';
+import { automaticIn, withheldSpans } from '../book/automatic.ts';
+import { isRestricted } from '../book/candidates.ts';
 import { blockOf, reservedReason } from '../book/index.ts';
 import type { PoolWish } from './claimWish.ts';
 import { readAgent } from './enter.ts';
@@ -13,7 +14,7 @@ import type { RunPlace } from './layout.ts';
 import { unmarkedBlocks, unmarkedText } from './marks.ts';
 import { readPools } from './openPools.ts';
 import { type OpenPool, withoutFence } from './poolFile.ts';
-import { allocatesNothing } from './restricted.ts';
+import { type Refused, refuseFor } from './refused.ts';
 import { wishId } from './wanted.ts';
 
 /** What mends a block whose links were removed. The agent finds it too, and says so until then. */
@@ -154,4 +155,18 @@ function whyExcluded(
   return isAllExcluded(withoutFence(pool), [])
     ? `pool ${name} excludes all of its addresses: change its exclude`
     : `this network excludes all addresses of pool ${name}: exclude fewer, or use another pool`;
+}
+
+// ADDs that no block can serve, because the pool is disabled or has no address for automatic allocation. They fail without waiting.
+
+/** True for a pool that is disabled, or whose ranges and static area leave nothing to allocate automatically. */
+export function allocatesNothing(pool: OpenPool): boolean {
+  return isRestricted(pool) && automaticIn(pool, pool.prefix).length === 0;
+}
+
+/** The refusal of such an ADD, or undefined. */
+export function restrictedRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
+  if (pool.isDisabled === true) return refuseFor(pool, 'no-space', `pool ${pool.name} is disabled`);
+  if (isRequested || !allocatesNothing(withoutFence(pool))) return undefined;
+  return refuseFor(pool, 'no-space', `pool ${pool.name} allocates no address automatically`);
 }

@@ -14,6 +14,5 @@ export {
   toHex,
   utf8,
 } from './bytes.ts';
-export { type Digest, fakeDigest } from './fakeDigest.ts';
-export { fakeSigner, fakeVerify } from './fakeSigner.ts';
+export { type Digest, fakeDigest, fakeSigner, fakeVerify } from './fakeSigner.ts';
 export type { MemberId, NetworkId, Signer, Verify } from './types.ts';

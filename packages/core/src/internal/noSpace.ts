@@ -1,7 +1,8 @@
 /** Waiting for a block, and the wording of a failed allocation: what the plugin and the agent share. */
+
+export { shorten } from '../claims/agentFile.ts';
 export { chainOf } from '../claims/choose.ts';
 export { Patience, type Pause } from '../claims/patience.ts';
-export { shorten } from '../claims/shorten.ts';
 export { type BlockStock, blockStock, freeForWish } from '../claims/stock.ts';
 export {
   Asker,

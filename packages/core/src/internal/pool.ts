@@ -11,14 +11,12 @@ export {
   spansOverlap,
   withoutSpans,
 } from '../address/spans.ts';
-export { automaticIn, usableBlocks, withheldSpans } from '../book/automatic.ts';
-export { rangeWarnings } from '../book/rangeWarnings.ts';
+export { automaticIn, rangeWarnings, usableBlocks, withheldSpans } from '../book/automatic.ts';
 export { addedPrefixes } from '../entries/addition.ts';
 export { Pools } from '../membership/pools.ts';
 export { fittedBlockLength, largeBlockLength } from '../pool/blockSize.ts';
-export { namesBlock } from '../pool/poolSpec.ts';
+export { fixedKeys, namesBlock } from '../pool/poolSpec.ts';
 export { withLiftableExclusions } from '../pool/properties.ts';
-export { fixedKeys } from '../pool/propertySpec.ts';
 export {
   checkLengths,
   findSetting,

@@ -1,10 +1,11 @@
 // Which records gave away the same addresses out of one predecessor. What a predecessor's followers
 // claim is only listed once two of them may overlap: honest owners never pay for it.
-import { comparePrefix, formatPrefix } from '../address/index.ts';
+import { comparePrefix, formatPrefix, mergePrefixes, sizeOf } from '../address/index.ts';
+import type { MemberId } from '../crypto/types.ts';
 import { ClaimList, type Overlap } from './claimList.ts';
-import { type Claim, takenBy } from './lineage.ts';
+import { type Claim, claimsOf, takenBy } from './lineage.ts';
 import type { RecordState } from './partition.ts';
-import type { Dispute } from './types.ts';
+import type { Contender, Dispute } from './types.ts';
 
 /** Two followers of one record that claim the same addresses. */
 interface Fork extends Overlap<RecordState> {
@@ -92,4 +93,47 @@ function compareForks(a: Fork, b: Fork): number {
 export function compareText(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;
+}
+
+// Who may have the addresses that somebody gave away more than once.
+
+/**
+ * All records that came from a giver, at whatever distance, and still give addresses to their owner, on each branch.
+ * `records`: those in force, predecessors first.
+ */
+export function contendersOf(
+  records: readonly RecordState[],
+  givers: ReadonlySet<MemberId>,
+  distrusted: ReadonlySet<MemberId>,
+): readonly Contender[] {
+  const given = new Map<RecordState, number>();
+  const found: Contender[] = [];
+  for (const record of records) {
+    if (record.fallen) continue;
+    const parents = claimsOf(record).map(({ parent }) => parent);
+    if (!parents.some((each) => given.has(each) || givers.has(each.owner.member))) continue;
+    const before = parents.map((each) => {
+      return (given.get(each) ?? 0) + (distrusted.has(each.owner.member) ? 1 : 0);
+    });
+    const byDistrusted = Math.max(...before);
+    given.set(record, byDistrusted);
+    if (hasLeft(record)) found.push(contenderOf(record, byDistrusted));
+  }
+  return found;
+}
+
+/** True while nobody has some of its addresses by a later record. */
+function hasLeft(record: RecordState): boolean {
+  const taken = record.followers
+    .filter((each) => each.standing === 'active' && !each.fallen)
+    .flatMap((each) => takenBy(each, record))
+    .map(({ region }) => region);
+  const size = mergePrefixes(taken).reduce((sum, each) => sum + sizeOf(each), 0n);
+  return size < sizeOf(record.prefix);
+}
+
+function contenderOf(record: RecordState, byDistrusted: number): Contender {
+  const { id, partition, prefix, owner, kind } = record;
+  const place = { pool: partition.pool, prefix: formatPrefix(prefix) };
+  return { record: id, ...place, owner: owner.member, kind, byDistrusted };
 }

@@ -6,7 +6,6 @@ import type { Prefix } from '../address/types.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { RecordId, RecordKind } from '../entries/types.ts';
 import { appended } from '../shortLists.ts';
-import { bitAt, wordsOf } from './bits.ts';
 import type { ClaimList } from './claimList.ts';
 
 /** A node of the tree. A leaf has no children; `top` is the record that owns it, if any does. */
@@ -186,4 +185,24 @@ export function lead(waiters: readonly RecordState[], predecessor: RecordState):
     follow(waiter, predecessor);
     waiter.missing -= 1;
   }
+}
+
+// The bits of a prefix, one by one, as the tree of a partition goes down along them.
+
+/** The value as 32-bit words, high word first: cheaper to take bits from than a bigint. */
+export function wordsOf(prefix: Prefix): readonly number[] {
+  const { family, value } = prefix;
+  if (family === 4) return [Number(value)];
+  const high = value >> 64n;
+  return [
+    Number(high >> 32n),
+    Number(high & 0xffff_ffffn),
+    Number((value >> 32n) & 0xffff_ffffn),
+    Number(value & 0xffff_ffffn),
+  ];
+}
+
+/** The bit at this place, the highest being 0. */
+export function bitAt(words: readonly number[], place: number): number {
+  return ((words[place >>> 5] as number) >>> (31 - (place & 31))) & 1;
 }

@@ -5,8 +5,15 @@
 // owner. Where there was a fork before, the dispute stays for ever.
 import { bitsOf, sizeOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
-import { bitAt, wordsOf } from './bits.ts';
-import { beats, newLeaf, type Partition, type PieceNode, type RecordState } from './partition.ts';
+import {
+  beats,
+  bitAt,
+  newLeaf,
+  type Partition,
+  type PieceNode,
+  type RecordState,
+  wordsOf,
+} from './partition.ts';
 
 export class Placement {
   /** Where the owner, the record or the dispute changed. */

@@ -4,8 +4,10 @@
 //
 // Rulings alone take something back. They are rare: the map is made anew when somebody looks next.
 
+import { encode } from 'cborg';
 import {
   type Cidr,
+  comparePrefix,
   covers,
   formatPrefix,
   overlaps,
@@ -16,16 +18,13 @@ import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { additionIn } from '../entries/addition.ts';
 import type { RecordBody, RecordId, RecordKind, SignedRecord } from '../entries/types.ts';
 import { Changes, ownershipOf } from './changes.ts';
-import { contendersOf } from './contenders.ts';
-import { Equivocations, equivocates } from './equivocations.ts';
+import { compareText, contendersOf, Equivocations, equivocates } from './equivocations.ts';
 import { claimsOf, comesFrom } from './lineage.ts';
-import { piecesOf } from './owned.ts';
-import type { RecordState } from './partition.ts';
+import type { Owner, RecordState } from './partition.ts';
 import { Placement } from './placement.ts';
 import { Partitions } from './pools.ts';
 import { type Certified, Records } from './records.ts';
-import { inLineage, restart, standingOf } from './restart.ts';
-import { Standing } from './standing.ts';
+import { inLineage, restart, Standing, standingOf } from './standing.ts';
 import type {
   Added,
   BaseRecord,
@@ -37,7 +36,27 @@ import type {
   ViewBase,
   ViewChange,
 } from './types.ts';
-import { viewBytes } from './viewBytes.ts';
+
+// Canonical bytes of a view: what two replicas with the same records must agree on, byte for byte.
+
+const tag = 'hedgerow/view/1';
+
+type Readable = Pick<OwnershipView, 'pools' | 'pieces' | 'disputes'>;
+
+/** CBOR (RFC 8949) of the pools in order of names, their pieces in address order, and all disputes. */
+function viewBytes(network: NetworkId, view: Readable): Uint8Array {
+  const pools = view.pools.map((pool) => {
+    const pieces = Array.from(view.pieces(pool), (piece) => {
+      const { prefix, version, owner, record, disputed } = piece;
+      return [prefix, version, owner, record, disputed];
+    });
+    return [pool, pieces];
+  });
+  const disputes = view.disputes().map(({ pool, prefix, records, signer }) => {
+    return [pool, prefix, records, signer];
+  });
+  return encode([tag, network, pools, disputes]);
+}
 
 /** What a view of one network begins with. */
 export interface ViewOptions {
@@ -302,5 +321,25 @@ class View implements OwnershipView {
       if (placement.suspicious) suspects.add(parent);
     }
     changes.disputed(this.equivocations.note(state, claims, suspects));
+  }
+}
+
+// The pieces of one owner, found from the records that give it something: it does not look at the pieces
+// of others, except between its own where it gave parts of a record away.
+
+/** In order of pools and addresses. */
+function* piecesOf(owner: Owner): Generator<Ownership, void> {
+  const records = [...owner.live].sort(
+    (a, b) => compareText(a.partition.pool, b.partition.pool) || comparePrefix(a.prefix, b.prefix),
+  );
+  let around: RecordState | undefined;
+  for (const record of records) {
+    const { partition, prefix } = record;
+    const seen = around?.partition === partition && covers(around.prefix, prefix);
+    if (seen) continue;
+    around = record;
+    for (const piece of partition.piecesWithin(prefix)) {
+      if (piece.node.top?.owner === owner) yield ownershipOf(partition.pool, piece);
+    }
   }
 }

@@ -4,8 +4,7 @@
  */
 export { durationText, parseDuration } from './duration.ts';
 export { checkPools, type PoolRefusal, poolWarnings } from './pool.ts';
-export { parsePoolSpec } from './poolSpec.ts';
+export { parsePoolSpec, parseProperties, propertyKeys } from './poolSpec.ts';
 export { ownable, withProperties } from './properties.ts';
-export { parseProperties, propertyKeys } from './propertySpec.ts';
 export type { Pool, Properties, PropertyName } from './types.ts';
 export { defaultWatermarks, highestWatermarks } from './watermarks.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { rangeWarnings } from '../book/rangeWarnings.ts';
+import { rangeWarnings } from '../book/automatic.ts';
 import { must } from '../result.ts';
 import { parseNewPools, parsePoolSpec } from './poolSpec.ts';
 

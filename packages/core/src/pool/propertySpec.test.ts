@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { must } from '../result.ts';
-import { parseProperties } from './propertySpec.ts';
+import { parseProperties } from './poolSpec.ts';
 import type { Pool, Properties } from './types.ts';
 
 const lan: Pool = {

@@ -2,9 +2,8 @@ import { expect, test } from 'vitest';
 import { formatPrefix } from '../address/index.ts';
 import { must } from '../result.ts';
 import { checkPool } from './pool.ts';
-import { namesBlock, parsePoolSpec } from './poolSpec.ts';
+import { namesBlock, parsePoolSpec, parseProperties } from './poolSpec.ts';
 import { ownable, withLiftableExclusions } from './properties.ts';
-import { parseProperties } from './propertySpec.ts';
 import type { Pool } from './types.ts';
 
 const poolOf = (text: string): Pool => must(parsePoolSpec(`lan=${text}`));

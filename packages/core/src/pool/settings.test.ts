@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { must } from '../result.ts';
 import { checkPool } from './pool.ts';
-import { parsePoolSpec } from './poolSpec.ts';
-import { parseProperties } from './propertySpec.ts';
+import { parsePoolSpec, parseProperties } from './poolSpec.ts';
 
 const pool = must(parsePoolSpec('p=10.0.0.0/16'));
 const refusal = (message: string) => ({ error: { message: expect.stringContaining(message) } });

@@ -7,12 +7,22 @@
  * needs a feature level that no release has.
  */
 import * as z from 'zod';
-import { formatAddress, type Prefix, parseAddress, parseCidr, quote } from '../address/index.ts';
+import {
+  bitsOf,
+  contains,
+  formatAddress,
+  formatPrefix,
+  lastAddress,
+  type Prefix,
+  parseAddress,
+  parseCidr,
+  quote,
+  specialRange,
+} from '../address/index.ts';
 import { ok, type Result, refuse } from '../result.ts';
 import { maxRestMs, maxStickyMs } from './bounds.ts';
 import { durationText, parseDuration } from './duration.ts';
 import { editExclusions, exclusionsProblem, maxExcluded, parseExclusions } from './exclusions.ts';
-import { gatewayProblem } from './gateway.ts';
 import { editRanges, isCanonicalRange, maxRanges, parseRanges, rangesProblem } from './ranges.ts';
 import type { Pool, PropertyName } from './types.ts';
 import { defaultWatermarks, highestWatermarks, reserveProblem } from './watermarks.ts';
@@ -283,4 +293,31 @@ function duration(key: string, noun: string, mostMs: number): Numeric {
 /** Adds a check that runs once the value is within its bounds. */
 function also(row: Numeric, problem: Numeric['problem']): Numeric {
   return { ...row, problem: (...args) => row.problem(...args) ?? problem(...args) };
+}
+
+// Which gateways a pool can have.
+
+/** Why this pool cannot have this gateway, or undefined. */
+function gatewayProblem(gateway: string, prefix: Prefix, { subnet }: Pool): string | undefined {
+  if (gateway === 'none') return undefined;
+  const parsed = parseAddress(gateway);
+  if (!parsed.ok) return `gateway: ${parsed.error.message}`;
+  const address = parsed.value;
+  const text = formatAddress(address);
+  if (text !== gateway) return `gateway must be in canonical form: ${text}`;
+  if (subnet === 'block') {
+    return 'with subnet=block each block has a gateway of its own; remove gateway, or use subnet=pool';
+  }
+  const { family, length } = prefix;
+  const alone = { ...address, length: bitsOf(address.family) };
+  if (family === 6 && specialRange(alone)?.meaning === 'link-local') return undefined;
+  if (address.family !== family || !contains(prefix, address)) {
+    const meaning = `containers see ${formatPrefix(prefix)} as their network and could not reach it`;
+    return `gateway ${text} is outside the pool: ${meaning}; make the pool cover the whole network, and exclude the addresses of other hosts`;
+  }
+  const isEnd = address.value === prefix.value || address.value === lastAddress(prefix).value;
+  if (family === 4 && length < 31 && isEnd) {
+    return `gateway ${text} is the network or broadcast address; use the address of the router`;
+  }
+  return undefined;
 }

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { must } from '../result.ts';
-import { parsePoolSpec } from './poolSpec.ts';
-import { parseProperties } from './propertySpec.ts';
+import { parsePoolSpec, parseProperties } from './poolSpec.ts';
 
 const lan = 'lan=192.0.2.0/24,block=28';
 

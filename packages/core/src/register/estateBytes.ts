@@ -5,7 +5,7 @@
  */
 import { encode } from 'cborg';
 import type { Estate, Holding } from '../estate/types.ts';
-import { once } from './once.ts';
+import { once } from '../memoized.ts';
 
 const estateTag: Uint8Array = encode('hedgerow/estate/1');
 

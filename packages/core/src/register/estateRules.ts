@@ -12,10 +12,10 @@ import type { RecordId } from '../entries/types.ts';
 import { applyChange } from '../estate/change.ts';
 import type { Change } from '../estate/changes.ts';
 import type { Estate, GuardianSet } from '../estate/types.ts';
+import { once } from '../memoized.ts';
 import type { Cell, Digest, Rules, Statement } from './cell.ts';
 import { estateBytes } from './estateBytes.ts';
 import { merkleRoot } from './merkle.ts';
-import { once } from './once.ts';
 import { guardianKey } from './quorum.ts';
 import type { Ballot } from './types.ts';
 

@@ -7,7 +7,7 @@
 import { sha256Hex, utf8 } from '../crypto/bytes.ts';
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian } from '../estate/types.ts';
-import { once } from './once.ts';
+import { once } from '../memoized.ts';
 import { guardianKey } from './quorum.ts';
 
 /** A member that may become a guardian. */

@@ -44,7 +44,6 @@ export {
   isCertified,
   vouchesFor,
 } from './certificate.ts';
-export { isEquivocation } from './equivocation.ts';
 export {
   digestOfHead,
   estateRules,
@@ -54,7 +53,7 @@ export {
   vouchedRecords,
 } from './estateRules.ts';
 export { type Candidate, chooseGuardians, manyZones } from './guardians.ts';
-export type { AcceptorRecord } from './judgement.ts';
+export { type AcceptorRecord, isEquivocation } from './judgement.ts';
 export { isOnPath, type MerklePath, merklePath, merklePaths, merkleRoot } from './merkle.ts';
 export type {
   Accepted,

@@ -22,11 +22,11 @@ import {
 } from './ballot.ts';
 import { type Rules, seededCell, successor } from './cell.ts';
 import { promised } from './choice.ts';
-import { isEquivocation } from './equivocation.ts';
 import { grounded } from './grounds.ts';
 import {
   type AcceptorRecord,
   about,
+  isEquivocation,
   type Judgement,
   proposalOf,
   refused,

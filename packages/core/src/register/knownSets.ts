@@ -8,10 +8,10 @@
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
+import { once } from '../memoized.ts';
 import { sharedText } from '../sharedText.ts';
 import { inserted } from '../shortLists.ts';
 import { compareTexts } from './ballot.ts';
-import { once } from './once.ts';
 import { guardianKey, newSetText } from './quorum.ts';
 
 /** What is known of one owner. */

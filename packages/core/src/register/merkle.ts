@@ -3,7 +3,7 @@
  * prefixes), so that one id can be shown to be in a list that is not shown.
  */
 import { concat, fromHex, sha256Hex, utf8 } from '../crypto/bytes.ts';
-import { once } from './once.ts';
+import { once } from '../memoized.ts';
 
 const leafPrefix = Uint8Array.of(0);
 const nodePrefix = Uint8Array.of(1);

@@ -2,7 +2,7 @@
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../estate/types.ts';
-import { once } from './once.ts';
+import { once } from '../memoized.ts';
 
 /**
  * Guardians that decide together: a majority. 1 of 1, 2 of 3, 3 of 4, 4 of 6. With N guardians and quorum Q

@@ -2,7 +2,7 @@
 import type { Guardian } from '../estate/types.ts';
 import { believable, sameBallot } from './ballot.ts';
 import type { Rules } from './cell.ts';
-import { isEquivocation } from './equivocation.ts';
+import { isEquivocation } from './judgement.ts';
 import type { Answer, Equivocation } from './messages.ts';
 import type { ProposerEffect, ProposerState, ProposerStep } from './proposerState.ts';
 import { guardianKey, isGuardian, quorumOf } from './quorum.ts';

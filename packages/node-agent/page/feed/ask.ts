@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks';
 /** Asks the agent that the page came from. */
 
 /** The answer of `GET path`, or undefined when there is none: the agent is gone, or refused. */
@@ -8,4 +9,27 @@ export async function ask<T>(path: string): Promise<T | undefined> {
   } catch {
     return undefined;
   }
+}
+
+// An answer of the agent as a part of the page.
+
+/** Who walks over the map by keys passes many places: only where somebody stays is asked. */
+const pauseMs = 120;
+
+/** The answer of `GET path`, undefined until it is there; `when` makes it ask again. Asks nothing without a path. */
+export function useAnswer<T>(path: string | undefined, when: unknown): T | undefined {
+  const [answer, setAnswer] = useState<{ readonly path: string; readonly value: T | undefined }>();
+  useEffect(() => {
+    if (path === undefined) return;
+    let isWanted = true;
+    const timer = setTimeout(async () => {
+      const value = await ask<T>(path);
+      if (isWanted) setAnswer({ path, value });
+    }, pauseMs);
+    return () => {
+      isWanted = false;
+      clearTimeout(timer);
+    };
+  }, [path, when]);
+  return answer !== undefined && answer.path === path ? answer.value : undefined;
 }

@@ -1,6 +1,6 @@
 /** Who has addresses in a block of this node, or one address of it. */
 import type { AddressDetail, BlockReport } from '../../src/contract/addresses.ts';
-import { useAnswer } from '../feed/useAnswer.ts';
+import { useAnswer } from '../feed/ask.ts';
 import type { Block } from '../map/scene.ts';
 
 interface Props {

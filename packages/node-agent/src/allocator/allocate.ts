@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import type { Prefix } from '@hedgerow/core/address';
+import type { Address, Prefix } from '@hedgerow/core/address';
 import { checkRequested, parseExcluded } from '@hedgerow/core/book';
 import {
   type Attachment,
@@ -37,7 +37,6 @@ import {
 } from '@hedgerow/core/internal/noSpace';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
 import { answers } from '../support/sockets.ts';
-import { type EarlierChoices, withEarlierChoice } from './earlier.ts';
 import {
   allocationOf,
   attachmentOf,
@@ -301,4 +300,25 @@ async function whyNot(
     default:
       return refuse(code, refused.advice === undefined ? message : `${message}: ${refused.advice}`);
   }
+}
+
+// The addresses that an attempt had chosen when it had to wait for a later pool. The plugin holds them while it sleeps. A program
+// releases them between attempts, and would wait for them again, so the next attempt requests them.
+
+/** By the name of the pool. */
+type EarlierChoices = Map<string, Address>;
+
+/** The wish with the earlier choice of its pool or a fallback as the requested address, unless the caller requests one. */
+function withEarlierChoice(wish: PoolWish, earlier: EarlierChoices): PoolWish {
+  const { fallbacks = [] } = wish;
+  const chain = [wish, ...fallbacks];
+  if (chain.some(({ requested }) => requested !== undefined)) {
+    for (const { pool } of chain) earlier.delete(pool.name);
+    return wish;
+  }
+  const request = (each: PoolWish): PoolWish => {
+    const requested = earlier.get(each.pool.name);
+    return requested === undefined ? each : { ...each, requested };
+  };
+  return { ...request(wish), fallbacks: fallbacks.map(request) };
 }

@@ -1,12 +1,22 @@
 /** The allocator: one name in the run directory of a machine. */
 import { checkOptions, ok, type Refusal, type Result } from '@hedgerow/core';
-import { checkNetworkName, defaultRunDir } from '@hedgerow/core/claims';
+import { formatPrefix } from '@hedgerow/core/address';
+import { blockOf } from '@hedgerow/core/book';
+import {
+  askForBlock,
+  blockState,
+  checkNetworkName,
+  defaultRunDir,
+  type PoolWish,
+  type RunPlace,
+  renewWishMs,
+} from '@hedgerow/core/claims';
 import type { Allocator, AllocatorOptions } from '../contract/allocator.ts';
 import { checkAbsolute } from '../support/absolute.ts';
 import { allocate } from './allocate.ts';
-import { holderOf, list, poolInfos, probe, release } from './held.ts';
-import { nodeHost } from './host.ts';
-import { prepare } from './prepare.ts';
+import { type Ground, nodeHost } from './ground.ts';
+import { holderOf, list, locate, poolInfos, probe, release } from './held.ts';
+import { createAsker, sleepOn } from './ticket.ts';
 
 /**
  * Creates an allocator. It holds no resources and reads the run directory on each call, so the directory need not exist yet. Codes:
@@ -37,4 +47,56 @@ export function openAllocator(
     prepare: (addresses) => prepare(ground, addresses),
     pools: () => poolInfos(ground),
   });
+}
+
+// Has blocks of certain addresses opened on this machine before anybody claims these.
+
+/** A block that is not open here yet. */
+interface Missing {
+  readonly place: RunPlace;
+  readonly wish: PoolWish;
+  readonly isOpen: () => boolean;
+  readonly ask: () => unknown;
+}
+
+/** So long after the last one that came nothing more is to be expected. Milliseconds. */
+const patienceMs = 2_000;
+
+/** See `Allocator.prepare`. */
+async function prepare(ground: Ground, addresses: readonly string[]): Promise<void> {
+  const { files } = ground.host;
+  const missing = new Map<string, Missing>();
+  for (const text of addresses) {
+    const found = locate(ground, text);
+    if (!found.ok) continue;
+    const { place, pool, address } = found.value;
+    const block = blockOf(pool, address);
+    missing.set(`${pool.name} ${formatPrefix(block)}`, {
+      place,
+      wish: { pool, excluded: [], requested: address },
+      isOpen: () => blockState(files, place, pool.name, block) === 'open',
+      ask: () => askForBlock(files, place, pool.name, { requested: address }),
+    });
+  }
+  const asker = createAsker(files);
+  const sinceMs = ground.host.wallMs();
+  let cameAtMs = performance.now();
+  let askAtMs = cameAtMs;
+  while (missing.size > 0 && performance.now() - cameAtMs < patienceMs) {
+    const nowMs = performance.now();
+    for (const [key, { isOpen }] of missing) {
+      if (!isOpen()) continue;
+      missing.delete(key);
+      cameAtMs = nowMs;
+    }
+    if (nowMs >= askAtMs) {
+      for (const { ask } of missing.values()) ask();
+      askAtMs = nowMs + renewWishMs;
+    }
+    const [next] = missing.values();
+    if (next === undefined) break;
+    const { ticket, dueInMs } = asker.ask(next.place, next.wish, sinceMs);
+    await sleepOn(ticket, Math.min(dueInMs, askAtMs - nowMs));
+  }
+  asker.end();
 }

@@ -1,4 +1,6 @@
 /** The run directory that an allocator works on: entered anew for each call, since agents, boots and operators change it. */
+
+import { geteuid } from 'node:process';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
 import { ipEntry } from '@hedgerow/core/book';
@@ -15,6 +17,8 @@ import {
 } from '@hedgerow/core/claims';
 import { withoutFence } from '@hedgerow/core/internal/fencedPool';
 import type { Allocation, AllocationRefusal, AttachmentId } from '../contract/allocator.ts';
+import { nodeFiles } from '../rundir/nodeFiles.ts';
+import { readBootId, readUptimeSeconds } from '../rundir/prepareRoot.ts';
 
 /** Where to look, and under which name. */
 export interface Ground {
@@ -66,3 +70,17 @@ export function allocationOf(pool: OpenPool, address: Parameters<typeof ipEntry>
   const { address: cidr, gateway } = ipEntry(pool, address);
   return { address: formatAddress(address), cidr, gateway, pool: pool.name };
 }
+
+// This machine, as whoever claims addresses needs it.
+
+/** Where there is no user id nobody else can have written the run directory either. */
+const noUser = -1;
+
+/** Files and clocks of Node. */
+export const nodeHost: Host = {
+  files: nodeFiles,
+  wallMs: Date.now,
+  uptimeSeconds: readUptimeSeconds,
+  uid: () => geteuid?.() ?? noUser,
+  bootId: readBootId,
+};

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { ok, type Result } from '@hedgerow/core';
 import type { AgentHandle } from './handle.ts';
 import { endpointOf, listenOn } from './listen.ts';
-import type { Metrics } from './metrics/metrics.ts';
+import type { Metrics } from './metrics.ts';
 import type { ApiServer } from './server.ts';
 
 /**

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { Socket } from 'node:net';
 import { issueText, ok, type Result } from '@hedgerow/core';
-import { jsonInTurns } from '../support/jsonInTurns.ts';
+import { jsonInTurns } from '../support/turns.ts';
 import { type AgentHandle, apiSocketPath } from './handle.ts';
 import { addJournalStream } from './journal.ts';
 import { openApi } from './openApi.ts';

@@ -3,7 +3,7 @@
  * what went wrong: `{ "code", "message" }`. The exit code says which of the two it is.
  */
 import { ok, type Refusal, type Result } from '@hedgerow/core';
-import { printable } from '../support/printable.ts';
+import { printable } from '../support/text.ts';
 import type { CommandContext } from './commands/types.ts';
 import { truthOf } from './config/index.ts';
 import { exitCodeOf } from './exitCodes.ts';

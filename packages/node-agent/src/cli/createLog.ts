@@ -5,7 +5,7 @@
 import { isatty } from 'node:tty';
 import pino from 'pino';
 import type { Log } from '../agent/index.ts';
-import { printableText } from '../support/printable.ts';
+import { printableText } from '../support/text.ts';
 import type { LogLevel } from './config/index.ts';
 import { sayOn } from './sayOn.ts';
 import { entryText } from './text/entryText.ts';

@@ -1,7 +1,7 @@
 /** The command line: finds the command, runs it, and turns what came of it into an exit code: see `exitCodes`. */
 import { type Command, CommanderError } from 'commander';
 import { checkAgentVersion } from '../api/index.ts';
-import { printableText } from '../support/printable.ts';
+import { printableText } from '../support/text.ts';
 import { complain, wantsJson } from './answer.ts';
 import type { CommandSpec } from './commands/types.ts';
 import { exitCodes } from './exitCodes.ts';

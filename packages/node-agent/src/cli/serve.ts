@@ -36,7 +36,7 @@ export async function serve(
 
 async function serveNumbers(endpoint: string, running: Agent): Promise<Result<Closable>> {
   const { startHealth } = await import('../api/health.ts');
-  const { createMetrics } = await import('../api/metrics/metrics.ts');
+  const { createMetrics } = await import('../api/metrics.ts');
   const metrics = createMetrics(running, version);
   const health = await startHealth(endpoint, running, metrics);
   if (!health.ok) {

@@ -1,6 +1,6 @@
 /** Keeps every block where it was last asked to be, looking again once per poll until it is there. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Cidr, formatPrefix } from '@hedgerow/core/address';
+import { type Cidr, formatPrefix, prefixOf } from '@hedgerow/core/address';
 import {
   type Area,
   blockUsage,
@@ -8,6 +8,7 @@ import {
   listPools,
   type PublishedBlock,
   poolPath,
+  undrainBlock,
 } from '@hedgerow/core/claims';
 import type { BlockUsage, Input } from '@hedgerow/core/cluster';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
@@ -16,7 +17,11 @@ import {
   type BlockOutcome,
   type BlockRef,
   closeStep,
+  failed,
+  isWhole,
+  noted,
   publishStep,
+  stateOf,
   withdrawStep,
 } from './blocks.ts';
 import {
@@ -27,7 +32,6 @@ import {
   isUsedBy,
   staysBorrowed,
 } from './handover.ts';
-import { reopenStep } from './reopen.ts';
 
 /** What became of blocks. */
 export type KeeperEvent =
@@ -270,4 +274,20 @@ function unreadable(path: string, error: FileErrorCode): Result<never> {
     'run-directory',
     `Cannot read ${path}: ${error}, ${meaning}. Repair that directory.`,
   );
+}
+
+// How a block comes back that was closed while its addresses were disputed.
+
+/**
+ * Puts a block back that was closed, with the addresses that it has. Undefined where there is none to put back. Noted first: killed
+ * between the two, a start finds an open block in the wrong place, and lets it leave in good order.
+ */
+function reopenStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
+  const { files, place, notes } = context;
+  const isBack = stateOf(context, block) === 'draining' && isWhole(context, block);
+  if (!isBack || notes.get(block.pool, block.prefix) === 'removed') return undefined;
+  const unwritten = noted(context, block, 'open');
+  if (unwritten !== undefined) return unwritten;
+  const moved = undrainBlock(files, place, block.pool, prefixOf(block.prefix));
+  return moved === undefined ? { kind: 'published' } : failed('open the block again', moved);
 }

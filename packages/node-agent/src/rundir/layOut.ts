@@ -2,6 +2,8 @@
  * What plugins expect of the run directory beside blocks: the root and each pool's directories and file.
  * It may be laid out again when somebody wiped it; blocks never come back that way.
  */
+
+import { isDeepStrictEqual } from 'node:util';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import {
   attachmentsPath,
@@ -16,9 +18,11 @@ import {
   type RunPlace,
   wantedPath,
 } from '@hedgerow/core/claims';
-import { ticketsPath } from '@hedgerow/core/internal/noSpace';
+import { type FoundWish, ticketsPath } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
+import type { BlockContext } from './blocks.ts';
 import { prepareRoot } from './prepareRoot.ts';
+import { type WantedWatch, watchWanted } from './wantedWatch.ts';
 
 /** Where, and for which pools. */
 export interface Layout {
@@ -76,9 +80,56 @@ function otherLayout(files: Files, place: RunPlace): string | undefined {
 }
 
 /** False when something of it is gone. */
-export function isLaidOut({ files, place, pools }: Layout): boolean {
+function isLaidOut({ files, place, pools }: Layout): boolean {
   const paths = pools.map((pool) => poolFilePath(place, pool.name));
   return [wantedPath(place), ticketsPath(place), attachmentsPath(place), ...paths].every(
     (path) => files.lstat(path) !== 'ENOENT',
   );
+}
+
+// Keeps what plugins expect of the run directory there, and true: pools as they are now, and a place for their wishes.
+
+/** The watch over wishes, and what may change of pools. */
+interface LaidOut extends WantedWatch {
+  /** See `RunDirectory.setPools`. */
+  setPools(pools: readonly Pool[]): boolean;
+}
+
+/**
+ * Who wipes the directory takes more than blocks: the rest comes back, for plugins to read what is wrong. What could not be
+ * written is tried again at each look.
+ */
+export function keepLaidOut(
+  first: Layout,
+  { poolRests }: BlockContext,
+  waiters: { look(wishes: readonly FoundWish[]): void; wakeAll(): void },
+  onNames?: () => void,
+): LaidOut {
+  let layout = first;
+  let isWritten = true;
+  const noteRests = (): void => {
+    for (const { name, restMs = layout.restMs } of layout.pools) poolRests.set(name, restMs);
+  };
+  const start = (): WantedWatch =>
+    watchWanted(layout.files, layout.place, (wishes) => waiters.look(wishes), onNames);
+  noteRests();
+  let watch = start();
+  return {
+    look() {
+      if (!isWritten) isWritten = layOut(layout).ok;
+      if (isLaidOut(layout)) return watch.look();
+      if (!layOut(layout).ok) return;
+      watch.stop();
+      watch = start();
+    },
+    setPools(pools) {
+      if (isDeepStrictEqual(pools, layout.pools) && isWritten) return true;
+      layout = { ...layout, pools };
+      noteRests();
+      isWritten = layOut(layout).ok;
+      waiters.wakeAll();
+      return isWritten;
+    },
+    stop: () => watch.stop(),
+  };
 }

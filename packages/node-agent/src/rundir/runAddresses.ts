@@ -1,18 +1,31 @@
 /** What the run directory knows of single addresses, and what an operator may do with them. */
 import type { Result } from '@hedgerow/core';
 import {
+  bitsOf,
+  compareAddress,
+  formatAddress,
+  formatPrefix,
+  type Prefix,
+} from '@hedgerow/core/address';
+import {
+  type Area,
+  areaPath,
+  blockPath,
   type Files,
   holderAt,
+  namesIn,
   type OwnerHint,
+  parseBlockName,
+  podOf,
+  poolsPath,
   type RunPlace,
   writeOwners,
 } from '@hedgerow/core/claims';
+import { areas, parseAddressName } from '@hedgerow/core/internal/scans';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
 import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
-import { atOnce, inTurns } from '../support/turns.ts';
-import { type AddressFilter, addressSteps } from './addresses.ts';
+import { atOnce, eachInTurns, inTurns, type Steps } from '../support/turns.ts';
 import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
-import { podUseOf } from './podUse.ts';
 
 /** Questions about addresses, and the one thing that changes them. */
 export interface RunAddresses {
@@ -52,4 +65,74 @@ export function createRunAddresses(
       writeOwners(files, place, pool, owners);
     },
   };
+}
+
+// Lists the addresses that attachments hold on this node. An address that is held throughout a listing appears exactly once, even if
+// its block is closed or reopened between two steps. Only the agent moves blocks, so none moves within a step.
+
+/** Asked about each block, and then about each address of an accepted block, as a prefix of full length. The rest is not read. */
+type AddressFilter = (pool: string, prefix: Prefix) => boolean;
+
+interface PoolBlock {
+  readonly pool: string;
+  readonly block: Prefix;
+}
+
+/** The held addresses in address order. What cannot be read is left out. */
+function* addressSteps(
+  files: Files,
+  place: RunPlace,
+  accepts: AddressFilter = () => true,
+): Steps<readonly AddressReport[]> {
+  const reports: AddressReport[] = [];
+  for (const { pool, block } of blocksOf(files, place)) {
+    if (!accepts(pool, block)) continue;
+    const names = namesInAreas(files, (area) => blockPath(place, pool, area, block));
+    const addresses = names.flatMap((name) => parseAddressName(name) ?? []).sort(compareAddress);
+    const blockText = formatPrefix(block);
+    yield;
+    for (const address of addresses) {
+      if (!accepts(pool, { ...address, length: bitsOf(address.family) })) continue;
+      yield;
+      const owner = holderAt(files, place, { pool, block, address })?.attachment;
+      if (owner === undefined) continue;
+      const pod = podOf(files, place, owner);
+      reports.push({
+        address: formatAddress(address),
+        pool,
+        block: blockText,
+        network: owner.network,
+        container: owner.containerId,
+        interface: owner.ifname,
+        ...(pod === undefined ? {} : { pod }),
+      });
+    }
+  }
+  return reports;
+}
+
+function blocksOf(files: Files, place: RunPlace): readonly PoolBlock[] {
+  const all = namesIn(files, poolsPath(place)).flatMap((pool) =>
+    namesInAreas(files, (area) => areaPath(place, pool, area))
+      .flatMap((name) => parseBlockName(name) ?? [])
+      .map((block) => ({ pool, block })),
+  );
+  return all.sort((a, b) => compareAddress(a.block, b.block));
+}
+
+function namesInAreas(files: Files, pathIn: (area: Area) => string): readonly string[] {
+  return [...new Set(areas.flatMap((area) => namesIn(files, pathIn(area))))];
+}
+
+// How many addresses pods hold, for metrics: only what changed since the last question is read again.
+
+/** Answers of containers whose runtime told a name; the others have none to be counted by. */
+async function podUseOf(list: ClaimList): Promise<readonly PodUse[]> {
+  const uses = new Map<string, PodUse>();
+  await eachInTurns(await list(), ({ pod, pool }) => {
+    if (pod === undefined) return;
+    const key = `${pool} ${pod}`;
+    uses.set(key, { pod, pool, addresses: (uses.get(key)?.addresses ?? 0) + 1 });
+  });
+  return [...uses.values()];
 }

@@ -5,13 +5,20 @@
  */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Cidr, prefixOf } from '@hedgerow/core/address';
-import { defaultRestMs, type Files, runPlace } from '@hedgerow/core/claims';
+import {
+  areRecordsComplete,
+  defaultRestMs,
+  type Files,
+  runPlace,
+  unwritableText,
+} from '@hedgerow/core/claims';
 import { type BlockUsage, type Input, usageEveryMs } from '@hedgerow/core/cluster';
-import type { Diagnostic } from '@hedgerow/core/internal/diagnostics';
+import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { Pool } from '@hedgerow/core/pool';
 import type { GcReport } from '../contract/addresses.ts';
 import { addressesSeen, machineNamespaces, type Namespaces } from '../host/leaks/index.ts';
+import { oncePerTurn } from '../support/turns.ts';
 import { type NoteStore, readBlockNotes } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
 import {
@@ -21,13 +28,10 @@ import {
   type Readiness,
 } from './heartbeat.ts';
 import { type BlockKeeper, createBlockKeeper, type KeeperEvent } from './keeper.ts';
-import { keepLaidOut } from './keepLaidOut.ts';
-import { type Layout, layOut } from './layOut.ts';
+import { keepLaidOut, type Layout, layOut } from './layOut.ts';
 import { createLoss, type Loss, type LossOptions } from './loss.ts';
 import { removeOldBoots } from './oldBoots.ts';
-import { oncePerTurn } from './oncePerTurn.ts';
-import { readBootId, readUptimeSeconds } from './prepareRoot.ts';
-import { fileProblems, troubleTeller } from './problems.ts';
+import { readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
 import { createRunAddresses, type RunAddresses } from './runAddresses.ts';
 import { createUpkeep, type Upkeep, type UpkeepContext } from './upkeep.ts';
 import { Waiters } from './waiters.ts';
@@ -258,4 +262,42 @@ function upkeepContext(
   namespaces: Namespaces,
 ): UpkeepContext {
   return { files, place, namespaces, wallMs, nowMs, collectsLeaks, onScan };
+}
+
+// What is wrong with the run directory beside its blocks: for the status and the log.
+
+type Where = Pick<BlockContext, 'files' | 'place'>;
+
+/** Why plugins give no address: they use no directory that others could have written, nor one that they cannot write. */
+function writingProblems(
+  { files, place: { root } }: Where,
+  { failure }: Heartbeat,
+): readonly Diagnostic[] {
+  if (failure !== undefined)
+    return [waiting('run-directory', 'unwritable', { detail: unwritableText(failure) })];
+  const problem = rootProblem(files, root);
+  if (problem === undefined) return [];
+  return [waiting('run-directory', 'unsafe', { path: root, detail: problem })];
+}
+
+/** What does not work in the run directory, in words. */
+function fileProblems({ files, place }: Where, heartbeat: Heartbeat): readonly Diagnostic[] {
+  const problems = writingProblems({ files, place }, heartbeat);
+  // Addresses whose records are gone are never freed: their containers may live.
+  if (areRecordsComplete(files, place)) return problems;
+  return [...problems, waiting('run-directory', 'records-lost', {})];
+}
+
+/** Tells when it can be written no more, and when it can again: then with an empty text. */
+function troubleTeller(
+  where: Where,
+  onTrouble: ((problem: string) => void) | undefined,
+): (heartbeat: Heartbeat) => void {
+  let last = '';
+  return (heartbeat) => {
+    const [problem] = writingProblems(where, heartbeat);
+    const now = JSON.stringify(problem?.args) ?? '';
+    if (now !== last) onTrouble?.(problem?.message ?? '');
+    last = now;
+  };
 }

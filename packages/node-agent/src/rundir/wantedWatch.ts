@@ -12,7 +12,7 @@ import {
 } from '@hedgerow/core/claims';
 import { namesChangedPath } from '@hedgerow/core/internal/nameFiles';
 import type { FoundWish } from '@hedgerow/core/internal/noSpace';
-import { oncePerTurn } from './oncePerTurn.ts';
+import { oncePerTurn } from '../support/turns.ts';
 
 /** A running watch. */
 export interface WantedWatch {

@@ -5,7 +5,7 @@ import { ok, refuse } from '@hedgerow/core';
 import type { Estate } from '@hedgerow/core/estate';
 import { type AcceptorRecord, type Ballot, compareBallots } from '@hedgerow/core/register';
 import { durably, guarded, type Stored, storageRefusal } from './database.ts';
-import { acceptorFromText, toText } from './registerText.ts';
+import { acceptorFromText, toText } from './registerRow.ts';
 import type { Store } from './types.ts';
 
 /**

@@ -12,7 +12,6 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { checkpointRow } from './checkpointRow.ts';
 import { connect } from './database.ts';
 import {
   checkUnused,
@@ -27,7 +26,7 @@ import { notesOf } from './notes.ts';
 import { rowSums } from './rowSums.ts';
 import { codeOf, contents, key, stranger, TestStores } from './testStores.ts';
 import { tokensOf } from './tokens.ts';
-import { updateLog } from './updateLog.ts';
+import { checkpointRow, updateLog } from './updateLog.ts';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 

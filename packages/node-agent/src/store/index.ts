@@ -1,12 +1,20 @@
 export { createStore, syncDirectory } from './createStore.ts';
-export { type DamagedState, damagedState, setAside } from './damaged.ts';
 export { durably, openDatabase } from './database.ts';
 export { newStoreId } from './meta.ts';
-export { moveState } from './moveState.ts';
+export { type DamagedState, damagedState, moveState, setAside } from './moveState.ts';
 export { importedNameNote } from './notes.ts';
-export { birthKey, forgetPreparedKey, hasPreparedKey, prepareKey } from './preparedKey.ts';
 export { exportedSchema, schemaOf, schemaOf623671a } from './schema.ts';
-export { checkUnused, createState, keyPath, openState, type State } from './state.ts';
+export {
+  birthKey,
+  checkUnused,
+  createState,
+  forgetPreparedKey,
+  hasPreparedKey,
+  keyPath,
+  openState,
+  prepareKey,
+  type State,
+} from './state.ts';
 export { checkStateDirectory, prepareStateDirectory } from './stateDirectory.ts';
 export { databasePath, openStore } from './store.ts';
 export type { KnownToken, NewStore, Store, TokenUse } from './types.ts';

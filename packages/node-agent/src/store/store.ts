@@ -5,7 +5,6 @@ import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Versioned } from '@hedgerow/core/register';
 import { acceptorRows } from './acceptorRows.ts';
-import { checkpointRow } from './checkpointRow.ts';
 import { durably, guarded, openDatabase, type Stored, storageRefusal } from './database.ts';
 import { readMeta } from './meta.ts';
 import { notesOf } from './notes.ts';
@@ -14,7 +13,7 @@ import { checkRows } from './rowSums.ts';
 import { checkSchema } from './schema.ts';
 import { tokensOf } from './tokens.ts';
 import type { Store, Write } from './types.ts';
-import { updateLog } from './updateLog.ts';
+import { checkpointRow, updateLog } from './updateLog.ts';
 
 /** Tunables of a store. */
 export interface StoreOptions {

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { jsonInTurns } from './jsonInTurns.ts';
-import { eachInTurns, stepsPerTurn } from './turns.ts';
+import { eachInTurns, jsonInTurns, stepsPerTurn } from './turns.ts';
 
 const items = Array.from({ length: 5 * stepsPerTurn }, (_, at) => at);
 

@@ -2,15 +2,17 @@
 // ship, over files in memory. Plugins are killed now and then before one of their file operations; the
 // runtime then repeats the call, as runtimes do.
 
-import { must } from '@hedgerow/core';
+import { must, ok, refuse } from '@hedgerow/core';
 import { bitsOf, type Cidr, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import {
+  type Attachment,
   attach,
   claimsOf,
   createMemoryFiles,
   detach,
   type FileError,
+  type FileStat,
   type Files,
   heldBy,
   type MemoryFiles,
@@ -31,13 +33,57 @@ import { isFollowing } from '@hedgerow/core/internal/names';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
-import type { RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
+import type { Disk, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
 import { readBlockNotes } from '../rundir/blockNotes.ts';
 import type { BlockContext } from '../rundir/blocks.ts';
 import { vmWaiting } from '../rundir/handover.ts';
 import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
-import { attachmentOf, changes, noteStore, removeBelow } from './claimsAround.ts';
+
+// What stands around a real run directory in the simulator: the notes in the agent's database, and people who remove things.
+
+/** Operations that change something. */
+export const changes: ReadonlySet<string> = new Set([
+  'mkdir',
+  'rmdir',
+  'rename',
+  'unlink',
+  'symlink',
+]);
+
+/** What a simulated container attaches. */
+function attachmentOf(container: string): Attachment {
+  return { network: 'simulated', containerId: container, ifname: 'eth0' };
+}
+
+/** Notes as the agent's store keeps them: in the database, which refuses when it is full. */
+function noteStore(disk: Disk): Parameters<typeof readBlockNotes>[0] {
+  return {
+    notes: () => ok(disk.notes),
+    putNotes(changes) {
+      const notes = new Map(disk.notes);
+      for (const [name, text] of Object.entries(changes)) {
+        if (text === undefined) notes.delete(name);
+        else notes.set(name, text);
+      }
+      return disk.setNotes(notes) ? ok(undefined) : refuse('storage', 'simulated');
+    },
+  };
+}
+
+/** Removes all of these kinds below a directory. */
+function removeBelow(files: Files, path: string, kinds: readonly FileStat['kind'][]): void {
+  const names = files.readdir(path);
+  for (const name of typeof names === 'string' ? [] : names) {
+    const child = `${path}/${name}`;
+    const stat = files.lstat(child);
+    if (typeof stat === 'string') continue;
+    if (stat.kind === 'directory') removeBelow(files, child, kinds);
+    if (!kinds.includes(stat.kind)) continue;
+    if (stat.kind === 'directory') files.rmdir(child);
+    else files.unlink(child);
+  }
+}
 
 const root = '/run';
 const restMs = 30_000;

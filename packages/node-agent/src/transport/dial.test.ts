@@ -1,9 +1,8 @@
 import { multiaddr } from '@multiformats/multiaddr';
 import { describe, expect, it } from 'vitest';
 import { createKey } from '../identity/keys/index.ts';
-import { dialPlaces } from './dial.ts';
+import { dialPlaces, isOwnPlace } from './dial.ts';
 import { explainDial } from './failures.ts';
-import { isOwnPlace } from './ownPlaces.ts';
 
 const [self, other] = [createKey().member, createKey().member];
 const listen = ['/ip4/0.0.0.0/tcp/4710'];

@@ -1,5 +1,6 @@
 // One attempt to reach a peer at any of its addresses, never at one that leads back here.
 
+import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerId } from '@libp2p/interface';
@@ -7,7 +8,6 @@ import { type Multiaddr, multiaddr } from '@multiformats/multiaddr';
 import type { Libp2p } from 'libp2p';
 import { writtenMember } from './agentAddress.ts';
 import { explainDial, SameAddressError } from './failures.ts';
-import { isOwnPlace, ownAddresses } from './ownPlaces.ts';
 import type { DialFault } from './types.ts';
 
 /** Who dials. */
@@ -77,4 +77,36 @@ export function remoteAddresses(
 /** The IP address in the address of a connection, of IPv4 as such. */
 export function hostOf(address: Multiaddr): string {
   return (address.toString().split('/')[2] ?? '').replace(/^::ffff:(?=\d+\.)/, '');
+}
+
+// Addresses that lead back to this node. Members with the same address on some interface tell it too, and a
+// dial there would meet this agent in place of the member.
+
+const loopback = /^(127\.|::1$)/;
+const unspecified = /^(0\.0\.0\.0|::)$/;
+
+/** Addresses of this host right now, loopback included. */
+export function ownAddresses(
+  found: Readonly<
+    Record<string, readonly NetworkInterfaceInfo[] | undefined>
+  > = networkInterfaces(),
+): ReadonlySet<string> {
+  const all = Object.values(found).flatMap((addresses) => addresses ?? []);
+  return new Set(all.map(({ address }) => address.replace(/%.*$/, '')));
+}
+
+/** True when an agent that listens there would answer itself at `address`. */
+export function isOwnPlace(
+  address: Multiaddr,
+  listen: readonly string[],
+  own: ReadonlySet<string>,
+): boolean {
+  const [, family, host = '', , port] = address.toString().split('/');
+  if (family !== 'ip4' && family !== 'ip6') return false;
+  return listen.some((each) => {
+    const [, , listened = '', , listenedPort] = each.split('/');
+    if (port !== listenedPort) return false;
+    if (!unspecified.test(listened)) return host === listened;
+    return host.includes(':') === listened.includes(':') && (own.has(host) || loopback.test(host));
+  });
 }

@@ -2,7 +2,7 @@
 // a symptom deep inside; several of them may lie in one another.
 import { type Refusal, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { maxRoundTripMs } from './roundTrips.ts';
+import { maxRoundTripMs } from './protocols.ts';
 import type { DialFault } from './types.ts';
 
 /** A fault, what shows it, and what to tell people. The first that matches wins. */

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { GossipSubComponents } from '@libp2p/gossipsub';
 import type { Libp2pEvents, Topology, TypedEventTarget } from '@libp2p/interface';
-import { allowedMs } from './roundTrips.ts';
+import { allowedMs } from './protocols.ts';
 
 /** How long somebody may take to show that it is a member. */
 const patienceMs = allowedMs(2);

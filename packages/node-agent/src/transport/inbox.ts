@@ -1,6 +1,7 @@
 // What a peer sends: frames of one stream, decoded and handed on one by one. The first frame that is not a
 // message ends the stream; frames beyond the limit are never taken into memory.
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@hedgerow/core';
 import type { Message } from '@hedgerow/core/cluster';
 import { maxFrameBytes } from '@hedgerow/core/codec';
@@ -8,7 +9,6 @@ import { utf8 } from '@hedgerow/core/crypto';
 import type { Stream } from '@libp2p/interface';
 import { lpStream } from '@libp2p/utils';
 import { type DirectVersion, directVersions } from './directVersions.ts';
-import { FairPace, letWait } from './fairPace.ts';
 import type { Squeezer } from './squeeze.ts';
 
 const noMessage = refuse(
@@ -66,4 +66,45 @@ export async function readMessages(
     stream.abort(error as Error);
     return name.startsWith('InvalidDataLength') ? message : undefined;
   }
+}
+
+// How fast one peer is listened to: who keeps this node busy for long gets a part of its time, and the others the rest.
+// What it sends meanwhile waits at its own end; nothing is lost.
+
+/** Work that a peer may cause at once: about what it takes to learn all that a large cluster knows. */
+const burstMs = 10_000;
+/** After that, the part of the time that is its own. */
+const share = 0.2;
+/** Shorter waits are put together. */
+const leastWaitMs = 20;
+
+/** The pace of one peer. */
+export class FairPace {
+  readonly #nowMs: () => number;
+  #spentMs = 0;
+  #lastMs: number;
+
+  constructor(nowMs: () => number = () => performance.now()) {
+    this.#nowMs = nowMs;
+    this.#lastMs = nowMs();
+  }
+
+  /** Does a piece of the peer's work. Returns for how long it must wait then, in milliseconds. */
+  work(work: () => void): number {
+    const begunMs = this.#nowMs();
+    this.#spentMs = Math.max(0, this.#spentMs - (begunMs - this.#lastMs) * share);
+    this.#lastMs = begunMs;
+    work();
+    this.#spentMs += this.#nowMs() - begunMs;
+    const waitMs = (this.#spentMs - burstMs) / share;
+    return waitMs < leastWaitMs ? 0 : waitMs;
+  }
+}
+
+/** Takes nothing from a stream for so long. */
+async function letWait(stream: Stream, ms: number): Promise<void> {
+  if (ms === 0) return;
+  stream.pause();
+  await sleep(ms, undefined, { ref: false });
+  if (stream.status === 'open') stream.resume();
 }

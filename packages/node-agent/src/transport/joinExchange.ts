@@ -12,8 +12,7 @@ import { lpStream } from '@libp2p/utils';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { reasonOf } from './failures.ts';
-import { joinWithLevelProtocol } from './protocols.ts';
-import { allowedMs, maxRoundTripMs } from './roundTrips.ts';
+import { allowedMs, joinWithLevelProtocol, maxRoundTripMs } from './protocols.ts';
 import type { DialFault, JoinAnswer, JoinQuestion } from './types.ts';
 
 const maxQuestionBytes = 2048;

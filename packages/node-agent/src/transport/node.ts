@@ -8,7 +8,7 @@ import type { AgentKey } from '../identity/keys/index.ts';
 import type { GossipService } from './gossip.ts';
 import { maxPlaces } from './multiaddrs.ts';
 import { provenKey } from './preSharedKey.ts';
-import { allowedMs } from './roundTrips.ts';
+import { allowedMs } from './protocols.ts';
 import { stagedTcp } from './stagedTcp.ts';
 import type { Limits } from './types.ts';
 import { watchedMuxer } from './watchedMuxer.ts';

@@ -6,7 +6,7 @@ import { lpStream } from '@libp2p/utils';
 import type { Libp2p } from 'libp2p';
 import { call } from './call.ts';
 import type { Gate } from './gate.ts';
-import { allowedMs } from './roundTrips.ts';
+import { allowedMs } from './protocols.ts';
 
 const maxBytes = 1024;
 const timeoutMs = allowedMs(2);

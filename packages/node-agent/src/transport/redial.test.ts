@@ -1,7 +1,6 @@
 import { ok, refuse } from '@hedgerow/core';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Redialer } from './redial.ts';
-import type { RedialOptions } from './redialOptions.ts';
+import { Redialer, type RedialOptions } from './redial.ts';
 import type { DialFault } from './types.ts';
 
 const place = '/ip4/192.0.2.1/tcp/4710';

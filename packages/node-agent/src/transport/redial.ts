@@ -3,10 +3,9 @@
 // first, so that a cluster that comes back does not storm itself.
 
 import type { Refusal } from '@hedgerow/core';
+import { redialMs } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { Called } from './called.ts';
-import type { RedialOptions } from './redialOptions.ts';
-import { pauseAfterMs } from './redialPause.ts';
+import { RateLimiter } from '@libp2p/utils';
 import {
   type Dialled,
   isUnderway,
@@ -17,7 +16,95 @@ import {
   type Target,
 } from './target.ts';
 import type { DialFault, DialState } from './types.ts';
-import { Unmet } from './unmet.ts';
+
+// Bounds attempts at members that were never connected. Anybody can be announced, with sixteen places each, and a dial costs more than an
+// announcement. Whoever does exist dials as well. An attempt that is answered does not count: a census calls a thousand that it never met.
+
+/** Attempts of each kind, in so many seconds. */
+const bound = { points: 32, duration: 30 };
+
+/** See the head of this file. */
+class Unmet {
+  readonly #attempts = new RateLimiter(bound);
+
+  /** For how many milliseconds there is no attempt at this target. */
+  waitMs(target: Target): number {
+    const spent = target.isReal ? undefined : this.#attempts.get(kindOf(target));
+    return spent !== undefined && spent.consumedPoints >= bound.points ? spent.msBeforeNext : 0;
+  }
+
+  /** Makes an attempt, and counts it unless it is answered. */
+  async attempt(target: Target, dial: () => Promise<Dialled>): Promise<void> {
+    if (target.isReal) return void (await dial());
+    const kind = kindOf(target);
+    this.#attempts.penalty(kind);
+    if ((await dial()).ok) this.#attempts.reward(kind);
+  }
+}
+
+/** A dozen members that are off are tried again and again, and must not keep others from being tried once. */
+function kindOf({ failures }: Target): string {
+  return failures === 0 ? 'first' : 'again';
+}
+
+// Members that nobody stays connected to, and for whom there is a message: they are dialled for a moment.
+
+/** So long after the last call. */
+const calledMs = 10_000;
+
+/** See the head of this file. */
+class Called {
+  readonly #called = new Map<MemberId, { readonly target: Target; readonly untilMs: number }>();
+
+  add(member: MemberId, addresses: readonly string[]): void {
+    const target = this.of(member) ?? newTarget(member, addresses, 0);
+    move(target, addresses);
+    this.#called.set(member, { target, untilMs: performance.now() + calledMs });
+  }
+
+  /** It has come. When the two part it is not dialled again, unless there is more to say. */
+  end(member: MemberId): void {
+    this.#called.delete(member);
+  }
+
+  of(member: MemberId): Target | undefined {
+    return this.#called.get(member)?.target;
+  }
+
+  /** Those that were called a moment ago, and those that are being dialled. */
+  targets(): readonly Target[] {
+    const nowMs = performance.now();
+    for (const [member, { target, untilMs }] of this.#called) {
+      if (untilMs <= nowMs && !isUnderway(target)) this.#called.delete(member);
+    }
+    return [...this.#called.values()].map(({ target }) => target);
+  }
+}
+
+// How long a place rests after a dial that failed.
+
+/** Pause after the first failure; doubles up to `redialMs`. */
+const firstPauseMs = 250;
+/** A node that reaches nobody waits for its dials and little else: it may make one so often, all its members together. */
+const alonePauseMs = 4000;
+
+/** Faults that do not pass quickly: pause at once as long as after many failures. */
+const lasting: ReadonlySet<DialFault> = new Set([
+  'wrong-key',
+  'other-network',
+  'other-version',
+  'not-admitted',
+]);
+
+/**
+ * The pause before jitter, after so many `failures` in a row. `cutOffFrom` counts the members to stay connected with
+ * while none of them is, and is 0 otherwise.
+ */
+function pauseAfterMs(fault: DialFault, failures: number, cutOffFrom: number): number {
+  if (lasting.has(fault)) return redialMs;
+  const doubledMs = firstPauseMs * 2 ** Math.min(failures - 1, 16);
+  return Math.min(doubledMs, redialMs, cutOffFrom === 0 ? redialMs : alonePauseMs * cutOffFrom);
+}
 
 /** After a lost connection, and for the member that lets the other go first. */
 const againPauseMs = 200;
@@ -236,4 +323,15 @@ export class Redialer {
     target.dueMs = performance.now() + pauseMs * (0.5 + this.#options.random() / 2);
     if (isNews && this.#running) this.#options.onFault(target.addresses.join(', '), refusal);
   }
+}
+
+/** What the redialer needs of the world. */
+export interface RedialOptions {
+  readonly self: MemberId;
+  readonly dial: (addresses: readonly string[]) => Promise<Dialled>;
+  readonly isConnected: (member: MemberId) => boolean;
+  /** True where there is room for one more visit, or is now. */
+  readonly makeRoom: () => boolean;
+  readonly onFault: (where: string, refusal: Refusal<DialFault>) => void;
+  readonly random: () => number;
 }

@@ -4,7 +4,7 @@
  */
 import type { DialTransportOptions, Upgrader } from '@libp2p/interface';
 import { tcp } from '@libp2p/tcp';
-import { allowedMs } from './roundTrips.ts';
+import { allowedMs } from './protocols.ts';
 
 /** The peer accepted the TCP connection, and the handshake timed out. */
 export class SlowHandshakeError extends Error {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Standing } from './standing.ts';
+import { Standing } from './doorkeeper.ts';
 
 const minuteMs = 60_000;
 

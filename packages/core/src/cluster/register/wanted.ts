@@ -3,10 +3,9 @@
 import { toHex, utf8 } from '../../crypto/index.ts';
 import type { MemberId, Signer } from '../../crypto/types.ts';
 import type { Guardian } from '../../estate/index.ts';
-import { memoized } from '../../memoized.ts';
+import { memoized, once } from '../../memoized.ts';
 import { smallSet } from '../../register/guardians.ts';
 import { type Candidate, chooseGuardians } from '../../register/index.ts';
-import { once } from '../../register/once.ts';
 import {
   connectedPeers,
   isOwnSealed,

@@ -2,9 +2,9 @@
 import type { Checker } from '../contract/index.ts';
 import { afterTheEnd } from './afterTheEnd.ts';
 import { bounded } from './bounded.ts';
-import { checkpointKeeps, endedStayEnded, oneCheckpoint } from './checkpointsSafe.ts';
+import { checkpointKeeps, endedStayEnded, notDeceived, oneCheckpoint } from './checkpointsSafe.ts';
 import { coalesced } from './coalesced.ts';
-import { convergence } from './convergence.ts';
+import { convergence, sameViews } from './convergence.ts';
 import { givenByOwner } from './givenByOwner.ts';
 import { grownSafely } from './grownSafely.ts';
 import { guarded } from './guarded.ts';
@@ -14,22 +14,17 @@ import { liveCommitted } from './liveCommitted.ts';
 import { liveOnce } from './liveOnce.ts';
 import { namesKnown } from './namesKnown.ts';
 import { noFalseAlarm } from './noFalseAlarm.ts';
-import { noStorm } from './noStorm.ts';
-import { notDeceived } from './notDeceived.ts';
-import { notExcluded } from './notExcluded.ts';
 import { notFenced } from './notFenced.ts';
 import { notStarved } from './notStarved.ts';
-import { offlineBounded, offlineKept } from './offlineSafe.ts';
-import { offlineServed } from './offlineServed.ts';
-import { ownedOnce } from './ownedOnce.ts';
-import { quiet } from './quiet.ts';
+import { offlineBounded, offlineKept, offlineServed } from './offline.ts';
+import { ownedOnce } from './ownerCounts.ts';
+import { notExcluded, withinRanges } from './poolRules.ts';
+import { noStorm, quiet } from './quiet.ts';
 import { reclaimed } from './reclaimed.ts';
 import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
-import { sameViews } from './sameViews.ts';
 import { served } from './served.ts';
 import { unionLaws } from './unionLaws.ts';
-import { withinRanges } from './withinRanges.ts';
 
 /** One checker for each invariant. */
 export function allCheckers(): readonly Checker[] {

@@ -4,7 +4,7 @@ import { verifyRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
-import { undeliverableGrants } from './undeliverable.ts';
+import { undeliverableGrants } from './ownerCounts.ts';
 
 type Estate = Parameters<typeof changedHoldings>[1];
 

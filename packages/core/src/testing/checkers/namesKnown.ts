@@ -1,7 +1,7 @@
 /** L9: every node learns which name each address is kept for, and whether its container runs. */
 import { bindingsOf, isFollowing } from '../../cluster/names/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
-import { knownPool } from './knownPool.ts';
+import { knownPool } from './poolRules.ts';
 
 /** Compares the tables with each other and with the running containers, at the end of the run. */
 export function namesKnown(): Checker {

@@ -1,10 +1,10 @@
 /** Who owns each block, or gives it, counted. */
 
+import { recordId } from '../../entries/names.ts';
 import type { RecordBody } from '../../entries/types.ts';
 import type { Estate, Holding, OutboxEntry } from '../../estate/types.ts';
-import type { Machine, World } from '../contract/index.ts';
-import { changedHoldings, isCounterDropped, newEntries } from '../truth/index.ts';
-import { undeliverableGrants } from './undeliverable.ts';
+import type { Checker, Machine, World } from '../contract/index.ts';
+import { changedHoldings, grantsToRetired, isCounterDropped, newEntries } from '../truth/index.ts';
 
 /** Whose register says so. */
 type Owner = Pick<Machine, 'cluster' | 'member'>;
@@ -13,7 +13,7 @@ type Owner = Pick<Machine, 'cluster' | 'member'>;
  * Counts owners and deliverable grants of each block. A grant is deliverable while it stands in its
  * donor's outbox and the receiver has not accepted its counter.
  */
-export class OwnerCounts {
+class OwnerCounts {
   private readonly counts: number[] = [];
   private readonly touched = new Set<number>();
   private readonly inbox = new Map<string, Map<string, number>>();
@@ -176,4 +176,43 @@ function holdersOf(cluster: World, block: number): string {
     }
   }
   return holders.join(', ') || 'nobody';
+}
+
+// S3: for every address, owners plus deliverable grants are exactly one. No leak, no duplicate.
+
+/** See `OwnerCounts`. */
+export function ownedOnce(): Checker {
+  const counts = new OwnerCounts();
+  return {
+    invariant: 'S3',
+    says: 'for every address, owners plus deliverable grants are exactly one',
+    register: (node, before, after) => counts.changed(node, before, after),
+  };
+}
+
+// Grants that are still in an outbox, although only a census can reclaim their space.
+
+/**
+ * The grants to a retired member, and the published ones to a force-forgotten member, with their donors. A record is published
+ * before it leaves the outbox, and the heir's next census can take its space between the two steps.
+ */
+export function undeliverableGrants(
+  cluster: World,
+  member: string,
+): readonly (readonly [donor: string, entry: OutboxEntry])[] {
+  const toRetired = grantsToRetired(cluster, member);
+  if (toRetired.length > 0) return toRetired;
+  const isKnown = ({ record }: OutboxEntry): boolean =>
+    cluster.nodes.some(
+      ({ replica }) =>
+        replica?.registers.isOverridden(member) === true &&
+        replica.view.status(recordId(record.body)) === 'active',
+    );
+  return cluster.registers
+    .all()
+    .flatMap(({ member: donor, outbox }) =>
+      outbox
+        .filter((each) => each.to === member && isKnown(each))
+        .map((each) => [donor, each] as const),
+    );
 }

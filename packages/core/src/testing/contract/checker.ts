@@ -1,8 +1,7 @@
 /** Who watches a run for broken promises. */
 import type { Alarm, Input } from '../../cluster/contract/index.ts';
 import type { Estate } from '../../estate/types.ts';
-import type { TakenCheckpoint } from './checkpoints.ts';
-import type { Machine, World } from './world.ts';
+import type { Machine, TakenCheckpoint, World } from './world.ts';
 
 /**
  * Checks one invariant during a run. Each hook is called as its event occurs, and returns a description of the violation or

@@ -3,7 +3,6 @@
  * which is nothing but whole numbers. What the numbers point at is looked up when the action is due, so that it still
  * means something when other actions were taken out of the run.
  */
-import type { Chance } from './chance.ts';
 import type { Faults } from './faults.ts';
 import type { World } from './world.ts';
 
@@ -31,4 +30,22 @@ export interface FaultEvent {
   draw(random: Chance): readonly number[];
   /** Carries the action out and describes it, or returns undefined if it had no target. */
   play(cluster: World, args: readonly number[]): string | undefined;
+}
+
+/** Chance, as those may use it who draw what happens. */
+
+/** Seeded randomness: equal seeds give equal draws. */
+export interface Chance {
+  /** 32 random bits, unsigned. */
+  bits(): number;
+  /** Uniform in [0, 1). */
+  next(): number;
+  /** Uniform whole number in [0, below). */
+  below(below: number): number;
+  /** True with this probability, from 0 to 1. */
+  chance(share: number): boolean;
+  /** Between two positive numbers, evenly over their orders of magnitude. */
+  scaled(from: number, to: number): number;
+  /** Waiting time of a Poisson process with this mean. */
+  wait(mean: number): number;
 }

@@ -5,11 +5,9 @@
  * Never: let anything happen.
  */
 export type { Armed, Container, Containers, Memory, Neglect, StartWords } from './agent.ts';
-export type { Chance } from './chance.ts';
 export type { Checker } from './checker.ts';
-export type { CheckpointLog, TakenCheckpoint } from './checkpoints.ts';
 export type { Disk, Snapshot } from './disk.ts';
-export type { Argument, FaultEvent } from './faultEvent.ts';
+export type { Argument, Chance, FaultEvent } from './faultEvent.ts';
 export type {
   DailyEvent,
   EventName,
@@ -21,11 +19,17 @@ export type {
   NetFaultKind,
 } from './faults.ts';
 export type { GivenUp, Incidents, Piece, WentBack } from './incidents.ts';
-export type { News } from './news.ts';
 export type { CheckpointPace, ClusterOptions, Parcel, Past, ReplicaParts } from './options.ts';
-export type { Registers } from './registers.ts';
-export type { Replicas } from './replicas.ts';
 export type { RunDir, RunDirParts, RunEvent } from './runDir.ts';
 export type { Action, Quiet, Script, Violation } from './script.ts';
 export { type BlockRange, liesIn, Space } from './space.ts';
-export type { Links, Machine, World } from './world.ts';
+export type {
+  CheckpointLog,
+  Links,
+  Machine,
+  News,
+  Registers,
+  Replicas,
+  TakenCheckpoint,
+  World,
+} from './world.ts';

@@ -4,18 +4,27 @@
  */
 import type { Alarm, Input, Message } from '../../cluster/contract/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
-import type { Signer, Verify } from '../../crypto/types.ts';
-import type { SignedRecord } from '../../entries/types.ts';
+import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
+import type { GiveUpOrder, Order } from '../../entries/order.ts';
+import type {
+  ClusterEntry,
+  MembershipEntry,
+  RecordId,
+  RulingBody,
+  SignedEntry,
+  SignedRecord,
+} from '../../entries/types.ts';
+import type { Estate, GuardianSet } from '../../estate/types.ts';
 import type { Genesis } from '../../membership/types.ts';
-import type { Replica, Update } from '../../replica/types.ts';
+import type { Pool, Properties } from '../../pool/types.ts';
+import type { AcceptorRecord } from '../../register/judgement.ts';
+import type { Accepted } from '../../register/messages.ts';
+import type { Versioned } from '../../register/types.ts';
+import type { Replica, Update, Vector } from '../../replica/types.ts';
 import type { Armed, Containers, Memory, Neglect, StartWords } from './agent.ts';
-import type { CheckpointLog } from './checkpoints.ts';
 import type { Disk } from './disk.ts';
 import type { Fates, NetFault } from './faults.ts';
 import type { Incidents } from './incidents.ts';
-import type { News } from './news.ts';
-import type { Registers } from './registers.ts';
-import type { Replicas } from './replicas.ts';
 import type { RunDir } from './runDir.ts';
 import type { Quiet, Violation } from './script.ts';
 import type { Space } from './space.ts';
@@ -206,4 +215,110 @@ export interface Links {
   gossip(from: Machine, update: Update): void;
   /** Redelivers a recent message `copies` times. `pick`, any non-negative integer, selects it. Returns its type for the trace. */
   flood(pick: number, copies: number): string;
+}
+
+// What machines, registers and faults tell the world, which writes it down and asks the checkers about it.
+
+/** What machines report to the simulation. `Node` is the type of its machines. */
+export interface News<Node> {
+  /** Adds a line to the history of a traced run. `text` is called only if the run is traced. */
+  say(text: () => string): void;
+  /** Counts an injected fault. */
+  injected(fault: string): void;
+  /** Records a violation, which ends the run unless it is tolerated. For checks outside a `Checker`. */
+  violated(invariant: string, message: string): void;
+  /** @internal A documented limit showed: it is counted, and excuses nothing else. */
+  excuse(invariant: string, what: string): void;
+  /** @internal An agent was killed at this point, and its last write was for this message or input. */
+  crashed(point: string, cause: string): void;
+  /** @internal A node is about to carry an input of this type through. */
+  stepping(node: Node, what: string): void;
+  /** @internal It has carried the input through. */
+  stepped(node: Node, input: Input): void;
+  /** @internal A container got an address. */
+  claimed(node: Node, address: number, name?: string): void;
+  /** @internal An address is on no container of this node any more. */
+  freed(node: Node, address: number): void;
+  /** @internal A plugin answered, or looked again at what a container has. */
+  answered(node: Node, container: string, addresses: readonly number[]): void;
+  /** @internal The estate that counts for a node's member changed. */
+  registered(node: Node, before: Estate | undefined, after: Estate): void;
+  /** @internal A write became durable. */
+  stored(node: Node): void;
+  /** @internal A node switched to a checkpoint. */
+  tookCheckpoint?(node: Node, taken: TakenCheckpoint): void;
+  /** @internal A node raised an alarm. */
+  alarmed(node: Node, alarm: Alarm): void;
+}
+
+// What members own in truth, as far as others may ask and must tell.
+
+/** The registers of all members. `Node`: what the world has for machines. */
+export interface Registers<Node> {
+  /** A store wrote what it knows of its own register, or is another store now (`isFault`). */
+  stored(node: Node, register: Versioned, isFault?: boolean): void;
+  /** A store wrote what it accepted of somebody's register. */
+  accepted(record: AcceptorRecord<Estate>, accepted: Accepted<Estate>): void;
+  /** What each member owns; a member that keeps its register itself may have several stores. */
+  all(): readonly Estate[];
+  /** What one member owns. */
+  of(member: string): readonly Estate[];
+  /** Sets of guardians that must be able to decide; none while the member keeps its register itself. */
+  setsOf(member: string): readonly GuardianSet[];
+}
+
+// Replicas of one cluster, as honest nodes start with them and as liars fake what comes of them.
+
+/** Makes replicas. */
+export interface Replicas {
+  /** A replica without anything, or with only this encoded checkpoint. */
+  empty(signer: Signer, storeId: string, checkpoint?: Uint8Array): Replica;
+  /** A replica with everything that a disk has. */
+  load(signer: Signer, disk: Disk): Replica;
+  /** What the store of a new member begins with. */
+  birth(signer: Signer, storeId: string): readonly Update[];
+  /** What an authority signs to take a member out and to keep all others. */
+  revoke(member: MemberId): readonly MembershipEntry[];
+  /** An authority's word on what a pool is like from now on: later than all before. */
+  change(pool: string, properties: Properties): ClusterEntry;
+  /** An authority's wish for one more pool, or for a wider one that has the prefix `grows` now: later than all before. */
+  want(pool: Pool, grows?: string): ClusterEntry;
+  /** An authority rules. */
+  rule(body: RulingBody): ClusterEntry;
+  /** An authority's word that a member is off for good. */
+  order(member: MemberId): Order;
+  /** An authority's word that a member is given up, and who is the heir. */
+  giveUp(member: MemberId, heir: MemberId): GiveUpOrder;
+  /** What a liar can publish: any entry under any id, in good form, after the proof that the liar is a member. */
+  published(signer: Signer, storeId: string, id: RecordId, entry: SignedEntry): Update;
+  /** A vector that says so. */
+  vectorOf(next: ReadonlyMap<number, number>): Vector;
+}
+
+/** What a simulated cluster records of its checkpoints. */
+
+/** A checkpoint that a node has switched to. */
+export interface TakenCheckpoint {
+  /** 1 for the cluster's first checkpoint. */
+  readonly generation: number;
+  /** The hash of its base. */
+  readonly id: string;
+  /** True if the node recomputed the base from its own logs. False if it downloaded it. */
+  readonly isChecked: boolean;
+}
+
+/** The checkpoints of one run. */
+export interface CheckpointLog {
+  /** The generation of every checkpoint that an honest node has taken, by id. */
+  readonly generations: Map<string, number>;
+  /** The ids of false bases that liars have made. */
+  readonly forged: Set<string>;
+  /** Members in whose name false proposals or votes were sent. */
+  readonly liars: Set<string>;
+  /** How often a node took a checkpoint that it had recomputed. */
+  recomputed: number;
+  /** How often a node took a checkpoint that it had downloaded. */
+  downloaded: number;
+  /** How often the operator ran `checkpoint take`. */
+  confirmed: number;
 }

@@ -1,7 +1,7 @@
 /** Actions as people write and read them: the numbers of an event by their names. */
 import type { Action, Argument, EventName, FaultEvent } from '../contract/index.ts';
 import { allFaultEvents } from './all.ts';
-import { listNodes, listText } from './listed.ts';
+import { listNodes, listText } from './pick.ts';
 
 /**
  * Creates a script action: this event at this virtual time, in milliseconds. `args` has its arguments by name; `true` means 1, and a

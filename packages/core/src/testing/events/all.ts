@@ -1,6 +1,5 @@
 /** Everything that can be done to a cluster. */
 import type { EventName, FaultEvent } from '../contract/index.ts';
-import { linger, revive } from './afterTheEnd.ts';
 import { argumentsOf } from './arguments.ts';
 import { churn, flap } from './churn.ts';
 import { add, addAgain, del, delAgain, retry, seek, surge } from './containers.ts';
@@ -10,11 +9,22 @@ import {
   crashAfterSend,
   crashBeforePersist,
   down,
+  outage,
   reboot,
   tornWrite,
 } from './crashes.ts';
 import { clone, diskFull, lostTail, lostWrite, restore, rollback, wipe } from './disks.ts';
-import { die, dieBeyond, forget, forgetUnsafe, leave, leaveLive, wrongForget } from './ends.ts';
+import {
+  die,
+  dieBeyond,
+  forget,
+  forgetUnsafe,
+  leave,
+  leaveLive,
+  linger,
+  revive,
+  wrongForget,
+} from './ends.ts';
 import { falseCheckpoint, falseProposal, voteTwice } from './falseCheckpoints.ts';
 import { initTwice, lie } from './lies.ts';
 import { equivocate, forge, greedy, oversize, replayRecord } from './malice.ts';
@@ -23,11 +33,8 @@ import { migrate } from './migration.ts';
 import { migrateVm, moveName } from './names.ts';
 import { connectionLimit, disconnect, flood, oneWay, partition, refuseDials } from './networks.ts';
 import { rebootCutOff, setOffline } from './offline.ts';
-import { announce, tidyRun, wipeRun } from './operators.ts';
-import { outage } from './outage.ts';
-import { addPool, exclude, growPool } from './pools.ts';
-import { restrict } from './restrict.ts';
-import { rule } from './rulings.ts';
+import { announce, rule, tidyRun, wipeRun } from './operators.ts';
+import { addPool, exclude, growPool, restrict } from './pools.ts';
 import { slander } from './slander.ts';
 import { alone, stop, suspect, upgrade } from './starts.ts';
 import { stranger } from './stranger.ts';

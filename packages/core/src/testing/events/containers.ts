@@ -1,9 +1,32 @@
 /** What container runtimes do: start, stop, repeat, give up. */
 import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import { blockOf, bookPool } from '../../book/index.ts';
+import { blockKey } from '../../cluster/state/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
-import type { FaultEvent } from '../contract/index.ts';
+import type { FaultEvent, Machine } from '../contract/index.ts';
 import { nodeAt, rateOf } from './pick.ts';
-import { waitForAddress } from './request.ts';
+
+// A container that requests one address.
+
+/** The plugin's wait, and the time between two of its requests. Milliseconds. */
+const waitMs = 5_000;
+const againMs = 200;
+
+/** Repeats the request until the address's block is open on the node, or the wait is over. It claims nothing. */
+export function waitForAddress(node: Machine, name: string, requested: Cidr): void {
+  const { cluster } = node;
+  const untilMs = cluster.nowMs + waitMs;
+  const ask = (): void => {
+    const pool = node.state?.pools.get(name);
+    if (pool === undefined || cluster.nowMs >= untilMs) return;
+    const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
+    if (node.state?.blocks.get(blockKey(name, block))?.phase === 'open') return;
+    node.take({ type: 'wanted', pool: name, requested });
+    cluster.after(againMs, ask);
+  };
+  ask();
+}
 
 const draw = (random: { below(n: number): number }): readonly number[] => [
   random.below(1024),

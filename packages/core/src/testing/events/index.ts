@@ -6,7 +6,7 @@
  */
 export { action, actionText } from './action.ts';
 export { allFaultEvents } from './all.ts';
+export { waitForAddress } from './containers.ts';
 export { tellForget, tellGiveUp } from './ends.ts';
 export { nodeAt, rateOf } from './pick.ts';
-export { waitForAddress } from './request.ts';
 export { survivableFaultEvents } from './survivable.ts';

@@ -1,8 +1,7 @@
 /** Partitions, broken connections, floods, and members that come. */
 import { Random } from '../chance/index.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
-import { isListed } from './listed.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { isListed, nodeAt, rateOf } from './pick.ts';
 
 /** Two groups of nodes do not hear each other. */
 export const partition: FaultEvent = {

@@ -27,3 +27,26 @@ export function grantsUnderWay(cluster: World): readonly GrantUnderWay[] {
     ),
   );
 }
+
+/** A list of nodes in one number of an action: a bit for each. */
+
+/** Nodes whose numbers fit: 2^53 is the last whole number before gaps begin. */
+const mostListed = 52;
+
+/** These numbers of nodes, 0 to 51, as one number. Throws for others. */
+export function listNodes(numbers: readonly number[]): number {
+  const wrong = numbers.find((each) => !Number.isInteger(each) || each < 0 || each >= mostListed);
+  if (wrong !== undefined) throw new Error(`${wrong} is not the number of a node: 0 to 51`);
+  return [...new Set(numbers)].reduce((sum, each) => sum + 2 ** each, 0);
+}
+
+/** True where the list has this one. */
+export function isListed(list: number, index: number): boolean {
+  return Math.floor(list / 2 ** index) % 2 === 1;
+}
+
+/** A list as `action` takes it: `[0,2]`. */
+export function listText(list: number): string {
+  const all = Array.from({ length: mostListed }, (_, index) => index);
+  return `[${all.filter((index) => isListed(list, index))}]`;
+}

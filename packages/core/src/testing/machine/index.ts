@@ -7,10 +7,8 @@
 export { firstWallMs, wallMsOf } from './confirmation.ts';
 export { equalNumbers } from './containers.ts';
 export { SimDisk } from './disk.ts';
-export { DiskMemory } from './diskMemory.ts';
 export type { Handover } from './inner.ts';
 export { ModelRunDir } from './modelRunDir.ts';
 export { SimNode } from './node.ts';
-export { ReplicaMemory } from './replicaMemory.ts';
+export { DiskMemory, ReplicaMemory, SharedMemory } from './replicaMemory.ts';
 export { bury } from './response.ts';
-export { SharedMemory } from './sharedMemory.ts';

@@ -1,13 +1,20 @@
 /** A run directory in short: the same states and outcomes as the real one, each operation in one piece. */
-import { formatPrefix } from '../../address/index.ts';
+import { formatAddress, formatPrefix, prefixOf, subtract } from '../../address/index.ts';
 import { prefixesOf } from '../../address/spans.ts';
 import type { Cidr } from '../../address/types.ts';
 import { withheldSpans } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
+import { rolesIn } from '../../book/subnet.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
-import type { BlockRange, RunDir, RunDirParts, RunEvent, Space } from '../contract/index.ts';
-import { keptBySubnets } from './keptBySubnets.ts';
+import {
+  type BlockRange,
+  liesIn,
+  type RunDir,
+  type RunDirParts,
+  type RunEvent,
+  type Space,
+} from '../contract/index.ts';
 import { advance, type Goal, isDoubtful, type ModelBlock, restMs } from './modelBlocks.ts';
 import { ModelNotes, type Note } from './modelNotes.ts';
 
@@ -258,4 +265,24 @@ export class ModelRunDir implements RunDir {
     }
     return each;
   }
+}
+
+// Where pools grow, which addresses a plugin may allocate changes during the run, and `Space` cannot say it.
+
+/** Numbers of the spare addresses that lie in none of these pools, or that the subnet of one reserves. */
+function keptBySubnets(space: Space, pools: PoolsByName): readonly BlockRange[] {
+  const { spare } = space;
+  if (spare === undefined) return [];
+  const books = [...pools.values()].filter((pool) => liesIn(spare, pool)).map(bookPool);
+  const outside = subtract(
+    prefixOf(spare.prefix),
+    books.map(({ prefix }) => prefix),
+  ).map((prefix) => space.numbersOf(spare.name, formatPrefix(prefix)));
+  const reserved = books.flatMap((book) =>
+    [...rolesIn(book, book.prefix).keys()].map((value) => {
+      const from = space.numberOf(spare.name, formatAddress({ family: book.prefix.family, value }));
+      return { from, to: from + 1 };
+    }),
+  );
+  return [...outside, ...reserved];
 }

@@ -12,6 +12,7 @@ import {
   type NodeState,
   step,
 } from '../../cluster/index.ts';
+import { dueForProbe } from '../../cluster/reducer/index.ts';
 import type { Signer } from '../../crypto/types.ts';
 import type { Replica } from '../../replica/types.ts';
 import { Random } from '../chance/index.ts';
@@ -31,9 +32,33 @@ import { Confirmation, wallMsOf } from './confirmation.ts';
 import { SimContainers } from './containers.ts';
 import type { Forgotten, Handover } from './inner.ts';
 import { lookAtNames } from './names.ts';
-import { probeHoldDowns } from './probe.ts';
 import { publishPools } from './publishPools.ts';
 import { isArmedAfterSend, killsAmong } from './writing.ts';
+
+// The probe of an heir before a hold-down ends.
+
+const everyMs = 4_000;
+
+/** Probes until this agent ends. While faults last, containers answer the nodes with an even index; the others have no route to them. */
+function probeHoldDowns(node: Machine, clock: Clock): void {
+  const { cluster, life } = node;
+  const { space } = cluster;
+  cluster.after(everyMs, () => {
+    const { state } = node;
+    if (state === undefined || life !== node.life) return;
+    probeHoldDowns(node, clock);
+    if (state.rests.size === 0 || node.pausedUntilMs > cluster.nowMs) return;
+    const reached = node.index % 2 === 0 && cluster.healedAtMs === undefined ? cluster.nodes : [];
+    for (const { pool, prefix } of dueForProbe(state, clock.localMs(cluster.nowMs))) {
+      const { from, to } = space.numbersOf(pool, prefix);
+      const answered = reached
+        .flatMap(({ containers }) => containers.running.flatMap(({ addresses }) => addresses))
+        .filter((address) => address >= from && address < to)
+        .map((address) => space.textOf(address));
+      node.take({ type: 'probed', pool, prefix, answered });
+    }
+  });
+}
 
 /** What a node is made of. */
 export type NodeParts = Pick<

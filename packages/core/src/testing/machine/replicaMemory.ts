@@ -7,10 +7,14 @@
  * replicas are read from the disk again.
  */
 import type { RecordId } from '../../entries/types.ts';
+import { CoreReplica } from '../../replica/coreReplica.ts';
 import { enter, type Ledger } from '../../replica/ledger.ts';
+import { Log } from '../../replica/log.ts';
 import { PlainReplica, type PlainSnapshot } from '../../replica/plainReplica.ts';
 import type { Place, Replica, Update } from '../../replica/types.ts';
+import { YjsReplica } from '../../replica/yjsReplica.ts';
 import type { Disk } from '../contract/index.ts';
+import type { SharedReplica } from '../shelf/index.ts';
 import type { Handover } from './inner.ts';
 
 /** What a replica had when it had the first so many updates of a disk. */
@@ -117,4 +121,83 @@ function placesInLedger(updates: readonly Update[]): readonly Place[] {
       ? []
       : update.places.filter(({ entry }) => entry.type !== 'member'),
   );
+}
+
+// Restarts in a cluster that makes checkpoints. Each one reads the disk as a real agent does: that is cheap because the disk stays
+// small, and it shows what a cut left only in memory.
+
+/** See the module: one for each node. */
+export class DiskMemory implements Handover {
+  losses = 0;
+  private readonly load: (disk: Disk) => Replica;
+
+  /** `load`: a replica that has read everything on the disk. */
+  constructor(load: (disk: Disk) => Replica) {
+    this.load = load;
+  }
+
+  open(disk: Disk): Replica {
+    const replica = this.load(disk);
+    if (disk.isCompacted === false) compact(disk, replica);
+    return replica;
+  }
+
+  committed(): void {}
+
+  ended(): void {}
+
+  lost(): void {
+    this.losses += 1;
+  }
+
+  forget(): void {
+    this.losses += 1;
+  }
+}
+
+/** Replaces the stored updates with the entries after the replica's cut. */
+export function compact(disk: Disk, replica: Replica): void {
+  const updates: Update[] = [];
+  const { log } = CoreReplica.coreOf(replica);
+  if (replica instanceof YjsReplica) updates.push(...replica.snapshot());
+  else if (Log.sizeOf(log) > 0) updates.push({ places: [...log.missing(new Map())] });
+  disk.compact?.(updates);
+}
+
+// What the processes of a node hand on to each other where nodes share what they have: nothing, as reading the disk costs little then.
+
+/** See the module: one for each node. */
+export class SharedMemory implements Handover {
+  losses = 0;
+  private readonly make: (disk: Disk) => SharedReplica;
+  private current: SharedReplica | undefined;
+
+  /** `make`: a replica without entries. */
+  constructor(make: (disk: Disk) => SharedReplica) {
+    this.make = make;
+  }
+
+  committed(): void {}
+
+  ended(): void {
+    this.current?.release();
+    this.current = undefined;
+  }
+
+  lost(_replica: Replica, _disk: Disk, _updates: readonly Update[]): void {
+    this.losses += 1;
+    this.ended();
+  }
+
+  forget(): void {}
+
+  open(disk: Disk): Replica {
+    const replica = this.make(disk);
+    const places = disk.updates.flatMap((update) =>
+      update instanceof Uint8Array ? [] : update.places,
+    );
+    if (places.length > 0) replica.receive({ places });
+    this.current = replica;
+    return replica;
+  }
 }

@@ -1,10 +1,12 @@
 /** The operators of a simulated cluster: what they do when a node raises an alarm, has left, or has forgotten somebody. */
-import type { ClusterEvent } from '../../cluster/contract/index.ts';
-import type { Machine, World } from '../contract/index.ts';
-import { asksToConfirm, confirmLater, tookCheckpoint } from './checkpoints.ts';
+
+import { checkpointStatus } from '../../cluster/checkpoints/index.ts';
+import type { Alarm, ClusterEvent } from '../../cluster/contract/index.ts';
+import type { Machine, TakenCheckpoint, World } from '../contract/index.ts';
 import type { InnerMachine } from './inner.ts';
 import { tellNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
+import { compact } from './replicaMemory.ts';
 
 /** How long it takes until a machine that has left, or was forgotten, is switched off, milliseconds. */
 const stopMs = 1_000;
@@ -67,4 +69,43 @@ export function bury(node: Machine, point: string): void {
   node.isGone = true;
   node.isDead = true;
   node.buriedBy = point;
+}
+
+// What the agent's shell and the operator do about checkpoints.
+
+/** How long the operator takes to react to the alarm, and to look again. Milliseconds. */
+const reactionMs = 120_000;
+
+/** The life of each agent whose alarm the operator is attending to. */
+const attended = new WeakMap<InnerMachine, number>();
+
+/** The shell replaces the stored updates with what the cut left. */
+function tookCheckpoint(node: InnerMachine, taken: TakenCheckpoint): void {
+  const { replica, disk, cluster } = node;
+  if (replica !== undefined) compact(disk, replica);
+  cluster.tookCheckpoint?.(node, taken);
+}
+
+/** True for an alarm whose runbook leads to `checkpoint take`. */
+function asksToConfirm({ code, cause }: Alarm): boolean {
+  return code === 'checkpoint' && (cause === 'unconfirmed' || cause === 'conflict');
+}
+
+/** While such an alarm stands, the operator confirms the offered checkpoint if honest nodes have taken it too. */
+function confirmLater(node: InnerMachine): void {
+  const { cluster, life } = node;
+  if (attended.get(node) === life) return;
+  attended.set(node, life);
+  cluster.after(reactionMs, () => {
+    const { state, replica } = node;
+    if (life !== node.life || state === undefined || replica === undefined) return;
+    attended.delete(node);
+    const { offered } = checkpointStatus(state, { replica });
+    if (offered === undefined || ![...state.alarms.values()].some(asksToConfirm)) return;
+    confirmLater(node);
+    if (!cluster.checkpoints?.generations.has(offered.id)) return;
+    cluster.checkpoints.confirmed += 1;
+    cluster.say(() => `— the operator confirms checkpoint ${offered.generation} on ${node.name}`);
+    node.take({ type: 'takeCheckpoint', id: offered.id });
+  });
 }

@@ -8,9 +8,8 @@
  */
 import type { Action, ClusterOptions, NetFault, Script, Violation } from '../contract/index.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
-import { type Fails, isListed, type Listed } from './listed.ts';
 import { simulate } from './simulate.ts';
-import { withSmallNumbers } from './smaller.ts';
+import { type Fails, isListed, type Listed, withSmallNumbers } from './smaller.ts';
 
 type Event = { readonly action: Action } | { readonly net: NetFault };
 

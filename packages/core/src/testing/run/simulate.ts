@@ -1,19 +1,22 @@
 /** Runs a script: faults for a while, then healing, then the promises about a cluster left in peace. */
-import { listedFates, mixTuning, randomFates } from '../chance/index.ts';
+
+import { bitsOf, formatPrefix, prefixOf } from '../../address/index.ts';
+import { isFault, listedFates, mixTuning, Random, randomFates } from '../chance/index.ts';
 import { allCheckers } from '../checkers/index.ts';
 import type {
   Action,
   ClusterOptions,
   Fates,
   FaultEvent,
+  Machine,
   NetFault,
   Script,
   Violation,
+  World,
 } from '../contract/index.ts';
+import { waitForAddress } from '../events/index.ts';
 import { Cluster, checkScript, codeOf } from '../world/index.ts';
-import { type ActionSource, listedActions, randomActions } from './actions.ts';
 import { type DeedScript, faultEventsOf, withActionNames, withDeedNames } from './deprecated.ts';
-import { fillPools } from './fill.ts';
 import { followAdvice } from './operator.ts';
 
 /** The result of a run. */
@@ -150,4 +153,116 @@ function finish(cluster: Cluster, most: number, { operator, fillsPools }: Cluste
   cluster.quiet = undefined;
   if (operator === 'late') followAdvice(cluster, most);
   if (fillsPools === true) fillPools(cluster, most);
+}
+
+// What is done in a run, in the order of time: drawn by chance, or listed, or both.
+
+/** Gives actions in the order of time. */
+interface ActionSource {
+  next(): Action | undefined;
+}
+
+/** Rates, and what is scripted beside them. */
+type ByChance = Extract<Script['events'], { readonly faults: object }>;
+
+/** Actions by chance: a Poisson process for each event, over all nodes; and those that are scripted. */
+function randomActions(
+  faultEvents: readonly FaultEvent[],
+  events: ByChance,
+  script: { readonly seed: number; readonly nodes: number; readonly lastsMs: number },
+): ActionSource {
+  const random = new Random(script.seed, 2);
+  const rates = faultEvents.map((event) => hourlyOf(event, events, random) * script.nodes);
+  const total = rates.reduce((sum, rate) => sum + rate, 0);
+  let atMs = 0;
+  const drawn: ActionSource = {
+    next() {
+      atMs += total === 0 ? Number.POSITIVE_INFINITY : random.wait(3_600_000 / total);
+      if (atMs > script.lastsMs) return undefined;
+      let point = random.next() * total;
+      const at = rates.findIndex((rate) => {
+        point -= rate;
+        return point < 0;
+      });
+      const event = faultEvents.at(at) as FaultEvent;
+      return { atMs: Math.round(atMs * 1000) / 1000, name: event.name, args: event.draw(random) };
+    },
+  };
+  const { actions } = events;
+  return actions === undefined ? drawn : merged(drawn, listedActions(inOrder(actions)));
+}
+
+/** Where a workload is given it says how often things happen that are no faults. */
+function hourlyOf(event: FaultEvent, { faults, workload }: ByChance, random: Random): number {
+  const own = event.hourly(faults, random);
+  return workload === undefined || isFault(event.name) ? own : (workload[event.name] ?? 0);
+}
+
+function inOrder(actions: readonly Action[]): readonly Action[] {
+  return actions.toSorted((a, b) => a.atMs - b.atMs);
+}
+
+/** Those of both, the first to come first. */
+function merged(one: ActionSource, other: ActionSource): ActionSource {
+  let [a, b] = [one.next(), other.next()];
+  return {
+    next() {
+      const isFirst = b === undefined || (a !== undefined && a.atMs < b.atMs);
+      const next = isFirst ? a : b;
+      if (next === undefined) return undefined;
+      if (isFirst) a = one.next();
+      else b = other.next();
+      return next;
+    },
+  };
+}
+
+/** These actions. */
+function listedActions(actions: readonly Action[]): ActionSource {
+  let at = 0;
+  return { next: () => actions[at++] };
+}
+
+// The last phase of a run with `fillsPools`: containers use up the pools, half of them stop, and as many start on other nodes. Then all stop, and nodes request single addresses.
+
+/** Longer than a container's wait, and than a cooldown. Milliseconds. */
+const waitMs = 5_500;
+const cooldownMs = 31_000;
+/** Enough for pools of a few hundred addresses. */
+const maxWaves = 60;
+
+/** Plays that phase. The checkers judge each wait. */
+function fillPools(cluster: World, maxSteps: number): void {
+  const random = new Random(cluster.seed, 21);
+  const pass = (ms: number): boolean => cluster.runUntil(cluster.nowMs + ms, maxSteps);
+  const nodes = cluster.nodes.filter(({ isUp }) => isUp);
+  const running = (): number =>
+    nodes.reduce((sum, { containers }) => sum + containers.running.length, 0);
+  const fill = (): void => {
+    for (let waves = 0, before = -1; waves < maxWaves && running() > before; waves += 1) {
+      before = running();
+      for (let count = 1 + random.below(12); count > 0; count -= 1)
+        nodes[random.below(nodes.length)]?.containers.add();
+      if (!pass(waitMs)) return;
+    }
+  };
+  fill();
+  for (let count = running() / 2; count > 0; count -= 1)
+    nodes[random.below(nodes.length)]?.containers.del(random.below(1024));
+  if (!pass(cooldownMs)) return;
+  fill();
+  for (const { containers } of nodes) while (containers.del(0) !== undefined);
+  for (let count = 0; count < 8 && pass(count === 0 ? cooldownMs : waitMs); count += 1)
+    request(nodes, random);
+  pass(waitMs);
+}
+
+/** One node requests the first address of a holding of another. */
+function request(nodes: readonly Machine[], random: Random): void {
+  const [node, owner] = [nodes[random.below(nodes.length)], nodes[random.below(nodes.length)]];
+  const { holdings = [] } = owner?.disk.register.estate ?? {};
+  const holding = holdings[random.below(Math.max(1, holdings.length))];
+  if (node === undefined || holding === undefined) return;
+  const { family, value } = prefixOf(holding.prefix);
+  waitForAddress(node, holding.pool, formatPrefix({ family, value, length: bitsOf(family) }));
 }

@@ -2,8 +2,7 @@
  * Makes the numbers in a short script small: what is done to whom, for how long, and when. A run with round little numbers
  * tells which of them matter.
  */
-import type { Action, FaultEvent } from '../contract/index.ts';
-import type { Fails, Listed } from './listed.ts';
+import type { Action, FaultEvent, Script } from '../contract/index.ts';
 
 /** Found closely enough: a sixteenth off. */
 const closeness = 16;
@@ -79,3 +78,18 @@ function smallest(
     else low = middle;
   }
 }
+
+// Scripts that list what happens, as they are shortened.
+
+/** A script that lists what happens. */
+export interface Listed extends Omit<Script, 'events'> {
+  readonly events: Exclude<Script['events'], { readonly faults: object }>;
+}
+
+/** True unless something in it is left to chance. */
+export function isListed(script: Script): script is Listed {
+  return !('faults' in script.events);
+}
+
+/** Does this script still break what the first one broke? */
+export type Fails = (script: Listed) => boolean;

@@ -3,9 +3,9 @@ import { allCheckers } from '../checkers/index.ts';
 import type { ClusterOptions, Script, Violation } from '../contract/index.ts';
 import { actionText } from '../events/index.ts';
 import { faultEventsOf } from './deprecated.ts';
-import { isListed } from './listed.ts';
 import { type ShrinkLimits, type Shrunk, shrink } from './shrink.ts';
 import { type Outcome, simulate } from './simulate.ts';
+import { isListed } from './smaller.ts';
 
 /** So many events and lines of history are printed; `script` has all. */
 const mostShown = 20;

@@ -1,11 +1,76 @@
 /** The replica of a node in a cluster of thousands: it reads what others have read already. */
 import type { Signer } from '../../crypto/types.ts';
+import type { SignedEntry } from '../../entries/types.ts';
+import type { Content, Taken } from '../../replica/content.ts';
 import { ReplicaCore } from '../../replica/core.ts';
 import { clientIdOf } from '../../replica/envelope.ts';
+import type { Log, Offer } from '../../replica/log.ts';
+import { strangers } from '../../replica/logHead.ts';
 import { type EntryCheck, PlainReplica, plainPacker } from '../../replica/plainReplica.ts';
+import type { EntrySet } from '../../replica/set.ts';
 import type { Place } from '../../replica/types.ts';
-import { SharedContent } from './sharedContent.ts';
-import type { Shelf } from './shelf.ts';
+import type { Copy, Shelf } from './shelf.ts';
+
+// What one simulated node has of the entries: a copy that others may read as well.
+
+/** What changed in the view is not worked out: nobody in a cluster asks for that. */
+const unknown: Taken['change'] = { changed: [], disputes: [] };
+
+/** See the module. */
+class SharedContent implements Content {
+  private readonly shelf: Shelf;
+  private copy: Copy;
+
+  constructor(shelf: Shelf) {
+    this.shelf = shelf;
+    this.copy = shelf.first();
+  }
+
+  get set(): EntrySet {
+    return this.copy.content.set;
+  }
+
+  get log(): Log {
+    return this.copy.content.log;
+  }
+
+  /** Its node is off: others go on without it. */
+  release(): void {
+    this.shelf.leave(this.copy);
+  }
+
+  take(...[places, keep, offered]: Parameters<Content['take']>): Taken {
+    const { set, log } = this;
+    const left = { gap: 0, taken: 0, stranger: 0 };
+    const fresh: Place[] = [];
+    const added = new Map<string, SignedEntry>();
+    const ends = new Map<number, number>();
+    const unproven = strangers(places, log, set.ledger.admissions.roots);
+    for (const place of places) {
+      const { client, clock, id, entry } = place;
+      if (unproven.has(client)) {
+        left.stranger += 1;
+        continue;
+      }
+      const end = ends.get(client) ?? log.next(client);
+      const offer = offerOf(log, place, end);
+      if (offer === 'gap' || offer === 'taken') left[offer] += 1;
+      offered(place, offer);
+      if (offer !== 'new') continue;
+      ends.set(client, clock + 1);
+      fresh.push(keep(place, log.at(client, 0)));
+      if (!set.has(id)) added.set(id, entry);
+    }
+    if (fresh.length > 0) this.copy = this.shelf.goOn(this.copy, fresh);
+    return { places: fresh, added: [...added.values()], change: unknown, left };
+  }
+}
+
+function offerOf(log: Log, { client, clock, id }: Place, end: number): Offer {
+  if (clock > end) return 'gap';
+  if (clock === end) return 'new';
+  return (log.at(client, clock)?.id ?? id) === id ? 'known' : 'taken';
+}
 
 /** See the module. */
 export class SharedReplica extends PlainReplica {

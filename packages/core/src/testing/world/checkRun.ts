@@ -6,16 +6,16 @@ import { defaultTuning } from '../../cluster/contract/index.ts';
 import { checkPools } from '../../pool/index.ts';
 import { must } from '../../result.ts';
 import { checkFaults, faultNames, faultTable, isFault } from '../chance/index.ts';
-import type {
-  Action,
-  Checker,
-  ClusterOptions,
-  FaultEvent,
-  FaultShape,
-  Script,
+import {
+  type Action,
+  type Checker,
+  type ClusterOptions,
+  type FaultEvent,
+  type FaultShape,
+  liesIn,
+  type Script,
+  Space,
 } from '../contract/index.ts';
-import { liesIn, Space } from '../contract/index.ts';
-import { byHook } from './hooks.ts';
 
 type Kind = 'whole number' | 'number' | `number of ${string}`;
 
@@ -172,4 +172,26 @@ export function mustBe(kind: Kind, name: string, value: unknown, least: number =
   if (isKind && (value as number) >= least) return;
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
   throw new Error(`${name} is ${text}, not a ${kind} of at least ${least}`);
+}
+
+// Which checkers want to hear of what: there are many events, and most checkers look at one kind.
+
+/** What a checker can be told. */
+export type Hook = Exclude<keyof Checker, 'invariant' | 'says'>;
+
+/** The checkers of each hook, in the order given. */
+export function byHook(checkers: readonly Checker[]): Readonly<Record<Hook, readonly Checker[]>> {
+  const wanting = (hook: Hook): readonly Checker[] =>
+    checkers.filter((each) => each[hook] !== undefined);
+  return {
+    claimed: wanting('claimed'),
+    freed: wanting('freed'),
+    answered: wanting('answered'),
+    register: wanting('register'),
+    stored: wanting('stored'),
+    stepped: wanting('stepped'),
+    alarm: wanting('alarm'),
+    checkpoint: wanting('checkpoint'),
+    settled: wanting('settled'),
+  };
 }

@@ -28,11 +28,10 @@ import {
 import { firstWallMs, ModelRunDir, SimDisk, SimNode } from '../machine/index.ts';
 import { EventQueue } from '../time/index.ts';
 import { SimGivenUp, SimRegisters } from '../truth/index.ts';
-import { checkClusterOptions, mustBe } from './checkRun.ts';
+import { byHook, checkClusterOptions, type Hook, mustBe } from './checkRun.ts';
 import { Coverage } from './coverage.ts';
 import { defaultPools, estateText, genesisOf, memberName, pastOf, zoneOf } from './genesis.ts';
 import { codeOf, History } from './history.ts';
-import { byHook, type Hook } from './hooks.ts';
 import { SimLinks } from './links.ts';
 import { SimReplicas } from './replicas.ts';
 

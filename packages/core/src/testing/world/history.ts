@@ -1,3 +1,4 @@
+import type { Input } from '../../cluster/contract/index.ts';
 /**
  * What happened, twice: as a hash of everything, always, and as lines to read, when asked for. Equal
  * hashes of two runs mean that they went through the same events at the same times.
@@ -44,4 +45,27 @@ export function codeOf(text: string): number {
     code = Math.imul(code ^ text.charCodeAt(at), 0x01000193);
   }
   return code >>> 0;
+}
+
+// What arrives at a node, for traces.
+
+/** A message in a few words. */
+export function textOf(input: Input): string {
+  if (input.type === 'gossip') return 'gossip';
+  if (input.type !== 'message') return input.type;
+  const { message } = input;
+  switch (message.type) {
+    case 'request':
+      return `request(/${message.length}, in=${message.inCounter})`;
+    case 'grant':
+      return `grant(${message.record.body.prefix} @${message.record.body.version}, k=${message.counter})`;
+    case 'refusal':
+      return `refusal(${message.reason})`;
+    case 'ack':
+      return `ack(${message.counter})`;
+    case 'resend':
+      return `resend(${message.after})`;
+    default:
+      return message.type;
+  }
 }

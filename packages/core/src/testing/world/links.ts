@@ -4,6 +4,7 @@
  */
 import type { Input, Message } from '../../cluster/contract/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import type { Update } from '../../replica/types.ts';
 import type {
   ClusterOptions,
@@ -14,14 +15,63 @@ import type {
   Parcel,
   World,
 } from '../contract/index.ts';
-import { Floods } from './floods.ts';
-import { textOf } from './inputText.ts';
+import { textOf } from './history.ts';
 import { Peering } from './peering.ts';
 import { Relay } from './relay.ts';
 import { Travel } from './travel.ts';
-import { isTurnedAway } from './turnedAway.ts';
-import { Waves } from './waves.ts';
 import { pairOf, Wires } from './wires.ts';
+
+// Where nodes read their sets together, few updates go around at a time; others wait at their authors, as they might on any network.
+// Example: a guardian of twelve is lost, and each of them publishes who follows it. Twelve updates on their way make up to 4,096 different
+// sets, and thousands of nodes would have a copy each.
+
+const atOnce = 2;
+/** After so many travels an update has reached all of 5,000. */
+const travels = 15;
+
+/** Of one cluster. */
+class Waves {
+  private readonly cluster: Pick<World, 'nowMs' | 'at'>;
+  private readonly waveMs: number;
+  /** When the last ones end, the earliest first. */
+  private readonly endsMs: number[] = Array.from({ length: atOnce }, () => 0);
+
+  /** `linkMs`: how long a message travels. */
+  constructor(cluster: Pick<World, 'nowMs' | 'at'>, linkMs: number) {
+    this.cluster = cluster;
+    this.waveMs = travels * linkMs;
+  }
+
+  /** Lets one begin as soon as there is room, in the order of these calls. */
+  add(begins: () => void): void {
+    const atMs = Math.max(this.cluster.nowMs, this.endsMs.shift() as number);
+    this.endsMs.push(atMs + this.waveMs);
+    this.cluster.at(atMs, begins);
+  }
+}
+
+// The last messages of a cluster, for the fault that sends one of them many times.
+
+/** Of one cluster. */
+class Floods {
+  private readonly recent: { to: Machine; input: Input }[] = [];
+
+  /** `n`: how many went the same way before it. */
+  remember(to: Machine, input: Input, n: number): void {
+    if (this.recent.length < 64) this.recent.push({ to, input });
+    else if ((n & 15) === 0) this.recent[(n >> 4) & 63] = { to, input };
+  }
+
+  /** See `Links.flood`. */
+  send(pick: number, copies: number): string {
+    const parcel = this.recent[pick % Math.max(1, this.recent.length)];
+    if (parcel === undefined) return 'nothing';
+    for (let copy = 0; copy < copies; copy += 1) {
+      parcel.to.cluster.after(1 + copy / 10, () => parcel.to.take(parcel.input));
+    }
+    return parcel.input.type;
+  }
+}
 
 type Options = Pick<ClusterOptions, 'tokenPlaces' | 'linkMs' | 'counts' | 'isGossipPaced'>;
 
@@ -243,4 +293,19 @@ export class SimLinks implements Links {
 
 function isCopied({ kind }: NetFault): boolean {
   return kind === 'duplicate' || kind === 'staleReplay';
+}
+
+// Connections that agents end.
+
+/**
+ * True where an agent ends a connection: somebody speaks whom it does not know as a member, as its greeting was lost. Then both
+ * greet anew. A retired member, and a peer that has proved its membership with a checkpoint notice, may stay to exchange the checkpoint.
+ */
+function isTurnedAway({ nowMs }: World, from: Machine, to: Machine, input: Input): boolean {
+  if (input.type !== 'message' || input.message.type === 'hello') return false;
+  if (to.replica === undefined || to.slowMs > 0 || to.pausedUntilMs > nowMs) return false;
+  if (isRetired(to.replica, from.member) || to.state?.checkpoints?.reports.has(from.member))
+    return false;
+  const { admissions } = to.replica;
+  return !admissions.isAdmitted(from.member) && !admissions.isRevoked(from.member);
 }

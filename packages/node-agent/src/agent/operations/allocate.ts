@@ -2,9 +2,8 @@
 import { checkOptions, type OptionKinds, ok, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { allocate as allocateOn, wishKinds } from '../../allocator/allocate.ts';
-import type { Ground } from '../../allocator/ground.ts';
+import { type Ground, nodeHost } from '../../allocator/ground.ts';
 import { release as releaseOn } from '../../allocator/held.ts';
-import { nodeHost } from '../../allocator/host.ts';
 import type { Agent, AttachmentName } from '../../contract/agent.ts';
 import type { Parts } from '../runtime/parts.ts';
 

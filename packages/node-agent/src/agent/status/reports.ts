@@ -36,7 +36,7 @@ import type {
   Status,
   StatusAdvice,
 } from '../../contract/status.ts';
-import { forwardingProblems } from '../../host/machine/forwarding.ts';
+import { forwardingProblems } from '../../host/machine/host.ts';
 import type { Readiness } from '../../rundir/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { difference, nothing } from './changes.ts';
-import { History, keptMs } from './history.ts';
+import { difference, History, keptMs, nothing } from './history.ts';
 import type { Snapshot } from './snapshot.ts';
 
 /** A snapshot in which these members own these pieces. */

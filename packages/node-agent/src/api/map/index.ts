@@ -1,3 +1,2 @@
-export { readPage } from './page.ts';
-export { startUi } from './server.ts';
-export { readToken } from './token.ts';
+export { readToken } from './guard.ts';
+export { readPage, startUi } from './server.ts';

@@ -4,8 +4,7 @@
  */
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentHandle } from '../handle.ts';
-import { difference } from './changes.ts';
-import { History } from './history.ts';
+import { difference, History } from './history.ts';
 import type { Change, Past, Snapshot } from './snapshot.ts';
 import { mapTables, statusTables } from './takeSnapshot.ts';
 

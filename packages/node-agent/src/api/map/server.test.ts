@@ -6,9 +6,8 @@ import { gzipSync } from 'node:zlib';
 import { must } from '@hedgerow/core';
 import { afterEach, describe, expect, test } from 'vitest';
 import { testAgent } from '../testAgent.ts';
-import { readPage } from './page.ts';
-import { startUi, type Ui } from './server.ts';
-import { readToken } from './token.ts';
+import { readToken } from './guard.ts';
+import { readPage, startUi, type Ui } from './server.ts';
 
 const page = [{ path: '', type: 'text/html', body: gzipSync('<p>the page</p>') }];
 let running: Ui[] = [];

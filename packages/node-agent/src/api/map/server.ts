@@ -2,7 +2,7 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { hostname } from 'node:os';
 import { gunzipSync } from 'node:zlib';
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import type { JournalEntry } from '../../contract/journal.ts';
 import type { AgentHandle } from '../handle.ts';
 import { type Endpoint, endpointOf, listenOn } from '../listen.ts';
@@ -12,7 +12,6 @@ import { type ApiServer, addOperations } from '../server.ts';
 import { addStream } from '../stream.ts';
 import { admit, headers } from './guard.ts';
 import { Inquiry } from './inquiry.ts';
-import type { PageFile } from './page.ts';
 import { Recorder } from './recorder.ts';
 
 /** What the page asks, by the ids of the operations. None of them changes anything. */
@@ -130,4 +129,31 @@ function isLoopback(host: string): boolean {
 function visitedAt({ host }: Endpoint): string {
   if (host === '0.0.0.0' || host === '::') return hostname();
   return host.includes(':') ? `[${host}]` : host;
+}
+
+// The files of the page, which `npm run build` makes of `packages/node-agent/page` and puts into the agent.
+
+/** One file as it goes over the wire. */
+interface PageFile {
+  /** Below the address of the page; '' is the page itself. */
+  readonly path: string;
+  readonly type: string;
+  /** Compressed by gzip. */
+  readonly body: Buffer;
+}
+
+/** The build replaces this name by a text, which stays part of the program's code until somebody asks for it. */
+declare const HEDGEROW_PAGE: string;
+
+/** Refusal: `ui` where the agent was not built, but runs from its source or as a library. */
+export function readPage(): Result<readonly PageFile[]> {
+  if (typeof HEDGEROW_PAGE === 'undefined') {
+    return refuse(
+      'ui',
+      'This build does not include the live map. Run "npm run build", then start dist/bin/hedgerow.',
+    );
+  }
+  const files: readonly (Omit<PageFile, 'body'> & { readonly body: string })[] =
+    JSON.parse(HEDGEROW_PAGE);
+  return ok(files.map(({ body, ...file }) => ({ ...file, body: Buffer.from(body, 'base64') })));
 }

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import type { Status } from '../../contract/status.ts';
-import { printable } from '../../support/printable.ts';
+import { printable } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { parseDuration } from '../config/index.ts';
 import { withRunbookPaths } from '../runbookPaths.ts';

@@ -4,15 +4,15 @@ import {
   checkAgent,
   checkClocks,
   checkDirectories,
+  checkOperators,
   checkPeers,
   checkPorts,
 } from './agentChecks.ts';
 import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
-import { checkFirewall } from './firewall/check.ts';
+import { checkFirewall } from './firewall/chains.ts';
 import { checkBridges, checkForwarding, checkOverlaps, checkRoutes } from './hostChecks.ts';
-import { checkOperators } from './operatorChecks.ts';
 
 /** A check gives one finding at least, unless there is nothing of its kind here. */
 type Check = (facts: Facts) => readonly Finding[];

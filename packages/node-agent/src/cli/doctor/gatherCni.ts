@@ -1,10 +1,11 @@
 /** What container runtimes would find: copies of the plugin, and networks that take their addresses from it. */
+
+import { execFile } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { readInputBytes } from '../../support/inputFile.ts';
 import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
-import { runProgram } from './runProgram.ts';
 
 const ours = 'hedgerow-ipam';
 
@@ -105,4 +106,30 @@ async function statusOf(path: string, name: string, main: Plugin): Promise<strin
   if (problem !== undefined || stdout.trim() === '') return problem;
   const { msg = '', details = '' } = JSON.parse(stdout) as Readonly<Record<string, string>>;
   return details === '' ? msg : `${msg}: ${details}`;
+}
+
+// Runs a program of the host that may be broken, missing or slow.
+
+/** What came of it. */
+interface Ran {
+  readonly stdout: string;
+  readonly stderr: string;
+  /** Why it could not be run, or did not end within 5 s. */
+  readonly problem?: string;
+}
+
+/** `input` goes to its standard input. An exit status other than 0 is no problem here. */
+function runProgram(
+  path: string,
+  env: Readonly<Record<string, string>>,
+  input: string,
+): Promise<Ran> {
+  return new Promise((resolve) => {
+    const child = execFile(path, [], { env, timeout: 5000 }, (error, stdout, stderr) => {
+      const hasRun = error === null || typeof error.code === 'number';
+      resolve({ stdout, stderr, ...(hasRun ? {} : { problem: `${error.code ?? error.message}` }) });
+    });
+    child.stdin?.on('error', () => undefined);
+    child.stdin?.end(input);
+  });
 }

@@ -2,7 +2,7 @@
 import { contains, overlaps, type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
 import { type HostNetwork, isPodBridge, type Neighbourhood } from '../routes/index.ts';
-import { type Entry, keyOf, type Target, targetOf } from './table.ts';
+import { type Entry, keyOf, type Target, targetOf } from './kernel.ts';
 
 /** The part of a pool that one interface of this host reaches directly. */
 export interface Link {

@@ -6,7 +6,7 @@
  */
 import { parseAddress } from '@hedgerow/core/address';
 import * as z from 'zod';
-import { type Target, targetOf } from './table.ts';
+import { type Target, targetOf } from './kernel.ts';
 
 /** A machine that uses an address of this node. Times are wall-clock milliseconds. */
 export interface Machine extends Target {

@@ -8,10 +8,9 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runIp } from '../routes/index.ts';
-import { hostKernel } from './kernel.ts';
+import { hostKernel, keyOf, type Target } from './kernel.ts';
 import { type Link, linkOf, proxiesOn } from './links.ts';
 import { maxProbes } from './survey.ts';
-import { keyOf, type Target } from './table.ts';
 
 /** An address on the link of `device`, or behind the host `via` on that link. */
 export interface ProbeTarget extends Target {

@@ -2,11 +2,10 @@ import { must } from '@hedgerow/core';
 import { formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { describe, expect, it } from 'vitest';
-import type { Kernel } from './kernel.ts';
+import { type Entry, type Kernel, targetOf } from './kernel.ts';
 import { linksOf } from './links.ts';
 import { formatMachines, type Machine, parseMachines, rememberMs } from './machines.ts';
 import { createSurvey, type Findings, maxProbes, type Standing } from './survey.ts';
-import { type Entry, targetOf } from './table.ts';
 
 const [printer, container, router] = [
   '00:1b:a9:00:00:01',

@@ -6,10 +6,9 @@
  * containers can have given that answer.
  */
 import { type Address, compareAddress, type Prefix, sizeNumber } from '@hedgerow/core/address';
-import type { Kernel } from './kernel.ts';
+import { type Entry, type Kernel, keyOf, parseArp, type Target, targetOf } from './kernel.ts';
 import { type ArpProxy, type Link, linkOf, proxiesOn } from './links.ts';
 import { answered, confirmMs, isDue, isGone, type Machine, slowConfirmMs } from './machines.ts';
-import { type Entry, keyOf, parseArp, type Target, targetOf } from './table.ts';
 
 /** `free` and `allocated`: this node owns the address. `other`: it would not allocate it in any case. */
 export type Standing = 'free' | 'allocated' | 'other';

@@ -16,11 +16,14 @@
  * A look takes time linear in the number of claims, and runs in slices. The claims are listed before any directory of namespaces is
  * read, so a container that starts meanwhile is not judged by an older reading. Freeing names the claim and is never interrupted.
  */
+
+import { formatAddress } from '@hedgerow/core/address';
 import {
   attachmentPath,
   type Files,
   forget,
   freeAside,
+  listAttachment,
   parseRecord,
   putBack,
   type RunPlace,
@@ -31,11 +34,15 @@ import type { LeakReport } from '../../contract/addresses.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
 import { addressesHere } from './addressesHere.ts';
 import type { ClaimList, NamedClaim } from './claimList.ts';
-import { judge, type Look } from './judge.ts';
-import { leakReport } from './leakReport.ts';
-import { createLiving, type Living } from './living.ts';
-import { indexNamesakes, isSucceeded, type Namesakes } from './namesakes.ts';
-import { noteDoubt, outlivedOf } from './outlived.ts';
+import {
+  indexNamesakes,
+  isSucceeded,
+  judge,
+  type Look,
+  type Namesakes,
+  noteDoubt,
+  outlivedOf,
+} from './judge.ts';
 import { readSights, type Sight, writeSights } from './sights.ts';
 import type { Blind, LeakCollector, Namespaces } from './types.ts';
 
@@ -250,4 +257,46 @@ class Collector {
 
 function secondLook(leftMs: number): string {
   return `it will be released in ${Math.ceil(leftMs / 1000)} s if nothing changes`;
+}
+
+// Tells of one claim what became of it.
+
+/** With the address that the claim holds now; call it before the claim is freed. */
+function leakReport(
+  files: Files,
+  place: RunPlace,
+  { attachment, claim, netns, pod }: NamedClaim,
+  state: LeakReport['state'],
+  reason: string,
+): LeakReport {
+  const claims = listAttachment(files, place, attachment)?.claims ?? [];
+  const held = claims.find((each) => each.claim === claim)?.held;
+  const { network, containerId, ifname } = attachment;
+  return {
+    ...(held === undefined ? {} : { address: formatAddress(held.address), pool: held.pool }),
+    network,
+    container: containerId,
+    interface: ifname,
+    ...(pod === undefined ? {} : { pod }),
+    netns,
+    state,
+    reason,
+  };
+}
+
+// Whether some container of this machine has an address, wherever its namespace is kept.
+
+/** Why the container of an address may live, or undefined. An ADD that never got to its end has no address. */
+type Living = (address: string | undefined) => Promise<string | undefined>;
+
+/** Looks at the machine when it is first asked, and not again. */
+function createLiving(look: typeof addressesHere): Living {
+  let found: ReturnType<typeof addressesHere> | undefined;
+  return async (address) => {
+    if (address === undefined) return undefined;
+    found ??= look();
+    const here = await found;
+    if (!here.ok) return here.error.message;
+    return here.value.has(address) ? 'a container has its address' : undefined;
+  };
 }

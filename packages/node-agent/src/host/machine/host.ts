@@ -1,9 +1,12 @@
 /** The addresses of this machine, and which of them others are told. */
+
+import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { must } from '@hedgerow/core';
 import { type Address, contains, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { type BookPool, blockOf, bookPool, gatewayOf } from '@hedgerow/core/book';
+import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { type Interfaces, readInterfaces } from './interfaces.ts';
 
@@ -85,4 +88,33 @@ export function dialable(
 function boundPort(listening: readonly string[], family: string): string {
   const bound = listening.find((address) => address.startsWith(family));
   return /\/tcp\/(\d+)/.exec(bound ?? '')?.[1] ?? '0';
+}
+
+// Whether this host forwards packets, without which routes to other hosts' pods lead nowhere.
+
+const switches = {
+  4: { name: 'net.ipv4.ip_forward', path: '/proc/sys/net/ipv4/ip_forward' },
+  6: { name: 'net.ipv6.conf.all.forwarding', path: '/proc/sys/net/ipv6/conf/all/forwarding' },
+} as const;
+
+/** One sentence for each address family of the pools that is not forwarded. */
+export function forwardingProblems(
+  pools: readonly Pick<Pool, 'prefix'>[],
+  read: (path: string) => string = readSwitch,
+): readonly Diagnostic[] {
+  const families = new Set(pools.map(({ prefix }) => (prefix.includes(':') ? 6 : 4)));
+  return [...families].sort().flatMap((family) => {
+    const { name, path } = switches[family];
+    if (read(path).trim() !== '0') return [];
+    return [waiting('forwarding', 'off', { setting: name })];
+  });
+}
+
+/** '' when it cannot be read: then nobody knows. */
+function readSwitch(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
 }

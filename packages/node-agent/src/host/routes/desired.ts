@@ -6,10 +6,21 @@
  */
 
 import { isIP } from 'node:net';
-import { formatPrefix, mergePrefixes, type Prefix, prefixOf } from '@hedgerow/core/address';
+import {
+  contains,
+  covers,
+  formatPrefix,
+  mergePrefixes,
+  type Prefix,
+  parseAddress,
+  prefixOf,
+} from '@hedgerow/core/address';
+import { bookPool, gatewayOf } from '@hedgerow/core/book';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { OwnershipView } from '@hedgerow/core/ownership';
+import type { Pool } from '@hedgerow/core/pool';
+import type { HostNetwork } from './networks.ts';
 
 /** One route: `prefix` is reached over `via`, an address of the same family. Canonical text. */
 export interface Route {
@@ -96,4 +107,48 @@ function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string 
     `${owner} announced only addresses that this host or another member also has (${told.join(', ')}): start its agent ` +
     'with a unique address in `nodeAddresses`'
   );
+}
+
+// Which of the wanted routes a host may have. What lies in a network that the host is directly on is reached there: a
+// route would lead to it by way of another node, router and neighbours included, and die with that node.
+
+/** Leaves out pools with `routes=none`, and what the host reaches without a route. */
+export function onlyRouted(
+  { routes, unroutable }: DesiredRoutes,
+  pools: readonly Pool[],
+  networks: readonly HostNetwork[],
+): DesiredRoutes {
+  const isRouted = (text: string, via?: string): boolean => {
+    const prefix = prefixOf(text);
+    const pool = pools.find((each) => covers(prefixOf(each.prefix), prefix));
+    if (pool?.routes === 'none') return false;
+    return !networks.some((network) => isThere(network, prefix, pool, via));
+  };
+  return {
+    routes: routes.filter(({ prefix, via }) => isRouted(prefix, via)),
+    unroutable: unroutable.filter(({ prefix }) => isRouted(prefix)),
+  };
+}
+
+function isThere(
+  network: HostNetwork,
+  prefix: Prefix,
+  pool: Pool | undefined,
+  via: string | undefined,
+): boolean {
+  if (!covers(network.prefix, prefix)) return false;
+  if (pool === undefined || !isPodBridge(network, pool)) return true;
+  // Where the next hop is on it too, it is the network of the hosts, whatever it looks like.
+  const hop = via === undefined ? undefined : parseAddress(via);
+  return hop?.ok === true && contains(network.prefix, hop.value);
+}
+
+/**
+ * True for the bridge that the `bridge` plugin makes: it has the pool's gateway and the prefix of the whole pool, though only
+ * the pods of this host are on it.
+ */
+export function isPodBridge({ device, isBridge, address }: HostNetwork, pool: Pool): boolean {
+  if (!isBridge || /^(docker\d|br-[0-9a-f]{12}$)/.test(device)) return false;
+  const gateway = gatewayOf(bookPool(pool));
+  return gateway?.family === address.family && gateway.value === address.value;
 }

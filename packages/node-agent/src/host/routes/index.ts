@@ -1,4 +1,4 @@
-export { desiredRoutes } from './desired.ts';
+export { desiredRoutes, isPodBridge, onlyRouted } from './desired.ts';
 export {
   isExcluded,
   isGiven,
@@ -10,13 +10,11 @@ export {
   withNewest,
   withoutHosts,
 } from './heldBack.ts';
-export { removeLeftRoutes, tableOf } from './leftRoutes.ts';
+export { removeLeftRoutes, tableOf } from './kernel.ts';
 export { areSame, type HostNetwork, hostNetworks, hostRoutes } from './networks.ts';
 export { createNextHops } from './nextHop.ts';
 export { overlapWarnings } from './overlaps.ts';
-export { createPresence } from './presence.ts';
 export { preserveSources } from './preserveSources.ts';
-export { isPodBridge, onlyRouted } from './routed.ts';
 export { createRoutes, type RouteProblem, type Routes } from './routes.ts';
 export { runIp } from './runIp.ts';
-export { strayWarnings } from './strays.ts';
+export { createPresence, strayWarnings } from './strays.ts';

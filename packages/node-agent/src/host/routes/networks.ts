@@ -10,8 +10,7 @@ import {
   parsePrefix,
 } from '@hedgerow/core/address';
 import { routeProtocol } from './kernel.ts';
-import { readIp } from './readIp.ts';
-import type { RunIp } from './runIp.ts';
+import { type RunIp, readIp } from './runIp.ts';
 
 /** An interface's address with the network around it. */
 export interface HostNetwork {

@@ -2,9 +2,9 @@ import { must } from '@hedgerow/core';
 import { enclosingPrefix, parseAddress } from '@hedgerow/core/address';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
+import { onlyRouted } from './desired.ts';
 import type { HostNetwork } from './networks.ts';
 import { overlapWarnings } from './overlaps.ts';
-import { onlyRouted } from './routed.ts';
 
 const pools = (...specs: readonly string[]) => specs.map((spec) => must(parsePoolSpec(spec)));
 

@@ -1,5 +1,7 @@
 /** Starts iproute2's `ip`, without a shell. */
 import { execFile } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { networkInterfaces } from 'node:os';
 
 /** Runs a program: `ip` with these arguments and this input. */
 export type RunIp = (args: readonly string[], input: string) => Promise<IpOutput>;
@@ -23,4 +25,53 @@ export function runIp(args: readonly string[], input: string): Promise<IpOutput>
     child.stdin?.on('error', () => child.kill());
     child.stdin?.end(input);
   });
+}
+
+// Asks `ip` only where the answer may be another one than before. An agent looks at its host each minute, for as long as it runs, and
+// to start a program costs more than all that an idle agent does besides.
+
+/** What the files of the kernel do not tell, like the protocol of a route, is seen after this time. Milliseconds. */
+const mostMs = 600_000;
+
+/** Like `runIp`, for commands that change nothing. `look` tells what the answers hang on, as text. */
+export function createReadIp(
+  run: RunIp = runIp,
+  look: () => string | undefined = lookAtHost,
+): RunIp {
+  const answers = new Map<string, ReturnType<RunIp>>();
+  let seen: string | undefined;
+  let sinceMs = 0;
+  return (args, input) => {
+    const now = look();
+    if (now === undefined || now !== seen || performance.now() - sinceMs > mostMs) {
+      answers.clear();
+      seen = now;
+      sinceMs = performance.now();
+    }
+    const key = args.join(' ');
+    const known = answers.get(key) ?? run(args, input);
+    answers.set(key, known);
+    known.catch(() => answers.delete(key));
+    return known;
+  };
+}
+
+/** See `createReadIp`, on this host. */
+export const readIp: RunIp = createReadIp();
+
+/** Interfaces, addresses and routes as the kernel has them now; undefined where it does not tell. */
+function lookAtHost(): string | undefined {
+  try {
+    // The seventh and eighth column of the routes of IPv6 count users and packets.
+    const six = read('ipv6_route').replace(/^((?:\S+\s+){6})\S+\s+\S+/gm, '$1');
+    return JSON.stringify([networkInterfaces(), read('route'), read('if_inet6'), six]);
+  } catch {
+    return undefined;
+  }
+}
+
+/** A table of this process's network namespace; '' for one that this kernel does not have. */
+function read(table: string): string {
+  const path = `/proc/self/net/${table}`;
+  return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }

@@ -1,5 +1,7 @@
 // The key on disk: complete or absent, and readable by nobody but its owner. A key that others could read
 // is refused, because whoever has it can give this node's addresses away.
+
+import { createCipheriv, createDecipheriv, randomBytes, scryptSync } from 'node:crypto';
 import {
   closeSync,
   fsyncSync,
@@ -14,7 +16,6 @@ import { geteuid } from 'node:process';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { type AgentKey, keyFromBytes, keyToBytes } from './agentKey.ts';
-import { isSealed, seal, unseal } from './sealed.ts';
 
 /** Why a key could not be read. */
 type KeyFault =
@@ -192,4 +193,50 @@ function checkKeyFile(path: string, use: Use): ReturnType<typeof refuse<KeyFault
     );
   }
   return undefined;
+}
+
+// A key behind a passphrase: scrypt (RFC 7914) makes a key of the words, AES-256-GCM closes the bytes with it.
+// A file that was changed, or another passphrase, opens nothing.
+
+/** First line of the file. Another way to close it gets another line. */
+const mark = Buffer.from('hedgerow-sealed-key/1\n');
+const lengths = { salt: 16, nonce: 12, tag: 16 } as const;
+const headLength = mark.length + lengths.salt + lengths.nonce + lengths.tag;
+
+/** Some 64 MB and 0.1 to 0.2 seconds a guess. */
+const scrypt = { N: 2 ** 16, r: 8, p: 1, maxmem: 2 ** 27 };
+
+/** Are these the bytes of a sealed key? */
+export function isSealed(bytes: Uint8Array): boolean {
+  return Buffer.from(bytes).subarray(0, mark.length).equals(mark);
+}
+
+/** The bytes, closed by a passphrase. Another text each time. */
+export function seal(bytes: Uint8Array, passphrase: string): Uint8Array {
+  const salt = randomBytes(lengths.salt);
+  const nonce = randomBytes(lengths.nonce);
+  const cipher = createCipheriv('aes-256-gcm', keyOf(passphrase, salt), nonce).setAAD(mark);
+  const closed = Buffer.concat([cipher.update(bytes), cipher.final()]);
+  return Buffer.concat([mark, salt, nonce, cipher.getAuthTag(), closed]);
+}
+
+/** The bytes that were sealed with this passphrase; undefined for another one, and for a file that was changed. */
+export function unseal(sealed: Uint8Array, passphrase: string): Uint8Array | undefined {
+  if (!isSealed(sealed) || sealed.length <= headLength) return undefined;
+  const rest = Buffer.from(sealed).subarray(mark.length);
+  const salt = rest.subarray(0, lengths.salt);
+  const nonce = rest.subarray(lengths.salt, lengths.salt + lengths.nonce);
+  const tag = rest.subarray(lengths.salt + lengths.nonce, headLength - mark.length);
+  const cipher = createDecipheriv('aes-256-gcm', keyOf(passphrase, salt), nonce);
+  cipher.setAAD(mark).setAuthTag(tag);
+  try {
+    return Buffer.concat([cipher.update(rest.subarray(headLength - mark.length)), cipher.final()]);
+  } catch {
+    return undefined;
+  }
+}
+
+/** One text in two spellings of Unicode is one passphrase. */
+function keyOf(passphrase: string, salt: Uint8Array): Buffer {
+  return scryptSync(passphrase.normalize('NFKC'), salt, 32, scrypt);
 }

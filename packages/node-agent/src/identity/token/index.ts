@@ -1,7 +1,6 @@
 export type { TokenWish } from '../../contract/tokens.ts';
 export { decodeInvitation, type Invitation, signBearing } from './invitation.ts';
-export { invite, maxTokenTtlMs, tokenText } from './issue.ts';
+export { invite, maxTokenTtlMs, tokenText, tokenWarnings } from './issue.ts';
 export { foreignText, judgeInvitation, revoked, timeText } from './judge.ts';
 export { readClusterEntry, readMemberEntry } from './memberEntry.ts';
 export { decodeToken, encodeToken, findToken, type ReadToken } from './token.ts';
-export { tokenWarnings } from './warnings.ts';

@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId, Signer } from '@hedgerow/core/crypto';
 import type { TokenWish } from '../../contract/tokens.ts';
 import { type Invitation, signInvitation } from './invitation.ts';
-import { encodeToken, maxDialAddresses } from './token.ts';
+import { decodeToken, encodeToken, maxDialAddresses } from './token.ts';
 
 /** How long a token is good when nobody says otherwise. */
 const defaultTokenTtlMs = 86_400_000;
@@ -59,4 +59,19 @@ export function tokenText(contents: Contents): Result<string> {
     );
   }
   return ok(encodeToken({ ...contents, dial: dial.slice(0, maxDialAddresses) }));
+}
+
+// What is doubtful about a token, for whoever just made it.
+
+const loopback = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/;
+
+/** One sentence when nobody but this host can use it. */
+export function tokenWarnings(text: string): readonly string[] {
+  const token = decodeToken(text);
+  if (!token.ok || !token.value.dial.every((address) => loopback.test(address))) return [];
+  return [
+    'the token works on this host only: it has no address that other hosts can connect to. Set ' +
+      '`advertise` to an address on which this agent listens (see `listen`), as in ' +
+      '/ip4/ADDRESS/tcp/PORT.',
+  ];
 }

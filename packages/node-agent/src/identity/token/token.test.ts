@@ -2,9 +2,8 @@ import { must } from '@hedgerow/core';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createKey, keyFromSeed, signerOf } from '../keys/index.ts';
-import { invite, tokenText } from './issue.ts';
+import { invite, tokenText, tokenWarnings } from './issue.ts';
 import { decodeToken, encodeToken, type JoinToken } from './token.ts';
-import { tokenWarnings } from './warnings.ts';
 
 const founder = keyFromSeed(new Uint8Array(32).fill(1));
 const bearer = keyFromSeed(new Uint8Array(32).fill(2));

@@ -3,19 +3,18 @@
  * It also reports alarms as Events. Several replicas may run, and one is active. It records each order before sending it, so the rate limit survives a failover.
  */
 import { randomBytes } from 'node:crypto';
+import { createServer } from 'node:http';
 import { hostname } from 'node:os';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Order } from '@hedgerow/core/entries';
 import type { Log } from '../../agent/index.ts';
-import { callAgent, type Encoded, type Endpoint } from '../../api/index.ts';
+import { callAgent, type Encoded, type Endpoint, listenOn } from '../../api/index.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
 import { type KubernetesClient, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
-import { createAlarmPoll } from './alarms.ts';
 import { decide } from './decide.ts';
-import { createReporter, type Reporter } from './events.ts';
+import { createAlarmPoll, createReporter, type Reporter } from './events.ts';
 import { type Lease, openLease } from './lease.ts';
-import { serveProbes } from './probes.ts';
 
 /** What a controller needs. */
 export interface ControllerOptions {
@@ -212,4 +211,32 @@ function sayOnce(log: Log): (problems: readonly string[]) => void {
     for (const problem of problems) if (!said.includes(problem)) log.warn({}, problem);
     said = problems;
   };
+}
+
+// `/healthz` and `/readyz` of the controller, for the kubelet.
+
+/** Each returns why its probe fails, or undefined if it passes. */
+interface Probes {
+  notLive(): string | undefined;
+  notReady(): string | undefined;
+}
+
+/** Answers 200, or 503 with the reason. Code: `http`. */
+export async function serveProbes(
+  endpoint: Endpoint,
+  { notLive, notReady }: Probes,
+): Promise<Result<{ readonly port: number; close(): void }>> {
+  const server = createServer(({ url = '' }, response) => {
+    const [path] = url.split('?');
+    response.setHeader('content-type', 'text/plain; charset=utf-8');
+    if (path !== '/healthz' && path !== '/readyz') {
+      response.writeHead(404).end('not found\n');
+      return;
+    }
+    const why = notLive() ?? (path === '/readyz' ? notReady() : undefined);
+    response.writeHead(why === undefined ? 200 : 503).end(`${why ?? 'ok'}\n`);
+  });
+  const port = await listenOn(server, endpoint, 'health checks');
+  if (!port.ok) return port;
+  return ok({ port: port.value, close: () => server.close().closeAllConnections() });
 }

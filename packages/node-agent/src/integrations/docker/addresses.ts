@@ -13,13 +13,13 @@ import {
   prefixOf,
   subtract,
 } from '@hedgerow/core/address';
+import { withoutTaskId } from '@hedgerow/core/internal/podNames';
 import type { Allocator, Wish } from '../../allocator/index.ts';
 import { noteAdd } from '../../rundir/addNotes.ts';
 import type { Kept } from './kept.ts';
-import { type PoolId, parsePoolId } from './poolId.ts';
+import { isOfRelease, type PoolId, parsePoolId } from './poolId.ts';
 import { gatewayLabel } from './pools.ts';
 import { partIn, type Said, textIn } from './said.ts';
-import { stickyNameOf } from './stickyName.ts';
 
 /** What calls work with. */
 export interface DriverState {
@@ -190,4 +190,20 @@ export function releaseAddress({ allocator, kept }: DriverState, said: Said): Re
   if (!attachment.interface.startsWith(`${id.network}.`)) return ok({});
   const freed = allocator.release({ attachment, address });
   return freed.ok ? ok({}) : freed;
+}
+
+// The name under which a sticky pool keeps a container's address. It survives the removal of the container and of its network.
+
+/** Docker 27 and older generate MAC addresses with this prefix at each start. Later ones generate all six bytes. */
+const generatedMac = '02:42:';
+
+/**
+ * `name` is the container's, which Docker 29 and later send; otherwise '', and only a MAC address that the user chose identifies the
+ * container. Undefined where nothing does.
+ */
+function stickyNameOf(id: PoolId, name: string, mac: string): string | undefined {
+  if (name !== '') return withoutTaskId(name);
+  if (mac.startsWith(generatedMac)) return undefined;
+  // That release kept addresses per network, and its containers must find theirs after an upgrade.
+  return isOfRelease(id) ? `${id.network}/${mac}` : mac;
 }

@@ -2,7 +2,7 @@
 import { request } from 'node:http';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
-import { parseMasked } from './prefix.ts';
+import { parseMasked } from './said.ts';
 
 /** Addresses as canonical texts, of all networks, whoever gave them. */
 export interface Seen {

@@ -1,12 +1,17 @@
 /** `RequestPool` and `ReleasePool`: a network names the pool that it wants by `--subnet`. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { covers, formatPrefix, type Prefix, parsePrefix } from '@hedgerow/core/address';
+import { covers, formatPrefix, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
+import {
+  formatSpan,
+  listItems,
+  parseSpan,
+  spanOf,
+  spansOverlap,
+} from '@hedgerow/core/internal/spans';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
-import { excludedIn } from './exclude.ts';
 import type { Kept } from './kept.ts';
 import { formatPoolId, newNetwork, parsePoolId } from './poolId.ts';
-import { parseMasked } from './prefix.ts';
-import { partIn, type Said, textIn } from './said.ts';
+import { parseMasked, partIn, type Said, textIn } from './said.ts';
 
 /** Docker's name for a gateway, in requests and in answers. */
 export const gatewayLabel = 'com.docker.network.gateway';
@@ -95,4 +100,25 @@ function rangeIn(
   if (covers(subnet, range.value)) return ok({ range: range.value });
   const where = `pool ${name}, which is ${formatPrefix(subnet)}`;
   return refuse('outside', `--ip-range ${text} is outside ${where}`);
+}
+
+// `--ipam-opt exclude=LIST`: addresses that one Docker network does not allocate.
+
+/** The excluded ranges that touch `subnet`. Docker passes the same options for each subnet of a network, so items of other pools are skipped. */
+function excludedIn(
+  options: Said,
+  subnet: Prefix,
+  pools: readonly OpenPoolInfo[],
+): Result<readonly string[]> {
+  const keys = Object.keys(options).filter((key) => /^exclu(de[sd]?|sions?)$/i.test(key));
+  const excluded: string[] = [];
+  for (const item of keys.flatMap((key) => listItems(textIn(options, key).trim()))) {
+    const span = parseSpan(item);
+    if (!span.ok) return refuse('bad-exclude', `--ipam-opt exclude: ${span.error.message}`);
+    const touches = (prefix: Prefix): boolean => spansOverlap(span.value, spanOf(prefix));
+    if (touches(subnet)) excluded.push(formatSpan(span.value));
+    else if (!pools.some(({ prefix }) => touches(prefixOf(prefix))))
+      return refuse('outside', `--ipam-opt exclude: ${item} is in no pool; correct or remove it`);
+  }
+  return ok(excluded);
 }

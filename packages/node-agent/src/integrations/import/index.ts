@@ -1,7 +1,7 @@
 /** Takes over running containers that got their addresses from another allocator. */
 export { dockerSource } from './dockerSource.ts';
 export { withDuplicatesElsewhere } from './duplicates.ts';
-export { planText, refusalsIn } from './planText.ts';
+export { planText, refusalsIn } from './plan.ts';
 export { type CniNetwork, cniSource } from './sources.ts';
 export { type Outcome, takeOver } from './takeOver.ts';
 export type { Plan, Site, Source } from './types.ts';

@@ -3,8 +3,7 @@ import { prefixOf } from '@hedgerow/core/address';
 import { expect, it } from 'vitest';
 import type { MigrationReport } from '../../contract/migrations.ts';
 import type { PoolReport } from '../../contract/pools.ts';
-import { type Facts, planSteps } from './plan.ts';
-import { planText, refusalsIn } from './planText.ts';
+import { type Facts, planSteps, planText, refusalsIn } from './plan.ts';
 
 const address = '10.244.1.9';
 const lease = { address, network: 'old', container: 'web', interface: 'eth0' };

@@ -11,7 +11,6 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import { noteSandboxes } from '../../host/leaks/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { adopt, releaseEnded } from './adopt.ts';
 import {
   type ClusterState,
   heldHere,
@@ -23,6 +22,7 @@ import {
 } from './fence.ts';
 import { groupBy } from './groupBy.ts';
 import { recordImport } from './otherNetworks.ts';
+import { isOwner } from './plan.ts';
 import { untilAddsEnd } from './runningAdds.ts';
 import type { Plan, Site, Source, Step } from './types.ts';
 
@@ -209,4 +209,39 @@ function isOnlyUser(
     isAlone &&
     steps.every(({ state, isUncertain }) => state !== 'gone' && !isUncertain)
   );
+}
+
+// Turns the addresses of running containers into allocations. The containers keep their interfaces and notice nothing.
+
+/**
+ * Allocates the addresses of these steps, all of one container's or none. The caller plans again to learn the outcome, and holds
+ * what is left. Addresses that were adopted before are requested again, which completes an allocation that a kill cut short.
+ */
+async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<void> {
+  const groups = groupBy(steps, (step) => `${step.network}/${step.container}:${step.interface}`);
+  for (const group of groups.values()) {
+    const [first] = group;
+    const allocator = first && allocatorOf(first.network);
+    if (first === undefined || !allocator?.ok) continue;
+    const { container, netns, name, stickyName } = first;
+    await allocator.value.allocate({
+      attachment: { container, interface: first.interface },
+      netns,
+      pools: group.flatMap(({ pool }) => pool ?? []),
+      requested: group.map(({ address }) => address),
+      ...(name && { pod: name }),
+      ...(stickyName && { stickyName }),
+    });
+  }
+}
+
+/** Releases the allocations of containers that ended just before they were adopted: no DEL will come for those. */
+function releaseEnded({ allocatorOf }: Site, steps: readonly Step[]): void {
+  for (const step of steps) {
+    const allocator = allocatorOf(step.network);
+    if (!allocator.ok) continue;
+    const holder = allocator.value.holder(step.address);
+    if (holder.ok && holder.value !== undefined && isOwner(step, holder.value))
+      allocator.value.release({ attachment: holder.value.attachment, address: step.address });
+  }
 }

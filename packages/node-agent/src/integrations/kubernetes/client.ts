@@ -4,9 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { fileErrorText } from '../../support/fileErrorText.ts';
-import { backoffMs, pause } from './backoff.ts';
 import { type Access, type Exchange, exchange, type Reply } from './exchange.ts';
 
 /** Where every pod finds its service account. */
@@ -179,4 +179,16 @@ function objectIn(text: string): { readonly message?: unknown } | undefined {
   } catch {
     return undefined;
   }
+}
+
+// Pauses between attempts to reach the Kubernetes API.
+
+/** Doubles with each failure in a row, up to 32 times `firstMs`. A random half is left out, so that clients do not retry together. */
+export function backoffMs(failures: number, firstMs: number): number {
+  return firstMs * Math.min(2 ** (failures - 1), 32) * (1 - Math.random() / 2);
+}
+
+/** Sleeps, but no longer than until the signal. */
+export function pause(ms: number, signal: AbortSignal): Promise<void> {
+  return sleep(ms, undefined, { signal }).catch(() => undefined);
 }

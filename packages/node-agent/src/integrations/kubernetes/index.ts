@@ -1,5 +1,4 @@
-export { pause } from './backoff.ts';
-export { type KubernetesClient, openKubernetes } from './client.ts';
+export { type KubernetesClient, openKubernetes, pause } from './client.ts';
 export { type PoolStep, planPools, unrevertedPools } from './declaredPools.ts';
 export { type NodeFacts, type Nodes, watchNodes } from './nodes.ts';
 export { type PodAddress, readAgentNodes, readPodAddresses } from './pods.ts';

@@ -1,7 +1,6 @@
 /** The Nodes of a Kubernetes cluster, as they are now: listed once, and followed by a watch. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { backoffMs, pause } from './backoff.ts';
-import type { KubernetesClient } from './client.ts';
+import { backoffMs, type KubernetesClient, pause } from './client.ts';
 
 /** What of a Node matters to its member. */
 export interface NodeFacts {

@@ -1,0 +1,129 @@
+// The invariants of offline blocks.
+
+import { withoutExcluded } from '../../cluster/blocks/index.ts';
+import { areBlocksConfirmed, phaseOf } from '../../cluster/index.ts';
+import { isIsolated } from '../../cluster/register/index.ts';
+import type { NodeState } from '../../cluster/state/index.ts';
+import { ofUse } from '../../estate/index.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+import { wallMsOf } from '../machine/index.ts';
+import { changedHoldings, hasNoQuorum } from '../truth/index.ts';
+
+// S11: what a node may use without a confirmation is its own, and it does so for half the hold-down at most.
+
+/** A block leaves a register's open blocks only if the owner's disk has no mark for it, or if the register is sealed. */
+export function offlineKept(): Checker {
+  return {
+    invariant: 'S11',
+    says: 'a node gives up no block that its disk marks as an offline block',
+    register({ cluster, member }, before, after) {
+      const [node, ...copies] = cluster.nodesOf(member);
+      const marked = node?.disk.offline?.blocks ?? [];
+      if (marked.length === 0 || copies.length > 0 || after.sealed) return undefined;
+      if (cluster.liars.has(member) || cluster.givenUp.members.has(member)) return undefined;
+      const { gone, come } = changedHoldings(before, after);
+      const lost = marked.find(({ pool, prefix }) => {
+        const isIt = (each: (typeof gone)[number]): boolean =>
+          each.use === 'committed' && each.pool === pool && each.prefix === prefix;
+        return gone.some(isIt) && !come.some(isIt);
+      });
+      return (
+        lost && `${node?.name} gave up ${lost.prefix}, which its disk marks as an offline block`
+      );
+    },
+  };
+}
+
+/** Measures in virtual time, whatever the node's wall clock shows. */
+export function offlineBounded(): Checker {
+  /** By member, because a clone has the original's confirmation. */
+  const untilMs = new Map<string, number>();
+  const unconfirmed = new Set<Machine>();
+  return {
+    invariant: 'S11',
+    says: 'offline blocks serve for half the hold-down after the last confirmation at most',
+    stepped(node) {
+      const { state, cluster, member, wallErrorMs = 0 } = node;
+      if (state?.offline?.untilMs !== undefined) unconfirmed.add(node);
+      if (state?.booted !== true || !areBlocksConfirmed(state)) return undefined;
+      unconfirmed.delete(node);
+      if (state.offline === undefined) return undefined;
+      // A confirmation by a clock that is ahead is a known limit: correcting the clock sets it back.
+      const endMs = cluster.nowMs + Math.max(0, wallErrorMs) + state.tuning.forgetRestMs / 2;
+      untilMs.set(member, Math.max(endMs, untilMs.get(member) ?? 0));
+      return undefined;
+    },
+    claimed(node, address) {
+      const { cluster, member, name } = node;
+      const lateMs = cluster.nowMs - (untilMs.get(member) ?? 0);
+      if (!unconfirmed.has(node) || lateMs <= 1) return undefined;
+      return `${name} allocates ${cluster.space.textOf(address)} ${Math.round(lateMs)} ms after its offline blocks expired`;
+    },
+  };
+}
+
+// L7: a node gets its offline blocks, and opens them after a reboot without reaching any member.
+
+/** Steps of a start that has met no member, which ticks once a second, after which it must serve. */
+const mostTicks = 30;
+
+/** Watches starts on an empty run directory, and the marks at the end of the run. */
+export function offlineServed(): Checker {
+  const ticks = new Map<Machine, number>();
+  return {
+    invariant: 'L7',
+    says: 'a node keeps its offline blocks, and allocates from them after a reboot while it is cut off',
+    stepped(node, input) {
+      const { state } = node;
+      if (state?.offline === undefined) return undefined;
+      if (input.type === 'start' && input.found?.length === 0) ticks.set(node, 0);
+      else if (input.type === 'start' || input.type === 'connected') ticks.delete(node);
+      const count = ticks.get(node);
+      if (count === undefined || input.type !== 'tick') return undefined;
+      ticks.set(node, count + 1);
+      if (count < mostTicks || !isEntitled(node, state) || phaseOf(state, 2) === 'isolated')
+        return undefined;
+      return `${node.name} is cut off after a reboot, and does not open its offline blocks`;
+    },
+    settled({ nodes }) {
+      return nodes.map(lackOf).find((lack) => lack !== undefined);
+    },
+  };
+}
+
+/** True if the disk has a valid confirmation, and nothing has happened that stops a node. */
+function isEntitled(node: Machine, state: NodeState): boolean {
+  const { blocks = [], confirmedAtMs, seenAtMs = 0, start } = node.disk.offline ?? {};
+  if (state.booted || state.quarantined || state.isLeaving || state.register.doubt) return false;
+  // `--forget-after` has passed without a quorum.
+  if (isIsolated(state)) return false;
+  if (state.offline?.count === 0 || blocks.length === 0 || confirmedAtMs === undefined)
+    return false;
+  if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
+  if ((node.wallErrorMs ?? 0) < 0) return false;
+  const wallMs = wallMsOf(node);
+  const isInTime = wallMs >= seenAtMs && wallMs < confirmedAtMs + state.tuning.forgetRestMs / 2;
+  return isInTime && start === node.disk.register.estate.bootNonce;
+}
+
+/** A healthy node has a recent confirmation, no more marks than it wants, and fewer only if it has no reserve to open. */
+function lackOf(node: Machine): string | undefined {
+  const { cluster, state, name, member, disk, offlineBlocks = 0 } = node;
+  if (state?.offline === undefined || !state.booted || state.quarantined) return undefined;
+  if (state.isLeaving || state.register.doubt || cluster.liars.has(member)) return undefined;
+  const { blocks = [], confirmedAtMs = 0 } = disk.offline ?? {};
+  if (blocks.length > 0 && wallMsOf(node) - confirmedAtMs > 600_000)
+    return `${name} has not renewed the confirmation of its offline blocks`;
+  const { holdings } = withoutExcluded(state, disk.register.estate);
+  for (const pool of state.pools.keys()) {
+    const count = blocks.filter((block) => block.pool === pool).length;
+    const what = `${name} has ${count} offline blocks of ${pool}, and wants ${offlineBlocks}`;
+    if (count > offlineBlocks) return what;
+    const isScarce = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));
+    if (count === offlineBlocks || isScarce || state.fences?.get(pool)?.fenced.length) continue;
+    const reserve = ofUse(holdings, pool, 'reserve');
+    if (reserve.some(({ prefix }) => !cluster.isTainted(pool, prefix)))
+      return hasNoQuorum(cluster, member) ? undefined : what;
+  }
+  return undefined;
+}

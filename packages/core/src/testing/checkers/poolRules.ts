@@ -1,0 +1,70 @@
+// Checks that allocations obey the properties of their pool.
+
+import { covers, parseAddress, prefixOf } from '../../address/index.ts';
+import { inSpans, parseSpan } from '../../address/spans.ts';
+import type { Pool } from '../../pool/types.ts';
+import { must } from '../../result.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+import { isSecondPod } from './handedOver.ts';
+
+// S9: what a pool excludes is given to nobody any more.
+
+/** Looks at each address when a container gets it. While the agent is down plugins know what it knew. */
+export function notExcluded(): Checker {
+  return {
+    invariant: 'S9',
+    says: 'no node gives an address newly that it knows to be excluded',
+    claimed(node, address, name) {
+      if (isSecondPod(node, address, name)) return undefined;
+      const { space } = node.cluster;
+      const pool = knownPool(node, address);
+      const prefix = pool?.exclude?.find((each) => {
+        const { from, to } = space.numbersOf(pool.name, each);
+        return address >= from && address < to;
+      });
+      if (prefix === undefined) return undefined;
+      return `${node.name} allocates ${space.textOf(address)}, although it knows that ${pool?.name} excludes ${prefix}`;
+    },
+  };
+}
+
+// S14: automatic allocation obeys a pool's ranges and static area, and stops in a disabled pool.
+
+/** Looks at each address when a container gets it. It reads the pool as written, and does not use the code that selects addresses. */
+export function withinRanges(): Checker {
+  return {
+    invariant: 'S14',
+    says: 'no node allocates automatically where it knows the pool to be disabled, static or outside its ranges',
+    claimed(node, address, name) {
+      if (isSecondPod(node, address, name)) return undefined;
+      const pool = knownPool(node, address);
+      if (pool === undefined || (pool.range ?? pool.static ?? pool.disabled) === undefined)
+        return undefined;
+      const text = node.cluster.space.textOf(address);
+      const isIn = (items: readonly string[] = []): boolean =>
+        inSpans(
+          items.map((item) => must(parseSpan(item))),
+          must(parseAddress(text)),
+        );
+      const known = `${node.name} allocates ${text}, although it knows that`;
+      if (pool.disabled === true) return `${known} ${pool.name} is disabled`;
+      if (isIn(pool.static)) return `${known} it is in the static area of ${pool.name}`;
+      if (pool.range === undefined || isIn(pool.range)) return undefined;
+      return `${known} ${pool.name} has only ${pool.range.join(', ')}`;
+    },
+  };
+}
+
+// The pool of an address as one node knows it.
+
+/** `Space.poolOf` knows only the first pools, and calls what they grow into `spare`. */
+export function knownPool(
+  { replica, cluster: { space } }: Machine,
+  address: number,
+): Pool | undefined {
+  const pools = replica?.pools.current;
+  const first = pools?.get(space.poolOf(address >> 8));
+  if (first !== undefined || pools === undefined) return first;
+  const block = prefixOf(space.prefixOf(address >> 8));
+  return [...pools.values()].find(({ prefix }) => covers(prefixOf(prefix), block));
+}

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import type { Change, Snapshot } from '../../src/api/map/snapshot.ts';
+import { movesIn } from './feed.ts';
+
+const piece = (owner: string) => ({ owner, version: 1, disputed: false });
+const before: Snapshot = {
+  pools: { p: { prefix: '10.0.0.0/16', blockLength: 26 } },
+  members: {},
+  pieces: { 'p 10.0.0.0/17': piece('alder'), 'p 10.0.128.0/17': piece('birch') },
+  blocks: {},
+  notices: {},
+};
+const change = (pieces: Snapshot['pieces'], ...gone: string[]): Change => ({
+  atMs: 1,
+  set: { pieces },
+  gone: { pieces: gone },
+});
+
+test('of a piece that is cut only what went to somebody else has moved', () => {
+  const cut = { 'p 10.0.0.0/18': piece('alder'), 'p 10.0.64.0/18': piece('birch') };
+  expect(movesIn(before, change(cut, 'p 10.0.0.0/17'))).toEqual([
+    { pool: 'p', prefix: '10.0.64.0/18', to: 'birch' },
+  ]);
+});
+
+test('pieces that become one have moved unless they had one owner', () => {
+  const gone = ['p 10.0.0.0/17', 'p 10.0.128.0/17'];
+  const whole = { 'p 10.0.0.0/16': piece('alder') };
+  expect(movesIn(before, change(whole, ...gone))).toHaveLength(1);
+  const same = { ...before, pieces: { ...before.pieces, 'p 10.0.128.0/17': piece('alder') } };
+  expect(movesIn(same, change(whole, ...gone))).toEqual([]);
+});

@@ -1,0 +1,96 @@
+import { EventEmitter } from 'node:events';
+import type { AddNote } from '@hedgerow/core/claims';
+import type { SignedRecord } from '@hedgerow/core/entries';
+import { expect, test } from 'vitest';
+import type { AgentEvents } from '../agent/index.ts';
+import type { Status } from '../contract/status.ts';
+import { createMetrics, type Measured } from './metrics.ts';
+import { testAgent } from './testAgent.ts';
+
+const events = new EventEmitter<AgentEvents>();
+const adds: AddNote[] = [];
+const agent = {
+  ...testAgent,
+  counts: () => ({
+    registerWrites: 7,
+    messages: { sent: 2, received: 3 },
+    bytes: { sent: 20, received: 30 },
+  }),
+  takeAdds: () => adds.splice(0),
+  podUse: async () => [
+    { pod: 'lab/web-1', pool: 'default', addresses: 2 },
+    { pod: 'a"b\\c\nd', pool: 'default', addresses: 1 },
+    { pod: 'db', pool: 'default', addresses: 1 },
+  ],
+  on: events.on.bind(events),
+  off: events.off.bind(events),
+} as unknown as Measured;
+
+function grant(writer: string, owner: string): SignedRecord {
+  return { writer, body: { kind: 'grant', owner } } as SignedRecord;
+}
+
+test('each look has the numbers of now', async () => {
+  const metrics = createMetrics(agent, '1.2.3');
+  const { member } = testAgent.status();
+  events.emit('ownership', [grant(member, 'b'), grant('b', member), grant('b', 'c')]);
+  adds.push({ isGiven: true, ms: 1.5 }, { isGiven: true, ms: 2.5 }, { isGiven: false, ms: 5000 });
+  const text = await metrics.text();
+  for (const line of [
+    'hedgerow_info{version="1.2.3",member="12D3a",name="alder"} 1',
+    'hedgerow_state{state="ready"} 1',
+    'hedgerow_state{state="joining"} 0',
+    'hedgerow_members{heard="no"} 1',
+    'hedgerow_waiting{code="space"} 1',
+    'hedgerow_register_writes_total 7',
+    'hedgerow_message_bytes_total{direction="received"} 30',
+    'hedgerow_pod_addresses{namespace="lab",pod="web-1",pool="default"} 2',
+    'hedgerow_pod_addresses{namespace="",pod="db",pool="default"} 1',
+    String.raw`hedgerow_pod_addresses{namespace="",pod="a\"b\\c\nd",pool="default"} 1`,
+    'hedgerow_grants_total{direction="given"} 1',
+    'hedgerow_grants_total{direction="taken"} 1',
+    'hedgerow_add_duration_seconds_bucket{le="0.002",outcome="given"} 1',
+    'hedgerow_add_duration_seconds_count{outcome="given"} 2',
+    'hedgerow_add_duration_seconds_count{outcome="none"} 1',
+  ]) {
+    expect(text.split('\n')).toContain(line);
+  }
+  expect(await metrics.text()).toContain('hedgerow_add_duration_seconds_count{outcome="given"} 2');
+  metrics.stop();
+  expect(events.listenerCount('ownership')).toBe(0);
+});
+
+test('the checkpoint has its generation, its entries and whether it is overdue', async () => {
+  const checkpoint = { generation: 7, entries: 5000, dueAt: 1027, isOverdue: true, waitsFor: [] };
+  const status = (): Status => ({ ...testAgent.status(), checkpoint });
+  const metrics = createMetrics({ ...agent, status }, '1.2.3');
+  const lines = (await metrics.text()).split('\n');
+  expect(lines.filter((line) => line.startsWith('hedgerow_checkpoint'))).toEqual([
+    'hedgerow_checkpoint_generation 7',
+    'hedgerow_checkpoint_entries 5000',
+    'hedgerow_checkpoint_overdue 1',
+  ]);
+  metrics.stop();
+});
+
+test('both outcomes of an ADD are 0 before the first one', async () => {
+  const metrics = createMetrics(agent, '1.2.3');
+  const lines = (await metrics.text()).split('\n');
+  for (const outcome of ['given', 'none'])
+    expect(lines).toContain(`hedgerow_add_duration_seconds_count{outcome="${outcome}"} 0`);
+  metrics.stop();
+});
+
+test('fenced addresses are counted by pool, and are 0 without a migration', async () => {
+  const pool = 'default';
+  const free = { committed: 0, reserve: 0 };
+  const pools = [{ name: pool, prefix: '10.0.0.0/16', blockLength: 26, holdings: [], free }];
+  let status: Status = { ...testAgent.status(), pools };
+  const metrics = createMetrics({ ...agent, status: () => status }, '1.2.3');
+  expect(await metrics.text()).toContain(`hedgerow_fenced_addresses{pool="${pool}"} 0\n`);
+  const fenced = ['10.0.0.0/26'];
+  const open = { pool, state: 'open', generation: 1, range: fenced, fenced, members: [] } as const;
+  status = { ...status, migrations: [{ ...open, fencedAddresses: 64 }] };
+  expect(await metrics.text()).toContain(`hedgerow_fenced_addresses{pool="${pool}"} 64\n`);
+  metrics.stop();
+});

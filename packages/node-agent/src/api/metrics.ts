@@ -1,0 +1,335 @@
+/** What Prometheus reads of a running agent. Names and units are those of docs/reference/metrics.md, which a test compares. */
+
+import { prefixOf } from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
+import { automaticIn, countSpans } from '@hedgerow/core/internal/pool';
+import { type CollectFunction, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { Agent } from '../agent/index.ts';
+import type { PodUse } from '../contract/addresses.ts';
+import type { PoolReport } from '../contract/pools.ts';
+import type { Counts, PoolStatus, Status } from '../contract/status.ts';
+import { eachInTurns } from '../support/turns.ts';
+
+/** The part of an agent that is measured. */
+export type Measured = Pick<
+  Agent,
+  'status' | 'pools' | 'map' | 'counts' | 'takeAdds' | 'podUse' | 'on' | 'off'
+>;
+
+/** The measures of one agent. */
+export interface Metrics {
+  readonly contentType: string;
+  /** The exposition format, as of now. */
+  text(): Promise<string>;
+  stop(): void;
+}
+
+/** An ADD takes a millisecond or two; one that waits for a block takes seconds. */
+const addBuckets = [0.0005, 0.001, 0.002, 0.005, 0.01, 0.05, 0.1, 0.5, 1, 5];
+/** Notes of ADDs are taken so often where nobody reads, so that they do not pile up. */
+const takeMs = 60_000;
+
+/** Begins to measure. `version`: of this program. */
+export function createMetrics(agent: Measured, version: string): Metrics {
+  const registry = new Registry();
+  const look = { status: agent.status(), counts: agent.counts() };
+  ofStatus(registry, look, version);
+  ofSpace(registry, look, agent);
+  ofForeign(registry, look);
+  ofCheckpoint(registry, look);
+  ofCounts(registry, look);
+  ofProcess(registry);
+  const { status } = look;
+  const share = gauge(registry, 'pool_owned_ratio', 'Fraction of a pool that a node owns', [
+    'pool',
+  ]);
+  const stopCounting = countGrants(registry, agent, status.member);
+  const takeAdds = countAdds(registry, agent);
+  const timer = setInterval(takeAdds, takeMs).unref();
+  return {
+    contentType: registry.contentType,
+    async text() {
+      const pods = await podMetric(await agent.podUse());
+      await takeAdds();
+      Object.assign(look, { status: agent.status(), counts: agent.counts() });
+      for (const { name, shares } of agent.map().pools) {
+        const own = shares.find(({ member }) => member === status.member);
+        share.set({ pool: name }, own?.share ?? 0);
+      }
+      return `${await registry.metrics()}\n${pods}`;
+    },
+    stop() {
+      clearInterval(timer);
+      stopCounting();
+    },
+  };
+}
+
+interface Look {
+  readonly status: Status;
+  readonly counts: Counts;
+}
+
+const prefix = 'hedgerow_';
+
+function gauge<T extends string>(
+  registry: Registry,
+  name: string,
+  help: string,
+  labelNames: readonly T[] = [],
+  collect?: (gauge: Gauge<T>) => void,
+): Gauge<T> {
+  return new Gauge({
+    name: prefix + name,
+    help,
+    labelNames: [...labelNames],
+    registers: [registry],
+    ...(collect === undefined ? {} : { collect: collecting(collect) }),
+  });
+}
+
+/** What is not said anew is gone: a pool's wait that is over has no line. */
+function collecting<T extends string>(
+  collect: (gauge: Gauge<T>) => void,
+): CollectFunction<Gauge<T>> {
+  return function again(this: Gauge<T>) {
+    this.reset();
+    collect(this);
+  };
+}
+
+function ofStatus(registry: Registry, look: Look, version: string): void {
+  const states = ['joining', 'ready', 'isolated', 'quarantined', 'leaving'] as const;
+  gauge(
+    registry,
+    'info',
+    'Always 1; the labels identify this agent',
+    ['version', 'member', 'name'],
+    (it) => it.set({ version, member: look.status.member, name: look.status.name }, 1),
+  );
+  gauge(registry, 'state', '1 for the current state of the node', ['state'], (it) => {
+    for (const state of states) it.set({ state }, look.status.state === state ? 1 : 0);
+  });
+  gauge(registry, 'pool_blocks', 'Open blocks on this node', ['pool'], (it) => {
+    for (const { name: pool, holdings } of look.status.pools) {
+      it.set({ pool }, holdings.filter(({ use }) => use === 'committed').length);
+    }
+  });
+  gauge(registry, 'fenced_addresses', 'Addresses fenced by a migration', ['pool'], (it) => {
+    const { pools, migrations = [] } = look.status;
+    for (const { name: pool } of pools) {
+      it.set({ pool }, migrations.find((each) => each.pool === pool)?.fencedAddresses ?? 0);
+    }
+  });
+  gauge(registry, 'members', 'Cluster members, including this node', ['heard'], (it) => {
+    const members = look.status.peers.filter(({ gone }) => gone !== true);
+    const heard = members.filter(({ connected }) => connected).length;
+    const apart = members.filter((peer) => peer.apart === true).length;
+    it.set({ heard: 'yes' }, heard + 1);
+    it.set({ heard: 'no' }, members.length - heard - apart);
+    it.set({ heard: 'apart' }, apart);
+  });
+  gauge(registry, 'guardians', 'Guardians of this node', ['reachable'], (it) => {
+    const { members, reachable } = look.status.guardians;
+    it.set({ reachable: 'yes' }, reachable);
+    it.set({ reachable: 'no' }, Math.max(0, members.length - reachable));
+  });
+  const codes = (all: readonly { readonly code: string }[], it: Gauge<'code'>): void => {
+    for (const { code } of all) it.inc({ code });
+  };
+  gauge(registry, 'alarms', 'Active alarms', ['code'], (it) => codes(look.status.alarms, it));
+  gauge(registry, 'waiting', 'Active waiting codes; `route` counts failed routes', ['code'], (it) =>
+    codes(look.status.waiting, it),
+  );
+}
+
+function ofSpace(registry: Registry, look: Look, agent: Measured): void {
+  gauge(registry, 'pool_addresses', 'Addresses of this node', ['pool', 'use'], (it) => {
+    const { pools, migrations = [] } = look.status;
+    const reports = agent.pools();
+    for (const own of pools) {
+      const { name: pool, holdings, free } = own;
+      const used = holdings.reduce((sum, holding) => sum + holding.used, 0);
+      const report = reports.find(({ name }) => name === pool);
+      const isFenced = migrations.some((each) => each.pool === pool);
+      it.set({ pool, use: 'used' }, used);
+      it.set({ pool, use: 'free' }, free.committed);
+      it.set({ pool, use: 'reserve' }, free.reserve);
+      it.set({ pool, use: 'withheld' }, withheldOf(own, report, isFenced));
+    }
+  });
+  const help = 'Addresses that this node may allocate automatically, free or in use';
+  gauge(registry, 'pool_capacity_addresses', help, ['pool'], (it) => {
+    for (const own of look.status.pools) it.set({ pool: own.name }, capacityOf(own));
+  });
+}
+
+function ofForeign(registry: Registry, look: Look): void {
+  const help = 'Addresses of this node that other machines use';
+  gauge(registry, 'foreign_addresses', help, ['pool', 'conflict'], (it) => {
+    const { pools, foreign = [] } = look.status;
+    for (const { name: pool } of pools)
+      for (const conflict of ['yes', 'no']) it.set({ pool, conflict }, 0);
+    for (const { pool, container } of foreign)
+      it.inc({ pool, conflict: container === undefined ? 'no' : 'yes' });
+  });
+}
+
+function ofCheckpoint(registry: Registry, look: Look): void {
+  const of = (name: string, help: string, field: 'generation' | 'entries' | 'isOverdue'): void => {
+    gauge(registry, name, help, [], (it) => it.set(Number(look.status.checkpoint?.[field] ?? 0)));
+  };
+  of('checkpoint_generation', 'Generation of the checkpoint; 0 before the first', 'generation');
+  of('checkpoint_entries', 'Log entries that the next checkpoint replaces', 'entries');
+  of('checkpoint_overdue', '1 while a checkpoint is overdue', 'isOverdue');
+}
+
+/** Counters that the agent keeps itself: here they are set to what it says. */
+function ofCounts(registry: Registry, look: Look): void {
+  const total = (name: string, help: string, read: (counts: Counts) => Total): void => {
+    new Counter({
+      name: prefix + name,
+      help,
+      labelNames: ['direction'],
+      registers: [registry],
+      collect() {
+        const value = read(look.counts);
+        this.reset();
+        if (typeof value === 'number') return this.inc(value);
+        for (const [direction, count] of Object.entries(value)) this.inc({ direction }, count);
+      },
+    });
+  };
+  total('register_writes_total', 'Writes to the register of this node', (it) => it.registerWrites);
+  total('messages_total', 'Messages between members, including gossip', (it) => it.messages);
+  total(
+    'message_bytes_total',
+    'Bytes of messages between members, without transport overhead',
+    (it) => it.bytes,
+  );
+}
+
+type Total = number | Counts['messages'];
+
+function ofProcess(registry: Registry): void {
+  const named = { registers: [registry] };
+  new Gauge({
+    ...named,
+    name: 'process_resident_memory_bytes',
+    help: 'Resident memory size in bytes.',
+    collect() {
+      this.set(process.memoryUsage.rss());
+    },
+  });
+  new Counter({
+    ...named,
+    name: 'process_cpu_seconds_total',
+    help: 'Total user and system CPU time spent in seconds.',
+    collect() {
+      const { user, system } = process.cpuUsage();
+      this.reset();
+      this.inc((user + system) / 1e6);
+    },
+  });
+  new Gauge({
+    ...named,
+    name: 'process_start_time_seconds',
+    help: 'Start time of the process since unix epoch in seconds.',
+  }).set(performance.timeOrigin / 1000);
+}
+
+/** Returns what ends it. */
+function countGrants(registry: Registry, agent: Measured, self: string): () => void {
+  const grants = new Counter({
+    name: `${prefix}grants_total`,
+    help: 'Prefixes that this node granted to or accepted from other nodes',
+    labelNames: ['direction'],
+    registers: [registry],
+  });
+  for (const direction of ['given', 'taken']) grants.inc({ direction }, 0);
+  const count: Parameters<typeof agent.on<'ownership'>>[1] = (records) => {
+    for (const { writer, body } of records) {
+      if (body.kind !== 'grant' || writer === body.owner) continue;
+      if (writer === self) grants.inc({ direction: 'given' });
+      if (body.owner === self) grants.inc({ direction: 'taken' });
+    }
+  };
+  agent.on('ownership', count);
+  return () => agent.off('ownership', count);
+}
+
+/** Returns what takes the notes that plugins left. */
+function countAdds(registry: Registry, agent: Measured): () => Promise<void> {
+  const durations = new Histogram({
+    name: `${prefix}add_duration_seconds`,
+    help: 'Duration of CNI ADDs and Docker address requests; outcome none: the container got no address',
+    labelNames: ['outcome'],
+    buckets: addBuckets,
+    registers: [registry],
+  });
+  // increase() cannot see the first refusal of a series that begins with it.
+  for (const outcome of ['given', 'none']) durations.zero({ outcome });
+  const take = (): Promise<void> =>
+    eachInTurns(agent.takeAdds(), ({ isGiven, ms }) =>
+      durations.observe({ outcome: isGiven ? 'given' : 'none' }, ms / 1000),
+    );
+  void take();
+  return take;
+}
+
+// The one metric that has a sample per pod. prom-client would format all samples in one turn of the event loop.
+
+const name = 'hedgerow_pod_addresses';
+
+/** The metric in Prometheus' text format. */
+async function podMetric(uses: readonly PodUse[]): Promise<string> {
+  const lines = [
+    `# HELP ${name} Addresses allocated to a pod on this node`,
+    `# TYPE ${name} gauge`,
+  ];
+  await eachInTurns(uses, ({ pod: text, pool, addresses }) => {
+    const slash = text.indexOf('/');
+    const [namespace, pod] = [text.slice(0, Math.max(0, slash)), text.slice(slash + 1)];
+    const labels = `namespace=${quoted(namespace)},pod=${quoted(pod)},pool=${quoted(pool)}`;
+    lines.push(`${name}{${labels}} ${addresses}`);
+  });
+  return `${lines.join('\n')}\n`;
+}
+
+function quoted(value: string): string {
+  return `"${value.replace(/[\\"\n]/g, (sign) => (sign === '\n' ? '\\n' : `\\${sign}`))}"`;
+}
+
+// How much of a pool a node allocates automatically, and how much it holds back.
+
+/** The addresses that this node may allocate automatically, free or in use. A disabled pool has none. */
+export function capacityOf({ holdings, free }: PoolStatus): number {
+  const used = holdings.reduce((sum, { used, usable = 0 }) => sum + Math.min(used, usable), 0);
+  return used + free.committed + free.reserve;
+}
+
+/** The unallocated addresses that count as neither free nor reserve because they are static or fenced, or the pool is disabled. */
+export function withheldOf(
+  { holdings, free }: PoolStatus,
+  pool: PoolReport | undefined,
+  isFenced: boolean,
+): number {
+  if (pool === undefined || !(isFenced || pool.disabled || pool.static)) return 0;
+  const {
+    name,
+    prefix,
+    blockLength,
+    subnet,
+    exclude,
+    gateway = 'none',
+    range,
+    static: statics = [],
+  } = pool;
+  const ranges = range === undefined ? {} : { range: [...range, ...statics] };
+  const open = bookPool({ name, prefix, blockLength, subnet, exclude, gateway, ...ranges });
+  const unallocated = holdings
+    .filter(({ use }) => use !== 'resting')
+    .map((each) => Number(countSpans(automaticIn(open, prefixOf(each.prefix)))) - each.used)
+    .reduce((sum, count) => Math.min(sum + Math.max(0, count), Number.MAX_SAFE_INTEGER), 0);
+  return Math.max(0, unallocated - free.committed - free.reserve);
+}

@@ -1,0 +1,29 @@
+import type { Message } from '@hedgerow/core/cluster';
+import { expect, it } from 'vitest';
+import { Calls } from './visits.ts';
+
+const message = (counter: number): Message => ({ type: 'ack', counter });
+
+it('a message waits for the connection that it leads to, in its order, and not for long', () => {
+  let nowMs = 0;
+  const calls = new Calls(() => nowMs);
+  expect(calls.hold('a', message(1))).toBe(true);
+  expect(calls.hold('a', message(2))).toBe(true);
+  expect(calls.take('b')).toEqual([]);
+  expect(calls.take('a')).toEqual([message(1), message(2)]);
+  expect(calls.take('a')).toEqual([]);
+  calls.hold('a', message(3));
+  nowMs = 20_000;
+  expect(calls.take('a')).toEqual([]);
+});
+
+it('only so many wait, for one and for all, until some are given up', () => {
+  let nowMs = 0;
+  const calls = new Calls(() => nowMs);
+  const held = Array.from({ length: 40 }, (_, at) => calls.hold('a', message(at)));
+  expect(held.filter(Boolean)).toHaveLength(32);
+  const members = Array.from({ length: 300 }, (_, at) => calls.hold(`m${at}`, message(at)));
+  expect(members.filter(Boolean)).toHaveLength(255);
+  nowMs = 20_000;
+  expect(calls.hold('another', message(1))).toBe(true);
+});
