@@ -11,17 +11,19 @@ import { ok, type Result, refuse } from '../result.ts';
 import { recordPath } from './attachment.ts';
 import { type Chosen, chainOf, choose } from './choose.ts';
 import { type ClaimContext, stillHolds } from './claim.ts';
-import type { PoolWish, WishContext } from './claimWish.ts';
+import type { WishContext } from './claimWish.ts';
 import { addOf, beAnswered, claimId, endAdd, removeAttachment } from './ending.ts';
 import { findHeld, type HeldAddress, isAbsent, isHeld } from './entry.ts';
 import { keepFor, nameKey } from './kept.ts';
+import { claimsOf } from './list.ts';
 import { isMarked, unmarkedText } from './marks.ts';
 import { namePod } from './podName.ts';
 import { parseRecord, sightOf } from './record.ts';
 import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
 import { endRest } from './resting.ts';
 import type { FileErrorCode } from './types.ts';
-import { claimsOf, undoAll, undoClaim } from './undo.ts';
+import { undoAll, undoClaim } from './undo.ts';
+import type { PoolWish } from './wanted.ts';
 
 /** What an ADD needs from the world. */
 export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' | 'sight'> {

@@ -8,10 +8,11 @@
  * A requested address replaces all three. A second container of a running name has no name: the first one keeps it.
  */
 import { ok, type Result } from '../result.ts';
-import { claimAny, claimThis, type PoolWish, type WishContext } from './claimWish.ts';
+import { claimAny, claimThis, type WishContext } from './claimWish.ts';
 import type { HeldAddress } from './entry.ts';
 import { claimOwn, runsWithAnother } from './follow.ts';
 import { type AttachRefusal, refuseFor } from './refused.ts';
+import type { PoolWish } from './wanted.ts';
 
 /** A claimed address. */
 export interface Chosen {

@@ -3,7 +3,7 @@
  * may wait for a block. An address that rests is better than none: the one that was freed first comes first.
  */
 import { formatAddress } from '../address/index.ts';
-import type { Address, Prefix } from '../address/types.ts';
+import type { Address } from '../address/types.ts';
 import { blockOf, explainReserved, reservedReason } from '../book/index.ts';
 import { ok, type Result } from '../result.ts';
 import { type ClaimContext, claimOne } from './claim.ts';
@@ -16,24 +16,12 @@ import type { OpenPool } from './poolFile.ts';
 import { type AttachRefusal, ioRefused, refusalOf, refuseFor, type Shortage } from './refused.ts';
 import { endRest, restLeft } from './resting.ts';
 import { search, writeCursor } from './search.ts';
+import type { PoolWish } from './wanted.ts';
 import { restrictedRefusal } from './whyNoSpace.ts';
 import { isClosing, mayOpen, whyNotHere, whyTaken } from './whyNot.ts';
 
 /** How long an ADD waits for a new block where nothing else is said, milliseconds. */
 export const defaultWaitMs: number = 5_000;
-
-/** What is wanted of one pool. */
-export interface PoolWish {
-  readonly pool: OpenPool;
-  /** Addresses that this network must not give. */
-  readonly excluded: readonly Prefix[];
-  /** This address or none. Whether it may be given at all was checked before. */
-  readonly requested?: Address;
-  /** Wishes for the pools that are used, in turn, when this one has no free address. */
-  readonly fallbacks?: readonly PoolWish[];
-  /** Set by `attach` while it has other pools to try: an address that is kept for a name will not do. */
-  readonly isFreeOnly?: boolean;
-}
 
 /** What a claim for a wish needs from the world. */
 export interface WishContext extends ClaimContext {

@@ -9,19 +9,20 @@ import { isWithheld } from '../book/candidates.ts';
 import { blockOf, reservedReason } from '../book/index.ts';
 import { ok, type Result } from '../result.ts';
 import { claimOne } from './claim.ts';
-import type { PoolWish, WishContext } from './claimWish.ts';
+import type { WishContext } from './claimWish.ts';
 import { answeredAs } from './ending.ts';
 import type { HeldAddress } from './entry.ts';
 import { claimBorrowed, handoverAdvice } from './handover.ts';
 import { isNewer, keptFor, keyOf, leftOf } from './kept.ts';
 import { keptPath, type RunPlace, restingPath, wantedPath } from './layout.ts';
 import { holderAt } from './list.ts';
+import { blockState } from './marks.ts';
 import { type NameLine, type NameLookup, readNames } from './namesFile.ts';
 import { ownerLine } from './owners.ts';
 import type { OpenPool } from './poolFile.ts';
-import { blockState } from './publish.ts';
 import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
 import type { Files } from './types.ts';
+import type { PoolWish } from './wanted.ts';
 import { obstacleText, takenBy } from './whyNot.ts';
 
 /** The address that a name has in one pool. */

@@ -14,8 +14,9 @@ import {
   verbs,
 } from './crash.fixture.ts';
 import { isHeld } from './entry.ts';
+import { claimsOf } from './list.ts';
 import type { AddResult } from './testbed.ts';
-import { claimsOf, undoAll } from './undo.ts';
+import { undoAll } from './undo.ts';
 
 /** A DEL and an ADD of one attachment at once: what the specification forbids and no order can mend. */
 function isForbidden(outer: Verb, inner: Verb): boolean {

@@ -4,7 +4,7 @@
  */
 import type { Refusal } from '../result.ts';
 import type { FileRefusal } from './poolFile.ts';
-import { errnoText } from './refused.ts';
+import { errnoText } from './trial.ts';
 import type { FileErrorCode, Files } from './types.ts';
 
 /** What such a program needs of its machine. */

@@ -22,7 +22,7 @@ export {
   recordPath,
   wayToAttachment,
 } from './attachment.ts';
-export { defaultWaitMs, type PoolWish } from './claimWish.ts';
+export { defaultWaitMs } from './claimWish.ts';
 export { type Collected, collectGarbage } from './collect.ts';
 export { removeAttachment } from './ending.ts';
 export { checkPlain, findPlace, holdsNothing, readAgent } from './enter.ts';
@@ -54,6 +54,7 @@ export {
   wayToBlocks,
 } from './layout.ts';
 export {
+  claimsOf,
   hasNoRecord,
   holderAt,
   type ListedAttachment,
@@ -65,6 +66,7 @@ export {
   ownerOf,
 } from './list.ts';
 export {
+  blockState,
   isMarked,
   markBlock,
   markedBlocks,
@@ -84,17 +86,16 @@ export { type OwnerHint, writeOwners } from './owners.ts';
 export { calledText, podOf } from './podName.ts';
 export {
   type FileRefusal,
+  listPools,
   maxPoolFileBytes,
   type OpenPool,
   type PoolFile,
   parsePoolFile,
 } from './poolFile.ts';
 export {
-  blockState,
   type Drained,
   drainBlock,
   drainedState,
-  listPools,
   openPlace,
   publishBlock,
   publishPool,
@@ -103,22 +104,18 @@ export {
 } from './publish.ts';
 export { type ClaimRecord, type NamespaceSight, parseRecord } from './record.ts';
 export { areRecordsComplete, completeRecords, giveUpRecords } from './records.ts';
-export {
-  type AttachRefusal,
-  heldAlready,
-  type Shortage,
-  tryWriting,
-  unwritableText,
-} from './refused.ts';
+export { type AttachRefusal, heldAlready, type Shortage } from './refused.ts';
 export { restLeft } from './resting.ts';
 export { type Swept, sweep, sweepSteps } from './sweep.ts';
+export { tryWriting, unwritableText } from './trial.ts';
 export type { FileError, FileErrorCode, FileStat, Files } from './types.ts';
-export { claimsOf, detach, takeBack, undoClaim } from './undo.ts';
+export { detach, takeBack, undoClaim } from './undo.ts';
 export { blockUsage, isFull, type PublishedBlock } from './usage.ts';
 export {
   askForBlock,
   clearWanted,
   newBlockMs,
+  type PoolWish,
   readWanted,
   renewWishMs,
   type SpaceWish,

@@ -11,8 +11,14 @@ import { contains } from '../address/index.ts';
 import type { Address } from '../address/types.ts';
 import { blockOf, isResting } from '../book/index.ts';
 import type { Attachment } from './attachment.ts';
-import { hashOf } from './hashOf.ts';
-import { addressName, keptPath, parseAddressName, type RunPlace, restingPath } from './layout.ts';
+import {
+  addressName,
+  hashOf,
+  keptPath,
+  parseAddressName,
+  type RunPlace,
+  restingPath,
+} from './layout.ts';
 import { holderAt } from './list.ts';
 import type { NameLine, NameLookup } from './namesFile.ts';
 import type { OpenPool } from './poolFile.ts';

@@ -23,7 +23,6 @@ import {
 import { namesIn } from './namesIn.ts';
 import { type ClaimRecord, parseRecord } from './record.ts';
 import type { FileErrorCode, Files } from './types.ts';
-import { claimsOf } from './undo.ts';
 
 /** A claim of an attachment. `held` is missing where an ADD did not get to its end, or is under way. */
 export interface ListedClaim {
@@ -150,4 +149,28 @@ export function holderAt(
     }
   }
   return undefined;
+}
+
+/** The claims of an attachment, prepared ones included; none when it is not there. */
+export function claimsOf(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+): readonly string[] | FileErrorCode {
+  const names = namesOf(files, place, attachment);
+  return typeof names === 'string' ? names : claimsIn(names);
+}
+
+export function namesOf(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+): readonly string[] | FileErrorCode {
+  const names = files.readdir(attachmentPath(place, attachment));
+  return isAbsent(names) ? [] : names;
+}
+
+export function claimsIn(names: readonly string[]): readonly string[] {
+  const claims = names.map((name) => (name.endsWith('.new') ? name.slice(0, -4) : name));
+  return [...new Set(claims)].filter(isClaimId);
 }

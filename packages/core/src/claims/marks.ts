@@ -11,7 +11,14 @@
 import { formatPrefix } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import { areas, isAbsent } from './entry.ts';
-import { areaPath, markPath, marksPath, parseBlockName, type RunPlace } from './layout.ts';
+import {
+  areaPath,
+  blockPath,
+  markPath,
+  marksPath,
+  parseBlockName,
+  type RunPlace,
+} from './layout.ts';
 import type { FileError, FileErrorCode, Files } from './types.ts';
 
 /** Makes the mark of a block that is not in place yet. One that is there is as good. */
@@ -59,4 +66,19 @@ export function unmarkedText(block: Prefix): string {
   const text =
     'links were removed from the run directory, so it is unknown which addresses of block';
   return `${text} ${formatPrefix(block)} are in use`;
+}
+
+/** Where a block is now. */
+export function blockState(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  block: Prefix,
+): 'open' | 'draining' | 'absent' | { readonly error: FileErrorCode } {
+  for (const area of ['blocks', 'draining'] as const) {
+    const stat = files.lstat(blockPath(place, pool, area, block));
+    if (typeof stat !== 'string') return area === 'blocks' ? 'open' : 'draining';
+    if (!isAbsent(stat)) return { error: stat };
+  }
+  return 'absent';
 }

@@ -4,8 +4,7 @@ import type { AgentFile } from './agentFile.ts';
 import { notUp } from './heard.ts';
 import { fileProblem, type HostRefusal, ioProblem, refuseHost } from './host.ts';
 import { poolFilePath, poolPath, type RunPlace } from './layout.ts';
-import { maxPoolFileBytes, type OpenPool, parsePoolFile } from './poolFile.ts';
-import { listPools } from './publish.ts';
+import { listPools, maxPoolFileBytes, type OpenPool, parsePoolFile } from './poolFile.ts';
 import type { Files } from './types.ts';
 
 /** All of them, or why one is not there. `not-started`: the agent may yet make it. */

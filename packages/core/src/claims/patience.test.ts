@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { bookPool } from '../book/index.ts';
-import type { PoolWish } from './claimWish.ts';
 import type { Host } from './host.ts';
 import { Patience } from './patience.ts';
 import { createTestbed, smallPool } from './testbed.ts';
 import { Asker } from './tickets.ts';
+import type { PoolWish } from './wanted.ts';
 
 test('fallbacks share waitMs, and leave time for an address that is kept for a name', () => {
   const bed = createTestbed({ pools: [smallPool()] });

@@ -5,13 +5,12 @@
  * seconds, and miss blocks that open meanwhile.
  */
 import type { AgentFile } from './agentFile.ts';
-import type { PoolWish } from './claimWish.ts';
 import { isRunning } from './heard.ts';
 import type { Host } from './host.ts';
 import type { RunPlace } from './layout.ts';
 import type { Shortage } from './refused.ts';
 import type { Asker, Ticket } from './tickets.ts';
-import { newBlockMs } from './wanted.ts';
+import { newBlockMs, type PoolWish } from './wanted.ts';
 import { isLasting, shortageFor } from './whyNoSpace.ts';
 
 /** The wait for a free address of another node, before a fallback or a kept address is used. Milliseconds, as are the next two. */

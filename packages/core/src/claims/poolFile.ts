@@ -24,7 +24,8 @@ import { memoized } from '../memoized.ts';
 import { maxRestMs, maxStickyMs } from '../pool/bounds.ts';
 import type { Pool } from '../pool/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
-import { isPoolName, layoutVersion } from './layout.ts';
+import { isPoolName, layoutVersion, poolsPath, type RunPlace } from './layout.ts';
+import type { FileErrorCode, Files } from './types.ts';
 
 /** The file, field by field. Which addresses are reserved follows from the pool, see the book. */
 export interface PoolFile extends Pool {
@@ -198,4 +199,10 @@ export function parseLayoutFile(
     'other-layout',
     `${what} was written by ${age} version (${versions}): use the same version of the agent and the plugin`,
   );
+}
+
+/** Names of the pools that have something there, published or not. */
+export function listPools(files: Files, place: RunPlace): readonly string[] | FileErrorCode {
+  const names = files.readdir(poolsPath(place));
+  return typeof names === 'string' ? names : [...names].sort();
 }

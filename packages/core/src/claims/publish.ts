@@ -74,21 +74,6 @@ function makeAll(files: Files, paths: readonly string[]): FileError {
   return undefined;
 }
 
-/** Where a block is now. */
-export function blockState(
-  files: Files,
-  place: RunPlace,
-  pool: string,
-  block: Prefix,
-): 'open' | 'draining' | 'absent' | { readonly error: FileErrorCode } {
-  for (const area of ['blocks', 'draining'] as const) {
-    const stat = files.lstat(blockPath(place, pool, area, block));
-    if (typeof stat !== 'string') return area === 'blocks' ? 'open' : 'draining';
-    if (!isAbsent(stat)) return { error: stat };
-  }
-  return 'absent';
-}
-
 /** Opens a block for new addresses. `EEXIST` when it is open already. */
 export function publishBlock(
   files: Files,
@@ -158,10 +143,4 @@ export function removeDrained(
 ): FileError {
   const error = files.rmdir(blockPath(place, pool, 'draining', block));
   return isOccupied(error) ? 'ENOTEMPTY' : error;
-}
-
-/** Names of the pools that have something there, published or not. */
-export function listPools(files: Files, place: RunPlace): readonly string[] | FileErrorCode {
-  const names = files.readdir(poolsPath(place));
-  return typeof names === 'string' ? names : [...names].sort();
 }

@@ -6,8 +6,7 @@
 import type { Address } from '../address/types.ts';
 import { isResting } from '../book/index.ts';
 import { type Attachment, ownerText } from './attachment.ts';
-import { hashOf } from './hashOf.ts';
-import { poolPath, type RunPlace, restingPath } from './layout.ts';
+import { hashOf, poolPath, type RunPlace, restingPath } from './layout.ts';
 import type { Files } from './types.ts';
 
 const ownerSuffix = '.of';

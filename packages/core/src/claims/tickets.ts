@@ -5,10 +5,9 @@
  * Tickets are hints. A waiter also wakes by itself, and one that cannot create a ticket polls.
  */
 import { overlaps } from '../address/index.ts';
-import type { PoolWish } from './claimWish.ts';
 import type { RunPlace } from './layout.ts';
 import type { Files } from './types.ts';
-import { askForBlock, renewMsOf, renewWishMs, wishName } from './wanted.ts';
+import { askForBlock, type PoolWish, renewMsOf, renewWishMs, wishName } from './wanted.ts';
 
 /** The directory of the tickets. Only agents that wake waiters create it. */
 export function ticketsPath(place: RunPlace): string {

@@ -13,9 +13,10 @@ import {
   removeEmpty,
   removeEntry,
 } from './entry.ts';
-import { isClaimId, type RunPlace } from './layout.ts';
+import type { RunPlace } from './layout.ts';
+import { claimsIn, namesOf } from './list.ts';
 import { type ClaimRecord, parseRecord } from './record.ts';
-import type { FileError, FileErrorCode, Files } from './types.ts';
+import type { FileError, Files } from './types.ts';
 
 /** Where a claim may hold an address. */
 type Places = Pick<ClaimRecord, 'pool' | 'block' | 'candidates'>;
@@ -78,30 +79,6 @@ function freeCandidates(
     if (error !== undefined) return error;
   }
   return undefined;
-}
-
-/** The claims of an attachment, prepared ones included; none when it is not there. */
-export function claimsOf(
-  files: Files,
-  place: RunPlace,
-  attachment: Attachment,
-): readonly string[] | FileErrorCode {
-  const names = namesOf(files, place, attachment);
-  return typeof names === 'string' ? names : claimsIn(names);
-}
-
-function namesOf(
-  files: Files,
-  place: RunPlace,
-  attachment: Attachment,
-): readonly string[] | FileErrorCode {
-  const names = files.readdir(attachmentPath(place, attachment));
-  return isAbsent(names) ? [] : names;
-}
-
-function claimsIn(names: readonly string[]): readonly string[] {
-  const claims = names.map((name) => (name.endsWith('.new') ? name.slice(0, -4) : name));
-  return [...new Set(claims)].filter(isClaimId);
 }
 
 /**

@@ -13,8 +13,7 @@ import {
   parsePrefix,
 } from '../address/index.ts';
 import type { Address, Cidr, Prefix } from '../address/types.ts';
-import { hashOf } from './hashOf.ts';
-import { isPoolName, type RunPlace, wantedPath } from './layout.ts';
+import { hashOf, isPoolName, type RunPlace, wantedPath } from './layout.ts';
 import type { OpenPool } from './poolFile.ts';
 import type { FileError, FileErrorCode, Files } from './types.ts';
 
@@ -145,4 +144,17 @@ export function clearWanted(files: Files, place: RunPlace, name: string): FileEr
   const path = `${wantedPath(place)}/${name}`;
   const error = name.includes(':') ? files.unlink(path) : files.rmdir(path);
   return error === 'ENOENT' ? undefined : error;
+}
+
+/** What is wanted of one pool. */
+export interface PoolWish {
+  readonly pool: OpenPool;
+  /** Addresses that this network must not give. */
+  readonly excluded: readonly Prefix[];
+  /** This address or none. Whether it may be given at all was checked before. */
+  readonly requested?: Address;
+  /** Wishes for the pools that are used, in turn, when this one has no free address. */
+  readonly fallbacks?: readonly PoolWish[];
+  /** Set by `attach` while it has other pools to try: an address that is kept for a name will not do. */
+  readonly isFreeOnly?: boolean;
 }

@@ -6,7 +6,6 @@ import type { Prefix } from '../address/types.ts';
 import { automaticIn, withheldSpans } from '../book/automatic.ts';
 import { isRestricted } from '../book/candidates.ts';
 import { blockOf, reservedReason } from '../book/index.ts';
-import type { PoolWish } from './claimWish.ts';
 import { readAgent } from './enter.ts';
 import { isRunning } from './heard.ts';
 import type { Host } from './host.ts';
@@ -15,7 +14,7 @@ import { unmarkedBlocks, unmarkedText } from './marks.ts';
 import { readPools } from './openPools.ts';
 import { type OpenPool, withoutFence } from './poolFile.ts';
 import { type Refused, refuseFor } from './refused.ts';
-import { wishId } from './wanted.ts';
+import { type PoolWish, wishId } from './wanted.ts';
 
 /** What mends a block whose links were removed. The agent finds it too, and says so until then. */
 export const rebootAdvice: string =

@@ -4,11 +4,10 @@ import type { Address } from '../address/types.ts';
 import { blockOf } from '../book/index.ts';
 import type { RunPlace } from './layout.ts';
 import { holderAt } from './list.ts';
-import { isMarked, unmarkedBlocks, unmarkedText } from './marks.ts';
+import { blockState, isMarked, unmarkedBlocks, unmarkedText } from './marks.ts';
 import { type OwnerLine, ownerHint, ownerLine } from './owners.ts';
 import { calledText, podOf } from './podName.ts';
 import type { OpenPool } from './poolFile.ts';
-import { blockState } from './publish.ts';
 import type { Files } from './types.ts';
 
 /** An address that another attachment of this node has. */
