@@ -32,7 +32,7 @@ function flagDefault(words: string, flag: string): number {
 const cooldown = 'book/candidates.ts defaultRestMs';
 const maxCooldown = 'pool/bounds.ts maxRestMs';
 const maxSticky = 'pool/bounds.ts maxStickyMs';
-const waitMs = 'claims/claimWish.ts defaultWaitMs';
+const waitMs = 'claims/allocation/claimWish.ts defaultWaitMs';
 const maxWaitMs = 'contract/ipam.ts maxWaitMs';
 const burstWaitMs = 'verbs/waiter.ts burstWaitMs';
 const tokenTtl = 'identity/token/issue.ts defaultTokenTtlMs';
@@ -73,7 +73,7 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'block size': [2 ** constant('pool/pool.ts maxBlockBits')],
     'items of `static`': ['pool/ranges.ts maxRanges'],
     exclusions: ['pool/exclusions.ts maxExcluded', 'pool/settings.ts maxUnmerged'],
-    'addresses that [follow': ['claims/namesFile.ts maxNames'],
+    'addresses that [follow': ['claims/messages/namesFile.ts maxNames'],
     '`offline-blocks`': ['contract/tuning.ts maxOfflineBlocks'],
     'unreachable guardian': [3 * tuning.heartbeatMs],
     'hold-down': [minHoldDown],
@@ -127,7 +127,7 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'held addresses': ['fence/statement.ts maxHeld'],
     'prefixes in a range': ['fence/statement.ts maxRangePrefixes'],
     'recipients that': ['fence/steps.ts maxRecipients'],
-    'interface name': ['claims/attachment.ts maxIfnameBytes'],
+    'interface name': ['claims/layout/attachment.ts maxIfnameBytes'],
     'input of the Podman': ['netavark/driver.ts maxInputBytes'],
     'request to the Docker': ['integrations/docker/serve.ts maxBytes'],
     'event log': ['agent/journal/journal.ts maxEntries'],
@@ -182,8 +182,8 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['After #(?= the node reports `words`)', 'reducer/report.ts silentAfterMs'],
   ['waiting code `space` for #', 'supply/search.ts keepMs'],
   ['`details` has at most #', 'contract/answer.ts maxDetails'],
-  ['the ADD waits up to #', 'claims/patience.ts otherNodeMs'],
-  ['half of `waitMs` and at most #', 'claims/patience.ts releaseMs'],
+  ['the ADD waits up to #', 'claims/allocation/patience.ts otherNodeMs'],
+  ['half of `waitMs` and at most #', 'claims/allocation/patience.ts releaseMs'],
   ['at least #(?= ADDs wait)', 'verbs/waiter.ts burstSize'],
   ['removes the library.s after #', 'rundir/waiters.ts leaseMs'],
   ['JSON body of up to #', 'api/requestBody.ts maxBodyBytes'],

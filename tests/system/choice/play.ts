@@ -4,7 +4,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { must } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
 import type { AddressDetail } from '@hedgerow/node-agent';
-import { addressName } from '../../../packages/core/src/claims/layout.ts';
+import { addressName } from '../../../packages/core/src/claims/layout/paths.ts';
 import { until } from '../../support/until.ts';
 import { callerOf, type Network, type Outcome } from './callers.ts';
 import { type Cluster, changePool, createNetwork } from './cluster.ts';

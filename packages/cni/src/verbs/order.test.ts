@@ -1,4 +1,4 @@
-// The order of core's `claims/choose.ts`, through the plugin. The test writes the agent's files in its place.
+// The order of core's `claims/allocation/choose.ts`, through the plugin. The test writes the agent's files in its place.
 import { must } from '@hedgerow/core';
 import { parseAddress, prefixOf } from '@hedgerow/core/address';
 import { publishBlock, publishPool, readWanted, sweep } from '@hedgerow/core/claims';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatAddress, formatPrefix, overlaps, prefixOf, splitInto } from '../address/index.ts';
 import { formatSpan, inSpans } from '../address/spans.ts';
-import { formatPoolFile, maxPoolFileBytes, parsePoolFile } from '../claims/poolFile.ts';
+import { formatPoolFile, maxPoolFileBytes, parsePoolFile } from '../claims/layout/poolFile.ts';
 import { parsePoolSpec } from '../pool/poolSpec.ts';
 import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';

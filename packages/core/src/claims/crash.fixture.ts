@@ -4,9 +4,9 @@
  */
 import { expect } from 'vitest';
 import { formatAddress, prefixOf } from '../address/index.ts';
-import type { Attachment } from './attachment.ts';
-import { type HeldAddress, isHeld } from './entry.ts';
-import { drainBlock } from './publish.ts';
+import { drainBlock } from './agent/publish.ts';
+import type { Attachment } from './layout/attachment.ts';
+import { type HeldAddress, isHeld } from './layout/entry.ts';
 import { type AddResult, createTestbed, smallPool, smallPool6, type Testbed } from './testbed.ts';
 import type { Files } from './types.ts';
 

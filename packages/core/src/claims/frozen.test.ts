@@ -1,6 +1,7 @@
 // Every verb frozen before every one of its file operations while others run to their end, or are killed too.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { undoAll } from './allocation/undo.ts';
 import {
   interrupt,
   Killed,
@@ -13,10 +14,9 @@ import {
   type Verb,
   verbs,
 } from './crash.fixture.ts';
-import { isHeld } from './entry.ts';
-import { claimsOf } from './list.ts';
+import { isHeld } from './layout/entry.ts';
+import { claimsOf } from './layout/list.ts';
 import type { AddResult } from './testbed.ts';
-import { undoAll } from './undo.ts';
 
 /** A DEL and an ADD of one attachment at once: what the specification forbids and no order can mend. */
 function isForbidden(outer: Verb, inner: Verb): boolean {

@@ -3,10 +3,29 @@
  * @module
  */
 export { defaultRestMs } from '../book/index.ts';
-export { type AddNote, addNoteText, parseAddNotes } from './addNote.ts';
-export { type AgentFile, readAgentFile, writeAgentFile } from './agentFile.ts';
-export { forget, freeAside, putBack, putBackAll, setAside } from './aside.ts';
-export { type AttachContext, attach, heldBy } from './attach.ts';
+export { forget, freeAside, putBack, putBackAll, setAside } from './agent/aside.ts';
+export {
+  type Drained,
+  drainBlock,
+  drainedState,
+  openPlace,
+  publishBlock,
+  publishPool,
+  removeDrained,
+  undrainBlock,
+} from './agent/publish.ts';
+export { type Swept, sweep, sweepSteps } from './agent/sweep.ts';
+export { type AttachContext, attach, heldBy } from './allocation/attach.ts';
+export { defaultWaitMs } from './allocation/claimWish.ts';
+export { type Collected, collectGarbage } from './allocation/collect.ts';
+export { checkPlain, findPlace, holdsNothing, readAgent } from './allocation/enter.ts';
+export { keptLeft } from './allocation/kept.ts';
+export { openPoolNames, readPools } from './allocation/openPools.ts';
+export { type AttachRefusal, heldAlready, type Shortage } from './allocation/refused.ts';
+export { detach, takeBack, undoClaim } from './allocation/undo.ts';
+export { isAllExcluded, rebootAdvice, whyNoSpace } from './allocation/whyNoSpace.ts';
+export { giverOf, takenBy, whyNotGiven } from './allocation/whyNot.ts';
+export { filesOver } from './filesOver.ts';
 export {
   type Attachment,
   attachmentName,
@@ -21,16 +40,31 @@ export {
   parseOwnerText,
   recordPath,
   wayToAttachment,
-} from './attachment.ts';
-export { defaultWaitMs } from './claimWish.ts';
-export { type Collected, collectGarbage } from './collect.ts';
-export { removeAttachment } from './ending.ts';
-export { checkPlain, findPlace, holdsNothing, readAgent } from './enter.ts';
-export type { HeldAddress } from './entry.ts';
-export { filesOver } from './filesOver.ts';
-export { checkHeard, isRunning } from './heard.ts';
-export { type Host, type HostRefusal, ioProblem, refuseHost } from './host.ts';
-export { keptLeft } from './kept.ts';
+} from './layout/attachment.ts';
+export { removeAttachment } from './layout/ending.ts';
+export type { HeldAddress } from './layout/entry.ts';
+export {
+  claimsOf,
+  hasNoRecord,
+  holderAt,
+  type ListedAttachment,
+  type ListedClaim,
+  type ListedEntry,
+  listAttachment,
+  listAttachments,
+  listEntries,
+  ownerOf,
+} from './layout/list.ts';
+export {
+  blockState,
+  isMarked,
+  markBlock,
+  markedBlocks,
+  unmarkBlock,
+  unmarkedBlocks,
+  unmarkedText,
+} from './layout/marks.ts';
+export { namesIn } from './layout/namesIn.ts';
 export {
   type Area,
   addsPath,
@@ -52,38 +86,8 @@ export {
   runPlace,
   wantedPath,
   wayToBlocks,
-} from './layout.ts';
-export {
-  claimsOf,
-  hasNoRecord,
-  holderAt,
-  type ListedAttachment,
-  type ListedClaim,
-  type ListedEntry,
-  listAttachment,
-  listAttachments,
-  listEntries,
-  ownerOf,
-} from './list.ts';
-export {
-  blockState,
-  isMarked,
-  markBlock,
-  markedBlocks,
-  unmarkBlock,
-  unmarkedBlocks,
-  unmarkedText,
-} from './marks.ts';
-export {
-  createMemoryFiles,
-  type FileOperation,
-  type MemoryFiles,
-  type MemoryFilesOptions,
-} from './memoryFiles.ts';
-export { namesIn } from './namesIn.ts';
-export { openPoolNames, readPools } from './openPools.ts';
-export { type OwnerHint, writeOwners } from './owners.ts';
-export { calledText, podOf } from './podName.ts';
+} from './layout/paths.ts';
+export { calledText, podOf } from './layout/podName.ts';
 export {
   type FileRefusal,
   listPools,
@@ -91,26 +95,23 @@ export {
   type OpenPool,
   type PoolFile,
   parsePoolFile,
-} from './poolFile.ts';
+} from './layout/poolFile.ts';
+export { type ClaimRecord, type NamespaceSight, parseRecord } from './layout/record.ts';
+export { areRecordsComplete, completeRecords, giveUpRecords } from './layout/records.ts';
+export { restLeft } from './layout/resting.ts';
+export { tryWriting, unwritableText } from './layout/trial.ts';
+export { blockUsage, isFull, type PublishedBlock } from './layout/usage.ts';
 export {
-  type Drained,
-  drainBlock,
-  drainedState,
-  openPlace,
-  publishBlock,
-  publishPool,
-  removeDrained,
-  undrainBlock,
-} from './publish.ts';
-export { type ClaimRecord, type NamespaceSight, parseRecord } from './record.ts';
-export { areRecordsComplete, completeRecords, giveUpRecords } from './records.ts';
-export { type AttachRefusal, heldAlready, type Shortage } from './refused.ts';
-export { restLeft } from './resting.ts';
-export { type Swept, sweep, sweepSteps } from './sweep.ts';
-export { tryWriting, unwritableText } from './trial.ts';
-export type { FileError, FileErrorCode, FileStat, Files } from './types.ts';
-export { detach, takeBack, undoClaim } from './undo.ts';
-export { blockUsage, isFull, type PublishedBlock } from './usage.ts';
+  createMemoryFiles,
+  type FileOperation,
+  type MemoryFiles,
+  type MemoryFilesOptions,
+} from './memoryFiles.ts';
+export { type AddNote, addNoteText, parseAddNotes } from './messages/addNote.ts';
+export { type AgentFile, readAgentFile, writeAgentFile } from './messages/agentFile.ts';
+export { checkHeard, isRunning } from './messages/heard.ts';
+export { type Host, type HostRefusal, ioProblem, refuseHost } from './messages/host.ts';
+export { type OwnerHint, writeOwners } from './messages/owners.ts';
 export {
   askForBlock,
   clearWanted,
@@ -119,6 +120,5 @@ export {
   readWanted,
   renewWishMs,
   type SpaceWish,
-} from './wanted.ts';
-export { isAllExcluded, rebootAdvice, whyNoSpace } from './whyNoSpace.ts';
-export { giverOf, takenBy, whyNotGiven } from './whyNot.ts';
+} from './messages/wanted.ts';
+export type { FileError, FileErrorCode, FileStat, Files } from './types.ts';

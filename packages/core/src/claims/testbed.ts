@@ -7,16 +7,16 @@ import type { Address, Cidr, Prefix } from '../address/types.ts';
 import { bookPool } from '../book/index.ts';
 import type { Pool } from '../pool/types.ts';
 import { must, type Result } from '../result.ts';
-import { type AttachContext, attach } from './attach.ts';
-import type { Attachment } from './attachment.ts';
-import type { HeldAddress } from './entry.ts';
-import { type RunPlace, runPlace } from './layout.ts';
+import { openPlace, publishBlock, publishPool } from './agent/publish.ts';
+import { sweep } from './agent/sweep.ts';
+import { type AttachContext, attach } from './allocation/attach.ts';
+import type { AttachRefusal } from './allocation/refused.ts';
+import { detach } from './allocation/undo.ts';
+import type { Attachment } from './layout/attachment.ts';
+import type { HeldAddress } from './layout/entry.ts';
+import { type RunPlace, runPlace } from './layout/paths.ts';
 import { createMemoryFiles, type MemoryFiles, type MemoryFilesOptions } from './memoryFiles.ts';
-import { openPlace, publishBlock, publishPool } from './publish.ts';
-import type { AttachRefusal } from './refused.ts';
-import { sweep } from './sweep.ts';
 import type { FileError, Files } from './types.ts';
-import { detach } from './undo.ts';
 
 /** One pool with its open blocks. */
 export interface TestPool {

@@ -2,8 +2,8 @@
 // meaning gets a new protocol id, never a field that old members silently drop.
 
 import * as z from 'zod';
-import { handoverRefusals, maxVmChars } from '../claims/handover.ts';
-import { maxNames } from '../claims/namesFile.ts';
+import { handoverRefusals, maxVmChars } from '../claims/allocation/handover.ts';
+import { maxNames } from '../claims/messages/namesFile.ts';
 import type {
   Errand,
   ErrandResult,

@@ -7,7 +7,7 @@ import {
   maxPoolFileBytes,
   parsePoolFile,
   withoutFence,
-} from '../claims/poolFile.ts';
+} from '../claims/layout/poolFile.ts';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import { checkEntry, type SignedRegister } from '../entries/index.ts';
 import { parsePoolSpec } from '../pool/index.ts';

@@ -13,7 +13,7 @@ import {
   prefixOf,
 } from '../address/index.ts';
 import { coarsen } from '../address/sets.ts';
-import { formatPoolFile, maxPoolFileBytes } from '../claims/poolFile.ts';
+import { formatPoolFile, maxPoolFileBytes } from '../claims/layout/poolFile.ts';
 import type { Pool } from '../pool/types.ts';
 import { minus } from './fence.ts';
 

@@ -1,2 +1,2 @@
 /** The file in which plugins and drivers note their ADDs. */
-export { maxNotesBytes } from '../claims/addNote.ts';
+export { maxNotesBytes } from '../claims/messages/addNote.ts';

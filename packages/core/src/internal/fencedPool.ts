@@ -1,3 +1,4 @@
 /** What plugins and allocators need to know of fenced and restricted pools, without the protocol. */
-export { withoutFence } from '../claims/poolFile.ts';
-export { allocatesNothing } from '../claims/whyNoSpace.ts';
+
+export { allocatesNothing } from '../claims/allocation/whyNoSpace.ts';
+export { withoutFence } from '../claims/layout/poolFile.ts';

@@ -1,2 +1,2 @@
 /** Run directories that other versions laid out. */
-export { hasNewerLayout, layoutIn } from '../claims/enter.ts';
+export { hasNewerLayout, layoutIn } from '../claims/allocation/enter.ts';

@@ -1,12 +1,13 @@
 /** The run directory's files for addresses that follow names, for the plugin, the allocator and the agent. */
-export { announceName, listNameMs, namesChangedPath } from '../claims/follow.ts';
+
+export { seenNames } from '../claims/agent/seenNames.ts';
+export { announceName, listNameMs, namesChangedPath } from '../claims/allocation/follow.ts';
 export {
   type HandoverRole,
   offeredTo,
   offerTo,
   takeHandoverWish,
   vmOf,
-} from '../claims/handover.ts';
-export { nameKey } from '../claims/kept.ts';
-export { writeNames } from '../claims/namesFile.ts';
-export { seenNames } from '../claims/seenNames.ts';
+} from '../claims/allocation/handover.ts';
+export { nameKey } from '../claims/allocation/kept.ts';
+export { writeNames } from '../claims/messages/namesFile.ts';

@@ -1,4 +1,4 @@
 /** What the agent needs to scan the run directory in steps. */
-export { putBackSteps } from '../claims/aside.ts';
-export { areas } from '../claims/entry.ts';
-export { parseAddressName } from '../claims/layout.ts';
+export { putBackSteps } from '../claims/agent/aside.ts';
+export { areas } from '../claims/layout/entry.ts';
+export { parseAddressName } from '../claims/layout/paths.ts';

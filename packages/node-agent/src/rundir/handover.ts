@@ -1,4 +1,4 @@
-/** The run directory's part in the handover of a VM's address. See core's `claims/handover.ts`. */
+/** The run directory's part in the handover of a VM's address. See core's `claims/allocation/handover.ts`. */
 import { prefixOf } from '@hedgerow/core/address';
 import { holderAt, podOf } from '@hedgerow/core/claims';
 import { offeredTo, offerTo, takeHandoverWish, vmOf } from '@hedgerow/core/internal/nameFiles';

@@ -1,6 +1,6 @@
 /**
  * Serves the ADDs that wait for a block: tells the reducer how many they are, and wakes as many as there are free addresses, the
- * longest waiting first. While any waits it looks ten times a second, so that the waiters need not. See core's `claims/tickets.ts`.
+ * longest waiting first. While any waits it looks ten times a second, so that the waiters need not. See core's `claims/messages/tickets.ts`.
  */
 import { closeSync, constants, fstatSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { prefixOf } from '@hedgerow/core/address';

@@ -1,5 +1,5 @@
 /** Blocks whose one address is in a handover. On both nodes they are closed, so that no other container can claim it. */
-import type { HandoverRole } from '../../claims/handover.ts';
+import type { HandoverRole } from '../../claims/allocation/handover.ts';
 import type { Piece } from '../contract/index.ts';
 import { type BlockPhase, blockKey, estateOf, type NodeState, type Turn } from '../state/index.ts';
 import { writable } from './writable.ts';

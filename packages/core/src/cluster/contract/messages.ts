@@ -1,7 +1,7 @@
 /** What members say to each other directly. */
 
 import type { Cidr } from '../../address/types.ts';
-import type { HandoverRefusal } from '../../claims/handover.ts';
+import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId, NetworkId } from '../../crypto/types.ts';
 import type { MembershipEntry } from '../../entries/index.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';

@@ -1,10 +1,10 @@
 /** What happens to a node and what it does: the contract between the reducer and the shell that runs it. */
 
 import type { Cidr } from '../../address/types.ts';
-import type { HandoverRole } from '../../claims/handover.ts';
-import type { SeenName } from '../../claims/seenNames.ts';
-import type { BlockStock } from '../../claims/stock.ts';
-import type { SpaceWish } from '../../claims/wanted.ts';
+import type { SeenName } from '../../claims/agent/seenNames.ts';
+import type { HandoverRole } from '../../claims/allocation/handover.ts';
+import type { BlockStock } from '../../claims/allocation/stock.ts';
+import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { ClusterEntry, MemberBody, RecordId, SignedRecord } from '../../entries/types.ts';
@@ -17,7 +17,7 @@ import type { Versioned } from '../../register/types.ts';
 import type { Replica, Update } from '../../replica/types.ts';
 import type { Message, NameBinding, Piece } from './messages.ts';
 
-export type { BlockStock } from '../../claims/stock.ts';
+export type { BlockStock } from '../../claims/allocation/stock.ts';
 export type { FreeHint, Message, NameBinding, RefusalReason } from './messages.ts';
 
 /** What the world gives to a step. Core has no clock and no randomness of its own. */

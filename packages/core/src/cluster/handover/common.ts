@@ -1,5 +1,5 @@
 /** What the holder and the target share. */
-import type { HandoverRefusal } from '../../claims/handover.ts';
+import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { handoverLevel } from '../../membership/levels.ts';
 import type { HandoverStep, Message, Piece } from '../contract/index.ts';

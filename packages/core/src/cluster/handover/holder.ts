@@ -5,7 +5,7 @@
  * Guarantee: a promise ends only by that grant, by the target's release, or because the target was forgotten.
  */
 import { bitsOf, prefixOf } from '../../address/index.ts';
-import type { HandoverRefusal } from '../../claims/handover.ts';
+import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Promising } from '../../estate/changes.ts';
 import { isSameTarget } from '../../estate/promises.ts';

@@ -5,7 +5,7 @@
  * that id again.
  */
 import { prefixOf } from '../../address/index.ts';
-import type { HandoverRefusal } from '../../claims/handover.ts';
+import type { HandoverRefusal } from '../../claims/allocation/handover.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { containing } from '../../estate/index.ts';
 import { borrow, giveBack, keepBorrowed } from '../blocks/index.ts';

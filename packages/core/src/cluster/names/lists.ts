@@ -1,6 +1,6 @@
 /** What plugins are told: each kept address, its owner in the ownership view, and what keeps it there. */
 import { prefixOf } from '../../address/index.ts';
-import type { NameLine, NameList } from '../../claims/namesFile.ts';
+import type { NameLine, NameList } from '../../claims/messages/namesFile.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { memberWord } from '../../diagnostics/index.ts';
 import type { Env, NameBinding } from '../contract/index.ts';

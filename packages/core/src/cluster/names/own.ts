@@ -1,6 +1,6 @@
 /** The bindings that a node writes: those of the addresses that it owns, wherever the table disagrees with its run directory. */
 import { prefixOf } from '../../address/index.ts';
-import type { SeenName } from '../../claims/seenNames.ts';
+import type { SeenName } from '../../claims/agent/seenNames.ts';
 import { containing, type Holding } from '../../estate/index.ts';
 import type { NameBinding, Piece } from '../contract/index.ts';
 import { estateOf, mayOpen, type Names, type Turn } from '../state/index.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { maxNames } from '../../claims/namesFile.ts';
+import { maxNames } from '../../claims/messages/namesFile.ts';
 import { encodeMessage } from '../../codec/index.ts';
 import type { NameBinding } from '../contract/index.ts';
 import type { Names } from '../state/index.ts';

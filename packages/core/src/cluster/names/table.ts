@@ -5,7 +5,7 @@
  */
 import { prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
-import { followsNames, maxNames } from '../../claims/namesFile.ts';
+import { followsNames, maxNames } from '../../claims/messages/namesFile.ts';
 import { sha256Hex, utf8 } from '../../crypto/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { NameBinding, Piece } from '../contract/index.ts';

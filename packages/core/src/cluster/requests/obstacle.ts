@@ -1,6 +1,6 @@
 /** Why the block of a requested address is not open here yet. The plugin puts it into its message. */
 import { prefixOf } from '../../address/index.ts';
-import type { Obstacle } from '../../claims/owners.ts';
+import type { Obstacle } from '../../claims/messages/owners.ts';
 import { containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { certain } from '../blocks/index.ts';

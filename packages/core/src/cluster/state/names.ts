@@ -1,6 +1,6 @@
 /** The state of names whose addresses follow them, and what other modules ask of it. */
 import type { Cidr } from '../../address/types.ts';
-import type { SeenName } from '../../claims/seenNames.ts';
+import type { SeenName } from '../../claims/agent/seenNames.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { NameBinding, Piece } from '../contract/index.ts';

@@ -1,6 +1,6 @@
 /** The state of requested addresses, on the requester and on a guardian of the owner. Times are monotonic milliseconds. */
 import type { Cidr } from '../../address/types.ts';
-import type { Obstacle } from '../../claims/owners.ts';
+import type { Obstacle } from '../../claims/messages/owners.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Piece } from '../contract/index.ts';
 

@@ -1,9 +1,9 @@
 /** What a simulated node wants of its run directory. A model stands behind it, or the real claim algorithms. */
 import type { Cidr } from '../../address/types.ts';
-import type { HandoverRole } from '../../claims/handover.ts';
-import type { NameList } from '../../claims/namesFile.ts';
-import type { SeenName } from '../../claims/seenNames.ts';
-import type { SpaceWish } from '../../claims/wanted.ts';
+import type { SeenName } from '../../claims/agent/seenNames.ts';
+import type { HandoverRole } from '../../claims/allocation/handover.ts';
+import type { NameList } from '../../claims/messages/namesFile.ts';
+import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { BlockStock, BlockUsage } from '../../cluster/contract/index.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Disk } from './disk.ts';

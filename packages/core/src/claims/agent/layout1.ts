@@ -1,0 +1,62 @@
+/**
+ * Turns a run directory of layout 1, which the release 623671a wrote, into today's while containers run. Claims stay where they
+ * are; what layout 1 lacked is added beside them.
+ *
+ * The plugin of 623671a allocates until the pool files are replaced, and today's from the moment that `agent.json` is, which is
+ * the last step. Every step may be repeated, so a conversion that was killed is completed by the next.
+ */
+import type { Pool } from '../../pool/types.ts';
+import { addOf, beAnswered, endAdd } from '../layout/ending.ts';
+import { isAbsent } from '../layout/entry.ts';
+import { listAttachments } from '../layout/list.ts';
+import { markBlock, unmarkedBlocks } from '../layout/marks.ts';
+import { notesPath, type RunPlace } from '../layout/paths.ts';
+import { completeRecords } from '../layout/records.ts';
+import { type AgentFile, writeAgentFile } from '../messages/agentFile.ts';
+import type { FileError, Files } from '../types.ts';
+import { publishPool } from './publish.ts';
+
+/** A pool, and the cooldown that its file of layout 1 names. Milliseconds. */
+export interface PoolOfLayout1 {
+  readonly pool: Pool;
+  readonly restMs: number;
+}
+
+/** Only while no agent runs. Answers the first error. */
+export function convertLayout1(
+  files: Files,
+  place: RunPlace,
+  pools: readonly PoolOfLayout1[],
+  agent: Omit<AgentFile, 'layout'>,
+): FileError {
+  let error: FileError;
+  for (const { pool, restMs } of pools) {
+    error ??= publishPool(files, place, pool, restMs);
+    for (const block of unmarkedBlocks(files, place, pool.name))
+      error ??= markBlock(files, place, pool.name, block);
+  }
+  error ??= markAnswered(files, place) ?? completeRecords(files, place);
+  // A number above that of the new database: the agent believes the blocks that it finds.
+  error ??= unlessThere(files.symlink('1', notesPath(place)));
+  return error ?? writeAgentFile(files, place.root, agent);
+}
+
+/** Without an ending, a repeated ADD would take the claims of a running container for those of a killed ADD, and release them. */
+function markAnswered(files: Files, place: RunPlace): FileError {
+  const listed = listAttachments(files, place);
+  if (typeof listed === 'string') return listed;
+  for (const { attachment, claims } of listed) {
+    for (const { claim } of claims.filter(({ held }) => held !== undefined)) {
+      const ending =
+        unlessThere(beAnswered(files, place, attachment)) ??
+        endAdd(files, place, attachment, addOf(claim), 'answered');
+      // A DEL may have removed the attachment meanwhile.
+      if (ending !== 'answered' && ending !== 'undone' && !isAbsent(ending)) return ending;
+    }
+  }
+  return undefined;
+}
+
+function unlessThere(error: FileError): FileError {
+  return error === 'EEXIST' ? undefined : error;
+}

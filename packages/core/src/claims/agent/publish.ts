@@ -1,0 +1,146 @@
+/**
+ * The agent's side: pools and blocks come into the run directory and leave it.
+ *
+ * Publishing a block is its mark and one `mkdir`, withdrawing it one `rename` to `draining/` and, once it is
+ * empty and rested, one `rmdir`, which fails while an address is taken; then the mark goes. What must be durable before and after each of
+ * them is the caller's business: a block that is missing here without the agent's intent was wiped.
+ */
+import { contains, prefixOf } from '../../address/index.ts';
+import type { Prefix } from '../../address/types.ts';
+import type { Pool } from '../../pool/types.ts';
+import { keepRunning } from '../allocation/lastingNames.ts';
+import { isAbsent, isOccupied } from '../layout/entry.ts';
+import { markBlock } from '../layout/marks.ts';
+import { namesIn } from '../layout/namesIn.ts';
+import {
+  attachmentsPath,
+  blockPath,
+  keptPath,
+  parseAddressName,
+  poolFilePath,
+  poolPath,
+  poolsPath,
+  type RunPlace,
+  wantedPath,
+} from '../layout/paths.ts';
+import { formatPoolFile } from '../layout/poolFile.ts';
+import { completeRecords } from '../layout/records.ts';
+import { restLeft } from '../layout/resting.ts';
+import type { FileError, FileErrorCode, Files } from '../types.ts';
+
+/**
+ * Makes what is below the run root. The root itself is made by who starts the agent. The mark of the records comes with
+ * the rest and never later: whoever removes it with them must not get it back.
+ */
+export function openPlace(files: Files, place: RunPlace): FileError {
+  const isNew = files.lstat(poolsPath(place)) === 'ENOENT';
+  const made = makeAll(files, [place.boot, attachmentsPath(place), wantedPath(place)]);
+  const marked = isNew ? completeRecords(files, place) : undefined;
+  if (made !== undefined || marked !== undefined) return made ?? marked;
+  return makeAll(files, [poolsPath(place)]);
+}
+
+/** Makes a pool's directories and writes its file. Safe to repeat, also with other values. */
+export function publishPool(files: Files, place: RunPlace, pool: Pool, restMs: number): FileError {
+  const path = poolPath(place, pool.name);
+  const parts = ['blocks', 'draining', 'resting', 'marks'].map((part) => `${path}/${part}`);
+  return (
+    makeAll(files, [path, ...parts]) ??
+    publishKept(files, place, pool) ??
+    files.writeText(poolFilePath(place, pool.name), formatPoolFile(pool, restMs))
+  );
+}
+
+/** `kept/` exists while the pool is sticky. ADDs in other pools do not update its links, so none may stay for a later time. */
+function publishKept(files: Files, place: RunPlace, { name, prefix, stickyMs }: Pool): FileError {
+  const path = keptPath(place, name);
+  if (!stickyMs) {
+    for (const link of namesIn(files, path)) files.unlink(`${path}/${link}`);
+    files.rmdir(path);
+    return undefined;
+  }
+  const error = files.mkdir(path);
+  // The sweep repeats this for ADDs that are under way now.
+  if (error === undefined)
+    Array.from(keepRunning(files, place, { name, prefix: prefixOf(prefix) }));
+  return error === 'EEXIST' ? undefined : error;
+}
+
+function makeAll(files: Files, paths: readonly string[]): FileError {
+  for (const path of paths) {
+    const error = files.mkdir(path);
+    if (error !== undefined && error !== 'EEXIST') return error;
+  }
+  return undefined;
+}
+
+/** Opens a block for new addresses. `EEXIST` when it is open already. */
+export function publishBlock(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  block: Prefix,
+): FileError {
+  const error = markBlock(files, place, pool, block);
+  return error ?? files.mkdir(blockPath(place, pool, 'blocks', block));
+}
+
+/** Stops new addresses in a block; it keeps those it has. `ENOENT` when it is not open. */
+export function drainBlock(files: Files, place: RunPlace, pool: string, block: Prefix): FileError {
+  const to = blockPath(place, pool, 'draining', block);
+  return files.rename(blockPath(place, pool, 'blocks', block), to);
+}
+
+/** Lets a drained block take new addresses again. `ENOENT` when it is not draining. */
+export function undrainBlock(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  block: Prefix,
+): FileError {
+  const to = blockPath(place, pool, 'blocks', block);
+  return files.rename(blockPath(place, pool, 'draining', block), to);
+}
+
+/** How far a draining block is. */
+export type Drained =
+  | { readonly kind: 'empty' | 'absent' }
+  /** Addresses that are still taken. */
+  | { readonly kind: 'busy'; readonly taken: number }
+  /** Nothing is taken, but the last address was freed a moment ago. */
+  | { readonly kind: 'resting'; readonly leftMs: number }
+  | { readonly kind: 'failed'; readonly error: FileErrorCode };
+
+/** Looks whether a draining block may go. `wallMs`: wall clock, milliseconds since the epoch. */
+export function drainedState(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  block: Prefix,
+  restMs: number,
+  wallMs: number,
+): Drained {
+  const names = files.readdir(blockPath(place, pool, 'draining', block));
+  if (typeof names === 'string')
+    return isAbsent(names) ? { kind: 'absent' } : { kind: 'failed', error: names };
+  if (names.length > 0) return { kind: 'busy', taken: names.length };
+  const marks = files.readdir(`${poolPath(place, pool)}/resting`);
+  let leftMs = 0;
+  for (const name of typeof marks === 'string' ? [] : marks) {
+    const address = parseAddressName(name);
+    if (address === undefined || !contains(block, address)) continue;
+    leftMs = Math.max(leftMs, restLeft(files, place, { name: pool, restMs }, address, wallMs));
+  }
+  return leftMs > 0 ? { kind: 'resting', leftMs } : { kind: 'empty' };
+}
+
+/** The last step of a withdrawal. `ENOTEMPTY` while an address is taken: nothing happened then. */
+export function removeDrained(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  block: Prefix,
+): FileError {
+  const error = files.rmdir(blockPath(place, pool, 'draining', block));
+  return isOccupied(error) ? 'ENOTEMPTY' : error;
+}

@@ -1,0 +1,59 @@
+/** The agent's look at the names on its own node. Changes nothing. */
+import { formatPrefix } from '../../address/index.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
+import { addOf, endingPath } from '../layout/ending.ts';
+import { areas } from '../layout/entry.ts';
+import { holderAt } from '../layout/list.ts';
+import { namesIn } from '../layout/namesIn.ts';
+import {
+  addressName,
+  areaPath,
+  keptPath,
+  parseBlockName,
+  type RunPlace,
+  restingPath,
+} from '../layout/paths.ts';
+import type { Files } from '../types.ts';
+
+/** A single-address block that a container uses, or that a name has released. Times are wall-clock milliseconds. */
+export interface SeenName {
+  readonly pool: string;
+  readonly prefix: Cidr;
+  /** The hash of the name; empty for a container without one. */
+  readonly key: string;
+  /** When the container got the address. */
+  readonly sinceMs: number;
+  /** Absent while the container uses it. */
+  readonly releasedAtMs?: number;
+}
+
+/** For a pool of single-address blocks. An ADD that has not been answered does not count. */
+export function seenNames(files: Files, place: RunPlace, pool: string): readonly SeenName[] {
+  const names = new Set(areas.flatMap((area) => namesIn(files, areaPath(place, pool, area))));
+  return [...names].sort().flatMap((name) => {
+    const block = parseBlockName(name);
+    return (block && seenIn(files, place, pool, block)) ?? [];
+  });
+}
+
+function seenIn(files: Files, place: RunPlace, pool: string, block: Prefix): SeenName | undefined {
+  const address = { family: block.family, value: block.value };
+  const holder = holderAt(files, place, { pool, block, address });
+  // An ADD writes its link before its ending, so the link that is read afterwards is this container's.
+  const ending =
+    holder && files.readlink(endingPath(place, holder.attachment, addOf(holder.claim)));
+  const isUsed = typeof ending === 'object' && ending.target === 'answered';
+  const path = keptPath(place, pool, addressName(address));
+  const [link, made] = [files.readlink(path), files.lstat(path)];
+  const at = { pool, prefix: formatPrefix(block) };
+  if (typeof link === 'string' || typeof made === 'string' || !/^[0-9a-f]{1,8}$/.test(link.target))
+    return isUsed ? { ...at, key: '', sinceMs: 0 } : undefined;
+  const named = { ...at, key: link.target, sinceMs: wholeMs(made.mtimeMs) };
+  if (isUsed) return named;
+  const mark = files.lstat(restingPath(place, pool, address));
+  return typeof mark === 'string' ? undefined : { ...named, releasedAtMs: wholeMs(mark.mtimeMs) };
+}
+
+function wholeMs(ms: number): number {
+  return Math.max(0, Math.floor(ms));
+}

@@ -1,0 +1,71 @@
+/**
+ * The order in which an ADD chooses an address from a pool and its fallbacks. The plugin, both drivers and the library run this code.
+ *
+ * 1. The name's own address, in any of the pools.
+ * 2. A free address of the first pool, then of each fallback.
+ * 3. An address that is kept for another name, in the same order of pools.
+ *
+ * A requested address replaces all three. A second container of a running name has no name: the first one keeps it.
+ */
+import { ok, type Result } from '../../result.ts';
+import type { HeldAddress } from '../layout/entry.ts';
+import type { PoolWish } from '../messages/wanted.ts';
+import { claimAny, claimThis, type WishContext } from './claimWish.ts';
+import { claimOwn, runsWithAnother } from './follow.ts';
+import { type AttachRefusal, refuseFor } from './refused.ts';
+
+/** A claimed address. */
+export interface Chosen {
+  readonly held: HeldAddress;
+  /** True for a second container of a running name, whose address is not kept. */
+  readonly isSecond: boolean;
+}
+
+/** The wish and its fallbacks, in order. */
+export function chainOf(wish: PoolWish): readonly PoolWish[] {
+  return wish.fallbacks === undefined ? [wish] : [wish, ...wish.fallbacks];
+}
+
+/** Claims one address for the wish. A refusal names the pool that was tried last. */
+export function choose(context: WishContext, first: PoolWish): Result<Chosen, AttachRefusal> {
+  const chain = chainOf(first);
+  const [wish, other] = chain.filter(({ requested }) => requested !== undefined);
+  if (wish?.requested !== undefined) {
+    const { requested, pool } = wish;
+    if (other !== undefined) {
+      const why = 'a pool and its fallbacks supply only one';
+      return refuseFor(
+        pool,
+        'taken',
+        `addresses of both ${pool.name} and ${other.pool.name} are requested, but ${why}`,
+      );
+    }
+    const isSecond = runsWithAnother(context, chain, requested);
+    return chosen(claimThis(context, { ...wish, requested }), isSecond);
+  }
+  const own = claimOwn(context, chain);
+  if (typeof own === 'object') return chosen(own, false);
+  if (chain.length === 1) return chosen(claimAny(context, first), own === 'second');
+  // `claimAny` takes a free address before a kept one, so only a chain needs a round in which it takes no kept one.
+  const freeOnly = chain.map((each) => ({ ...each, isFreeOnly: true }));
+  const enabled = chain.filter(({ pool }) => pool.isDisabled !== true);
+  return chosen(claimFirst(context, [...freeOnly, ...enabled]), own === 'second');
+}
+
+function claimFirst(
+  context: WishContext,
+  wishes: readonly PoolWish[],
+): Result<HeldAddress, AttachRefusal> {
+  for (let at = 0; ; at++) {
+    const claimed = claimAny(context, wishes[at] as PoolWish);
+    const isFull = !claimed.ok && claimed.error.code === 'no-space';
+    if (!isFull || at === wishes.length - 1 || context.isPausing?.()) return claimed;
+  }
+}
+
+function chosen(
+  claimed: Result<HeldAddress, AttachRefusal>,
+  isSecond: boolean,
+): Result<Chosen, AttachRefusal> {
+  return claimed.ok ? ok({ held: claimed.value, isSecond }) : claimed;
+}

@@ -1,0 +1,119 @@
+import { expect, test } from 'vitest';
+import { type Attachment, attachmentPath } from '../layout/attachment.ts';
+import { attachmentsPath } from '../layout/paths.ts';
+import { areRecordsComplete, giveUpRecords } from '../layout/records.ts';
+import { createTestbed, smallPool, type Testbed } from '../testbed.ts';
+import type { Files } from '../types.ts';
+import { type Collected, collectAfterMs, collectGarbage } from './collect.ts';
+
+function pod(containerId: string, network = 'pods'): Attachment {
+  return { network, containerId, ifname: 'eth0' };
+}
+
+function bedWith(...ids: readonly string[]): Testbed {
+  const bed = createTestbed({ pools: [smallPool('10.244.0.4/30', '10.244.0.8/30')] });
+  for (const id of ids) expect(bed.add(pod(id)).ok).toBe(true);
+  return bed;
+}
+
+function collect(bed: Testbed, valid: readonly string[], files: Files = bed.files): Collected {
+  const isValid = ({ containerId }: Attachment): boolean => valid.includes(containerId);
+  const collected = collectGarbage(files, bed.place, 'pods', isValid, bed.nowMs());
+  if (typeof collected === 'string') throw new Error(collected);
+  return collected;
+}
+
+test('frees what is not listed once it is older than a minute', () => {
+  const bed = bedWith('a', 'b', 'c');
+  bed.pass(collectAfterMs);
+  expect(collect(bed, ['b'])).toMatchObject({ freed: 0, young: 2 });
+  bed.add(pod('d'));
+  bed.pass(1);
+  expect(collect(bed, ['b'])).toMatchObject({ freed: 2, young: 1, failed: [] });
+  expect(
+    bed.remains().filter((path) => path.includes('-> ') && !path.includes('.end ')),
+  ).toHaveLength(4);
+  bed.pass(collectAfterMs);
+  expect(collect(bed, [])).toMatchObject({ freed: 2 });
+  expect(bed.remains()).toEqual([]);
+});
+
+/** `rm -r` of this path and all that is below it. */
+function remove({ files }: Testbed, path: string): void {
+  const below = files.tree().filter((each) => each.startsWith(`${path}/`));
+  for (const each of [...below.reverse(), path]) {
+    const plain = each.split(' -> ')[0] ?? '';
+    if (files.unlink(plain) !== undefined) files.rmdir(plain);
+  }
+}
+
+test.each([
+  ['all networks', ''],
+  ['one network', '/pods'],
+])(
+  'an address whose record somebody removed with those of %s stays taken: its container may live',
+  (_, below) => {
+    for (const isUsedAgain of [false, true]) {
+      const bed = bedWith('a');
+      bed.add(pod('b', 'others'));
+      const before = bed.remains().filter((path) => path.includes('/blocks/'));
+      const records = attachmentsPath(bed.place);
+      for (const name of below === ''
+        ? (bed.files.readdir(records) as readonly string[])
+        : ['pods'])
+        remove(bed, `${records}/${name}`);
+      // An ADD makes the directory of its network anew.
+      if (isUsedAgain) expect(bed.add(pod('c')).ok).toBe(true);
+      bed.pass(collectAfterMs + 1);
+      bed.sweep();
+      collect(bed, ['c']);
+      const after = bed.remains().filter((path) => path.includes('/blocks/'));
+      expect(after).toEqual(expect.arrayContaining([...before]));
+      expect(areRecordsComplete(bed.files, bed.place)).toBe(false);
+      // By the word that no such container lives they are garbage.
+      expect(giveUpRecords(bed.files, bed.place)).toBeUndefined();
+      bed.sweep();
+      const left = bed.remains().filter((path) => path.includes('-> pods/a'));
+      expect(left).toEqual([]);
+      expect(areRecordsComplete(bed.files, bed.place)).toBe(true);
+    }
+  },
+);
+
+test('leaves other networks alone, and sweeps entries without a record of its own only', () => {
+  const bed = bedWith('a');
+  bed.add(pod('a', 'others'));
+  for (const network of ['pods', 'others']) {
+    const path = attachmentPath(bed.place, pod('a', network));
+    const [claim] = bed.files.readdir(path) as readonly string[];
+    bed.files.unlink(`${path}/${claim}`);
+  }
+  bed.pass(collectAfterMs + 1);
+  expect(collect(bed, []).swept.entries).toBe(1);
+  expect(bed.remains().filter((path) => path.includes('-> others/a'))).toHaveLength(1);
+});
+
+test('a clock that was set back delays the end of a claim by a minute, not by more', () => {
+  const bed = bedWith('a');
+  bed.pass(-3_600_000);
+  expect(collect(bed, [])).toMatchObject({ freed: 0, young: 1 });
+  bed.pass(collectAfterMs);
+  expect(collect(bed, [])).toMatchObject({ freed: 0, young: 1 });
+  bed.pass(1);
+  expect(collect(bed, [])).toMatchObject({ freed: 1 });
+});
+
+test('goes on after an error and reports it', () => {
+  const bed = bedWith('a', 'b', 'c');
+  bed.pass(collectAfterMs + 1);
+  const path = attachmentPath(bed.place, pod('b'));
+  const files: Files = {
+    ...bed.files,
+    unlink: (name) => (name.startsWith(path) ? 'EIO' : bed.files.unlink(name)),
+  };
+  expect(collect(bed, [], files)).toMatchObject({
+    freed: 2,
+    failed: [{ attachment: pod('b'), error: 'EIO' }],
+  });
+  expect(collect(bed, [])).toMatchObject({ freed: 1, failed: [] });
+});

@@ -1,0 +1,226 @@
+/**
+ * A name's own address. In a pool whose addresses follow names, the ADD requests its block like that of any requested address, and
+ * waits; if it does not arrive, the name gets no other. Links in `kept/` that are newer than the agent's list take precedence over it, so
+ * names keep their addresses on this node while the agent is down.
+ */
+import { contains, formatAddress } from '../../address/index.ts';
+import type { Address } from '../../address/types.ts';
+import { isWithheld } from '../../book/candidates.ts';
+import { blockOf, reservedReason } from '../../book/index.ts';
+import { ok, type Result } from '../../result.ts';
+import { answeredAs } from '../layout/ending.ts';
+import type { HeldAddress } from '../layout/entry.ts';
+import { holderAt } from '../layout/list.ts';
+import { blockState } from '../layout/marks.ts';
+import { keptPath, type RunPlace, restingPath, wantedPath } from '../layout/paths.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+import { type NameLine, type NameLookup, readNames } from '../messages/namesFile.ts';
+import { ownerLine } from '../messages/owners.ts';
+import type { PoolWish } from '../messages/wanted.ts';
+import type { Files } from '../types.ts';
+import { claimOne } from './claim.ts';
+import type { WishContext } from './claimWish.ts';
+import { claimBorrowed, handoverAdvice } from './handover.ts';
+import { isNewer, keptFor, keyOf, leftOf } from './kept.ts';
+import { type AttachRefusal, type Refused, refusalOf } from './refused.ts';
+import { obstacleText, takenBy } from './whyNot.ts';
+
+/** The address that a name has in one pool. */
+interface Own {
+  readonly wish: PoolWish;
+  readonly line: NameLine;
+  /** The pool's addresses follow names from node to node. */
+  readonly follows: boolean;
+  readonly isOpen: boolean;
+  /** Where a container of the name uses the address. */
+  readonly runs: 'here' | 'elsewhere' | undefined;
+}
+
+/**
+ * Claims the address that the name had last in any of these pools. Undefined: it has none that this network may use. `second`: a
+ * running container of the name has it.
+ */
+export function claimOwn(
+  context: WishContext,
+  first: readonly PoolWish[],
+): Result<HeldAddress, AttachRefusal> | 'second' | undefined {
+  const { poolNow = (pool) => pool } = context;
+  for (let chain = first; ; chain = chain.map((wish) => ({ ...wish, pool: poolNow(wish.pool) }))) {
+    const own = latestOwn(context, chain);
+    if (own === undefined) return undefined;
+    const { wish, line, follows, runs } = own;
+    const claimed = claimHere(context, own);
+    if (claimed !== undefined) return claimed;
+    if (!follows) return runs && 'second';
+    const maySecond = runs !== undefined && context.isVm !== true;
+    if (maySecond && runs === 'here') return 'second';
+    // A container on another node may have ended a moment ago. Only a running agent finds that out.
+    const isInUse = maySecond && context.isAgentRunning?.() !== false;
+    const lack = { resting: 0, leftMs: 0, isInUse };
+    if (context.waitForSpace({ ...wish, requested: line.address }, lack)) continue;
+    return isInUse && !context.isPausing?.() ? 'second' : whyNotFollowed(context, wish.pool, line);
+  }
+}
+
+/** True if a running container of the name has another address than this one. */
+export function runsWithAnother(
+  context: WishContext,
+  chain: readonly PoolWish[],
+  address: Address,
+): boolean {
+  const own = latestOwn(context, chain);
+  return own?.runs !== undefined && own.line.address.value !== address.value;
+}
+
+function claimHere(context: WishContext, own: Own): Result<HeldAddress, AttachRefusal> | undefined {
+  const {
+    wish: { pool },
+    line: { address },
+  } = own;
+  if (!own.isOpen) return own.runs === 'here' ? undefined : claimBorrowed(context, pool, address);
+  if (!isAllowed(own)) return undefined;
+  const outcome = claimOne(context, pool.name, blockOf(pool, address), [address], () => false);
+  return outcome.kind === 'held' ? ok(outcome.held) : refusalOf(outcome);
+}
+
+function isAllowed({ wish: { pool, excluded }, line: { address } }: Own): boolean {
+  if (isWithheld(pool, address)) return false;
+  return reservedReason(pool, blockOf(pool, address), address, excluded) === undefined;
+}
+
+/** A name has addresses in two pools if it started while the first could not be used. */
+function latestOwn(context: WishContext, chain: readonly PoolWish[]): Own | undefined {
+  let latest: Own | undefined;
+  for (const wish of chain) {
+    const own = ownIn(context, wish);
+    if (own === undefined) continue;
+    // A guest keeps its address while its node is unreachable or forgotten, even if the pool would no longer allocate it.
+    const mayRun = context.isVm === true && own.line.untilMs === 0 && own.line.state !== 'released';
+    if (own.runs === undefined && !mayRun && !(isAllowed(own) && (own.follows || own.isOpen)))
+      continue;
+    if (latest === undefined || releasedMs(own) > releasedMs(latest)) latest = own;
+  }
+  return latest;
+}
+
+function releasedMs({ wish, line: { untilMs } }: Own): number {
+  return untilMs === 0 ? Number.POSITIVE_INFINITY : untilMs - (wish.pool.stickyMs ?? 0);
+}
+
+function ownIn(context: WishContext, wish: PoolWish): Own | undefined {
+  const { files, place, nameKey: key } = context;
+  const { pool } = wish;
+  if (key === undefined || !pool.stickyMs) return undefined;
+  const names = readNames(files, place, pool);
+  const line = localLine(context, pool, key, names) ?? names?.ofKey(key);
+  if (line === undefined || !contains(pool.prefix, line.address)) return undefined;
+  const { address } = line;
+  const block = blockOf(pool, address);
+  const isOpen = blockState(files, place, pool.name, block) === 'open';
+  const own = { wish, line, follows: names !== undefined, isOpen };
+  const holder = holderAt(files, place, { pool: pool.name, block, address });
+  if (holder === undefined) {
+    if (leftOf(line, pool, context.wallMs()) === 0) return undefined;
+    return { ...own, runs: line.state === 'used' ? 'elsewhere' : undefined };
+  }
+  // Another container may have got the address since the agent wrote its list.
+  const isAnswered = answeredAs(files, place, holder.attachment) !== undefined;
+  if (isAnswered && keyOf(files, place, pool.name, address) !== key) return undefined;
+  return { ...own, line: { ...line, untilMs: 0 }, runs: 'here' };
+}
+
+/** What the links in `kept/` say, unless the agent's list is newer or the block has left. */
+function localLine(
+  { files, place }: WishContext,
+  pool: OpenPool,
+  key: string,
+  names: NameLookup | undefined,
+): NameLine | undefined {
+  if (names && !isNewer(files, keptPath(place, pool.name, key), names)) return undefined;
+  const address = keptFor(files, place, pool, key);
+  if (address === undefined) return undefined;
+  if (names && blockState(files, place, pool.name, blockOf(pool, address)) !== 'open')
+    return undefined;
+  const mark = files.lstat(restingPath(place, pool.name, address));
+  const untilMs = typeof mark === 'string' ? 0 : mark.mtimeMs + (pool.stickyMs ?? 0);
+  return { address, key, untilMs, state: 'released', node: '' };
+}
+
+function whyNotFollowed(
+  { files, place, isVm }: WishContext,
+  pool: OpenPool,
+  line: NameLine,
+): Refused {
+  const address = formatAddress(line.address);
+  const { node, state } = line;
+  const unlessLive = isVm ? ', but never for a live migration' : '';
+  const drop = `\`hedgerow addr drop-name ${address}\`${unlessLive}`;
+  const refused = (code: 'taken' | 'not-here', why: string, advice: string): Refused => {
+    const message = `${address} of pool ${pool.name} is kept for this name, but ${why}`;
+    return { ok: false, error: { code, message, pool: pool.name, advice } };
+  };
+  const stop = 'stop that container, or give this one another name';
+  const local = takenBy(files, place, pool, line.address);
+  if (local !== undefined) return refused('taken', `${local} on this node still uses it`, stop);
+  switch (state) {
+    case 'used':
+      return refused(
+        'taken',
+        `a container on node ${node} still uses it`,
+        isVm
+          ? handoverAdvice(line.refusal)
+          : `${stop}; if it has ended, check \`hedgerow status\` on both nodes`,
+      );
+    case 'unreachable':
+      return refused(
+        'not-here',
+        `its owner, node ${node}, is unreachable`,
+        `bring that node back; if it is permanently off, run \`hedgerow forget ${node}\`, and the address moves after the hold-down; to start now with another address, run ${drop}`,
+      );
+    case 'hold-down':
+      return refused(
+        'not-here',
+        'its owner was forgotten, and the hold-down has not ended',
+        `wait for the hold-down, or run ${drop} to start now with another address`,
+      );
+    default: {
+      const owner = ownerLine(files, place, pool.name, line.address);
+      const isRefused = owner?.obstacle === 'refused' || owner?.obstacle === 'requester';
+      const next = isRefused
+        ? obstacleText(pool, line.address, owner)
+        : 'try again, and check `hedgerow status` on both nodes; an offline block never moves';
+      const why = `it did not arrive from node ${node} in time`;
+      return refused('not-here', why, `${next}; to start with another address, run ${drop}`);
+    }
+  }
+}
+
+/** How long an ADD waits for the agent to list a new name. Milliseconds. */
+export const listNameMs = 250;
+
+/** A directory by which an ADD wakes the agent. No pool has this name, so it is not a request for a block. */
+export function namesChangedPath(place: RunPlace): string {
+  return `${wantedPath(place)}/_names`;
+}
+
+/**
+ * Wakes the agent after the ADD of a name. Returns a test that is true once the agent has listed these addresses for the name, and so
+ * has sent them to other nodes. Ignores pools whose addresses do not follow names, and the address of a second container.
+ */
+export function announceName(
+  files: Files,
+  place: RunPlace,
+  key: string,
+  given: readonly { readonly pool: OpenPool; readonly address: Address }[],
+): () => boolean {
+  const followed = given.filter(
+    ({ pool, address }) =>
+      readNames(files, place, pool) !== undefined &&
+      keyOf(files, place, pool.name, address) === key,
+  );
+  if (followed.length > 0) files.mkdir(namesChangedPath(place));
+  return () =>
+    followed.every(
+      ({ pool, address }) => readNames(files, place, pool)?.ofAddress(address)?.key === key,
+    );
+}

@@ -1,0 +1,92 @@
+// The plugin's side of a handover, against a run directory that the test prepares in the agent's place.
+import { expect, test } from 'vitest';
+import { formatAddress, parseAddress, prefixOf } from '../../address/index.ts';
+import { must } from '../../result.ts';
+import { drainBlock, drainedState } from '../agent/publish.ts';
+import { pod } from '../crash.fixture.ts';
+import { writeNames } from '../messages/namesFile.ts';
+import { createTestbed, smallPool } from '../testbed.ts';
+import { collectGarbage } from './collect.ts';
+import { offerTo, takeHandoverWish, vmOf } from './handover.ts';
+import { nameKey } from './kept.ts';
+
+const launcher = { stickyName: 'vm', isVm: true, pod: 'lab/virt-launcher-db-x7k2p' };
+const vm = vmOf(pod('any'), launcher.pod);
+const address = must(parseAddress('10.244.0.4'));
+const block = prefixOf('10.244.0.4/32');
+
+/** The VM runs on birch with .4, whose block lies here closed. */
+function target(refusal?: string) {
+  const { pool, blocks } = smallPool('10.244.0.4/32', '10.244.0.5/32');
+  const bed = createTestbed({
+    pools: [{ pool: { ...pool, blockLength: 32, stickyMs: 600_000 }, blocks }],
+  });
+  const { files, place } = bed;
+  const line = {
+    address,
+    key: nameKey(pod('any'), 'vm'),
+    untilMs: 0,
+    state: 'used',
+    node: 'birch',
+  } as const;
+  writeNames(files, place, pool.name, {
+    seenAtMs: 0,
+    lines: [{ ...line, ...(refusal && { refusal }) }],
+  });
+  drainBlock(files, place, pool.name, block);
+  const state = () => drainedState(files, place, pool.name, block, 0, bed.nowMs()).kind;
+  return { bed, state, at: { files, place, pool: pool.name, address } };
+}
+
+test('a launcher pod asks for the handover, and claims the address once it is offered', () => {
+  const { bed, at, state } = target();
+  expect(bed.add(pod('c1'), launcher).ok).toBe(false);
+  expect([takeHandoverWish(at), takeHandoverWish(at)]).toEqual([vm, undefined]);
+  offerTo(at, vm);
+  const held = must(bed.add(pod('c1'), { ...launcher, excluded: [block] }));
+  expect(held.map((each) => formatAddress(each.address))).toEqual(['10.244.0.4']);
+  expect(bed.add(pod('c2'), launcher)).toMatchObject({ error: { code: 'taken' } });
+  bed.del(pod('c1'));
+  expect(state()).toBe('empty');
+});
+
+test('GC releases a borrowed address only when its pod is not listed', () => {
+  const { bed, at, state } = target();
+  offerTo(at, vm);
+  must(bed.add(pod('c1'), launcher));
+  bed.pass(61_000);
+  const collect = (isListed: boolean) => {
+    collectGarbage(bed.files, bed.place, pod('c1').network, () => isListed, bed.nowMs());
+    return state();
+  };
+  expect([collect(true), collect(false)]).toEqual(['busy', 'empty']);
+});
+
+test('no other workload claims an offered address', () => {
+  const { bed, at, state } = target();
+  offerTo(at, vm);
+  bed.add(pod('c1'), { ...launcher, pod: 'lab/virt-launcher-dns-x7k2p' });
+  bed.add(pod('c2'), { ...launcher, isVm: false });
+  bed.add(pod('c3'), { requested: [address] });
+  bed.add(pod('c4'));
+  expect(state()).toBe('empty');
+});
+
+test('a claim is undone if the offer ended meanwhile', () => {
+  const { bed, at, state } = target();
+  offerTo(at, vm);
+  const files = bed.files.with({
+    before: ({ name }) => void (name === 'rename' && offerTo(at, undefined)),
+  });
+  expect(bed.add(pod('c1'), { ...launcher, files }).ok).toBe(false);
+  expect(state()).toBe('empty');
+});
+
+test.each([
+  ['old-agent', 'upgrade the others'],
+  ['busy', 'an earlier migration'],
+  ['a-later-reason', 'check `hedgerow status`'],
+])('the refusal %s reaches the caller', (refusal, says) => {
+  const error = { code: 'taken', advice: expect.stringContaining(says) };
+  expect(target(refusal).bed.add(pod('c1'), launcher)).toMatchObject({ error });
+});

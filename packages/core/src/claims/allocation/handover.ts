@@ -1,0 +1,140 @@
+/**
+ * A VM's address on the node that the VM migrates to, before that node owns it.
+ *
+ * The agent puts the borrowed block into `draining/`, where no ADD looks for an address, and then links `handovers/<address>` to the name
+ * of the VM. Only an ADD of that VM claims it there. The claim is an ordinary one, so DEL, CHECK, GC and leak collection need nothing new.
+ */
+import type { Address } from '../../address/types.ts';
+import { blockOf } from '../../book/index.ts';
+import { ok, type Result } from '../../result.ts';
+import type { Attachment } from '../layout/attachment.ts';
+import type { HeldAddress } from '../layout/entry.ts';
+import { addressName, poolPath, type RunPlace } from '../layout/paths.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+import { followsNames } from '../messages/namesFile.ts';
+import type { FileError, Files } from '../types.ts';
+import { type ClaimContext, claimOne } from './claim.ts';
+import { type AttachRefusal, ioRefused, refusalOf } from './refused.ts';
+import { undoClaim } from './undo.ts';
+
+/** Why a handover does not begin. */
+export const handoverRefusals = [
+  'old-agent',
+  'other-workload',
+  'busy',
+  'offline',
+  'not-ready',
+] as const;
+
+/** One of `handoverRefusals`. */
+export type HandoverRefusal = (typeof handoverRefusals)[number];
+
+/** `lend`: close the block if a pod of `vm` has its address. `borrow`: create it, closed to all but a pod of `vm`. */
+export interface HandoverRole {
+  readonly role: 'lend' | 'borrow';
+  readonly vm: string;
+}
+
+/** A network's name, a namespace, a pod's name and an interface fit. */
+export const maxVmChars = 512;
+
+/** An address of a pool in a run directory. */
+interface At {
+  readonly files: Files;
+  readonly place: RunPlace;
+  readonly pool: string;
+  readonly address: Address;
+}
+
+/** One interface of the VM of a launcher pod, whose last five characters are random. Two VMs may have one `nameKey`, but not this. */
+export function vmOf({ network, ifname }: Attachment, pod: string): string {
+  return `${network}/${pod.slice(0, -5)}:${ifname}`;
+}
+
+function directoryOf({ place, pool }: At): string {
+  return `${poolPath(place, pool)}/handovers`;
+}
+
+function offerPath(at: At): string {
+  return `${directoryOf(at)}/${addressName(at.address)}`;
+}
+
+function link(at: At, path: string, vm: string): FileError {
+  at.files.mkdir(directoryOf(at));
+  const error = at.files.symlink(vm, path);
+  return error === 'EEXIST' ? undefined : error;
+}
+
+function targetOf(files: Files, path: string): string | undefined {
+  const read = files.readlink(path);
+  return typeof read === 'string' ? undefined : read.target;
+}
+
+/** Where the plugin says which VM waits for an address, beside its request for the block. An older agent ignores it. */
+function wishPath(at: At): string {
+  return `${offerPath(at)}.wanted`;
+}
+
+/** The agent takes that note away. */
+export function takeHandoverWish(at: At): string | undefined {
+  const path = wishPath(at);
+  const vm = targetOf(at.files, path);
+  if (vm !== undefined) at.files.unlink(path);
+  return vm !== undefined && vm.length <= maxVmChars ? vm : undefined;
+}
+
+/** The agent lets a VM claim a borrowed address, or with undefined ends that. */
+export function offerTo(at: At, vm: string | undefined): FileError {
+  return vm === undefined ? at.files.unlink(offerPath(at)) : link(at, offerPath(at), vm);
+}
+
+/** The VM for which this address is borrowed. */
+export function offeredTo(at: At): string | undefined {
+  return targetOf(at.files, offerPath(at));
+}
+
+/** What an ADD knows of its container. */
+type PodContext = ClaimContext & { readonly isVm?: boolean; readonly pod?: string };
+
+/**
+ * For the ADD of a VM whose address is in use on another node: claims it if it is borrowed for this VM, and otherwise asks for that.
+ * The guest has the address already, so it does not matter whether the pool would still allocate it. Undefined: the ADD must wait.
+ */
+export function claimBorrowed(
+  context: PodContext,
+  pool: OpenPool,
+  address: Address,
+): Result<HeldAddress, AttachRefusal> | undefined {
+  const { files, place, attachment, isVm, pod } = context;
+  if (isVm !== true || pod === undefined || !followsNames(pool)) return undefined;
+  const vm = vmOf(attachment, pod);
+  const at = { files, place, pool: pool.name, address };
+  if (offeredTo(at) !== vm) return void link(at, wishPath(at), vm);
+  const closed = { ...context, area: 'draining' } as const;
+  const outcome = claimOne(closed, pool.name, blockOf(pool, address), [address], () => false);
+  if (outcome.kind !== 'held') return refusalOf(outcome);
+  // The block may have left meanwhile, and have come back for another VM.
+  if (offeredTo(at) === vm) return ok(outcome.held);
+  const error = undoClaim(files, place, attachment, outcome.held.claim, { rest: false });
+  return error && ioRefused(error, 'undo a claim');
+}
+
+const advice: Readonly<Record<HandoverRefusal, string>> = {
+  'old-agent':
+    'a live migration needs this version of the agent on every member: upgrade the others, or forget those that are permanently off',
+  'other-workload':
+    "that container is not known to be a pod of this VM, because two names have one hash or the VM's name has more than 42 characters: stop it, or rename the VM",
+  busy: 'an earlier migration of this VM has not ended: `hedgerow status` on that node says what it waits for',
+  offline:
+    'the address is an offline block of that node, which never moves: keep no offline blocks on nodes whose VMs migrate',
+  'not-ready':
+    'a live migration needs both agents and their quorums: check `hedgerow status` on both nodes',
+};
+
+/** What to do about a handover that did not begin. Without a reason, an agent did not answer or is too old to. */
+export function handoverAdvice(refusal: string | undefined): string {
+  const known = handoverRefusals.find((each) => each === refusal);
+  return known
+    ? advice[known]
+    : `${advice['not-ready']}, and upgrade any agent that is older than this plugin`;
+}

@@ -1,0 +1,169 @@
+// Names that keep their addresses: against an oracle that remembers who had what, and killed at each file operation.
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { formatAddress, parseAddress, prefixOf } from '../../address/index.ts';
+import { must } from '../../result.ts';
+import { drainBlock } from '../agent/publish.ts';
+import { interrupt, kill, Oracle, pod, verbs } from '../crash.fixture.ts';
+import type { Attachment } from '../layout/attachment.ts';
+import { type AddResult, createTestbed, smallPool, smallPool6, type Testbed } from '../testbed.ts';
+
+const restMs = 30_000;
+const stickyMs = 600_000;
+
+/** Eight addresses, which are kept for ten minutes. */
+function sticky(countsLinks = true): Testbed {
+  const { pool, blocks } = smallPool('10.244.0.4/30', '10.244.0.8/30');
+  return createTestbed({ pools: [{ pool: { ...pool, stickyMs }, blocks }], restMs, countsLinks });
+}
+
+function text(result: AddResult): string {
+  return must(result).map(({ address }) => formatAddress(address))[0] ?? '';
+}
+
+const named = (stickyName: string): { readonly stickyName: string } => ({ stickyName });
+
+describe('a name', () => {
+  test('has its address again under another id, in its own network, and others take that last', () => {
+    const bed = sticky();
+    const first = text(bed.add(pod('c1'), named('lab/db-0')));
+    const second = text(bed.add(pod('c2')));
+    bed.del(pod('c1'));
+    bed.del(pod('c2'));
+    bed.pass(restMs + 1);
+    const elsewhere: Attachment = { ...pod('c3'), network: 'other' };
+    const others = ['c4', 'c5', 'c6', 'c7', 'c8', 'c9'].map((id) => text(bed.add(pod(id))));
+    expect([...others, text(bed.add(elsewhere, named('lab/db-0')))]).toContain(second);
+    expect(text(bed.add(pod('c10'), named('lab/db-0')))).toBe(first);
+  });
+
+  test('loses it to who finds no other, and once its time is over', () => {
+    const bed = sticky();
+    const ids = ['1', '2', '3', '4', '5', '6', '7', '8'];
+    const given = ids.map((id) => text(bed.add(pod(id), named(`lab/db-${id}`))));
+    for (const id of ['3', '4']) bed.del(pod(id));
+    expect(text(bed.add(pod('x')))).toBe(given[2]);
+    // Who had it last has it: the first name finds another's.
+    bed.del(pod('x'));
+    expect(text(bed.add(pod('y'), named('lab/db-4')))).toBe(given[3]);
+    bed.pass(stickyMs);
+    bed.sweep();
+    expect(bed.files.tree().filter((path) => path.includes('/kept/'))).toHaveLength(2 * 7);
+    expect(text(bed.add(pod('z'), { wait: () => false }))).toBe(given[2]);
+  });
+
+  test('does not get what its network, or the pool, gives to nobody any more, nor of a block that leaves', () => {
+    const bed = sticky();
+    const first = text(bed.add(pod('a'), named('db')));
+    bed.del(pod('a'));
+    const excluded = [{ ...must(parseAddress(first)), length: 32 }];
+    const other = text(bed.add(pod('b'), { ...named('db'), excluded }));
+    expect(other).not.toBe(first);
+    bed.del(pod('b'));
+    drainBlock(bed.files, bed.place, 'default', prefixOf('10.244.0.4/30'));
+    expect(text(bed.add(pod('c'), named('db')))).toBe('10.244.0.8');
+  });
+
+  test('leaves nothing where the pool keeps nothing', () => {
+    const bed = createTestbed({ pools: [smallPool('10.244.0.4/30')], restMs: 0 });
+    const given = ['a', 'b'].map((id) => {
+      const address = text(bed.add(pod(id), named('db')));
+      bed.del(pod(id));
+      return address;
+    });
+    expect(new Set(given).size).toBe(2);
+    expect(bed.files.tree().some((path) => path.includes('/kept'))).toBe(false);
+  });
+});
+
+/** One container of a name, or without one, comes or goes; or time passes. */
+type Step = readonly ['add' | 'del' | 'pass' | 'sweep', number];
+
+const steps = fc.array(
+  fc.tuple(fc.constantFrom<Step[0]>('add', 'add', 'del', 'pass', 'sweep'), fc.nat(5)),
+  { maxLength: 60 },
+);
+
+/** Names that come back, and two containers that have none. */
+const names: readonly (string | undefined)[] = ['a', 'b', 'c', 'd', undefined, undefined];
+
+test('whatever comes and goes: a name has its address again unless another had it since, and none has two owners', () => {
+  fc.assert(
+    fc.property(steps, fc.boolean(), (all, countsLinks) => {
+      const bed = sticky(countsLinks);
+      const live = new Map<number, { readonly id: string; readonly address: string }>();
+      /** Who had an address last, and what it is to each name: that is all the oracle knows. */
+      const lastOf = new Map<string, number>();
+      const had = new Map<number, { readonly address: string; untilMs: number }>();
+      let count = 0;
+      for (const [what, who] of all) {
+        const running = live.get(who);
+        if (what === 'pass') bed.pass(20_000);
+        else if (what === 'sweep') bed.sweep();
+        else if (what === 'del' && running !== undefined) {
+          expect(bed.del(pod(running.id))).toBeUndefined();
+          live.delete(who);
+          const last = had.get(who);
+          if (last !== undefined) last.untilMs = bed.nowMs() + stickyMs;
+        } else if (what === 'add' && running === undefined) {
+          const name = names[who];
+          const id = `c${count++}`;
+          const address = text(bed.add(pod(id), name === undefined ? {} : named(name)));
+          expect([...live.values()].map((each) => each.address)).not.toContain(address);
+          const before = had.get(who);
+          const isKept = before !== undefined && bed.nowMs() < before.untilMs;
+          if (name !== undefined && isKept && lastOf.get(before.address) === who)
+            expect(address).toBe(before.address);
+          live.set(who, { id, address });
+          lastOf.set(address, who);
+          had.set(who, { address, untilMs: 0 });
+        }
+      }
+    }),
+    { numRuns: 150 },
+  );
+});
+
+describe('killed at each file operation', () => {
+  const small = (first: readonly (typeof verbs)[number][]): Oracle => {
+    const pools = [smallPool('10.244.0.4/30', '10.244.0.8/30'), smallPool6('fd00::4/126')];
+    const kept = pools.map(({ pool, blocks }) => ({ pool: { ...pool, stickyMs }, blocks }));
+    const oracle = new Oracle(createTestbed({ pools: kept, restMs: 0 }), true);
+    for (const verb of first) oracle.run(verb);
+    return oracle;
+  };
+  /** `a` had its addresses before: its next ADD finds them by its name. */
+  const before = [[], ['add a', 'del a'], ['add a', 'add b', 'del a']] as const;
+
+  test('nobody loses an address, and nothing is left', () => {
+    let cases = 0;
+    for (const first of before) {
+      for (const verb of verbs) {
+        for (let index = 0; ; index++) {
+          const oracle = small(first);
+          const killed = kill(oracle, verb, index);
+          oracle.check();
+          oracle.run('add c');
+          oracle.repair();
+          oracle.bed.pass(stickyMs);
+          oracle.bed.sweep();
+          expect(oracle.bed.files.tree().filter((path) => /kept\/./.test(path))).toEqual([]);
+          if (!killed) break;
+          cases++;
+        }
+      }
+    }
+    expect(cases).toBeGreaterThan(200);
+  });
+
+  test('an ADD that stands still while others run gives nothing to two', () => {
+    for (const other of ['add b', 'add c', 'del b', 'sweep', 'drain'] as const) {
+      for (let index = 0; ; index++) {
+        const oracle = small(['add a', 'add b', 'del a']);
+        const isLonger = interrupt(oracle, 'add a', index, () => oracle.run(other));
+        oracle.check();
+        if (!isLonger) break;
+      }
+    }
+  });
+});

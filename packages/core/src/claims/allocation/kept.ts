@@ -1,0 +1,153 @@
+/**
+ * Addresses that are kept for a name: a pod of a StatefulSet, a service of Compose. Two links in `kept/` of the pool, made by an
+ * ADD before it answers: from the address to the name, and from the name to the address. A container of that name finds
+ * its address again; others take it last for as long as the pool says after it was freed.
+ *
+ * Both are hints, as the cursor is. Whoever wants the address takes it by the same rename as any other, and looks elsewhere
+ * where that fails. So a link that is wrong or missing costs a name its address, and never gives one to two containers. A DEL
+ * knows nothing of names.
+ */
+import { contains } from '../../address/index.ts';
+import type { Address } from '../../address/types.ts';
+import { blockOf, isResting } from '../../book/index.ts';
+import type { Attachment } from '../layout/attachment.ts';
+import { holderAt } from '../layout/list.ts';
+import {
+  addressName,
+  hashOf,
+  keptPath,
+  parseAddressName,
+  type RunPlace,
+  restingPath,
+} from '../layout/paths.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+import type { NameLine, NameLookup } from '../messages/namesFile.ts';
+import type { Files } from '../types.ts';
+
+/** Whatever has this name in a network: hex digits. */
+export function nameKey({ network }: Attachment, name: string): string {
+  return hashOf(`${network}/${name}`);
+}
+
+/** The address belongs to this name from now on; without a name to nobody's. */
+export function keepFor(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  address: Address,
+  key: string | undefined,
+): void {
+  const text = addressName(address);
+  files.unlink(keptPath(place, pool, text));
+  if (key === undefined) return;
+  const before = parseAddressName(targetOf(files, keptPath(place, pool, key)));
+  if (before !== undefined) {
+    if (keyOf(files, place, pool, before) === key)
+      files.unlink(keptPath(place, pool, addressName(before)));
+    files.unlink(keptPath(place, pool, key));
+  }
+  files.symlink(key, keptPath(place, pool, text));
+  files.symlink(text, keptPath(place, pool, key));
+}
+
+/** The address that a container of this name had last, unless another one had it since. */
+export function keptFor(
+  files: Files,
+  place: RunPlace,
+  pool: Pick<OpenPool, 'name' | 'prefix'>,
+  key: string,
+): Address | undefined {
+  const address = parseAddressName(targetOf(files, keptPath(place, pool.name, key)));
+  if (address === undefined || !contains(pool.prefix, address)) return undefined;
+  return keyOf(files, place, pool.name, address) === key ? address : undefined;
+}
+
+/** Milliseconds for which a freed address is still kept for another name than `key`; 0: for none. `wallMs`: wall clock. */
+export function keptLeft(
+  files: Files,
+  place: RunPlace,
+  pool: Pick<OpenPool, 'name' | 'stickyMs'>,
+  address: Address,
+  wallMs: number,
+  key?: string,
+): number {
+  const { name, stickyMs = 0 } = pool;
+  if (stickyMs === 0) return 0;
+  const stat = files.lstat(restingPath(place, name, address));
+  if (typeof stat === 'string' || !isResting(stat.mtimeMs, wallMs, stickyMs)) return 0;
+  const owner = keyOf(files, place, name, address);
+  if (owner === '' || owner === key) return 0;
+  return Math.max(1, stickyMs - Math.max(0, wallMs - stat.mtimeMs));
+}
+
+interface NameContext {
+  readonly files: Files;
+  readonly place: RunPlace;
+  readonly wallMs: () => number;
+  readonly nameKey?: string;
+}
+
+/** True if a link or mark was made after the agent's last look. */
+export function isNewer(files: Files, path: string, { seenAtMs }: NameLookup): boolean {
+  const stat = files.lstat(path);
+  return typeof stat !== 'string' && stat.mtimeMs > seenAtMs;
+}
+
+/** Milliseconds for which the name of this line still has its address. */
+export function leftOf({ untilMs }: NameLine, { stickyMs = 0 }: OpenPool, wallMs: number): number {
+  return untilMs === 0 ? stickyMs : Math.max(0, untilMs - wallMs);
+}
+
+/** Like `keptLeft`, but for the names of all nodes. */
+export function followedLeft(
+  { files, place, wallMs, nameKey }: NameContext,
+  pool: OpenPool,
+  address: Address,
+  names: NameLookup,
+): number {
+  if (isNewer(files, restingPath(place, pool.name, address), names))
+    return keptLeft(files, place, pool, address, wallMs(), nameKey);
+  const line = names.ofAddress(address);
+  return line === undefined || line.key === nameKey ? 0 : leftOf(line, pool, wallMs());
+}
+
+/** Removes links of addresses that nobody has and that are kept no longer, and those that lead to another name's. */
+export function* sweepKept(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  wallMs: number,
+): Generator<void, void> {
+  const names = files.readdir(keptPath(place, pool.name));
+  for (const name of typeof names === 'string' ? [] : names) {
+    yield;
+    const address = parseAddressName(name);
+    const isOver =
+      address === undefined
+        ? keptFor(files, place, pool, name) === undefined
+        : isForgotten(files, place, pool, address, wallMs);
+    if (isOver) files.unlink(keptPath(place, pool.name, name));
+  }
+}
+
+function isForgotten(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+  wallMs: number,
+): boolean {
+  if (keptLeft(files, place, pool, address, wallMs) > 0) return false;
+  const at = { pool: pool.name, block: blockOf(pool, address), address };
+  return holderAt(files, place, at) === undefined;
+}
+
+/** The name that an address is kept for, or ''. */
+export function keyOf(files: Files, place: RunPlace, pool: string, address: Address): string {
+  return targetOf(files, keptPath(place, pool, addressName(address)));
+}
+
+function targetOf(files: Files, path: string): string {
+  const read = files.readlink(path);
+  return typeof read === 'string' ? '' : read.target;
+}

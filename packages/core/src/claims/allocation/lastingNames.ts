@@ -1,0 +1,75 @@
+import { type Attachment, onlyInterface } from '../layout/attachment.ts';
+import { answeredAs } from '../layout/ending.ts';
+import { listEntries, ownerOf } from '../layout/list.ts';
+import type { RunPlace } from '../layout/paths.ts';
+import { podOf } from '../layout/podName.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+import type { Files } from '../types.ts';
+import { keepFor, keptFor, keyOf, nameKey } from './kept.ts';
+
+/** Which names of pods and containers come back, and so keep an address. */
+
+/** Kubernetes cuts the prefix of a generated name to 58 characters, and adds five. */
+const longestGenerated = 63;
+
+/**
+ * True for `namespace/pod` of a Deployment, a DaemonSet or a Job. Kubernetes generates the suffix, so the next pod has another name
+ * and no address is kept for it. Controllers end the prefix with a hyphen, which only the cut removes. Source: `SimpleNameGenerator`
+ * of k8s.io/apiserver.
+ */
+function hasGeneratedName(pod: string): boolean {
+  const slash = pod.indexOf('/');
+  const length = pod.length - slash - 1;
+  if (slash < 0 || length < 7 || length > longestGenerated) return false;
+  if (length < longestGenerated && pod.at(-6) !== '-') return false;
+  return /^[bcdfghjklmnpqrstvwxz2456789]{5}$/.test(pod.slice(-5));
+}
+
+/** True for `namespace/pod` of a KubeVirt VM. */
+export function isLauncher(pod: string): boolean {
+  return pod.includes('/virt-launcher-') && hasGeneratedName(pod);
+}
+
+/**
+ * The name under which a pod keeps its address, or undefined if the next pod has another name. KubeVirt generates the name of a VM's pod
+ * from `virt-launcher-<vm>-`, so the prefix identifies the VM. A pod whose prefix may have been cut has no name, because it may be one
+ * of several VMs.
+ */
+export function lastingName(pod: string): string | undefined {
+  if (!hasGeneratedName(pod)) return pod;
+  const prefix = pod.slice(0, -5);
+  return /\/virt-launcher-.{1,42}-$/.test(prefix) ? prefix : undefined;
+}
+
+/** Swarm appends the id of a task to its service and slot (`web.1`), and never uses that id again. */
+export function withoutTaskId(container: string): string {
+  return container.replace(/\.[\da-z]{25}$/, '');
+}
+
+// Gives running containers their names in a pool that has become sticky. Safe to repeat: it replaces no link in `kept/`.
+
+/** In small steps. Of two containers with one name, the first that is found gets it. */
+export function* keepRunning(
+  files: Files,
+  place: RunPlace,
+  pool: Pick<OpenPool, 'name' | 'prefix'>,
+): Generator<void, void> {
+  for (const entry of listEntries(files, place)) {
+    yield;
+    if (entry.pool !== pool.name || keyOf(files, place, pool.name, entry.address) !== '') continue;
+    const owner = ownerOf(files, place, entry);
+    const answered = owner && answeredAs(files, place, owner);
+    if (owner === undefined || answered === undefined) continue;
+    const key = answered.key ?? derivedKey(owner, podOf(files, place, owner));
+    if (key !== '' && keptFor(files, place, pool, key) === undefined)
+      keepFor(files, place, pool.name, entry.address, key);
+  }
+}
+
+/** Release 43d9bbca recorded only what people call a container. The plugin and the Docker driver derive the name from that. */
+function derivedKey(owner: Attachment, pod: string | undefined): string {
+  if (pod === undefined || owner.ifname === onlyInterface) return '';
+  if (owner.network === 'docker') return nameKey(owner, withoutTaskId(pod));
+  const name = lastingName(pod);
+  return name === undefined ? '' : nameKey(owner, `${name}:${owner.ifname}`);
+}

@@ -1,0 +1,66 @@
+/** The pools that somebody names, as the run directory has them. */
+import { ok, type Result } from '../../result.ts';
+import { poolFilePath, poolPath, type RunPlace } from '../layout/paths.ts';
+import { listPools, maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFile.ts';
+import type { AgentFile } from '../messages/agentFile.ts';
+import { notUp } from '../messages/heard.ts';
+import { fileProblem, type HostRefusal, ioProblem, refuseHost } from '../messages/host.ts';
+import type { Files } from '../types.ts';
+
+/** All of them, or why one is not there. `not-started`: the agent may yet make it. */
+export function readPools(
+  files: Files,
+  place: RunPlace,
+  names: readonly string[],
+  agent: AgentFile | undefined,
+): Result<readonly OpenPool[], HostRefusal> {
+  const pools: OpenPool[] = [];
+  for (const name of names) {
+    const path = poolFilePath(place, name);
+    const read = files.readText(path, maxPoolFileBytes);
+    if (read === 'ENOENT' || read === 'ENOTDIR') return unknownPool(files, place, name, agent);
+    if (typeof read === 'string') return ioProblem(`read ${path}`, read);
+    const pool = parsePoolFile(read.text);
+    if (!pool.ok) return fileProblem(pool.error);
+    pools.push(pool.value);
+  }
+  return ok(pools);
+}
+
+/** Names of all pools that addresses may be given of. */
+export function openPoolNames(files: Files, place: RunPlace): readonly string[] {
+  const there = listPools(files, place);
+  const known = typeof there === 'string' ? [] : there;
+  return known.filter((pool) => files.lstat(poolFilePath(place, pool)) !== 'ENOENT');
+}
+
+/** Before the agent was ready on this boot a pool may simply not be there yet. */
+function unknownPool(
+  files: Files,
+  place: RunPlace,
+  name: string,
+  agent: AgentFile | undefined,
+): ReturnType<typeof refuseHost> {
+  // What an agent left that was up before the machine started says nothing of now.
+  if (agent !== undefined && `${place.root}/${agent.bootId}` !== place.boot) return notUp();
+  if (agent?.wasReady !== true) {
+    const why = agent?.reasons.join('; ') || 'start it with `hedgerow agent`';
+    return refuseHost('not-started', 'the agent has not been ready since it started', why);
+  }
+  const isKnown =
+    agent.pools[name] !== undefined || typeof files.lstat(poolPath(place, name)) !== 'string';
+  if (isKnown) {
+    const advice = `files were removed from ${place.root}: start the agent, which restores them, or wait a moment if it is running`;
+    return refuseHost(
+      'not-started',
+      `the run directory no longer has the definition of pool ${name}`,
+      advice,
+    );
+  }
+  const there = openPoolNames(files, place).join(', ') || 'none';
+  return refuseHost(
+    'unknown-pool',
+    `there is no pool ${name}`,
+    `pools of this cluster: ${there}; \`hedgerow pool add\` adds one`,
+  );
+}

@@ -1,0 +1,25 @@
+import { expect, test } from 'vitest';
+import { bookPool } from '../../book/index.ts';
+import type { Host } from '../messages/host.ts';
+import { Asker } from '../messages/tickets.ts';
+import type { PoolWish } from '../messages/wanted.ts';
+import { createTestbed, smallPool } from '../testbed.ts';
+import { Patience } from './patience.ts';
+
+test('fallbacks share waitMs, and leave time for an address that is kept for a name', () => {
+  const bed = createTestbed({ pools: [smallPool()] });
+  const host = { files: bed.files, nowMs: bed.nowMs, wallMs: bed.nowMs, randomId: () => 'id' };
+  const patience = new Patience(host as unknown as Host, bed.nowMs, new Asker(host), 400);
+  const wait = (name: string, isFreeOnly: boolean): number => {
+    const pool = { ...bookPool(smallPool().pool), name, restMs: 0 };
+    const wish: PoolWish = { pool, excluded: [], isFreeOnly };
+    const pause = () => patience.pause(bed.place, undefined, wish, { resting: 0, leftMs: 0 });
+    const leftMs = pause()?.leftMs ?? 0;
+    bed.pass(leftMs);
+    patience.woke();
+    expect(pause()).toBeUndefined();
+    return leftMs;
+  };
+  const free = ['a', 'b', 'c'].map((name) => wait(name, true));
+  expect([...free, wait('a', false)]).toEqual([200, 100, 50, 50]);
+});

@@ -1,0 +1,122 @@
+/**
+ * How long an ADD waits at each step of `choose.ts`. The plugin and the library share it, and differ only in how they sleep.
+ *
+ * Guarantee: a wait that ends by time ends only after a search that began when the time was over. On a busy host a search can take
+ * seconds, and miss blocks that open meanwhile.
+ */
+
+import type { RunPlace } from '../layout/paths.ts';
+import type { AgentFile } from '../messages/agentFile.ts';
+import { isRunning } from '../messages/heard.ts';
+import type { Host } from '../messages/host.ts';
+import type { Asker, Ticket } from '../messages/tickets.ts';
+import { newBlockMs, type PoolWish } from '../messages/wanted.ts';
+import type { Shortage } from './refused.ts';
+import { isLasting, shortageFor } from './whyNoSpace.ts';
+
+/** The wait for a free address of another node, before a fallback or a kept address is used. Milliseconds, as are the next two. */
+const otherNodeMs = 2_000;
+/** The same while the agent is down or cannot open blocks. */
+const withoutAgentMs = 250;
+/** The wait for a name's container on another node to end. Its node reports a release within about a second. */
+const releaseMs = 3_000;
+
+/** The wait in one pool, for one kind of address. */
+interface Step {
+  readonly atMs: number;
+  readonly wallMs: number;
+  readonly wakesBefore: number;
+  /** What the agent has found on other nodes, once that has ended the wait. */
+  shortage?: string | undefined;
+}
+
+/** How to sleep before the next search. */
+export interface Pause<T> {
+  /** Undefined: nothing will wake the caller, so it must poll. */
+  readonly ticket: T | undefined;
+  /** Milliseconds until the wish must be repeated. */
+  readonly dueInMs: number;
+  /** Milliseconds until this wait ends; 0 if only one more search is left. */
+  readonly leftMs: number;
+}
+
+/** The waits of one ADD. Its time counts from the construction. */
+export class Patience<T extends Ticket> {
+  /** The caller must end it. */
+  readonly asker: Asker<T>;
+  /** The limit for all pools together, in milliseconds. */
+  waitMs: number;
+  readonly #host: Host;
+  readonly #nowMs: () => number;
+  readonly #steps = new Map<string, Step>();
+  readonly #beganMs: number;
+  #wokeMs: number;
+  #wakes = 0;
+
+  /** `nowMs`: a monotonic clock. */
+  constructor(host: Host, nowMs: () => number, asker: Asker<T>, waitMs: number) {
+    this.asker = asker;
+    this.waitMs = waitMs;
+    this.#host = host;
+    this.#nowMs = nowMs;
+    this.#beganMs = nowMs();
+    this.#wokeMs = this.#beganMs;
+  }
+
+  /** Asks the agent for a block. Returns undefined if the ADD should go on to its next choice. */
+  pause(
+    place: RunPlace,
+    agent: AgentFile | undefined,
+    wish: PoolWish,
+    lack: Shortage,
+  ): Pause<T> | undefined {
+    const key = keyOf(wish);
+    const step = this.#steps.get(key) ?? {
+      atMs: this.#nowMs(),
+      wallMs: this.#host.wallMs(),
+      wakesBefore: this.#wakes,
+    };
+    this.#steps.set(key, step);
+    if (wish.requested === undefined && this.#wakes > step.wakesBefore) {
+      const found = step.shortage ?? shortageFor(this.#host, place, wish, step.wallMs);
+      // With a fallback, the ADD waits neither for a cooldown on another node nor for an unreachable one.
+      if (wish.isFreeOnly || isLasting(found)) step.shortage = found;
+      if (step.shortage !== undefined) return undefined;
+    }
+    const fromMs = wish.isFreeOnly ? step.atMs : this.#beganMs;
+    // A pool with a fallback leaves half of the remaining time to the later choices.
+    const shareMs = wish.isFreeOnly ? (this.#beganMs + this.waitMs - fromMs) / 2 : this.waitMs;
+    const limitMs = Math.min(shareMs, this.#limitMs(agent, wish, lack));
+    const isOver = Math.max(0, this.#wokeMs - fromMs) >= limitMs;
+    const asked = this.asker.ask(place, wish, isOver ? undefined : step.wallMs);
+    const leftMs = Math.max(0, fromMs + limitMs - this.#nowMs());
+    return isOver ? undefined : { ...asked, leftMs };
+  }
+
+  /** A sleep has ended. Returns how long the ADD has waited, in milliseconds. */
+  woke(): number {
+    this.#wakes += 1;
+    this.#wokeMs = this.#nowMs();
+    return this.#wokeMs - this.#beganMs;
+  }
+
+  /** Why no other node had a block for this wish, if the agent found that out during the wait. */
+  shortageOf(place: RunPlace, wish: PoolWish): string | undefined {
+    const step = this.#steps.get(keyOf(wish));
+    return step && (step.shortage ?? shortageFor(this.#host, place, wish, step.wallMs));
+  }
+
+  #limitMs(agent: AgentFile | undefined, wish: PoolWish, lack: Shortage): number {
+    // Half of the time is left for finding another address.
+    if (lack.isInUse) return Math.min(releaseMs, this.waitMs / 2);
+    if (lack.resting === 0 && !lack.kept && !wish.isFreeOnly) return this.waitMs;
+    const isUp = isRunning(this.#host, agent);
+    const { reason, isBlocked } = agent?.pools[wish.pool.name] ?? {};
+    if (lack.resting > 0) return isUp && reason === undefined ? newBlockMs : 0;
+    return isUp && agent?.ready && !isBlocked ? otherNodeMs : withoutAgentMs;
+  }
+}
+
+function keyOf({ pool, requested, isFreeOnly = false }: PoolWish): string {
+  return `${pool.name} ${requested?.value} ${isFreeOnly}`;
+}

@@ -1,0 +1,122 @@
+/**
+ * Where an ADD looks for a free address: in the block of the last one, after it and around; in other
+ * blocks only when that one is full. What it yields are candidates, not promises: the rename decides.
+ */
+import { contains } from '../../address/index.ts';
+import type { Address, Prefix } from '../../address/types.ts';
+import { blockOf, candidates, searchOrder } from '../../book/index.ts';
+import {
+  addressName,
+  areaPath,
+  blockPath,
+  cursorPath,
+  parseAddressName,
+  parseBlockName,
+  type RunPlace,
+} from '../layout/paths.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+import { maxCandidates } from '../layout/record.ts';
+import { isFull, type SearchArea } from '../layout/usage.ts';
+import type { FileErrorCode, Files } from '../types.ts';
+
+/** Names after the cursor that are tried without looking: most of them are free. */
+const blindCandidates = 8;
+/** How often a search follows a cursor that other ADDs have moved, before it lists blocks. */
+const blindTries = 3;
+
+/** Some addresses of one block, in the order in which to try them. */
+export interface Batch {
+  readonly block: Prefix;
+  readonly candidates: readonly Address[];
+}
+
+/** Batches to try, each made when it is asked for. Returns an errno when the blocks cannot be read. */
+export function* search(area: SearchArea): Generator<Batch, FileErrorCode | undefined> {
+  const { files, place, pool } = area;
+  let cursor = readCursor(files, place, pool);
+  for (let tries = 0; cursor !== undefined && tries < blindTries; tries++) {
+    const block = blockOf(pool, cursor);
+    const taken = takenIn(area, block);
+    // Where nlink does not tell that the block is full, trying unseen names would be for nothing too often.
+    if (typeof taken === 'number') yield blindBatch(area, block, cursor);
+    // In a burst, other ADDs move on while this one waits for the CPU.
+    const latest = readCursor(files, place, pool);
+    if (latest === undefined || latest.value === cursor.value) break;
+    cursor = latest;
+  }
+  const home = cursor && blockOf(pool, cursor);
+  if (home !== undefined) yield* searchBlock(area, home, cursor);
+  const names = files.readdir(areaPath(place, pool.name, 'blocks'));
+  if (typeof names === 'string') return names;
+  const blocks = names.map(parseBlockName).filter((block) => block !== undefined);
+  for (const block of searchOrder(blocks, cursor)) {
+    if (block.value !== home?.value) yield* searchBlock(area, block, undefined);
+  }
+  return undefined;
+}
+
+/** How many addresses of an open block are taken; `unknown` where the file system does not count. Undefined: it has no free one. */
+function takenIn(area: SearchArea, block: Prefix): number | 'unknown' | undefined {
+  const { files, place, pool } = area;
+  const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
+  // A symbolic link would lead elsewhere.
+  if (typeof stat === 'string' || stat.kind !== 'directory') return undefined;
+  if (!contains(pool.prefix, block)) return undefined;
+  if (stat.nlink < 2) return 'unknown';
+  return isFull(area, block, stat.nlink - 2) ? undefined : stat.nlink - 2;
+}
+
+function blindBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: Address): Batch {
+  return { block, candidates: take(candidates(pool, block, excluded, cursor), blindCandidates) };
+}
+
+/** The addresses that a listing of the block shows free. An empty block needs no listing at first. */
+function* searchBlock(
+  area: SearchArea,
+  block: Prefix,
+  cursor: Address | undefined,
+): Generator<Batch, void> {
+  const { files, place, pool, excluded } = area;
+  const count = takenIn(area, block);
+  if (count === undefined) return;
+  if (count === 0 && cursor === undefined) yield blindBatch(area, block);
+  const names = files.readdir(blockPath(place, pool.name, 'blocks', block));
+  if (typeof names === 'string') return;
+  const taken = new Set(names);
+  let batch: Address[] = [];
+  for (const address of candidates(pool, block, excluded, cursor)) {
+    if (!taken.has(addressName(address))) batch.push(address);
+    if (batch.length < maxCandidates) continue;
+    yield { block, candidates: batch };
+    batch = [];
+  }
+  if (batch.length > 0) yield { block, candidates: batch };
+}
+
+function take(addresses: Iterator<Address>, count: number): readonly Address[] {
+  const taken: Address[] = [];
+  while (taken.length < count) {
+    const next = addresses.next();
+    if (next.done === true) break;
+    taken.push(next.value);
+  }
+  return taken;
+}
+
+/** Where the last search ended; undefined when nobody left a hint or it is none. */
+function readCursor(files: Files, place: RunPlace, pool: OpenPool): Address | undefined {
+  const read = files.readlink(cursorPath(place, pool.name));
+  const address = typeof read === 'string' ? undefined : parseAddressName(read.target);
+  return address !== undefined && contains(pool.prefix, address) ? address : undefined;
+}
+
+/**
+ * Leaves the hint for the next search: a symlink whose target is the address, replaced by rename. Best
+ * effort; a preparation that a killed caller left over is removed, and this hint is lost.
+ */
+export function writeCursor(files: Files, place: RunPlace, pool: string, address: Address): void {
+  const path = cursorPath(place, pool);
+  const prepared = `${path}.new`;
+  if (files.symlink(addressName(address), prepared) === undefined) files.rename(prepared, path);
+  else files.unlink(prepared);
+}

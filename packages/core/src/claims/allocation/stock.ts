@@ -1,0 +1,101 @@
+/** The free addresses in a pool's blocks, counted exactly: what the agent tells another node whose container waits. */
+import { formatPrefix, prefixOf } from '../../address/index.ts';
+import type { Cidr, Prefix } from '../../address/types.ts';
+import { blockOf, candidates, usableCount } from '../../book/index.ts';
+import { blockState } from '../layout/marks.ts';
+import {
+  addressName,
+  blockPath,
+  parseAddressName,
+  poolPath,
+  type RunPlace,
+} from '../layout/paths.ts';
+import { restLeft } from '../layout/resting.ts';
+import { blockUsage, fullnessBy, type PublishedBlock, type SearchArea } from '../layout/usage.ts';
+import type { SpaceWish } from '../messages/wanted.ts';
+import type { Files } from '../types.ts';
+import { readPools } from './openPools.ts';
+
+/** One block as the run directory has it right now. */
+export interface BlockStock {
+  readonly prefix: Cidr;
+  readonly used: number;
+  /** Addresses that are not allocated and that the network may use, including those in cooldown. */
+  readonly free: number;
+  /** For an empty block: milliseconds until the last cooldown in it ends. Otherwise 0. */
+  readonly cooldownMs: number;
+}
+
+/** All blocks of a pool or `only` that one, for a network that excludes `excluded`. Blocks that cannot be read are left out. */
+export function blockStock(
+  files: Files,
+  place: RunPlace,
+  name: string,
+  excluded: readonly Prefix[],
+  wallMs: number,
+  only?: Prefix,
+): readonly BlockStock[] {
+  const read = readPools(files, place, [name], undefined);
+  const pool = read.ok ? read.value[0] : undefined;
+  const blocks = blockUsage(files, place, name, only);
+  if (pool === undefined || typeof blocks === 'string') return [];
+  const area = { files, place, pool, excluded };
+  const cooldowns = cooldownsOf(area, blocks, wallMs);
+  return blocks.map((each) => ({
+    prefix: formatPrefix(each.block),
+    used: each.used,
+    free: freeIn(area, each),
+    cooldownMs: cooldowns.get(each.block.value) ?? 0,
+  }));
+}
+
+/**
+ * How many ADDs with this wish the open blocks can serve now, counting addresses in cooldown. For a requested address that is all
+ * of them once its block is open: each gets the address or a refusal.
+ */
+export function freeForWish(files: Files, place: RunPlace, wish: SpaceWish): number {
+  const read = readPools(files, place, [wish.pool], undefined);
+  const pool = read.ok ? read.value[0] : undefined;
+  if (pool === undefined) return 0;
+  if (wish.requested !== undefined) {
+    const block = blockOf(pool, prefixOf(wish.requested));
+    return blockState(files, place, pool.name, block) === 'open' ? Number.POSITIVE_INFINITY : 0;
+  }
+  const blocks = blockUsage(files, place, pool.name);
+  if (typeof blocks === 'string') return 0;
+  const area = { files, place, pool, excluded: (wish.excluded ?? []).map(prefixOf) };
+  return blocks
+    .filter((each) => each.area === 'blocks' && each.isMarked)
+    .reduce((sum, each) => sum + freeIn(area, each), 0);
+}
+
+function freeIn(search: SearchArea, { block, area, used }: PublishedBlock): number {
+  const { files, place, pool, excluded } = search;
+  if (used === 0) return usableCount(pool, block, excluded);
+  if (fullnessBy(used, block, search) === 'full') return 0;
+  const names = files.readdir(blockPath(place, pool.name, area, block));
+  const taken = new Set(typeof names === 'string' ? [] : names);
+  return [...candidates(pool, block, excluded)].filter((each) => !taken.has(addressName(each)))
+    .length;
+}
+
+/** The longest cooldown in each empty block, by the block's first address. */
+function cooldownsOf(
+  { files, place, pool }: SearchArea,
+  blocks: readonly PublishedBlock[],
+  wallMs: number,
+): ReadonlyMap<bigint, number> {
+  const longest = new Map(
+    blocks.flatMap(({ block, used }) => (used > 0 ? [] : [[block.value, 0]])),
+  );
+  const names = longest.size === 0 ? [] : files.readdir(`${poolPath(place, pool.name)}/resting`);
+  for (const name of typeof names === 'string' ? [] : names) {
+    const address = parseAddressName(name);
+    if (address === undefined) continue;
+    const { value } = blockOf(pool, address);
+    const known = longest.get(value);
+    if (known !== undefined)
+      longest.set(value, Math.max(known, restLeft(files, place, pool, address, wallMs)));
+  }
+  return longest;
+}

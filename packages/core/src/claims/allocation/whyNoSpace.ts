@@ -1,0 +1,171 @@
+/** Why no address was free, with all that is known about the reason: looked up once an ADD found none. */
+
+import { overlaps, sizeOf, subtract } from '../../address/index.ts';
+import { prefixesOf } from '../../address/spans.ts';
+import type { Prefix } from '../../address/types.ts';
+import { automaticIn, withheldSpans } from '../../book/automatic.ts';
+import { isRestricted } from '../../book/candidates.ts';
+import { blockOf, reservedReason } from '../../book/index.ts';
+import { unmarkedBlocks, unmarkedText } from '../layout/marks.ts';
+import type { RunPlace } from '../layout/paths.ts';
+import { type OpenPool, withoutFence } from '../layout/poolFile.ts';
+import { isRunning } from '../messages/heard.ts';
+import type { Host } from '../messages/host.ts';
+import { type PoolWish, wishId } from '../messages/wanted.ts';
+import { readAgent } from './enter.ts';
+import { readPools } from './openPools.ts';
+import { type Refused, refuseFor } from './refused.ts';
+
+/** What mends a block whose links were removed. The agent finds it too, and says so until then. */
+export const rebootAdvice: string =
+  'stop all containers of this node, then run `hedgerow run-dir accept-loss` or reboot';
+
+/** In half sentences. `pool`: where nothing was found. `excluded`: what the caller would not take. */
+export function whyNoSpace(
+  host: Host,
+  place: RunPlace,
+  pool: string,
+  excluded: readonly Prefix[],
+): string {
+  const { files } = host;
+  // Whatever the agent says then, no block that it can get would help.
+  const exclusion = whyExcluded(host, place, pool, excluded);
+  if (exclusion !== undefined) return exclusion;
+  // Blocks that look free and are not given from.
+  const unmarked = unmarkedBlocks(files, place, pool);
+  const reasons = unmarked.map((block) => `${unmarkedText(block)}: ${rebootAdvice}`);
+  const agent = readAgent(host, place);
+  const file = agent.ok ? agent.value : undefined;
+  if (!isRunning(host, file)) reasons.push(whySilent(host, place.root));
+  const hint = file?.pools[pool]?.reason;
+  if (hint !== undefined) reasons.push(hint);
+  if (reasons.length === 0) reasons.push(...(file?.reasons ?? []));
+  return reasons.join('; ') || 'the agent was asked for another block; try again';
+}
+
+/** The socket of the agent's local API. */
+export function agentSocketPath(root: string): string {
+  return `${root}/api.sock`;
+}
+
+function whySilent(host: Host, root: string): string {
+  return host.isListening?.(agentSocketPath(root)) === true
+    ? 'the agent is overloaded or hung, and opened no block in time: try again, and give it more CPU if this recurs'
+    : 'the agent is not running, so no new block can be opened: start it';
+}
+
+/**
+ * The first line of the refusal of an ADD that found no address. It replaces `message`, which suggests a full pool, if the agent is
+ * not ready or cannot open blocks. `shortage`: see `shortageFor`.
+ */
+export function noSpaceMessage(
+  host: Host,
+  place: RunPlace,
+  pool: string,
+  message: string,
+  shortage?: string,
+): string {
+  if (shortage === 'full') return `pool full: no free address in pool ${pool} on any node`;
+  const agent = readAgent(host, place);
+  const file = agent.ok ? agent.value : undefined;
+  const isBlocked = file !== undefined && (!file.ready || file.pools[pool]?.isBlocked === true);
+  return isBlocked ? `this node cannot open a block of pool ${pool}` : message;
+}
+
+/** What follows `noSpaceMessage`: the pools that were tried before `name`, and why a retry may help. `chains`: each wish with its fallbacks. */
+export function noSpaceNotes(
+  chains: readonly (readonly PoolWish[])[],
+  name: string,
+  shortage?: string,
+): string {
+  const isLast = ({ pool }: PoolWish): boolean => pool.name === name;
+  const chain = chains.find((each) => each.some(isLast)) ?? [];
+  if (chain.some(({ requested }) => requested !== undefined)) return '';
+  const earlier = chain.slice(0, chain.findIndex(isLast)).map(({ pool }) => pool.name);
+  const tried =
+    earlier.length === 0 ? '' : `, and no address was available in pool ${earlier.join(' or ')}`;
+  const mayLag = shortage === 'full' && chain.some(({ pool }) => pool.stickyMs);
+  return mayLag
+    ? `${tried} (a sticky address that another node has just released takes about 2 s to become available)`
+    : tried;
+}
+
+/**
+ * Why no other node has a block for this wish, if the agent began to ask them after `sinceMs` by the wall clock. An earlier answer
+ * does not count: a container may have stopped since.
+ */
+export function shortageFor(
+  host: Host,
+  place: RunPlace,
+  { pool, excluded }: { readonly pool: OpenPool; readonly excluded: readonly Prefix[] },
+  sinceMs: number,
+): string | undefined {
+  const agent = readAgent(host, place);
+  const shortage = agent.ok ? agent.value?.pools[pool.name]?.shortage : undefined;
+  if (shortage === undefined) return undefined;
+  const { kind, checkedMs, wish } = shortage;
+  if (checkedMs < sinceMs || checkedMs > host.wallMs()) return undefined;
+  const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
+  return wish === wishId(near) ? kind : undefined;
+}
+
+/** True for a shortage that waiting does not end. */
+export function isLasting(shortage: string | undefined): boolean {
+  return shortage === 'full' || shortage === 'stranded';
+}
+
+/** Addresses of a block that no container has: network, gateway, broadcast. */
+const mostReserved = 3n;
+
+function hasUsable(pool: OpenPool, prefix: Prefix): boolean {
+  const size = sizeOf(prefix);
+  if (size > mostReserved) return true;
+  return Array.from({ length: Number(size) }, (_, at) => prefix.value + BigInt(at)).some(
+    (value) => {
+      const address = { family: prefix.family, value };
+      return reservedReason(pool, blockOf(pool, address), address) === undefined;
+    },
+  );
+}
+
+/** True for a pool in which nothing is left for who would not take `excluded`: no block that comes would help. */
+export function isAllExcluded(pool: OpenPool, excluded: readonly Prefix[]): boolean {
+  const withheld = withheldSpans(pool).flatMap(prefixesOf);
+  const left = subtract(pool.prefix, [...withheld, ...(pool.excluded ?? []), ...excluded]);
+  return !left.some((each) => hasUsable(pool, each));
+}
+
+function whyExcluded(
+  { files }: Host,
+  place: RunPlace,
+  name: string,
+  excluded: readonly Prefix[],
+): string | undefined {
+  const read = readPools(files, place, [name], undefined);
+  const pool = read.ok ? read.value[0] : undefined;
+  if (pool === undefined || !isAllExcluded(pool, excluded)) return undefined;
+  if (pool.isDisabled === true)
+    return `a disabled pool allocates no new addresses: use another pool, or run \`hedgerow pool enable ${name}\``;
+  if (allocatesNothing(withoutFence(pool)))
+    return `every address of its ranges is static, excluded or reserved: request a static address, or run \`hedgerow pool set ${name} range+=FIRST-LAST\``;
+  if (!isAllExcluded(withoutFence(pool), excluded)) {
+    return `all remaining addresses of pool ${name} are fenced, because it is being migrated and the old allocator may use them: \`hedgerow migration status\` shows what is left to do`;
+  }
+  return isAllExcluded(withoutFence(pool), [])
+    ? `pool ${name} excludes all of its addresses: change its exclude`
+    : `this network excludes all addresses of pool ${name}: exclude fewer, or use another pool`;
+}
+
+// ADDs that no block can serve, because the pool is disabled or has no address for automatic allocation. They fail without waiting.
+
+/** True for a pool that is disabled, or whose ranges and static area leave nothing to allocate automatically. */
+export function allocatesNothing(pool: OpenPool): boolean {
+  return isRestricted(pool) && automaticIn(pool, pool.prefix).length === 0;
+}
+
+/** The refusal of such an ADD, or undefined. */
+export function restrictedRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
+  if (pool.isDisabled === true) return refuseFor(pool, 'no-space', `pool ${pool.name} is disabled`);
+  if (isRequested || !allocatesNothing(withoutFence(pool))) return undefined;
+  return refuseFor(pool, 'no-space', `pool ${pool.name} allocates no address automatically`);
+}

@@ -1,0 +1,144 @@
+/** Why a requested address cannot be given, in words: looked up once it is refused, so it may have changed. */
+import { formatAddress, formatPrefix, sizeOf } from '../../address/index.ts';
+import type { Address } from '../../address/types.ts';
+import { blockOf } from '../../book/index.ts';
+import { holderAt } from '../layout/list.ts';
+import { blockState, isMarked, unmarkedBlocks, unmarkedText } from '../layout/marks.ts';
+import type { RunPlace } from '../layout/paths.ts';
+import { calledText, podOf } from '../layout/podName.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+import { type OwnerLine, ownerHint, ownerLine } from '../messages/owners.ts';
+import type { Files } from '../types.ts';
+
+/** An address that another attachment of this node has. */
+export function whyTaken(files: Files, place: RunPlace, pool: OpenPool, address: Address): string {
+  const owner = takenBy(files, place, pool, address);
+  const by =
+    owner === undefined ? 'by an attachment that is being added or deleted' : `by ${owner}`;
+  return `${describe(pool, address)} is in use ${by}`;
+}
+
+/** The attachment of this node that has the address, as `calledText` has it. */
+export function takenBy(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+): string | undefined {
+  const at = { pool: pool.name, block: blockOf(pool, address), address };
+  const holder = holderAt(files, place, at);
+  return holder && calledText(holder.attachment, podOf(files, place, holder.attachment));
+}
+
+/** Why a request for the address would be refused as things are now, or undefined. Claims nothing, and asks nobody. */
+export function whyNotGiven(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+): string | undefined {
+  if (takenBy(files, place, pool, address) !== undefined)
+    return whyTaken(files, place, pool, address);
+  const isOpen = blockState(files, place, pool.name, blockOf(pool, address)) === 'open';
+  const isFine = isOpen || mayOpen(files, place, pool, address) !== undefined;
+  return isFine ? undefined : whyNotHere(files, place, pool, address);
+}
+
+/**
+ * Whose the block of this address is that the agent may open: in this node's reserve, or another node's, which may give it. Undefined
+ * where it is neither.
+ */
+export function mayOpen(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+): 'own' | 'from another' | undefined {
+  if (blockState(files, place, pool.name, blockOf(pool, address)) !== 'absent') return undefined;
+  return ownerHint(files, place, pool.name, address) === undefined ? 'own' : 'from another';
+}
+
+/** True for a free address in a block that is on its way out of the run directory. The agent can open that block again once it has left. */
+export function isClosing(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+): boolean {
+  const block = blockOf(pool, address);
+  if (blockState(files, place, pool.name, block) !== 'draining') return false;
+  return (
+    isMarked(files, place, pool.name, block) && takenBy(files, place, pool, address) === undefined
+  );
+}
+
+/** The node that has the block of this address and may give it; undefined where the block is here, or nobody's. */
+export function giverOf(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+): string | undefined {
+  const whose = mayOpen(files, place, pool, address);
+  return whose === 'from another' ? ownerHint(files, place, pool.name, address) : undefined;
+}
+
+/** An address of a block that is not open on this node. */
+export function whyNotHere(
+  files: Files,
+  place: RunPlace,
+  pool: OpenPool,
+  address: Address,
+): string {
+  const block = blockOf(pool, address);
+  const text = `${describe(pool, address)} is in block ${formatPrefix(block)}, which`;
+  const isUnmarked = unmarkedBlocks(files, place, pool.name).some(
+    ({ value }) => value === block.value,
+  );
+  if (isUnmarked) return `${text} is closed: ${unmarkedText(block)}`;
+  const owner = ownerLine(files, place, pool.name, address);
+  const holder = takenBy(files, place, pool, address);
+  if (owner?.obstacle === 'own' && holder === undefined)
+    return `${text} this node owns and has not opened: ${owner.detail}. See \`hedgerow status\``;
+  if (blockState(files, place, pool.name, block) === 'draining') {
+    const taken = holder === undefined ? '' : `, and in use by ${holder}`;
+    return `${text} is being transferred, so this node no longer allocates from it${taken}`;
+  }
+  return owner === undefined
+    ? `${text} is not open on this node, and its agent has not opened it: see \`hedgerow status\``
+    : `${text} belongs to node ${owner.name} and was not transferred: ${obstacleText(pool, address, owner)}`;
+}
+
+/** Why the owner has not transferred the block of a requested address, and what to do. */
+export function obstacleText(
+  pool: OpenPool,
+  address: Address,
+  { name, obstacle, detail }: OwnerLine,
+): string {
+  const show = `\`hedgerow addr show ${formatAddress(address)}\` on ${name}`;
+  const isSingle = sizeOf(blockOf(pool, address)) === 1n;
+  switch (obstacle) {
+    case 'in-use':
+      return isSingle
+        ? `a container there uses the address. Stop it first; ${show} names it`
+        : `containers there use that block. Stop them, or start this container on ${name}`;
+    case 'idle':
+      return `no container uses it, but it moves only after its cooldown of ${Math.ceil(pool.restMs / 1000)} s${detail && `, and ${detail}`}. Try again then, raise \`waitMs\`, or start the container on ${name}`;
+    case 'hold-down':
+      return `it is in hold-down, because its previous owner was forgotten. ${show} says for how long`;
+    case 'unreachable':
+      return `that node is unreachable${detail && `, and ${detail}`}. Restore the connection, or run \`hedgerow forget ${name}\` if it is permanently off`;
+    case 'requester':
+      return `${detail}. See \`hedgerow status\` on this node`;
+    case 'pending':
+      return 'the wait ended while the transfer was under way. Try again, or raise `waitMs`';
+    case '':
+      return `this node's agent did not take up the request within the wait. Check with \`hedgerow status\` that it runs, or raise \`waitMs\`. For the state of the address, run ${show}`;
+    default:
+      return `that node refuses, because ${detail}. See \`hedgerow status\` on ${name}`;
+  }
+}
+
+function describe(pool: OpenPool, address: Address): string {
+  return `${formatAddress(address)} of pool ${pool.name}`;
+}

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { createTestbed, smallPool } from '../testbed.ts';
+import { podOf } from './podName.ts';
+
+const container = { network: 'pods', containerId: 'c1', ifname: 'eth0' };
+
+test('a container has the name that its runtime told, until it is gone', () => {
+  const bed = createTestbed({ pools: [smallPool('10.244.0.4/30')] });
+  expect(podOf(bed.files, bed.place, container)).toBeUndefined();
+  bed.add(container, { pod: 'default/web-1' });
+  expect(podOf(bed.files, bed.place, container)).toBe('default/web-1');
+  bed.del(container);
+  expect(bed.remains()).toEqual([]);
+});
+
+test('one that was told none has none, and an ADD that fails leaves none', () => {
+  const bed = createTestbed({ pools: [smallPool()] });
+  bed.add(container, { pod: 'default/web-1' });
+  expect(bed.remains()).toEqual([]);
+  const other = createTestbed({ pools: [smallPool('10.244.0.4/30')] });
+  other.add(container);
+  expect(podOf(other.files, other.place, container)).toBeUndefined();
+});

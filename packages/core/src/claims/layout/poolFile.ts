@@ -1,0 +1,208 @@
+/**
+ * `pool.json`: what a plugin must know of a pool. Written by the agent, read by every ADD.
+ *
+ * A plugin of release 45f18412 ignores `range`, `static` and `disabled`, and obeys `exclude`. So `exclude` begins with prefixes that
+ * cover whatever these three keep from automatic allocation, and `withheld` tells later plugins how many to skip.
+ */
+
+import {
+  bitsOf,
+  formatPrefix,
+  mergePrefixes,
+  type Prefix,
+  parseAddress,
+  parseCidr,
+  quote,
+} from '../../address/index.ts';
+import { coarsen } from '../../address/sets.ts';
+import { parseSpan, prefixesOf, type Span } from '../../address/spans.ts';
+import { withheldSpans } from '../../book/automatic.ts';
+import { isRestricted } from '../../book/candidates.ts';
+import { bookPool } from '../../book/subnet.ts';
+import type { BookPool } from '../../book/types.ts';
+import { memoized } from '../../memoized.ts';
+import { maxRestMs, maxStickyMs } from '../../pool/bounds.ts';
+import type { Pool } from '../../pool/types.ts';
+import { ok, type Refusal, type Result, refuse } from '../../result.ts';
+import type { FileErrorCode, Files } from '../types.ts';
+import { isPoolName, layoutVersion, poolsPath, type RunPlace } from './paths.ts';
+
+/** The file, field by field. Which addresses are reserved follows from the pool, see the book. */
+export interface PoolFile extends Pool {
+  readonly layout: number;
+  /** How long a freed address is not given again: the pool's own time, or the agent's. Milliseconds, 0 to a day. */
+  readonly restMs: number;
+  /** So many prefixes at the end of `exclude` are the fence of a migration. */
+  readonly fenced?: number;
+  /** So many prefixes at the start of `exclude` stand for `range`, `static` and `disabled`. */
+  readonly withheld?: number;
+}
+
+/** A pool as the plugin works with it. */
+export interface OpenPool extends BookPool {
+  readonly restMs: number;
+  /** So long a freed address is kept for the name that had it. Default: not at all. */
+  readonly stickyMs?: number;
+  /** The prefixes that the pool had before it grew. */
+  readonly grownFrom?: readonly string[];
+}
+
+/** A file that is not ours, or one of another version. */
+export type FileRefusal = Refusal<'bad-file' | 'other-layout'>;
+
+/** At most so many bytes are read: 64 exclusions of a pool, and 512 prefixes that agents keep back, of IPv6. */
+export const maxPoolFileBytes = 32_768;
+
+/** `restMs`: for a pool that has no time of its own. */
+export function formatPoolFile(pool: Pool, restMs: number): string {
+  const file: PoolFile = { layout: layoutVersion, restMs, ...pool };
+  const book = bookPool(pool);
+  if (!isRestricted(book)) return textOf(file);
+  const withList = (list: readonly Prefix[]): string =>
+    textOf({
+      ...file,
+      exclude: [...list.map(formatPrefix), ...(pool.exclude ?? [])],
+      withheld: list.length,
+    });
+  const fits = (list: readonly Prefix[]): boolean =>
+    list.length <= maxWithheld && withList(list).length <= maxPoolFileBytes;
+  return withList(
+    coarsen(book.prefix, mergePrefixes(withheldSpans(book).flatMap(prefixesOf)), fits),
+  );
+}
+
+/** Past this number, prefixes for old plugins are published in less detail, and cover more than they must. */
+const maxWithheld = 128;
+
+function textOf(file: PoolFile): string {
+  return `${JSON.stringify(file)}\n`;
+}
+
+/** Reads and checks the text of a `pool.json`. */
+export function parsePoolFile(text: string): Result<OpenPool, FileRefusal> {
+  return parsedFiles(text);
+}
+
+const parsedFiles = memoized(16, readPoolFile);
+
+function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
+  const object = parseLayoutFile('pool.json', text);
+  if (!object.ok) return object;
+  const { name, prefix, blockLength, subnet, restMs, stickyMs, gateway, exclude } = object.value;
+  const parsed = parseCidr(String(prefix));
+  if (typeof name !== 'string' || !isPoolName(name)) return bad('name');
+  if (!parsed.ok) return bad('prefix');
+  const bits = bitsOf(parsed.value.family);
+  const shortest = Math.max(parsed.value.length, bits - 8);
+  if (!isWhole(blockLength, shortest, bits)) return bad('blockLength');
+  if (subnet !== 'pool' && subnet !== 'block') return bad('subnet');
+  if (!isWhole(restMs, 0, maxRestMs)) return bad('restMs');
+  if (stickyMs !== undefined && !isWhole(stickyMs, 0, maxStickyMs)) return bad('stickyMs');
+  const sticky = stickyMs === undefined ? {} : { stickyMs };
+  const { grownFrom } = object.value;
+  const grown = Array.isArray(grownFrom) ? { grownFrom: grownFrom.map(String) } : {};
+  const layout = { name, prefix: parsed.value, blockLength, subnet } as const;
+  const pool: OpenPool = { ...layout, restMs, ...sticky, ...grown };
+  if (gateway === undefined && exclude === undefined) return ok(pool);
+  const router = readGateway(gateway);
+  if (router === undefined) return bad('gateway');
+  const excluded = readExclude(exclude, object.value);
+  if (excluded === undefined) return bad('exclude');
+  const limits = object.value.withheld === undefined ? {} : readLimits(object.value);
+  return limits === undefined ? bad('range') : ok({ ...pool, ...router, ...excluded, ...limits });
+}
+
+function readLimits(
+  file: Readonly<Record<string, unknown>>,
+): Pick<OpenPool, 'ranges' | 'statics' | 'isDisabled'> | undefined {
+  const [ranges, statics] = [readSpans(file.range), readSpans(file.static)];
+  if (ranges === 'bad' || statics === 'bad') return undefined;
+  return {
+    ...(ranges === undefined ? {} : { ranges }),
+    ...(statics === undefined ? {} : { statics }),
+    ...(file.disabled === undefined ? {} : { isDisabled: true }),
+  };
+}
+
+function readSpans(value: unknown): readonly Span[] | 'bad' | undefined {
+  if (value === undefined) return undefined;
+  if (!Array.isArray(value)) return 'bad';
+  const spans: Span[] = [];
+  for (const text of value) {
+    const parsed = parseSpan(String(text));
+    if (!parsed.ok) return 'bad';
+    spans.push(parsed.value);
+  }
+  return spans;
+}
+
+function readGateway(value: unknown): Pick<OpenPool, 'gateway'> | undefined {
+  if (value === undefined) return {};
+  if (value === 'none') return { gateway: value };
+  const parsed = parseAddress(String(value));
+  return parsed.ok ? { gateway: parsed.value } : undefined;
+}
+
+function readExclude(
+  value: unknown,
+  { fenced, withheld = 0 }: Readonly<Record<string, unknown>>,
+): Pick<OpenPool, 'excluded' | 'fenced'> | undefined {
+  if (value === undefined) return {};
+  if (!Array.isArray(value) || !isWhole(withheld, 0, value.length)) return undefined;
+  const excluded: Prefix[] = [];
+  for (const text of value.slice(withheld)) {
+    const parsed = parseCidr(String(text));
+    if (!parsed.ok) return undefined;
+    excluded.push(parsed.value);
+  }
+  if (!isWhole(fenced, 1, excluded.length)) return { excluded };
+  return { excluded, fenced: excluded.slice(-fenced) };
+}
+
+/** The pool as an import sees it: its own exclusions count, and the fence does not. */
+export function withoutFence(pool: OpenPool): OpenPool {
+  const { fenced, excluded = [], ...rest } = pool;
+  return fenced === undefined ? pool : { ...rest, excluded: excluded.slice(0, -fenced.length) };
+}
+
+function isWhole(value: unknown, min: number, max: number): value is number {
+  return Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
+}
+
+function bad(field: string): { readonly ok: false; readonly error: FileRefusal } {
+  return refuse(
+    'bad-file',
+    `pool.json has no valid ${field}: restart the agent, which rewrites it`,
+  );
+}
+
+/** Parses the JSON object of a file of ours and checks its layout version. */
+export function parseLayoutFile(
+  what: string,
+  text: string,
+): Result<Readonly<Record<string, unknown>>, FileRefusal> {
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(text);
+  } catch {
+    return refuse('bad-file', `${what} is not JSON (${quote(text)}): restart the agent`);
+  }
+  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
+    return refuse('bad-file', `${what} is not a JSON object: restart the agent`);
+  const object: Readonly<Record<string, unknown>> = { ...parsed };
+  if (!isWhole(object.layout, 1, Number.MAX_SAFE_INTEGER))
+    return refuse('bad-file', `${what} has no layout version: restart the agent`);
+  if (object.layout === layoutVersion) return ok(object);
+  const age = object.layout > layoutVersion ? 'a newer' : 'an older';
+  const versions = `layout ${object.layout}, this program supports ${layoutVersion}`;
+  return refuse(
+    'other-layout',
+    `${what} was written by ${age} version (${versions}): use the same version of the agent and the plugin`,
+  );
+}
+
+/** Names of the pools that have something there, published or not. */
+export function listPools(files: Files, place: RunPlace): readonly string[] | FileErrorCode {
+  const names = files.readdir(poolsPath(place));
+  return typeof names === 'string' ? names : [...names].sort();
+}

@@ -1,0 +1,247 @@
+/**
+ * `agent.json`: the agent's heartbeat, and what it has to tell to a plugin that found nothing.
+ *
+ * The times stand in a link beside it once more, so that a plugin finds them whatever became of the file: no address
+ * depends on words, and none is given where nobody knows how long the agent has been silent.
+ */
+
+import { ok, type Result } from '../../result.ts';
+import {
+  agentPath,
+  heartbeatPath,
+  layoutVersion,
+  type RunPlace,
+  runPlace,
+} from '../layout/paths.ts';
+import { type FileRefusal, parseLayoutFile } from '../layout/poolFile.ts';
+import type { FileErrorCode, Files } from '../types.ts';
+
+/** The file, field by field. */
+export interface AgentFile {
+  readonly layout: number;
+  /** Peer id and name of this node. */
+  readonly member: string;
+  readonly name: string;
+  /** Id of the node's cluster. Older agents do not write it. */
+  readonly cluster?: string;
+  readonly bootId: string;
+  /** Heartbeat: `/proc/uptime` when this was written, in seconds. Comparable within one boot only. */
+  readonly uptimeSeconds: number;
+  /**
+   * The same for the last time that the agent knew whose the open blocks are: not before its start has read the register
+   * of its node. 0: never on this boot.
+   */
+  readonly confirmedSeconds: number;
+  readonly ready: boolean;
+  /** True once the agent was ready on this boot. */
+  readonly wasReady: boolean;
+  /** Why it is not ready, or what it waits for, in words. */
+  readonly reasons: readonly string[];
+  /**
+   * How long blocks of a forgotten member rest before others use them. Milliseconds. Where the agent has not confirmed
+   * its blocks for half of that a plugin gives no new addresses.
+   */
+  readonly forgetRestMs: number;
+  /**
+   * Set while offline blocks serve unconfirmed. `confirmedSeconds` and `forgetRestMs` then encode when they expire, so that plugins of
+   * every version stop in time.
+   */
+  readonly isOffline?: boolean;
+  /**
+   * Set if `forgetRestMs` encodes when the node will have had no quorum for its `--forget-after`: `ahead`, or `passed` once the agent
+   * has stopped allocation for that reason.
+   */
+  readonly quorumDeadline?: 'ahead' | 'passed';
+  /** True if the agent wakes waiting ADDs through their tickets. */
+  readonly wakesWaiters?: boolean;
+  /** By pool name. `reason`: why there is no free block now, such as who was asked and has how much. */
+  readonly pools: Readonly<Record<string, PoolNote>>;
+}
+
+/** What the agent says about one pool. */
+interface PoolNote {
+  readonly reason?: string;
+  /** True if the node cannot open a block even though the pool may have space, for example without a quorum. */
+  readonly isBlocked?: boolean;
+  /** True if it is normal for this node to have no block of the pool: it gets one when a container needs it. */
+  readonly isOnDemand?: boolean;
+  /** Set if no other node has a block for the last container that waited. */
+  readonly shortage?: PoolShortage;
+}
+
+/** The result of asking the pool's owners. */
+interface PoolShortage {
+  /** `full`, `stranded`, `cooldown` or `unreachable`. */
+  readonly kind: string;
+  /** When the agent began to ask, in wall-clock milliseconds. */
+  readonly checkedMs: number;
+  /** Identifies the exclusions of the container's network. */
+  readonly wish: string;
+}
+
+/** At most so many bytes are read. What is written stays far below, however much there is to say. */
+const maxAgentFileBytes = 65_536;
+/** The first reasons say what is wrong; with hundreds of members in vain there are hundreds. */
+const maxReasons = 8;
+const maxReasonChars = 300;
+/** For the reasons of all pools together: each names those who were asked. */
+const maxPoolChars = 6_000;
+
+/** Replaces the file. Of many reasons it has the first and their number, of long ones the beginning. */
+export function writeAgentFile(
+  files: Files,
+  root: string,
+  file: Omit<AgentFile, 'layout'>,
+): FileErrorCode | undefined {
+  const { reasons, pools } = file;
+  const short = {
+    reasonCount: reasons.length,
+    reasons: reasons.slice(0, maxReasons).map((reason) => shorten(reason, maxReasonChars)),
+    pools: shortPools(pools),
+  };
+  const text = `${JSON.stringify({ layout: layoutVersion, ...file, ...short })}\n`;
+  const error = files.writeText(agentPath(root), text);
+  return writeTimes(files, root, file) ?? error;
+}
+
+function shortPools(pools: AgentFile['pools']): AgentFile['pools'] {
+  const all = Object.entries(pools);
+  const each = Math.max(maxReasonChars, Math.floor(maxPoolChars / Math.max(1, all.length)));
+  let left = maxPoolChars;
+  const short: Record<string, PoolNote> = {};
+  for (const [name, { reason, ...flags }] of all) {
+    const text = reason === undefined ? '' : shorten(reason, each);
+    left -= text.length;
+    short[name] = text === '' || left < 0 ? flags : { reason: text, ...flags };
+  }
+  return short;
+}
+
+/** Replaces the link with the times. */
+function writeTimes(
+  files: Files,
+  root: string,
+  file: Omit<AgentFile, 'layout'>,
+): FileErrorCode | undefined {
+  const place = runPlace(root, file.bootId);
+  if (place === undefined) return undefined;
+  const { uptimeSeconds, confirmedSeconds, forgetRestMs, wasReady } = file;
+  const target = [uptimeSeconds, confirmedSeconds, forgetRestMs, Number(wasReady)].join(' ');
+  const path = heartbeatPath(place);
+  files.unlink(`${path}.new`);
+  const error = files.symlink(target, `${path}.new`) ?? files.rename(`${path}.new`, path);
+  // Before the directories of this boot are made there is no place for it.
+  return error === 'ENOENT' ? undefined : error;
+}
+
+/** The times alone, for who cannot read the file; undefined where no agent has left any on this boot. */
+export function readAgentTimes(files: Files, place: RunPlace): AgentFile | undefined {
+  const read = files.readlink(heartbeatPath(place));
+  if (typeof read === 'string') return undefined;
+  const numbers = read.target.split(' ').map(Number);
+  const [uptimeSeconds = 0, confirmedSeconds = 0, forgetRestMs = 0, wasReady] = numbers;
+  if (numbers.length !== 4 || !numbers.every((one) => one >= 0)) return undefined;
+  return {
+    layout: layoutVersion,
+    member: '',
+    name: '',
+    bootId: place.boot.slice(place.root.length + 1),
+    uptimeSeconds,
+    confirmedSeconds,
+    ready: wasReady === 1,
+    wasReady: wasReady === 1,
+    reasons: ['agent.json cannot be read: run `hedgerow status` for details'],
+    forgetRestMs,
+    pools: {},
+  };
+}
+
+/** The file, checked; or the errno; fields of the wrong type read as their empty values. */
+export function readAgentFile(
+  files: Files,
+  root: string,
+): Result<AgentFile, FileRefusal> | FileErrorCode {
+  const read = files.readText(agentPath(root), maxAgentFileBytes);
+  return typeof read === 'string' ? read : parseAgentFile(read.text);
+}
+
+/** Checks the text of an `agent.json`; fields of the wrong type read as their empty values. */
+function parseAgentFile(text: string): Result<AgentFile, FileRefusal> {
+  const object = parseLayoutFile('agent.json', text);
+  if (!object.ok) return object;
+  const { member, name, bootId, ready, wasReady, reasons, forgetRestMs, pools } = object.value;
+  const { uptimeSeconds, confirmedSeconds, cluster, quorumDeadline } = object.value;
+  return ok({
+    layout: layoutVersion,
+    member: textOf(member),
+    name: textOf(name),
+    ...(typeof cluster === 'string' ? { cluster } : {}),
+    bootId: textOf(bootId),
+    uptimeSeconds: numberOf(uptimeSeconds),
+    confirmedSeconds: numberOf(confirmedSeconds),
+    ready: ready === true,
+    wasReady: wasReady === true,
+    reasons: reasonsOf(reasons, numberOf(object.value.reasonCount)),
+    forgetRestMs: numberOf(forgetRestMs),
+    ...(object.value.isOffline === true ? { isOffline: true } : {}),
+    ...(quorumDeadline === 'ahead' || quorumDeadline === 'passed' ? { quorumDeadline } : {}),
+    ...(object.value.wakesWaiters === true ? { wakesWaiters: true } : {}),
+    pools: poolsOf(pools),
+  });
+}
+
+function reasonsOf(value: unknown, count: number): readonly string[] {
+  const reasons = Array.isArray(value) ? value.map(textOf) : [];
+  const more = count - reasons.length;
+  return more > 0 ? [...reasons, `and ${more} more, see \`hedgerow status\``] : reasons;
+}
+
+function poolsOf(value: unknown): AgentFile['pools'] {
+  const pools: Record<string, PoolNote> = {};
+  if (typeof value !== 'object' || value === null) return pools;
+  for (const [name, pool] of Object.entries(value)) {
+    const note = pool as Partial<Record<keyof PoolNote, unknown>> | null;
+    const reason = textOf(note?.reason);
+    const flags = {
+      ...(note?.isBlocked === true ? { isBlocked: true } : {}),
+      ...(note?.isOnDemand === true ? { isOnDemand: true } : {}),
+      ...shortageOf(note?.shortage),
+    };
+    pools[name] = reason === '' ? flags : { reason, ...flags };
+  }
+  return pools;
+}
+
+function shortageOf(value: unknown): Pick<PoolNote, 'shortage'> {
+  if (typeof value !== 'object' || value === null) return {};
+  const { kind, checkedMs, wish } = value as Partial<Record<keyof PoolShortage, unknown>>;
+  return { shortage: { kind: textOf(kind), checkedMs: numberOf(checkedMs), wish: textOf(wish) } };
+}
+
+function textOf(value: unknown): string {
+  return typeof value === 'string' ? value : '';
+}
+
+function numberOf(value: unknown): number {
+  return typeof value === 'number' && Number.isFinite(value) && value >= 0 ? value : 0;
+}
+
+/** Shortens a reason. It cuts between sentences where it can, so that no command loses its condition or its risk. */
+
+const seeStatus = 'Run `hedgerow status` on the node for more';
+
+/** At most `max` characters: the cause, which comes first, and a command to run next. `max` must be 100 or more. */
+export function shorten(text: string, max: number): string {
+  if (text.length <= max) return text;
+  const room = max - seeStatus.length - 2;
+  const end = text.lastIndexOf('. ', room);
+  if (end > 0) return `${text.slice(0, end)}. ${seeStatus}`;
+  // The first sentence is a long list, such as the answers of donors.
+  const firstEnd = text.indexOf('. ');
+  const rest = firstEnd < 0 ? '' : text.slice(firstEnd + 2);
+  const next = rest.includes('`') && rest.length <= max / 2 ? rest : seeStatus;
+  const listRoom = max - next.length - 4;
+  const clause = text.lastIndexOf('; ', listRoom - 2);
+  const list = clause > 0 ? `${text.slice(0, clause)}; ` : text.slice(0, listRoom);
+  return `${list}... ${next}`;
+}

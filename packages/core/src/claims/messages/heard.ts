@@ -1,0 +1,60 @@
+/**
+ * Does the agent know whose the blocks are? Those of a member that was forgotten rest before others use them. A node
+ * whose agent has not confirmed its blocks for half of that time may be such a member, and gives no new addresses.
+ */
+import { ok, type Result } from '../../result.ts';
+import type { AgentFile } from './agentFile.ts';
+import { type Host, type HostRefusal, refuseHost } from './host.ts';
+
+/** An agent writes its heartbeat every few seconds; after this it is not running. */
+const silenceSeconds = 15;
+
+type Clock = Pick<Host, 'bootId' | 'uptimeSeconds'>;
+
+/** True while the agent writes heartbeats, whatever it knows. */
+export function isRunning(clock: Clock, agent: AgentFile | undefined): boolean {
+  const silent = silentSeconds(clock, agent);
+  return silent !== undefined && silent <= silenceSeconds;
+}
+
+/**
+ * Seconds since the agent's last heartbeat on this boot, or since it last confirmed its blocks; undefined when it has not
+ * been up on it. A time that lies ahead was written on another boot, whatever the boot id says: it is no sign of life.
+ */
+function silentSeconds(
+  clock: Clock,
+  agent: AgentFile | undefined,
+  since: 'uptimeSeconds' | 'confirmedSeconds' = 'uptimeSeconds',
+): number | undefined {
+  if (agent === undefined || agent.bootId !== clock.bootId()) return undefined;
+  const seconds = clock.uptimeSeconds() - agent[since];
+  return seconds < -1 ? undefined : Math.max(0, seconds);
+}
+
+/** Refuses where new addresses may be those of others. Codes: `not-started`, `silent`. */
+export function checkHeard(
+  clock: Clock,
+  agent: AgentFile | undefined,
+): Result<undefined, HostRefusal> {
+  const silent = silentSeconds(clock, agent, 'confirmedSeconds');
+  if (agent === undefined || silent === undefined) return notUp();
+  if (agent.forgetRestMs === 0 || silent * 1000 <= agent.forgetRestMs / 2) return ok(undefined);
+  const reason = 'the blocks of this node may have been reclaimed by other nodes';
+  if (agent.quorumDeadline === 'passed') {
+    const message = 'this node is isolated: it has had no quorum for too long';
+    return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
+  }
+  if (!isRunning(clock, agent)) {
+    const message = `the agent has sent no heartbeat for ${Math.round(silent)} s`;
+    return refuseHost('silent', message, `${reason}: start the agent`);
+  }
+  const message = 'the agent is starting and has not yet confirmed which blocks this node owns';
+  return refuseHost('silent', message, [reason, ...agent.reasons].join('; '));
+}
+
+/** No agent was up on this boot. */
+export function notUp(): ReturnType<typeof refuseHost> {
+  const message = 'the agent has not run since this machine booted';
+  const advice = 'start it with `hedgerow agent`, or wait until it is up';
+  return refuseHost('not-started', message, advice);
+}

@@ -1,0 +1,110 @@
+/**
+ * `names`: the addresses that a pool keeps for names on any node, as the agent last knew. Only a sticky pool of single-address blocks
+ * has this file. It says which address to try and which to leave; the rename still decides who gets one.
+ *
+ * The first line is the time of the agent's last look at `kept/`. Each further line is `<address> <key> <untilMs> <state> <node>`, and
+ * while the owner refuses a handover, the reason.
+ */
+import { bitsOf } from '../../address/index.ts';
+import type { Address } from '../../address/types.ts';
+import { addressName, parseAddressName, poolPath, type RunPlace } from '../layout/paths.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+import type { FileError, Files } from '../types.ts';
+
+/** The most addresses that a cluster keeps for names, in all pools together. */
+export const maxNames = 4096;
+
+/** A line has at most 160 bytes. */
+const maxNamesBytes = 160 * (maxNames + 1);
+
+const states = ['used', 'released', 'unreachable', 'hold-down'] as const;
+
+/** An address that is kept for a name. */
+export interface NameLine {
+  readonly address: Address;
+  /** See `nameKey`. */
+  readonly key: string;
+  /** When the name loses the address, by the wall clock. 0 while a container may use it. */
+  readonly untilMs: number;
+  /** What keeps the address where it is. `released`: nothing does. */
+  readonly state: (typeof states)[number];
+  /** The node that owns the address. */
+  readonly node: string;
+  /** A `HandoverRefusal`. A later agent may write others. */
+  readonly refusal?: string;
+}
+
+/** The content of the file. */
+export interface NameList {
+  /** The lines cover everything that happened on this node before this wall-clock time. */
+  readonly seenAtMs: number;
+  readonly lines: readonly NameLine[];
+}
+
+/** The file as an ADD reads it. Lines are parsed on demand. */
+export interface NameLookup {
+  readonly seenAtMs: number;
+  ofKey(key: string): NameLine | undefined;
+  ofAddress(address: Address): NameLine | undefined;
+}
+
+/** True for a pool whose addresses follow names from node to node. */
+export function followsNames(pool: Pick<OpenPool, 'stickyMs' | 'blockLength' | 'prefix'>): boolean {
+  return (pool.stickyMs ?? 0) > 0 && pool.blockLength === bitsOf(pool.prefix.family);
+}
+
+function namesPath(place: RunPlace, pool: string): string {
+  return `${poolPath(place, pool)}/names`;
+}
+
+/** Replaces the file if its content differs, or removes it. */
+export function writeNames(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  list: NameList | undefined,
+): FileError {
+  const path = namesPath(place, pool);
+  if (list === undefined) return files.unlink(path);
+  let text = `${list.seenAtMs}\n`;
+  for (const { address, key, untilMs, state, node, refusal } of list.lines) {
+    const name = node.replace(/[^!-~]/g, '?').slice(0, 64);
+    text += `${addressName(address)} ${key} ${untilMs} ${state} ${name}${refusal ? ` ${refusal}` : ''}\n`;
+  }
+  const before = files.readText(path, maxNamesBytes);
+  return typeof before !== 'string' && before.text === text
+    ? undefined
+    : files.writeText(path, text);
+}
+
+/** Undefined without the file, which an agent of an earlier version does not write. Reads nothing for other pools. */
+export function readNames(files: Files, place: RunPlace, pool: OpenPool): NameLookup | undefined {
+  if (!followsNames(pool)) return undefined;
+  const read = files.readText(namesPath(place, pool.name), maxNamesBytes);
+  if (typeof read === 'string') return undefined;
+  const { text } = read;
+  const lineAt = (at: number): NameLine | undefined =>
+    at < 0
+      ? undefined
+      : parseLine(text.slice(text.lastIndexOf('\n', at) + 1, text.indexOf('\n', at + 1)));
+  return {
+    seenAtMs: Number.parseInt(text.slice(0, 20), 10) || 0,
+    ofAddress: (address) => lineAt(text.indexOf(`\n${addressName(address)} `)),
+    ofKey(key) {
+      // A key of digits alone may also match a time.
+      for (let at = text.indexOf(` ${key} `); at >= 0; at = text.indexOf(` ${key} `, at + 1)) {
+        const line = lineAt(at);
+        if (line?.key === key) return line;
+      }
+      return undefined;
+    },
+  };
+}
+
+function parseLine(line: string): NameLine | undefined {
+  const [name = '', key = '', until = '', said, node = '', refusal] = line.split(' ');
+  const address = parseAddressName(name);
+  const state = states.find((each) => each === said);
+  const untilMs = Number(until) || 0;
+  return address && state && { address, key, untilMs, state, node, ...(refusal && { refusal }) };
+}

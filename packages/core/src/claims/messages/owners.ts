@@ -1,0 +1,95 @@
+/**
+ * `owners`: which node has which addresses of a pool, as its agent last knew. A hint for messages, nothing
+ * is decided by it: text, a line `<prefix> <node>` each, the agent leaves out what does not fit. The first matching line counts.
+ * A third word says why a requested block has not arrived, and the rest of the line gives details; older plugins ignore them.
+ */
+import { contains, formatPrefix, parsePrefix } from '../../address/index.ts';
+import type { Address, Prefix } from '../../address/types.ts';
+import { poolPath, type RunPlace } from '../layout/paths.ts';
+import type { FileError, Files } from '../types.ts';
+
+/** A node, by name, and a prefix that it has. */
+export interface OwnerHint {
+  readonly prefix: Prefix;
+  readonly name: string;
+  /** Why that node has not granted this block, if a container has just requested an address of it. */
+  readonly obstacle?: Obstacle['kind'];
+  readonly detail?: Obstacle['detail'];
+}
+
+/** Why the block of a requested address is not open on this node. */
+export interface Obstacle {
+  /**
+   * `idle`: the block is unused, but in cooldown. `pending`: the owner is reachable and has not refused. `refused`: the owner has another
+   * reason. `requester`: this node cannot receive a block. `own`: the block is this node's.
+   */
+  readonly kind:
+    | 'in-use'
+    | 'idle'
+    | 'hold-down'
+    | 'unreachable'
+    | 'pending'
+    | 'refused'
+    | 'requester'
+    | 'own';
+  /** Half a sentence, which may come from another member. */
+  readonly detail?: string;
+}
+
+/** At most so many bytes are written and read: some 2,000 prefixes. */
+export const maxOwnersBytes = 65_536;
+
+/** Replaces the hints of a pool. Names are cut and stripped of what would break a line. */
+export function writeOwners(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  owners: Iterable<OwnerHint>,
+): FileError {
+  let text = '';
+  for (const { prefix, name, obstacle, detail } of owners) {
+    const node = name.replace(/[^!-~]/g, '?').slice(0, 64);
+    const words = [
+      formatPrefix(prefix),
+      node,
+      obstacle,
+      detail?.replace(/[^ -~]/g, '?').slice(0, 200),
+    ];
+    const line = `${words.filter((each) => each !== undefined).join(' ')}\n`;
+    if (text.length + line.length > maxOwnersBytes) break;
+    text += line;
+  }
+  return files.writeText(`${poolPath(place, pool)}/owners`, text);
+}
+
+/** The node that has the address, as far as the hints say. */
+export function ownerHint(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  address: Address,
+): string | undefined {
+  const line = ownerLine(files, place, pool, address);
+  return line?.obstacle === 'own' ? undefined : line?.name;
+}
+
+/** One line of the file. `obstacle` and `detail` may be empty. */
+export type OwnerLine = Readonly<Record<'name' | 'obstacle' | 'detail', string>>;
+
+/** The same, with the `Obstacle` if the agent knows it. A later agent may write others. */
+export function ownerLine(
+  files: Files,
+  place: RunPlace,
+  pool: string,
+  address: Address,
+): OwnerLine | undefined {
+  const read = files.readText(`${poolPath(place, pool)}/owners`, maxOwnersBytes);
+  if (typeof read === 'string') return undefined;
+  for (const line of read.text.split('\n')) {
+    const [cidr = '', name = '', obstacle = '', ...detail] = line.split(' ');
+    const prefix = parsePrefix(cidr);
+    if (prefix.ok && contains(prefix.value, address) && /^[!-~]{1,64}$/.test(name))
+      return { name, obstacle, detail: detail.join(' ') };
+  }
+  return undefined;
+}

@@ -1,0 +1,117 @@
+/**
+ * Tickets: one file in `waiting/` for each ADD that waits for a block. The agent counts them to see the demand, and writes a byte to
+ * a ticket to wake its owner. The owner removes its ticket once it has an address, so a woken ADD still counts.
+ *
+ * Tickets are hints. A waiter also wakes by itself, and one that cannot create a ticket polls.
+ */
+import { overlaps } from '../../address/index.ts';
+import type { RunPlace } from '../layout/paths.ts';
+import type { Files } from '../types.ts';
+import { askForBlock, type PoolWish, renewMsOf, renewWishMs, wishName } from './wanted.ts';
+
+/** The directory of the tickets. Only agents that wake waiters create it. */
+export function ticketsPath(place: RunPlace): string {
+  return `${place.boot}/waiting`;
+}
+
+/** What the name of a ticket says. */
+export interface TicketName {
+  readonly name: string;
+  /** The name of its wish in `wanted/`. */
+  readonly wish: string;
+  /** When the ADD began to wait, in wall-clock milliseconds. */
+  readonly sinceMs: number;
+}
+
+const ticketShape = /^([^@]+)@(\d+)-[0-9a-f]+$/;
+
+/** Parses `<wish>@<since>-<id>`. Returns undefined for other names, such as that of a ticket under construction. */
+export function parseTicketName(name: string): TicketName | undefined {
+  const [, wish, since] = ticketShape.exec(name) ?? [];
+  return wish === undefined ? undefined : { name, wish, sinceMs: Number(since) };
+}
+
+/** An open ticket. How to sleep on it depends on the runtime. */
+export interface Ticket {
+  /** Releases the descriptor or watch. The file stays. */
+  close(): void;
+}
+
+/** What a waiter needs of its runtime. */
+interface TicketHost<T extends Ticket> {
+  readonly files: Files;
+  /** A monotonic clock in milliseconds. */
+  nowMs(): number;
+  /** Fresh random hex digits. */
+  randomId(): string;
+  /** Creates and opens a ticket. Returns undefined if that fails. */
+  openTicket?(path: string): T | undefined;
+}
+
+/** How to sleep after asking for a block. */
+interface Asked<T> {
+  /** Undefined: nothing will wake the caller, so it must poll. */
+  readonly ticket: T | undefined;
+  /** Milliseconds until the wish must be repeated. */
+  readonly dueInMs: number;
+}
+
+/** The wishes and the ticket of one ADD. */
+export class Asker<T extends Ticket> {
+  readonly #host: TicketHost<T>;
+  readonly #dueAtMs = new Map<string, number>();
+  #id: string | undefined;
+  #held: { readonly path: string; readonly ticket: T | undefined } | undefined;
+
+  constructor(host: TicketHost<T>) {
+    this.#host = host;
+  }
+
+  /**
+   * Asks for a block if that is due. `sinceMs`: when the wait began, by the wall clock; undefined if the caller will not sleep, and
+   * so needs no ticket.
+   */
+  ask(place: RunPlace, wish: PoolWish, sinceMs?: number): Asked<T> {
+    const { pool, excluded, requested, isFreeOnly } = wish;
+    const host = this.#host;
+    const near = excluded.filter((prefix) => overlaps(prefix, pool.prefix));
+    const asked = { excluded: near, requested, isFreeOnly };
+    const name = wishName(pool.name, asked);
+    // The ticket comes first: the wish makes the agent count tickets.
+    const isNew = sinceMs !== undefined && this.#hold(`${ticketsPath(place)}/${name}@${sinceMs}`);
+    const ticket = this.#held?.ticket;
+    const nowMs = host.nowMs();
+    let dueAtMs = this.#dueAtMs.get(name) ?? nowMs;
+    if (isNew || nowMs >= dueAtMs) {
+      askForBlock(host.files, place, pool.name, asked);
+      // The agent repeats the wishes of tickets by itself.
+      const isRepeated = ticket !== undefined && requested === undefined;
+      dueAtMs = nowMs + (isRepeated ? renewWishMs : renewMsOf(pool));
+      this.#dueAtMs.set(name, dueAtMs);
+    }
+    return { ticket, dueInMs: dueAtMs - nowMs };
+  }
+
+  /** Removes the ticket, if there is one. */
+  end(): void {
+    const held = this.#held;
+    this.#held = undefined;
+    if (held?.ticket === undefined) return;
+    held.ticket.close();
+    this.#host.files.unlink(held.path);
+  }
+
+  /** Returns true if it created a ticket: the first, one for another wish, or one that the agent has removed. */
+  #hold(stem: string): boolean {
+    const host = this.#host;
+    if (host.openTicket === undefined) return false;
+    this.#id ??= host.randomId().slice(0, 12);
+    const path = `${stem}-${this.#id}`;
+    const held = this.#held;
+    if (held?.path === path && (held.ticket === undefined || host.files.lstat(path) !== 'ENOENT'))
+      return false;
+    this.end();
+    this.#held = { path, ticket: host.openTicket(path) };
+    return this.#held.ticket !== undefined;
+  }
+}
