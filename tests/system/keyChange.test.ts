@@ -2,7 +2,7 @@
 import { must } from '@hedgerow/core';
 import { joinCluster } from '@hedgerow/node-agent';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { renewMember } from '../../packages/node-agent/src/agent/operations/renewMember.ts';
+import { renewMember } from '../../packages/node-agent/src/agent/operations/members.ts';
 import { type Cleanup, createCleanup } from '../support/cleanup.ts';
 import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
 import { createHome } from '../support/testNode.ts';

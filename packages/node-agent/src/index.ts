@@ -33,43 +33,42 @@ export type {
   DroppedName,
   GcReport,
   LeakReport,
+  LossReport,
+  LostBlock,
   PodUse,
   ReleaseReport,
 } from './contract/addresses.ts';
 export type { CheckpointReport } from './contract/checkpoints.ts';
-export type {
-  DisputeReport,
-  DisputesReport,
-  NamedMember,
-  RulingPlan,
-} from './contract/disputes.ts';
+export type { ForgetReport, LeaveReport } from './contract/departures.ts';
+export type { DisputeReport, DisputesReport, RulingPlan } from './contract/disputes.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';
 export type {
   AuthoritiesPlan,
   AuthoritiesReport,
   KeyChangeReport,
   MemberReport,
+  NamedMember,
   RevocationPlan,
 } from './contract/members.ts';
 export type { MigratingMember, MigrationReport, MigrationStep } from './contract/migrations.ts';
-export type { BlockUse, NodeAlarm, NodeReport, NodeTold, PoolUse } from './contract/nodes.ts';
 export type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from './contract/pools.ts';
 export type {
+  BlockUse,
   Counts,
   ForeignStatus,
-  ForgetReport,
   GuardianStatus,
   HoldingStatus,
-  LeaveReport,
-  LossReport,
-  LostBlock,
   MapPiece,
   MapReport,
   MapShare,
+  NodeAlarm,
+  NodeReport,
+  NodeTold,
   OfflineStatus,
   PeerStatus,
   PoolMap,
   PoolStatus,
+  PoolUse,
   RecoveryStatus,
   Status,
   StatusAdvice,

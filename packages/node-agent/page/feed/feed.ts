@@ -11,7 +11,7 @@ import {
   type Snapshot,
 } from '../../src/api/map/snapshot.ts';
 import type { JournalEntry } from '../../src/contract/journal.ts';
-import type { UseTold } from '../../src/contract/nodes.ts';
+import type { UseTold } from '../../src/contract/status.ts';
 import type { Told } from '../map/others.ts';
 
 /** What went to another member, and until when that is shown. */

@@ -1,7 +1,7 @@
 /** How other members use their blocks, as they told, in the measures of the map. Pure. */
 import { prefixOf, sizeNumber } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { PoolUse } from '../../src/contract/nodes.ts';
+import type { PoolUse } from '../../src/contract/status.ts';
 import { rectOf } from './hilbert.ts';
 import type { Block, Scene } from './scene.ts';
 

@@ -1,15 +1,10 @@
-export type {
-  Agent,
-  AgentEvents,
-  AgentOptions,
-  AttachmentName,
-  MachineIds,
-  Prepared,
-  Unsafe,
-} from '../contract/agent.ts';
+export type { AttachmentName } from '../contract/addresses.ts';
+export type { Agent, AgentEvents, AgentOptions, MachineIds } from '../contract/agent.ts';
+export type { Unsafe } from '../contract/departures.ts';
 export type { Log } from '../contract/log.ts';
+export type { Prepared } from '../contract/tokens.ts';
 export { createAgent } from './createAgent.ts';
-export { renewMember } from './operations/renewMember.ts';
+export { renewMember } from './operations/members.ts';
 export type { Born } from './setup/born.ts';
 export { foundAside, foundingPath, settleFounding } from './setup/foundAside.ts';
 export {

@@ -6,9 +6,9 @@ import type {
   BlockReport,
   DroppedName,
   GcReport,
+  LossReport,
   ReleaseReport,
 } from '../contract/addresses.ts';
-import type { LossReport } from '../contract/status.ts';
 import { count } from './schemas.ts';
 
 const holder: z.ZodType<AddressHolder> = z.object({

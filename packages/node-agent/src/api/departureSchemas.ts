@@ -1,7 +1,7 @@
 /** The shapes of answers about members that go, for the OpenAPI description. */
 import * as z from 'zod';
-import type { NamedMember } from '../contract/disputes.ts';
-import type { ForgetReport, LeaveReport } from '../contract/status.ts';
+import type { ForgetReport, LeaveReport } from '../contract/departures.ts';
+import type { NamedMember } from '../contract/members.ts';
 import { count, waiting } from './schemas.ts';
 
 /** `GET` and `POST /v1/forget` */

@@ -2,8 +2,8 @@
 import { ok } from '@hedgerow/core';
 import type { GiveUpOrder, Order } from '@hedgerow/core/entries';
 import * as z from 'zod';
-import type { NamedMember } from '../contract/disputes.ts';
-import type { ForgetReport, LeaveReport } from '../contract/status.ts';
+import type { ForgetReport, LeaveReport } from '../contract/departures.ts';
+import type { NamedMember } from '../contract/members.ts';
 import { base64, bytesOf, type Encoded } from './base64.ts';
 import { forgetSchema, leaveSchema, namedMember } from './departureSchemas.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';

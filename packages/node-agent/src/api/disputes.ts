@@ -3,7 +3,8 @@
 import { ok } from '@hedgerow/core';
 import type { RulingBody } from '@hedgerow/core/entries';
 import * as z from 'zod';
-import type { DisputesReport, NamedMember, RulingPlan } from '../contract/disputes.ts';
+import type { DisputesReport, RulingPlan } from '../contract/disputes.ts';
+import type { NamedMember } from '../contract/members.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
 const named: z.ZodType<NamedMember> = z.object({ member: z.string(), name: z.string() });

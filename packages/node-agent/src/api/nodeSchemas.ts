@@ -1,6 +1,6 @@
 /** The shape of what is known of all members. */
 import * as z from 'zod';
-import type { NodeAlarm, NodeReport } from '../contract/nodes.ts';
+import type { NodeAlarm, NodeReport } from '../contract/status.ts';
 import { count } from './schemas.ts';
 
 const block = z.object({

@@ -7,10 +7,10 @@ import type {
   BlockReport,
   DroppedName,
   GcReport,
+  LossReport,
   ReleaseReport,
 } from '../contract/addresses.ts';
-import type { NodeAlarm, NodeReport } from '../contract/nodes.ts';
-import type { LossReport, MapReport, Status } from '../contract/status.ts';
+import type { MapReport, NodeAlarm, NodeReport, Status } from '../contract/status.ts';
 import {
   addressDetailSchema,
   blockSchema,

@@ -7,8 +7,9 @@ import { refusal } from '@hedgerow/core/internal/diagnostics';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
+import type { ForgetReport } from '../contract/departures.ts';
 import type { MemberReport } from '../contract/members.ts';
-import type { ForgetReport, Status } from '../contract/status.ts';
+import type { Status } from '../contract/status.ts';
 import {
   createKey,
   keyToBytes,

@@ -6,8 +6,8 @@ import { type Diagnostic, refusal, waiting } from '@hedgerow/core/internal/diagn
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AgentHandle } from '../api/index.ts';
 import { type ApiServer, startApi } from '../api/server.ts';
-import type { NodeReport } from '../contract/nodes.ts';
-import type { LeaveReport, Status } from '../contract/status.ts';
+import type { LeaveReport } from '../contract/departures.ts';
+import type { NodeReport, Status } from '../contract/status.ts';
 import { envIn, type Ran, runCommand } from './testCli.ts';
 
 let base: string;

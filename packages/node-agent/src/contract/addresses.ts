@@ -1,6 +1,9 @@
-/** What a node tells about single addresses. */
+/** The reports and methods for addresses. */
+
+import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
+import type { AddressWish, Allocation, AllocationRefusal } from './allocator.ts';
 
 /** An address allocated on this node. `hedgerow addr ls --json` prints a list of these. */
 export interface AddressReport {
@@ -124,8 +127,6 @@ export interface DroppedName {
   readonly wasInUse: boolean;
 }
 
-// What is known of the addresses in one block.
-
 /** `GET /v1/block`: the state of a block's addresses on this node. Empty for a block of another node. */
 export interface BlockReport {
   readonly pool: string;
@@ -143,4 +144,74 @@ export interface BlockAddress {
   readonly reason?: string;
   /** The attachment that holds it. */
   readonly holder?: Omit<AddressReport, 'address' | 'pool' | 'block'>;
+}
+
+/** What was lost from the run directory while containers may have been running. */
+export interface LossReport {
+  readonly lost: readonly LostBlock[];
+  /** A description of a running container that has an address in a lost block. */
+  readonly inUse?: string;
+  /** The network namespaces that could not be checked for such containers, and why. */
+  readonly unseen?: string;
+}
+
+/** A block that stays closed until an operator accepts the loss. */
+export interface LostBlock {
+  readonly pool: string;
+  readonly prefix: Cidr;
+  /**
+   * What was lost: the whole block, entries in it, or the block journal that identifies the directory (`notes`). `record`: the
+   * holder of a single address.
+   */
+  readonly lost: 'block' | 'entries' | 'notes' | 'record';
+}
+
+/** The holder of an address: any string without `/`, `:` or spaces, or CNI's network, container and interface. */
+export type AttachmentName =
+  | string
+  | { readonly network: string; readonly container: string; readonly interface: string };
+
+/** The agent's methods that allocate, inspect and release addresses. */
+export interface AddressMethods {
+  /** The allocations on this node, in address order. Blocks the event loop while it reads them; see `listAddresses`. */
+  addresses(): readonly AddressReport[];
+  /** The same list, read without blocking the event loop. An address that is allocated or released meanwhile may or may not appear. */
+  listAddresses(): Promise<readonly AddressReport[]>;
+  /** How many addresses each pod holds, for pods whose names the runtime supplied. */
+  podUse(): Promise<readonly PodUse[]>;
+  /** Everything that this node knows about an address. Refuses a string that is not an address. */
+  showAddress(address: string): Result<AddressDetail>;
+  /** Which addresses of a block cannot be allocated now, and why. Refuses a string that is not a block of a pool. */
+  showBlock(block: string): Result<BlockReport>;
+  /**
+   * Releases an address on this node at an operator's request. Unless `force` is set, refuses while the container's network
+   * namespace exists or its state is unknown.
+   */
+  releaseAddress(address: string, force?: boolean): Result<ReleaseReport>;
+  /**
+   * Stops keeping an address for the name that it follows, on all nodes. The name's next container gets another address. Releases
+   * nothing. Codes: `address`, `not-kept`.
+   */
+  dropName(address: string): Result<DroppedName>;
+  /** Releases leaked addresses now. With `dryRun`, only reports what it would release. */
+  collectGarbage(dryRun?: boolean): Promise<GcReport>;
+  /** Reports what was lost from the run directory while containers may have been running. The affected blocks are closed. */
+  aboutLoss(): Promise<LossReport>;
+  /**
+   * Confirms that no running container has an address in the lost blocks, and reopens them. Refuses with `in-use` while such a
+   * container is visible, and with `blind` while a network namespace cannot be inspected, unless `ignoreBlind`. Returns what was lost.
+   */
+  acceptLoss(ignoreBlind?: boolean): Promise<Result<LossReport>>;
+  /**
+   * Allocates one address from a pool. Repeating the call for an attachment returns the same address. Waits for a new block if no
+   * address is free.
+   *
+   * **Allocations end when this machine reboots**, and other callers may then get their addresses. Do not use them for anything that
+   * outlives the boot, such as a WireGuard peer or a VM on another host.
+   */
+  allocate(
+    wish: AddressWish & { readonly pool: string; readonly attachment: AttachmentName },
+  ): Promise<Result<Allocation, AllocationRefusal>>;
+  /** Releases the attachment's addresses in all pools. Idempotent. */
+  release(held: { readonly attachment: AttachmentName }): Result<void, AllocationRefusal>;
 }

@@ -1,4 +1,7 @@
-import type { NamedMember } from './disputes.ts';
+/** The reports and methods for checkpoints. */
+
+import type { Result } from '@hedgerow/core';
+import type { NamedMember } from './members.ts';
 
 /** The checkpoint that a node's replicated set starts from. */
 export interface CheckpointReport {
@@ -20,4 +23,13 @@ export interface CheckpointReport {
     readonly id: string;
     readonly members: readonly NamedMember[];
   };
+}
+
+/** The agent's methods that confirm checkpoints. */
+export interface CheckpointMethods {
+  /**
+   * Takes a checkpoint that other members offer and this node cannot confirm, within 5 s. Read the id on a member that you trust.
+   * Codes: `bad-option`, `not-offered`, `not-taken`.
+   */
+  takeCheckpoint(id: string): Promise<Result<CheckpointReport>>;
 }

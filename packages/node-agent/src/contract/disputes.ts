@@ -1,14 +1,10 @@
-/** What commands about disputes tell. */
+/** The reports and methods for disputes. */
+
+import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { RulingBody } from '@hedgerow/core/entries';
-
-/** A member with its display name. */
-export interface NamedMember {
-  readonly member: MemberId;
-  /** '' if the member never announced a name. */
-  readonly name: string;
-}
+import type { NamedMember } from './members.ts';
 
 /** Addresses that a member granted more than once. */
 export interface DisputeReport {
@@ -40,4 +36,16 @@ export interface RulingPlan {
   readonly disputes: number;
   /** Members that must first sign that they hold nothing in the disputed space. They sign as soon as that is true. */
   readonly waitsFor: readonly NamedMember[];
+}
+
+/** The agent's methods that list and resolve disputes. */
+export interface DisputeMethods {
+  /** Addresses that a member granted more than once. */
+  disputes(): DisputesReport;
+  /**
+   * Prepares what the authority `writer` signs to resolve all disputes. The members in `against` yield addresses that others also
+   * hold. Codes: `not-authority`, `no-dispute`, `nobody-has`, `undecided` if `against` must name a member, and those of
+   * `aboutForget`.
+   */
+  planRuling(against: readonly string[], writer: MemberId): Result<RulingPlan>;
 }

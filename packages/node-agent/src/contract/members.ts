@@ -1,5 +1,6 @@
-/** What commands about tokens and members tell. */
+/** The reports and methods for members. */
 
+import type { Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type {
   AdmissionBody,
@@ -68,4 +69,33 @@ export interface KeyChangeReport {
   readonly keys: number;
   /** Members that have not yet confirmed these keys. */
   readonly lacking: readonly { readonly member: MemberId; readonly name: string }[];
+}
+
+/** A member with its display name. */
+export interface NamedMember {
+  readonly member: MemberId;
+  /** '' if the member never announced a name. */
+  readonly name: string;
+}
+
+/** The agent's methods that manage members, authorities and the pre-shared key. */
+export interface MemberMethods {
+  /** All members, including those that never started. */
+  members(): readonly MemberReport[];
+  /** Prepares what an authority must sign to revoke a member. Codes: `revoked`, and those of `aboutForget`. */
+  planRevocation(member: string): Result<RevocationPlan>;
+  /** The current authorities, which control membership. */
+  authorities(): AuthoritiesReport;
+  /**
+   * Prepares the vote that the authority `voter` signs to make `keys` the new authorities. Codes: `authorities`, `not-authority`,
+   * `same`, and `last-word` if members, pool changes or dispute resolutions depend only on outgoing authorities.
+   */
+  planAuthorities(keys: readonly string[], voter: MemberId): Result<AuthoritiesPlan>;
+  /**
+   * Rotates the pre-shared key and distributes the new one. Members accept both keys until a call with `isEnd` retires the old one.
+   * Codes: `not-allowed`, `key-change`, and `lacking` if that would lock members out and `isForced` is not set.
+   */
+  changeKey(isEnd?: boolean, isForced?: boolean): Result<KeyChangeReport>;
+  /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`, `too-old`, `version-unknown`. */
+  publishMembership(entries: readonly Uint8Array[]): Result<void>;
 }

@@ -1,4 +1,6 @@
 /** Migrations of pools from other allocators, as JSON on the command line and the local API. Fields are only ever added. */
+
+import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 
@@ -80,4 +82,15 @@ export interface MigratingMember {
   readonly held: readonly string[];
   /** Those of `held` that the member's host has, such as the gateway on a bridge. Absent if there are none. */
   readonly heldByHost?: readonly string[];
+}
+
+/** The agent's methods that migrate pools from other allocators. */
+export interface MigrationMethods {
+  /** For each pool that has had a migration from another allocator, the latest one. */
+  migrations(): readonly MigrationReport[];
+  /**
+   * Takes one step in the migration of a pool, within 10 s. Codes: `bad-option`, `unknown-pool`, `not-ready`, `not-operator`,
+   * `too-old`, `unconfirmed`, `not-migrating`, `not-imported`, `used-elsewhere`, `too-many`.
+   */
+  migrate(step: MigrationStep): Promise<Result<MigrationReport>>;
 }

@@ -1,4 +1,6 @@
-/** What commands about pools tell. */
+/** The reports and methods for pools. */
+
+import type { Result } from '@hedgerow/core';
 import type { Cidr } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AdditionBody, PropertiesBody } from '@hedgerow/core/entries';
@@ -78,4 +80,26 @@ export interface PoolPlan {
   readonly before: PoolReport;
   readonly after: PoolReport;
   readonly warnings: readonly string[];
+}
+
+/** The agent's methods that list pools and plan changes to them. */
+export interface PoolMethods {
+  /** The current properties of all pools. */
+  pools(): readonly PoolReport[];
+  /**
+   * Prepares what the authority `writer` signs to change a pool. A change looks like `gateway=192.0.2.254`. Codes: `unknown-pool`,
+   * `bad-pool`, `not-authority`, `same`, `ownerless` for addresses that no node could allocate, and `too-old` or `version-unknown`
+   * for a setting that the agent of some member may not know.
+   */
+  planPool(name: string, changes: readonly string[], writer: MemberId): Result<PoolPlan>;
+  /**
+   * Prepares what the authority `writer` signs to add a pool, given in the syntax of `init`, and reports what the addition then
+   * waits for. Codes: `bad-pool`, `pools-overlap`, `not-authority`, `too-old`, `version-unknown`, and `same` once the pool exists.
+   */
+  planAddition(pool: string, writer: MemberId): Result<AdditionPlan>;
+  /**
+   * Prepares what the authority `writer` signs to widen a pool to `prefix`, which must contain it. Codes: `unknown-pool`, and those
+   * of `planAddition`, with `same` once the pool has that prefix.
+   */
+  planGrowth(name: string, prefix: string, writer: MemberId): Result<GrowthPlan>;
 }

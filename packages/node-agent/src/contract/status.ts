@@ -3,10 +3,12 @@
  * local API. Fields are only ever added.
  */
 import type { Cidr } from '@hedgerow/core/address';
+import type { AddNote } from '@hedgerow/core/claims';
 import type { Alarm, Phase, Waiting } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { Use } from '@hedgerow/core/estate';
 import type { CheckpointReport } from './checkpoints.ts';
+import type { JournalEntry } from './journal.ts';
 import type { MigrationReport } from './migrations.ts';
 
 /** `GET /v1/status`. `hedgerow status --json` adds `nodes`. */
@@ -213,66 +215,6 @@ export interface MapShare {
   readonly share: number;
 }
 
-/** `hedgerow forget`: what a member owns, and what happens to it. */
-export interface ForgetReport {
-  readonly member: MemberId;
-  readonly name: string;
-  /** It left, or was forgotten before. */
-  readonly isGone: boolean;
-  /** It is running and connected to this node, so it cannot be forgotten now. */
-  readonly isConnected: boolean;
-  /** The time since the last contact, or null if there was none since this agent started. */
-  readonly lastHeardMs: number | null;
-  /** The time since this revoked member last tried to connect to this node, which shows that it is running. */
-  readonly triedMs?: number;
-  /** Why it is not connected, if an agent answers at its address. */
-  readonly answers?: string;
-  /** It was revoked. Members no longer accept its messages, so they cannot tell whether it is running. */
-  readonly isRevoked?: boolean;
-  /** What it owns according to this node. `size` is the number of addresses, capped at 2^53 - 1. */
-  readonly owned: readonly {
-    readonly pool: string;
-    readonly prefix: Cidr;
-    readonly size: number;
-  }[];
-  /** The hold-down that the heir applies to its blocks. */
-  readonly restMs: number;
-  readonly state: 'none' | 'running' | 'done' | 'refused';
-  /** The outcome or, while the operation runs, what it is waiting for. */
-  readonly message?: string;
-  /** The member that now owns its space. */
-  readonly heir?: { readonly member: MemberId; readonly name: string };
-}
-
-/** `hedgerow leave`: the progress of this node. */
-export interface LeaveReport {
-  /** `quarantined`: quarantine interrupted the leave. */
-  readonly state: 'no' | 'leaving' | 'left' | 'quarantined';
-  readonly waiting: Status['waiting'];
-  /** Why the leave stopped, and what still runs on the node. */
-  readonly message?: string;
-}
-
-/** What was lost from the run directory while containers may have been running. */
-export interface LossReport {
-  readonly lost: readonly LostBlock[];
-  /** A description of a running container that has an address in a lost block. */
-  readonly inUse?: string;
-  /** The network namespaces that could not be checked for such containers, and why. */
-  readonly unseen?: string;
-}
-
-/** A block that stays closed until an operator accepts the loss. */
-export interface LostBlock {
-  readonly pool: string;
-  readonly prefix: Cidr;
-  /**
-   * What was lost: the whole block, entries in it, or the block journal that identifies the directory (`notes`). `record`: the
-   * holder of a single address.
-   */
-  readonly lost: 'block' | 'entries' | 'notes' | 'record';
-}
-
 /** A node's activity counters since its agent started. */
 export interface Counts {
   /** Writes to this node's register. */
@@ -283,12 +225,95 @@ export interface Counts {
   readonly bytes: { readonly sent: number; readonly received: number };
 }
 
-// Separates the two kinds of warning in a status.
-
 /** The warnings that are about this host, without those about membership. */
 export function hostWarningsOf({
   warnings = [],
   membershipWarnings = [],
 }: Status): readonly string[] {
   return warnings.filter((warning) => !membershipWarnings.includes(warning));
+}
+
+/** A member as this node sees it. */
+export interface NodeReport {
+  readonly member: MemberId;
+  readonly name: string;
+  /** Failure domain, or ''. */
+  readonly zone: string;
+  /**
+   * - `here`: this node.
+   * - `connected`: reachable.
+   * - `silent`: not connected to this node.
+   * - `gone`: it left or was forgotten, but still runs or owns space.
+   * - `apart`: not connected, because it is not one of this node's direct peers.
+   */
+  readonly state: 'here' | 'connected' | 'silent' | 'gone' | 'apart';
+  /** The multiaddrs that it advertises. */
+  readonly dial: readonly string[];
+  /** How many addresses it owns in each pool, according to this node. Capped at 2^53 - 1. */
+  readonly owned: readonly { readonly pool: string; readonly addresses: number }[];
+  /** The status that it just reported. Absent if it did not reply. */
+  readonly told?: NodeTold;
+}
+
+/** The status that a member reports about itself. */
+export interface NodeTold {
+  readonly version: string;
+  /** The uptime of its agent. */
+  readonly upMs: number;
+  /** How far its clock is ahead of this node's; negative if it is behind. The error is at most half the round-trip time. */
+  readonly clockAheadMs: number;
+  readonly pools: readonly PoolUse[];
+}
+
+/** How a member uses its part of a pool. */
+export interface PoolUse {
+  readonly pool: string;
+  /** The number of allocated addresses. */
+  readonly used: number;
+  /** The number of free addresses in open blocks, which can be allocated immediately. */
+  readonly free: number;
+  /** Its holdings in the pool. Another member reports at most 1,024 across all pools, and omits reserve first. */
+  readonly blocks: readonly BlockUse[];
+}
+
+/** One block, or a prefix in reserve or in hold-down. */
+export interface BlockUse extends Pick<HoldingStatus, 'prefix' | 'use' | 'closed' | 'used'> {
+  /** The number of addresses that can be allocated, now or once it is open. Capped at 2^53 - 1. */
+  readonly usable: number;
+}
+
+/** What a member said of its blocks, for the live map. */
+export interface UseTold {
+  readonly member: MemberId;
+  /** It said so this long ago. */
+  readonly ageMs: number;
+  /** None where it gives no answer any more. */
+  readonly pools: readonly PoolUse[];
+}
+
+/** An alarm as its node reports it to other members. A node of a later version may report codes that this one does not know. */
+export interface NodeAlarm {
+  readonly code: string;
+  readonly message: string;
+}
+
+/** The agent's methods that report on this node and the cluster. */
+export interface StatusMethods {
+  status(): Status;
+  /** Lists all members. Asks the connected ones for their status, and waits at most 1 s. */
+  nodes(): Promise<readonly NodeReport[]>;
+  /** Asks one other member for its status. Resolves to undefined if it does not reply. */
+  askNode(member: MemberId): Promise<NodeTold | undefined>;
+  /** A member's alarms, at most 24. Undefined if it is unknown, does not answer within seconds, or is of a release that does not report them. */
+  askAlarms(member: MemberId): Promise<readonly NodeAlarm[] | undefined>;
+  map(pool?: string): MapReport;
+  /** Events since the agent started, oldest first: the last 1,000, or those after entry number `after`. */
+  journal(after?: number): readonly JournalEntry[];
+  /** Activity counters since the agent started. */
+  counts(): Counts;
+  /**
+   * Returns the plugin ADDs on this node since the previous call. The first call starts the recording, which lasts until the agent
+   * stops.
+   */
+  takeAdds(): readonly AddNote[];
 }

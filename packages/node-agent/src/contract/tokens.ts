@@ -1,3 +1,6 @@
+/** The reports and methods for tokens. */
+
+import type { Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
 
@@ -28,4 +31,25 @@ export interface TokenReport {
   readonly joined: readonly { readonly member: MemberId; readonly name: string }[];
   /** The sponsors that admitted a member with it. */
   readonly acceptedBy: readonly MemberId[];
+}
+
+/** An invitation signed by an authority, and the seed of its bearer key, if it has one. */
+export interface Prepared {
+  readonly signed: Uint8Array;
+  readonly bearer?: Uint8Array;
+}
+
+/** The agent's methods that manage join tokens. */
+export interface TokenMethods {
+  /** @deprecated Pass `{ ttlMs }`. */
+  createToken(ttlMs: number | undefined): Result<string>;
+  /**
+   * Creates a token for `joinCluster` and `hedgerow join`. `prepared` is an invitation signed by an authority instead of this node.
+   * Codes: `not-allowed`, `no-address`.
+   */
+  createToken(wish?: TokenWish, prepared?: Prepared): Result<string>;
+  /** The join tokens that were created or used on this node. */
+  tokens(): Result<readonly TokenReport[]>;
+  /** Makes this node reject a token, given its id or a prefix of the id. Other sponsors still accept it. Code: `unknown-token`. */
+  revokeToken(id: string): Result<TokenReport>;
 }

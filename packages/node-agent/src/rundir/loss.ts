@@ -26,7 +26,7 @@ import {
   parseBlockName,
   unmarkedBlocks,
 } from '@hedgerow/core/claims';
-import type { LossReport, LostBlock } from '../contract/status.ts';
+import type { LossReport, LostBlock } from '../contract/addresses.ts';
 import type { AddressesSeen, Namespaces } from '../host/leaks/index.ts';
 import { type BlockContext, type BlockRef, lossOf } from './blocks.ts';
 

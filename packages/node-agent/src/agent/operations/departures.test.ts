@@ -3,17 +3,9 @@ import { must, ok } from '@hedgerow/core';
 import { createNode, type Input } from '@hedgerow/core/cluster';
 import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it } from 'vitest';
+import { checkNotLeft, onLeft } from '../runtime/memberEnd.ts';
 import { nothingYet, type Parts } from '../runtime/parts.ts';
-import {
-  aboutForget,
-  checkNotLeft,
-  forget,
-  leave,
-  leaveReport,
-  onForgotten,
-  onLeft,
-  resumeLeave,
-} from './departures.ts';
+import { aboutForget, forget, leave, leaveReport, onForgotten, resumeLeave } from './departures.ts';
 
 const revoked: string[] = [];
 const member = 'Kself';

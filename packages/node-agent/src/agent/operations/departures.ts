@@ -1,88 +1,62 @@
-/** How members go: `forget` for one that is off for good, `leave` for this node itself. */
+/** The operations that remove members. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Alarm, alarmsOf, stillUsed, waitingOf } from '@hedgerow/core/cluster';
+import { alarmsOf, waitingOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { isOrdered, type Order } from '@hedgerow/core/entries';
+import {
+  type GiveUpOrder,
+  isGiveUpOrdered,
+  isLeaveOrdered,
+  isOrdered,
+  type Order,
+  signLeaveOrder,
+} from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
-import type { Unsafe } from '../../contract/agent.ts';
-import type { ForgetReport, LeaveReport } from '../../contract/status.ts';
-import type { State } from '../../store/index.ts';
+import type {
+  DepartureMethods,
+  ForgetReport,
+  LeaveReport,
+  Unsafe,
+} from '../../contract/departures.ts';
+import type { NamedMember } from '../../contract/members.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
 import { answeringMembers } from '../status/dials.ts';
 import { reportedSize } from '../status/mapReport.ts';
 import { statusOf, withNames } from '../status/reports.ts';
 import { silentFor } from '../status/silence.ts';
 import { findMember } from './findMember.ts';
-import { giveUp, notOrdered } from './giveUp.ts';
+import type { Binding } from './guard.ts';
 
-/** Note of a node that has left: its state is spent. */
-const leftNote = 'left';
-/** Note of a node whose member ended by the word of others. */
-const endNote = 'ended';
+const ordersNeeded =
+  'forget: `unsafe` needs `orders`, because only an authority may force-forget a member. Nothing was changed. Sign an order for each lost member with `signGiveUp` of @hedgerow/core/entries.';
+
+/** Binds this area's operations to an agent. */
+export function departureMethods({ parts, guard }: Binding): DepartureMethods {
+  const guardedForget = guard(forget, {
+    member: 'a text',
+    now: 'true or false?',
+    unsafe: 'an object?',
+    order: 'an object?',
+  });
+  return {
+    aboutForget: guard(aboutForget, { member: 'a text' }),
+    // Release 623671a took `unsafe.others`.
+    forget: (member, now = false, unsafe, order) =>
+      unsafe instanceof Object && !Array.isArray(unsafe.orders)
+        ? refuse('input', ordersNeeded)
+        : guardedForget(member, now, unsafe, order),
+    leave: guard(leave, {}),
+    orderLeave: guard(orderLeave, { member: 'a text', order: 'an object?' }),
+    leaving: () => leaveReport(parts),
+  };
+}
+
 /** Note of a node that was told to leave: a start goes on with it. */
 const leavingNote = 'leaving';
-
-const leftText = refusal('left', 'start', {}).error.message;
-
-/** What a stopping agent leaves to say for whoever asks later, if its member ended; see `checkNotLeft`. */
-export function lastWords({ departures }: Pick<Parts, 'departures'>): string | undefined {
-  return departures.own === 'left' ? leftText : undefined;
-}
-
-/**
- * Refuses a state whose member has left: nothing is left to run. What lies in the run directory all the same is closed,
- * and plugins are told why. Code: `left`.
- */
-export function checkNotLeft(parts: Pick<Parts, 'state' | 'runDirectory' | 'pools'>): Result<void> {
-  const { state, runDirectory } = parts;
-  const left = state.store.note(leftNote);
-  if (!left.ok) return left;
-  if (left.value === undefined) return ok(undefined);
-  const found = runDirectory.found();
-  if (!found.ok) return found;
-  const blocks = found.value;
-  for (const block of blocks) runDirectory.close(block);
-  const live = stillUsed(blocks, true);
-  const message = live === '' ? leftText : `${leftText} ${live}.`;
-  const pools = Object.fromEntries(parts.pools.map(({ name }) => [name, { reason: message }]));
-  const confirmed = runDirectory.problems().length === 0;
-  runDirectory.setReadiness({ ready: false, confirmed, reasons: [message], pools });
-  return refuse('left', message);
-}
-
-/** How a member came to its end. */
-export type MemberEnd = 'left' | 'forgotten' | 'revoked';
-
-/** Notes what is true for ever, for whoever looks into the state directory while no agent runs. */
-export function noteEnd({ state, log }: Parts, { code }: Alarm): void {
-  if (code !== 'forgotten' && code !== 'revoked') return;
-  const noted = state.store.putNotes({ [endNote]: code });
-  if (!noted.ok)
-    log.warn({ problem: noted.error.message }, `cannot record that this node is ${code}`);
-}
-
-/** How the member of this state ended, as far as its agent knew; undefined for one that lives. */
-export function endOf({ store }: Pick<State, 'store'>): Result<MemberEnd | undefined> {
-  const ended = store.note(endNote);
-  if (!ended.ok) return ended;
-  if (ended.value === 'revoked' || ended.value === 'forgotten') return ok(ended.value);
-  const left = store.note(leftNote);
-  return left.ok ? ok(left.value === undefined ? undefined : 'left') : left;
-}
 
 /** A `forget` ended. */
 export function onForgotten({ departures, events }: Parts, event: Forgotten): void {
   departures.forgets.set(event.member, event);
   events.emit('forgotten', event);
-}
-
-/** This node has left. */
-export function onLeft({ departures, events, state, log, routes }: Parts): void {
-  const noted = state.store.putNotes({ [leftNote]: 'yes' });
-  if (!noted.ok) log.warn({ problem: noted.error.message }, 'cannot record that this node left');
-  departures.own = 'left';
-  void routes?.remove();
-  events.emit('left');
 }
 
 /** See `Agent.aboutForget`. */
@@ -119,7 +93,7 @@ export function forget(
 }
 
 /** By whom an operator's word may be given, as this node knows it. */
-export function trustOf({ env }: Parts): Parameters<typeof isOrdered>[1] {
+function trustOf({ env }: Parts): Parameters<typeof isOrdered>[1] {
   return { admissions: env.replica.admissions, verify: env.verify };
 }
 
@@ -226,4 +200,84 @@ export function leaveReport(parts: Parts): LeaveReport {
     return { state: 'quarantined', waiting: [], message: whyNotLeaving(parts) };
   const waiting = statusOf(parts).waiting.filter(({ code }) => holdsUp.has(code));
   return { state: own, waiting };
+}
+
+/**
+ * Has the reducer begin, with `member` and all that were lost together with it. Codes: `not-authority`, and those of
+ * `findMember`.
+ */
+function giveUp(parts: Parts, member: MemberId, now: boolean, { orders }: Unsafe): Result<void> {
+  const own = orders.find((order) => order.member === member);
+  if (own === undefined) return notOrdered(orders[0]?.by);
+  for (const order of orders) {
+    const found = findMember(parts, order.member);
+    if (!found.ok) return found;
+    if (found.value !== order.member || !isForUs(parts, order)) return notOrdered(order.by);
+  }
+  for (const each of orders) parts.departures.forgets.set(each.member, undefined);
+  const others = orders.filter((order) => order !== own);
+  parts.shell.dispatch({ type: 'giveUp', orders: [own, ...others], now });
+  return ok(undefined);
+}
+
+/** Views believe whoever ever was an authority; a new order must come from one of now. */
+function isForUs({ env, state }: Parts, order: GiveUpOrder): boolean {
+  const authorities = new Set(env.replica.admissions.authorities.current);
+  const trust = { authorities, verify: env.verify };
+  const { network } = state.store.identity;
+  return order.heir === state.key.member && isGiveUpOrdered(network, trust, order);
+}
+
+/** Refuses the order of a key that may not give it, as `not-authority`. */
+function notOrdered(by: string = 'that signed'): ReturnType<typeof refuse<'not-authority'>> {
+  return refuse(
+    'not-authority',
+    `The key ${by} is not an authority of this cluster, or signed a different order. Specify the ` +
+      'correct file with `authorityKey`. Nothing was changed.',
+  );
+}
+
+/** A leave order travels as its signature, followed by the id of its signer. Any member may forward it. */
+const signatureBytes = 64;
+
+/** See `Agent.orderLeave`. */
+async function orderLeave(parts: Parts, text: string, said?: Order): Promise<Result<NamedMember>> {
+  const found = findMember(parts, text);
+  if (!found.ok) return found;
+  const { env, state, transport } = parts;
+  const member = found.value;
+  const { network } = state.store.identity;
+  const order = said ?? signLeaveOrder(network, env.signer, member);
+  if (!isLeaveOrdered(network, trustOf(parts), member, order)) {
+    if (said !== undefined) return notOrdered(said.by);
+    return refuse(
+      'not-authority',
+      'Only an operator or an authority may order another node to leave: run this on an operator node, or specify an authority key with `authorityKey`. Nothing was changed.',
+    );
+  }
+  const name = env.replica.members.get(member)?.name ?? '';
+  const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);
+  if (await transport.orderLeave(member, bytes)) return ok({ member, name });
+  return refuse(
+    'not-connected',
+    `Cannot send the leave order: ${name || member} is not connected to this node, or its version does not support remote leave. Nothing was changed. Retry in a few seconds, or run "hedgerow leave" on that node. If it is permanently off, use "hedgerow forget".`,
+  );
+}
+
+/** Somebody passed on the order that this node leaves. What nobody may order, or was signed for another node, does nothing. */
+export function obeyLeave(parts: Parts, bytes: Uint8Array): void {
+  const { state, log } = parts;
+  const signature = bytes.subarray(0, signatureBytes);
+  const order = { by: Buffer.from(bytes.subarray(signatureBytes)).toString(), signature };
+  const { network } = state.store.identity;
+  if (!isLeaveOrdered(network, trustOf(parts), state.key.member, order)) {
+    return log.warn({ by: order.by }, 'ignored a leave order from an unauthorized sender');
+  }
+  const begun = leave(parts);
+  if (begun.ok) log.info({ by: order.by }, 'this node was ordered to leave');
+  else
+    log.warn(
+      { by: order.by },
+      `this node was ordered to leave, but cannot: ${begun.error.message}`,
+    );
 }

@@ -1,24 +1,34 @@
-/** Addresses that somebody gave away more than once, and how an authority ends that. */
+/** The operations that list and resolve disputes. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Contender, Dispute } from '@hedgerow/core/ownership';
 import { settlementOf } from '@hedgerow/core/replica';
 import type {
+  DisputeMethods,
   DisputeReport,
   DisputesReport,
-  NamedMember,
   RulingPlan,
 } from '../../contract/disputes.ts';
+import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { checkAuthority } from './authorities.ts';
 import { findMember } from './findMember.ts';
+import type { Binding } from './guard.ts';
+import { checkAuthority } from './members.ts';
+
+/** Binds this area's operations to an agent. */
+export function disputeMethods({ parts, guard }: Binding): DisputeMethods {
+  return {
+    disputes: () => listDisputes(parts),
+    planRuling: guard(planRuling, { against: 'a list of texts', writer: 'a text' }),
+  };
+}
 
 /** A member that lies can sign any number. */
 const maxReported = 1000;
 
 /** See `Agent.disputes`. */
-export function listDisputes(parts: Parts): DisputesReport {
+function listDisputes(parts: Parts): DisputesReport {
   const { view, rulings } = parts.env.replica;
   const disputes = view.disputes();
   const waitsFor = rulings.waiting.flatMap(({ missing }) => missing);
@@ -67,13 +77,13 @@ function namesOf(parts: Parts, members: readonly MemberId[]): readonly NamedMemb
 }
 
 /** See `Agent.planRuling`. */
-export function planRuling(
+function planRuling(
   parts: Parts,
   yielding: readonly string[],
   writer: MemberId,
 ): Result<RulingPlan> {
   const { env, shell, state } = parts;
-  const allowed = checkAuthority(env.replica.admissions.authorities.current, writer);
+  const allowed = checkAuthority(env, writer);
   if (!allowed.ok) return allowed;
   const against = new Set<MemberId>();
   for (const text of yielding) {

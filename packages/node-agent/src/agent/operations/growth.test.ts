@@ -1,7 +1,7 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
-import { smallBlockWarnings } from './growth.ts';
+import { smallBlockWarnings } from './pools.ts';
 
 test.each([
   [

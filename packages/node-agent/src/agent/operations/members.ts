@@ -1,20 +1,43 @@
-/** Who is a member and by whose word, and how an authority takes one out. */
+/** The operations that manage members, authorities and the pre-shared key. */
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { ClusterEntry } from '@hedgerow/core/entries';
+import { type ClusterEntry, maxAuthorities } from '@hedgerow/core/entries';
 import type { GuardianSet } from '@hedgerow/core/estate';
 import { levelOfEntry } from '@hedgerow/core/internal/levels';
 import { quorumOf } from '@hedgerow/core/register';
-import type { MemberReport, RevocationPlan } from '../../contract/members.ts';
-import { verify } from '../../identity/keys/index.ts';
-import { readClusterEntry } from '../../identity/token/index.ts';
+import type {
+  AuthoritiesPlan,
+  AuthoritiesReport,
+  KeyChangeReport,
+  MemberMethods,
+  MemberReport,
+  RevocationPlan,
+} from '../../contract/members.ts';
+import { isMemberId, verify } from '../../identity/keys/index.ts';
+import { decodeToken, readClusterEntry } from '../../identity/token/index.ts';
+import { openState } from '../../store/index.ts';
 import { checkLevel } from '../admission/levels.ts';
+import { renewKey } from '../admission/preSharedKeys.ts';
+import { calledEachSecond } from '../admission/rollCall.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { checkAuthority } from './authorities.ts';
 import { findMember } from './findMember.ts';
+import type { Binding } from './guard.ts';
+
+/** Binds this area's operations to an agent. */
+export function memberMethods({ parts, guard }: Binding): MemberMethods {
+  return {
+    members: () => listMembers(parts),
+    authorities: () => listAuthorities(parts),
+    planRevocation: guard(planRevocation, { member: 'a text' }),
+    planAuthorities: guard(planAuthorities, { keys: 'a list of texts', voter: 'a text' }),
+    changeKey: guard(changeKey, { isEnd: 'true or false?', isForced: 'true or false?' }),
+    publishMembership: guard(publishMembership, { entries: 'a list' }),
+  };
+}
 
 /** See `Agent.members`. */
-export function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
+function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
   const { admissions, members, registers } = env.replica;
   const nameOf = (by: MemberId): string =>
     admissions.authorities.current.includes(by) ? 'an authority' : (members.get(by)?.name ?? '');
@@ -42,7 +65,7 @@ function guardiansIn(set: GuardianSet): NonNullable<MemberReport['guardians']> {
 }
 
 /** See `Agent.planRevocation`. */
-export function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
+function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
   const found = findMember(parts, text);
   if (!found.ok) return found;
   const member = found.value;
@@ -87,7 +110,7 @@ export function whyUnheard({ env, state }: Parts): string | undefined {
 }
 
 /** See `Agent.publishMembership`. */
-export function publishMembership(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
+function publishMembership(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
   const unheard = whyUnheard(parts);
   if (unheard !== undefined) return refuse('revoked', unheard);
   const published = publish(parts, encoded);
@@ -100,7 +123,6 @@ export function publishMembership(parts: Parts, encoded: readonly Uint8Array[]):
 }
 
 function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
-  const { admissions } = parts.env.replica;
   const { network } = parts.state.store.identity;
   const entries: ClusterEntry[] = [];
   for (const bytes of encoded) {
@@ -111,7 +133,7 @@ function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
         'This is not a valid signed entry about members, pools or disputes of this cluster. Nothing was changed.',
       );
     }
-    const allowed = checkAuthority(admissions.authorities.current, entry.writer);
+    const allowed = checkAuthority(parts.env, entry.writer);
     if (!allowed.ok) return allowed;
     const readable = checkLevel(parts, levelOfEntry(entry), 'This change');
     if (!readable.ok) return readable;
@@ -119,4 +141,188 @@ function publish(parts: Parts, encoded: readonly Uint8Array[]): Result<void> {
   }
   parts.shell.dispatch({ type: 'membership', entries });
   return ok(undefined);
+}
+
+/** Refuses a key that is not a current authority. Code: `not-authority`. */
+export function checkAuthority(env: Parts['env'], writer: MemberId): Result<void> {
+  const { current } = env.replica.admissions.authorities;
+  if (current.includes(writer)) return ok(undefined);
+  return refuse(
+    'not-authority',
+    `The key ${writer} is not an authority of this cluster (expected ${current.join(' or ')}). Specify the correct file with ` +
+      '`authorityKey`. Nothing was changed.',
+  );
+}
+
+/** See `Agent.authorities`. */
+function listAuthorities({ env }: Parts): AuthoritiesReport {
+  const { admissions } = env.replica;
+  const { current, sequence } = admissions.authorities;
+  return {
+    sequence,
+    authorities: current.map((key) => ({
+      key,
+      admitted: admissions.signedBy(key).filter(({ type }) => type === 'admission').length,
+    })),
+  };
+}
+
+/** See `Agent.planAuthorities`. */
+function planAuthorities(
+  { env, state }: Parts,
+  keys: readonly string[],
+  voter: MemberId,
+): Result<AuthoritiesPlan> {
+  const { admissions, pools, rulings } = env.replica;
+  const { current, sequence } = admissions.authorities;
+  const authorities = [...new Set(keys)].sort();
+  const foreign = authorities.find((key) => !isMemberId(key));
+  if (foreign !== undefined || authorities.length === 0 || authorities.length > maxAuthorities) {
+    return refuse(
+      'authorities',
+      `Specify 1 to ${maxAuthorities} keys as printed by "hedgerow authority create"${foreign === undefined ? '' : `, not "${foreign}"`}. Nothing was changed.`,
+    );
+  }
+  const allowed = checkAuthority(env, voter);
+  if (!allowed.ok) return allowed;
+  if (authorities.join() === [...current].sort().join()) {
+    return refuse('same', 'These are already the authorities. Nothing was changed.');
+  }
+  // What an authority said ends with it, so one that stays says it too, in a word that comes later.
+  const ending = current.filter((key) => !authorities.includes(key));
+  const said = ending.flatMap((key) => admissions.signedBy(key));
+  const ofPools = ending.flatMap((key) => pools.saidBy(key));
+  const ruled = ending.flatMap((key) => rulings.saidBy(key));
+  const staying = current.filter((key) => authorities.includes(key));
+  if (said.length + ofPools.length + ruled.length > 0 && !authorities.includes(voter)) {
+    return refuse(
+      'last-word',
+      `Some admissions, pool changes or dispute resolutions are signed only by ${ending.join(' and ')}, and would become invalid without it. ` +
+        (staying.length > 0
+          ? `Let ${staying.join(' or ')} vote first: its vote keeps them valid. `
+          : 'First add the new authorities beside the old ones, then let a new one vote for the final list. ') +
+        'Nothing was changed.',
+    );
+  }
+  const { network } = state.store.identity;
+  return ok({
+    vote: { network, sequence: sequence + 1, authorities },
+    voted: admissions.authorities.votersFor(authorities),
+    needed: Math.floor(current.length / 2) + 1,
+    admissions: said.flatMap(({ type, body }) =>
+      type === 'admission' ? [{ ...body, sequence: body.sequence + 1 }] : [],
+    ),
+    revocations: said.flatMap(({ type, body }) =>
+      type === 'revocation' ? [{ ...body, sequence: body.sequence + 1 }] : [],
+    ),
+    properties: ofPools.map((body) => ({ ...body, sequence: body.sequence + 1 })),
+    // Whoever gave way signed these very rulings.
+    rulings: ruled,
+  });
+}
+
+/** See `Agent.changeKey`. */
+export function changeKey(parts: Parts, isEnd = false, isForced = false): Result<KeyChangeReport> {
+  const { preSharedKeys, transport } = parts;
+  const { lacking } = keyReport(parts);
+  const canEnd = preSharedKeys.keys.length > 1 && !preSharedKeys.isOrphaned;
+  if (isEnd && lacking.length > 0 && !isForced && canEnd) {
+    return refuse(
+      'lacking',
+      `${lackingText(lacking)}${callLacking(parts, lacking)} With \`force\` the old key is retired anyway; those nodes then need a new token and ` +
+        '"hedgerow key renew". Nothing was changed.',
+    );
+  }
+  const changed = preSharedKeys.change(isEnd);
+  if (!changed.ok) return changed;
+  if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told);
+  const report = keyReport(parts);
+  if (!isEnd) callLacking(parts, report.lacking);
+  return ok(isEnd ? { ...report, lacking } : report);
+}
+
+/**
+ * While a rotation is open, tells the connected members this node's keys at each heartbeat. That repeats both the new key and its
+ * confirmation, which a short partition can lose without ending a connection. Returns the function that stops it.
+ */
+export function repeatKeys({ preSharedKeys, transport, shell }: Parts): () => void {
+  const timer = setInterval(() => {
+    const { told, keys } = preSharedKeys;
+    if (told !== undefined && keys.length > 1) transport.tellKeys(told);
+  }, shell.state.tuning.heartbeatMs).unref();
+  return () => clearInterval(timer);
+}
+
+/** In a large cluster they must be called to say it. Returns what an operator is told of that. */
+function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacking']): string {
+  if (!isLargeCluster(shell.state)) return '';
+  void rollCall(lacking.map(({ member }) => member));
+  const seconds = Math.ceil(lacking.length / calledEachSecond) + 5;
+  return ` This node is contacting them in turn, so first try again in ${seconds} s.`;
+}
+
+/** Who would be shut out, and what to do about it. */
+function lackingText(lacking: KeyChangeReport['lacking']): string {
+  const [started, never] = [true, false].map((has) =>
+    lacking.filter(({ name }) => (name !== '') === has).map(({ name, member }) => name || member),
+  ) as [string[], string[]];
+  const told = [
+    ...(started.length === 0
+      ? []
+      : [
+          `No confirmation of the new key from ${started.join(', ')}, which would be locked out: start the nodes that are off, or forget them.`,
+        ]),
+    ...(never.length === 0
+      ? []
+      : [
+          `${never.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
+        ]),
+  ];
+  return told.join(' ');
+}
+
+function keyReport({ preSharedKeys, env, state }: Parts): KeyChangeReport {
+  const { members, admissions, registers } = env.replica;
+  const lacking = admissions
+    .members()
+    .filter(
+      (member) =>
+        member !== state.key.member &&
+        !registers.isGone(member) &&
+        !preSharedKeys.isKnownTo(member),
+    );
+  return {
+    keys: preSharedKeys.keys.length,
+    lacking: lacking.map((member) => ({ member, name: members.get(member)?.name ?? '' })),
+  };
+}
+
+/**
+ * Takes the key out of a token of the member's own cluster. Its agent must not run. False where it had that key already. Codes: those of a token and of a state
+ * directory, and `token-network`.
+ */
+export function renewMember(stateDir: string, token: string): Result<boolean> {
+  const read = decodeToken(token);
+  if (!read.ok) return read;
+  const state = openState(stateDir);
+  if (!state.ok && state.error.code === 'storage-busy') {
+    return refuse(
+      'storage-busy',
+      'The agent of this node is running. Stop it, then repeat this command. Nothing was changed.',
+    );
+  }
+  if (!state.ok) return state;
+  const { store } = state.value;
+  try {
+    const { network } = store.identity;
+    const { invitation, psk } = read.value;
+    if (invitation.network === network) return renewKey(state.value, psk);
+    return refuse(
+      'token-network',
+      `This token is for cluster ${invitation.network}, but this node belongs to ${network}. Nothing was changed; use a token ` +
+        "from this node's cluster.",
+    );
+  } finally {
+    store.close();
+  }
 }

@@ -1,11 +1,15 @@
-/** What pools are like, and how an authority changes them while they are in use. */
-import { must, ok, type Result, refuse } from '@hedgerow/core';
+/** The operations that list pools and plan changes to them. */
+import { must, ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import {
+  bitsOf,
+  type Cidr,
   contains,
+  covers,
   formatAddress,
   formatPrefix,
   type Prefix,
   parseAddress,
+  parsePrefix,
   prefixOf,
   sizeNumber,
   subtract,
@@ -13,44 +17,70 @@ import {
 import { blockOf, bookPool, gatewayOf, reservedReason, usableCount } from '@hedgerow/core/book';
 import { watermarksOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
-import { levelOfPool } from '@hedgerow/core/internal/levels';
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { growthLevel, levelOfPool } from '@hedgerow/core/internal/levels';
+import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import {
   addedPrefixes,
   findSetting,
+  fittedBlockLength,
   fixedKeys,
   formatSpan,
+  largeBlockLength,
+  namesBlock,
   Pools,
   parseSpan,
   poolProperties,
   rangeWarnings,
   splitSettings,
+  withLiftableExclusions,
   withoutSpans,
 } from '@hedgerow/core/internal/pool';
 import { isQuotaWaived } from '@hedgerow/core/internal/quota';
+import { keystoneOf } from '@hedgerow/core/membership';
 import {
+  checkPools,
   type Pool,
   type Properties,
   type PropertyName,
   parseProperties,
 } from '@hedgerow/core/pool';
 import type { AddressReport } from '../../contract/addresses.ts';
-import type { PoolPlan, PoolReport } from '../../contract/pools.ts';
+import type {
+  AdditionPlan,
+  GrowthPlan,
+  PoolMethods,
+  PoolPlan,
+  PoolReport,
+} from '../../contract/pools.ts';
 import { suggest } from '../../support/suggest.ts';
+import { addressCount } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { restMsOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { checkAuthority } from './authorities.ts';
+import type { Binding } from './guard.ts';
+import { checkAuthority } from './members.ts';
+
+/** Binds this area's operations to an agent. */
+export function poolMethods({ guard }: Binding): PoolMethods {
+  return {
+    pools: guard(listPools, {}),
+    planPool: guard(planPool, { name: 'a text', changes: 'a list of texts', writer: 'a text' }),
+    planAddition: guard(planAddition, { pool: 'a text', writer: 'a text' }),
+    planGrowth: guard(planGrowth, { name: 'a text', prefix: 'a text', writer: 'a text' }),
+  };
+}
 
 const keys = poolProperties.flatMap(({ key, alias }) => (alias === undefined ? key : [alias, key]));
 const keysText = `The properties are: ${keys.join(', ')}.`;
 
 /** See `Agent.pools`. */
-export function listPools(parts: Parts): readonly PoolReport[] {
+function listPools(parts: Parts): readonly PoolReport[] {
   return parts.pools.map((pool) => reportOf(parts, pool));
 }
 
 /** See `Agent.planPool`. */
-export function planPool(
+function planPool(
   parts: Parts,
   name: string,
   changes: readonly string[],
@@ -61,9 +91,9 @@ export function planPool(
   const known = checkKeys(changes);
   if (!known.ok) return known;
   const properties = parseProperties(pool, changes);
-  if (!properties.ok) return unchanged(properties.error.code, `${properties.error.message}.`);
-  const { admissions, pools } = parts.env.replica;
-  const allowed = checkAuthority(admissions.authorities.current, writer);
+  if (!properties.ok) return refuseUnchanged(properties.error);
+  const { pools } = parts.env.replica;
+  const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;
   const next = Pools.preview(pools, pool, properties.value);
   const [before, after] = [reportOf(parts, pool), reportOf(parts, next)];
@@ -76,7 +106,7 @@ export function planPool(
   }
   // What a grown pool keeps counts against the limit on exclusions.
   const sound = parseProperties(next, []);
-  if (!sound.ok) return unchanged(sound.error.code, `${sound.error.message}.`);
+  if (!sound.ok) return refuseUnchanged(sound.error);
   const [lost] = ownerless(parts, pool, next);
   if (lost !== undefined) {
     const text = formatPrefix(lost);
@@ -103,7 +133,7 @@ export function planPool(
 }
 
 /** Refuses settings that some member's agent could not read, and names them. Codes: those of `checkLevel`. */
-export function checkSettings(parts: Parts, settings: Pool | Properties): Result<void> {
+function checkSettings(parts: Parts, settings: Pool | Properties): Result<void> {
   const newer = poolProperties
     .filter(({ field }) => field in settings && levelOfPool({ [field]: null }) > 0)
     .map(({ key }) => `"${key}"`);
@@ -111,7 +141,7 @@ export function checkSettings(parts: Parts, settings: Pool | Properties): Result
 }
 
 /** The refusal of a name that no pool has. */
-export function unknownPool({ pools }: Parts, name: string): Result<never> {
+function unknownPool({ pools }: Parts, name: string): Result<never> {
   const names = pools.map((pool) => pool.name);
   const guess = suggest(name, names);
   const meant = guess === undefined ? '' : ` Did you mean "${guess}"?`;
@@ -142,7 +172,7 @@ function unchanged(code: string, message: string): Result<never> {
 }
 
 /** The pool as this node sees it. */
-export function reportOf(parts: Parts, pool: Pool): PoolReport {
+function reportOf(parts: Parts, pool: Pool): PoolReport {
   const { name, prefix, blockLength, subnet } = pool;
   const { state } = parts.shell;
   const router = pool.gateway === 'none' ? undefined : gatewayOf(bookPool(pool));
@@ -237,5 +267,140 @@ function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonl
   if (gateway === 'none' || !isGiven(next, gateway)) return [];
   return [
     `${gateway} was the gateway, and running containers still use it. Until they have stopped, prevent its allocation with "hedgerow pool set ${name} exclude+=${gateway}".`,
+  ];
+}
+
+/** See `Agent.planAddition`. */
+function planAddition(parts: Parts, text: string, writer: MemberId): Result<AdditionPlan> {
+  const read = parseNewPools([text], parts.pools);
+  if (!read.ok) return refuseUnchanged(read.error);
+  const isSized = namesBlock(text);
+  const [written] = read.value as readonly [Pool];
+  const pool = isSized ? written : withExclusionsKept(parts, written);
+  const { pools } = parts.env.replica;
+  const allowed = checkAuthority(parts.env, writer);
+  if (!allowed.ok) return allowed;
+  if (parts.pools.some((each) => isSame(each, pool, isSized))) {
+    return refuse(
+      'same',
+      `Pool ${pool.name} (${pool.prefix}) already exists. Nothing was changed.`,
+    );
+  }
+  const sound = checkPools([...parts.pools, pool]);
+  if (!sound.ok) {
+    const inner = parts.pools.find(({ prefix }) => isWider(pool.prefix, prefix));
+    const instead = inner ? `, or run "hedgerow pool grow ${inner.name} ${pool.prefix}"` : '';
+    return refuseUnchanged({ ...sound.error, message: sound.error.message + instead });
+  }
+  const readable = checkSettings(parts, pool);
+  if (!readable.ok) return readable;
+  const isAsked = pools.wanted.some(({ body }) => !body.grows && isSame(body.pool, pool, isSized));
+  const { network } = parts.state.store.identity;
+  const addition = { network, sequence: pools.nextSequence(pool), pool };
+  return ok({ addition, isAsked, waits: waitsFor(parts) });
+}
+
+function isWider(outer: Cidr, inner: Cidr): boolean {
+  return outer !== inner && covers(prefixOf(outer), prefixOf(inner));
+}
+
+/** Fitted blocks must not make exclusions permanent. While a member cannot read the field that prevents it, the blocks are not fitted. */
+function withExclusionsKept(parts: Parts, pool: Pool): Pool {
+  const marked = withLiftableExclusions(pool);
+  if (marked === pool || checkSettings(parts, marked).ok) return marked;
+  return { ...pool, blockLength: largeBlockLength(pool) };
+}
+
+/** What nodes and containers go by: the rest may have changed since. Without `block=`, any block size matches. */
+function isSame(one: Pool, other: Pool, isSized: boolean): boolean {
+  const { name, prefix, blockLength, subnet } = one;
+  const isThere = name === other.name && prefix === other.prefix;
+  return isThere && (!isSized || blockLength === other.blockLength) && subnet === other.subnet;
+}
+
+/** A refusal of core, as a sentence that says that nothing happened. */
+function refuseUnchanged({ code, message }: Refusal): Result<never> {
+  return refuse(code, `${message}. Nothing was changed.`);
+}
+
+/** Whose turn it is to add pools, in words that go after "it waits". */
+function waitsFor({ genesis, env, shell, state }: Parts): string {
+  const keystone = keystoneOf(genesis);
+  const { view, members } = env.replica;
+  const piece = keystone && view.lookup(keystone.pool, keystone.prefix);
+  if (piece === undefined) return 'for an owner of the first pool';
+  const { owner, prefix, disputed } = piece;
+  if (disputed) {
+    return `until the dispute over ${prefix} of pool ${piece.pool} is resolved, because its owner adds pools: see "hedgerow status"`;
+  }
+  const name = memberWord(members.get(owner)?.name, owner);
+  if (owner === state.key.member) return 'for this node: see "hedgerow status"';
+  const whose = `for ${name}, which owns ${prefix} of pool ${piece.pool} and therefore adds pools`;
+  if (shell.state.peers.get(owner)?.connected === true) return whose;
+  return `${whose}, but is not connected: start it, or run "hedgerow forget ${name}" if it is permanently off`;
+}
+
+/** See `Agent.planGrowth`. */
+function planGrowth(
+  parts: Parts,
+  name: string,
+  text: string,
+  writer: MemberId,
+): Result<GrowthPlan> {
+  const pool = parts.pools.find((each) => each.name === name);
+  if (pool === undefined) return unknownPool(parts, name);
+  const wider = parsePrefix(text);
+  if (!wider.ok) return refuseUnchanged({ code: 'bad-pool', message: wider.error.message });
+  const { pools } = parts.env.replica;
+  const allowed = checkAuthority(parts.env, writer);
+  if (!allowed.ok) return allowed;
+  const prefix = formatPrefix(wider.value);
+  if (prefix === pool.prefix)
+    return refuse('same', `Pool ${name} already has the prefix ${prefix}. Nothing was changed.`);
+  const { blockLength, subnet } = pool;
+  const request = { pool: { name, prefix, blockLength, subnet }, grows: pool.prefix };
+  const next = Pools.previewAddition(pools, request);
+  if (!next.ok) return refuseUnchanged(next.error);
+  const grown = next.value;
+  // What it keeps counts against the limit on exclusions.
+  const sound = parseProperties(grown, []);
+  if (!sound.ok) return refuseUnchanged(sound.error);
+  const readable = checkLevel(parts, growthLevel, 'Growing a pool');
+  if (!readable.ok) return readable;
+  const { network } = parts.state.store.identity;
+  return ok({
+    addition: { network, sequence: pools.nextSequence(pool), ...request },
+    isAsked: pools.wanted.some(
+      ({ body }) => body.pool.name === name && body.pool.prefix === prefix,
+    ),
+    waits: waitsFor(parts),
+    before: reportOf(parts, pool),
+    after: reportOf(parts, grown),
+    warnings: growthWarnings(pool, grown),
+  });
+}
+
+function growthWarnings({ name, prefix, subnet }: Pool, grown: Pool): readonly string[] {
+  const ofSubnets = [
+    `Running containers keep their address, their gateway and the subnet ${prefix}. Until they restart, they reach the new addresses only through a default route.`,
+    `New containers get the subnet ${grown.prefix}. On a LAN, the router needs it too. The CNI plugin "bridge" starts no container until its bridge has it: see "Grow a pool" in docs/how-to/pools.md.`,
+  ];
+  const ofRanges = `The pool keeps its ranges, so it allocates none of the new addresses until you run "hedgerow pool set ${name} range+=FIRST-LAST".`;
+  return [
+    ...(subnet === 'pool' ? ofSubnets : []),
+    ...(grown.range === undefined ? [] : [ofRanges]),
+    ...smallBlockWarnings(grown),
+  ];
+}
+
+/** Warns of blocks of up to 8 addresses, where a new pool with the whole prefix would get blocks at least four times as large. */
+export function smallBlockWarnings({ range: _, ...pool }: Pool): readonly string[] {
+  const bits = bitsOf(prefixOf(pool.prefix).family);
+  const [size, fitted] = [2 ** (bits - pool.blockLength), fittedBlockLength(pool)];
+  if (size > 8 || pool.blockLength - fitted < 2) return [];
+  return [
+    `The pool keeps its very small blocks of /${pool.blockLength} (${addressCount(size)} each); a new pool of this size would get /${fitted}. ` +
+      'Each block takes a write to a quorum, so many containers start more slowly, and routes can multiply. ' +
+      'For larger blocks, add a pool with "hedgerow pool add NAME=CIDR" and move networks to it.',
   ];
 }

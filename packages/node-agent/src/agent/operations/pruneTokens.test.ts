@@ -4,7 +4,7 @@ import { createKey, signerOf } from '../../identity/keys/index.ts';
 import { invite, type TokenWish } from '../../identity/token/index.ts';
 import { createStore } from '../../store/index.ts';
 import { contents, key, network, TestStores } from '../../store/testStores.ts';
-import { pruneTokens } from './pruneTokens.ts';
+import { pruneTokens } from './tokens.ts';
 
 const dayMs = 86_400_000;
 

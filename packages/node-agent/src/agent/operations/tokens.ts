@@ -1,10 +1,9 @@
-/** Join tokens of this node: made here, or used here. */
+/** The operations that manage join tokens. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Role } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
-import type { Prepared } from '../../contract/agent.ts';
-import type { TokenReport } from '../../contract/tokens.ts';
+import type { Prepared, TokenMethods, TokenReport } from '../../contract/tokens.ts';
 import { tokenDialOf, withMember } from '../../host/machine/told.ts';
 import { createKey, seedOf, signerOf } from '../../identity/keys/index.ts';
 import {
@@ -14,10 +13,23 @@ import {
   timeText,
   tokenText,
 } from '../../identity/token/index.ts';
-import type { KnownToken, State } from '../../store/index.ts';
+import type { KnownToken, State, Store, TokenUse } from '../../store/index.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
+import type { Binding } from './guard.ts';
 import { whyUnheard } from './members.ts';
+
+/** Binds this area's operations to an agent. */
+export function tokenMethods({ guard }: Binding): TokenMethods {
+  const create = guard(createToken, { wish: 'an object?', prepared: 'an object?' });
+  return {
+    // Release 623671a took a lifetime in milliseconds.
+    createToken: (wish: TokenWish | number = {}, prepared?: Prepared) =>
+      create(typeof wish === 'number' ? { ttlMs: wish } : wish, prepared),
+    tokens: guard(listTokens, {}),
+    revokeToken: guard(revokeToken, { id: 'a text' }),
+  };
+}
 
 /** See `Agent.createToken`. */
 export function createToken(
@@ -163,16 +175,13 @@ function dialOf({ state, transport, options, pools }: Parts): readonly string[] 
 }
 
 /** See `Agent.tokens`. */
-export function listTokens(
-  parts: Parts,
-  nowMs: number = Date.now(),
-): Result<readonly TokenReport[]> {
+function listTokens(parts: Parts, nowMs: number = Date.now()): Result<readonly TokenReport[]> {
   const known = parts.state.store.tokens();
   return known.ok ? ok(known.value.flatMap((token) => reportOf(parts, token, nowMs))) : known;
 }
 
 /** See `Agent.revokeToken`. */
-export function revokeToken(parts: Parts, text: string): Result<TokenReport> {
+function revokeToken(parts: Parts, text: string): Result<TokenReport> {
   const known = listTokens(parts);
   if (!known.ok) return known;
   const found = known.value.filter(({ id }) => id === text || (text !== '' && id.startsWith(text)));
@@ -214,4 +223,31 @@ function reportOf(
       acceptedBy: uses === undefined ? sponsorsOf(parts, role) : [uses.counter],
     },
   ];
+}
+
+/** A token is kept this long after it expired, so that a clock that runs ahead does not give its uses back. Milliseconds. */
+const keptMs = 30 * 86_400_000;
+
+/**
+ * Drops the uses by retired members of tokens without a use limit, and tokens that expired long ago and whose members are all
+ * retired. Revoked tokens stay.
+ */
+export function pruneTokens(
+  store: Pick<Store, 'tokens' | 'dropTokens'>,
+  isRetired: (member: MemberId) => boolean,
+  nowMs: number,
+): Result<void> {
+  const known = store.tokens();
+  if (!known.ok) return known;
+  const ids: MemberId[] = [];
+  const uses: TokenUse[] = [];
+  for (const { id, invitation: signed, isRevoked, members } of known.value) {
+    const invitation = decodeInvitation(signed)?.invitation;
+    if (invitation === undefined) continue;
+    const retired = members.filter(isRetired);
+    const isOver = nowMs > invitation.expiresAtMs + keptMs && retired.length === members.length;
+    if (isOver && !isRevoked) ids.push(id);
+    else if (invitation.uses === undefined) for (const member of retired) uses.push([id, member]);
+  }
+  return ids.length + uses.length === 0 ? ok(undefined) : store.dropTokens(ids, uses);
 }

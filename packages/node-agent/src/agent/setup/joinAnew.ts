@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { decodeToken } from '../../identity/token/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../store/index.ts';
-import { endOf, type MemberEnd } from '../operations/departures.ts';
+import { endOf, type MemberEnd } from '../runtime/memberEnd.ts';
 import { type Born, bornIn } from './born.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
 import { livingHere, type RunPlaceOptions } from './livingHere.ts';

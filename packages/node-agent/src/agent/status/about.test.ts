@@ -1,6 +1,6 @@
 import { encode } from 'cborg';
 import { expect, it } from 'vitest';
-import type { BlockUse } from '../../contract/nodes.ts';
+import type { BlockUse } from '../../contract/status.ts';
 import { encodeAbout, readAbout } from './about.ts';
 
 const rows = [

@@ -9,7 +9,7 @@ import { automaticIn, countSpans } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
-import type { BlockUse, NodeTold, PoolUse } from '../../contract/nodes.ts';
+import type { BlockUse, NodeTold, PoolUse } from '../../contract/status.ts';
 import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { statusOf } from './reports.ts';

@@ -2,7 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
-import type { NodeAlarm } from '../../contract/nodes.ts';
+import type { NodeAlarm } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { statusOf } from './reports.ts';
 

@@ -2,7 +2,7 @@
 import type { MemberId } from '@hedgerow/core/crypto';
 import { checkpointStatus } from '@hedgerow/core/internal/checkpoint';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
-import type { NamedMember } from '../../contract/disputes.ts';
+import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** Computed only on request, because it looks at every member. */

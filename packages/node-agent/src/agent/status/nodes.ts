@@ -1,6 +1,6 @@
 /** All members, as this node knows them, with what the connected ones say of themselves when they are asked. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { NodeReport, NodeTold } from '../../contract/nodes.ts';
+import type { NodeReport, NodeTold } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { readAbout, toldOf } from './about.ts';
 import { isApart } from './apart.ts';

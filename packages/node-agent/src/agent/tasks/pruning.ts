@@ -2,7 +2,7 @@
 import type { ClusterEvent } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
-import { pruneTokens } from '../operations/pruneTokens.ts';
+import { pruneTokens } from '../operations/tokens.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 interface Pruning {

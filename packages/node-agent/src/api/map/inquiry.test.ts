@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { NodeTold, UseTold } from '../../contract/nodes.ts';
+import type { NodeTold, UseTold } from '../../contract/status.ts';
 import { Inquiry } from './inquiry.ts';
 
 beforeEach(() => vi.useFakeTimers());

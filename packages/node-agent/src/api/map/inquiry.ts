@@ -3,7 +3,7 @@
  * looks, no member more than once in ten seconds, and all together at most twice a second, however many pages are open.
  */
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { PoolUse, UseTold } from '../../contract/nodes.ts';
+import type { PoolUse, UseTold } from '../../contract/status.ts';
 import type { AgentHandle } from '../handle.ts';
 
 const [everyMs, pauseMs] = [10_000, 500];

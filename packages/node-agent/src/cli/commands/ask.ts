@@ -1,7 +1,7 @@
 /** Commands that call the running agent and print its answer. */
 import type { Result } from '@hedgerow/core';
 import { type Call, callAgent, type OutputOf } from '../../api/index.ts';
-import type { NodeReport } from '../../contract/nodes.ts';
+import type { NodeReport } from '../../contract/status.ts';
 import { say } from '../answer.ts';
 import type { CommandContext } from './types.ts';
 

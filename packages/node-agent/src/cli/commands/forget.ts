@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent, type Encoded } from '../../api/index.ts';
-import type { ForgetReport } from '../../contract/status.ts';
+import type { ForgetReport } from '../../contract/departures.ts';
 import { shortId } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { authorityOf, withAuthorityKey } from '../authority.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { identityOf, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent } from '../../api/index.ts';
-import type { LeaveReport } from '../../contract/status.ts';
+import type { LeaveReport } from '../../contract/departures.ts';
 import { plural, shortId } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';

@@ -1,7 +1,7 @@
 /** `hedgerow run-dir accept-loss`: the operator's word that no container lives which had an address before. */
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
-import type { LossReport } from '../../contract/status.ts';
+import type { LossReport } from '../../contract/addresses.ts';
 import { say } from '../answer.ts';
 import { confirm } from '../confirm.ts';
 import { acceptedLossText, lossPlanText } from '../text/lossText.ts';

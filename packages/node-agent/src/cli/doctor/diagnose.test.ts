@@ -1,8 +1,7 @@
 import { recoveryStep, waiting as waitingFor } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
 import { describe, expect, test } from 'vitest';
-import type { NodeReport } from '../../contract/nodes.ts';
-import type { Status } from '../../contract/status.ts';
+import type { NodeReport, Status } from '../../contract/status.ts';
 import { checkAgent } from './agentChecks.ts';
 import { checks, diagnose } from './diagnose.ts';
 import { doctorText } from './doctorText.ts';

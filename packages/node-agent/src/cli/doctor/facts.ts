@@ -1,7 +1,6 @@
 /** What is known of a host before anybody judges it: plain data, so that each check can be tried with any host. */
 import type { Pool } from '@hedgerow/core/pool';
-import type { NodeReport } from '../../contract/nodes.ts';
-import type { Status } from '../../contract/status.ts';
+import type { NodeReport, Status } from '../../contract/status.ts';
 import type { Config } from '../config/index.ts';
 import type { ForwardChain } from './firewall/chains.ts';
 

@@ -2,8 +2,7 @@
 
 import { connect } from 'node:net';
 import { callAgent } from '../../api/index.ts';
-import type { NodeReport } from '../../contract/nodes.ts';
-import { hostWarningsOf } from '../../contract/status.ts';
+import { hostWarningsOf, type NodeReport } from '../../contract/status.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { ForgetReport } from '../../contract/status.ts';
+import type { ForgetReport } from '../../contract/departures.ts';
 import { timeText } from '../../support/text.ts';
 import { forgetPlanText, forgottenText, lateNowText, unsafePlanText } from './departureText.ts';
 

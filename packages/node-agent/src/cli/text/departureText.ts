@@ -1,6 +1,6 @@
 /** What `hedgerow forget` says, for people. */
 
-import type { ForgetReport } from '../../contract/status.ts';
+import type { ForgetReport } from '../../contract/departures.ts';
 import { addressCount, plural, shortId, timeText } from '../../support/text.ts';
 
 /** Pieces that are listed one by one. */

@@ -1,5 +1,6 @@
 /** Disputes, for people. */
-import type { DisputesReport, NamedMember, RulingPlan } from '../../contract/disputes.ts';
+import type { DisputesReport, RulingPlan } from '../../contract/disputes.ts';
+import type { NamedMember } from '../../contract/members.ts';
 import { plural, shortId } from '../../support/text.ts';
 import { titled } from './terminal.ts';
 

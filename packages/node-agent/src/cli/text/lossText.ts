@@ -1,6 +1,6 @@
 /** What `hedgerow run-dir accept-loss` says, for people. */
 
-import type { LossReport } from '../../contract/status.ts';
+import type { LossReport } from '../../contract/addresses.ts';
 import { plural } from '../../support/text.ts';
 
 /** Blocks that are listed one by one. */

@@ -1,8 +1,7 @@
 /** Cuts a pool into equal cells, and says of each who has it and how it is used. Pure. */
 import { type Prefix, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
-import type { BlockUse, NodeReport } from '../../contract/nodes.ts';
-import type { MapPiece, PoolMap } from '../../contract/status.ts';
+import type { BlockUse, MapPiece, NodeReport, PoolMap } from '../../contract/status.ts';
 
 /** One cell of a picture. */
 export interface Cell {

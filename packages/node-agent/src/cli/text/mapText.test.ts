@@ -2,7 +2,7 @@ import type { Ownership } from '@hedgerow/core/ownership';
 import { describe, expect, test } from 'vitest';
 import { mapReport } from '../../agent/status/mapReport.ts';
 import { badgesOf } from '../../api/map/badges.ts';
-import type { BlockUse, NodeReport } from '../../contract/nodes.ts';
+import type { BlockUse, NodeReport } from '../../contract/status.ts';
 import { mapLine, mapText } from './mapText.ts';
 
 function piece(prefix: string, owner: string, disputed = false): Ownership {

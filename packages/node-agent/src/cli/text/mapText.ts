@@ -5,8 +5,7 @@
 import { addressAt, formatAddress, prefixOf, sizeOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { type Badge, badgesOf } from '../../api/map/badges.ts';
-import type { NodeReport } from '../../contract/nodes.ts';
-import type { MapReport, MapShare, PoolMap } from '../../contract/status.ts';
+import type { MapReport, MapShare, NodeReport, PoolMap } from '../../contract/status.ts';
 import { amount, plural, shortId } from '../../support/text.ts';
 import { type Cell, cellsOf } from './mapCells.ts';
 import { paint, type Screen, table, tint } from './terminal.ts';

@@ -1,6 +1,5 @@
 /** All members in a table, what is wrong first. */
-import type { NodeReport } from '../../contract/nodes.ts';
-import type { PeerStatus, Status } from '../../contract/status.ts';
+import type { NodeReport, PeerStatus, Status } from '../../contract/status.ts';
 import { plural, shortId, timeText } from '../../support/text.ts';
 import { type Screen, tint, titled } from './terminal.ts';
 

@@ -1,6 +1,7 @@
 /** What is left of a disabled pool across the cluster. */
-import type { NodeReport } from '../../contract/nodes.ts';
+
 import type { PoolRemainder, PoolReport } from '../../contract/pools.ts';
+import type { NodeReport } from '../../contract/status.ts';
 
 /** Adds `remaining` to a disabled pool. A member that owns nothing of the pool has no address of it, whether or not it replied. */
 export function withRemainder(pool: PoolReport, nodes: readonly NodeReport[]): ListedPool {

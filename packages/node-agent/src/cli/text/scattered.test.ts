@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { BlockUse, NodeReport } from '../../contract/nodes.ts';
+import type { BlockUse, NodeReport } from '../../contract/status.ts';
 import { scatteredText, strandedText } from './scattered.ts';
 
 function node(

@@ -1,5 +1,5 @@
 /** Free addresses that nobody has in reserve any more: they lie in open blocks, each of use to its own node alone. */
-import type { NodeReport, PoolUse } from '../../contract/nodes.ts';
+import type { NodeReport, PoolUse } from '../../contract/status.ts';
 import { plural } from '../../support/text.ts';
 
 /** A member that has more blocks leaves reserve out of what it tells. */

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import type { NodeReport } from '../../contract/nodes.ts';
-import type { Status } from '../../contract/status.ts';
+import type { NodeReport, Status } from '../../contract/status.ts';
 import { addressesText, addressText } from './addressText.ts';
 import { statusText } from './statusText.ts';
 

@@ -1,7 +1,12 @@
 /** The status of a node for people: what is wrong first, then what it has and whom it hears. */
 
-import type { NodeReport } from '../../contract/nodes.ts';
-import type { HoldingStatus, PoolStatus, Status, StatusAdvice } from '../../contract/status.ts';
+import type {
+  HoldingStatus,
+  NodeReport,
+  PoolStatus,
+  Status,
+  StatusAdvice,
+} from '../../contract/status.ts';
 import { addressCount, amount, plural, shortId, timeText } from '../../support/text.ts';
 import { checkpointText } from './checkpoint.ts';
 import { migrationText } from './migrationText.ts';

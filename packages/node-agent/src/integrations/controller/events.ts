@@ -5,8 +5,7 @@
 import { ok, type Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { adviceFor, alarm } from '@hedgerow/core/internal/diagnostics';
-import type { NodeAlarm } from '../../contract/nodes.ts';
-import type { PeerStatus, Status } from '../../contract/status.ts';
+import type { NodeAlarm, PeerStatus, Status } from '../../contract/status.ts';
 import { printable } from '../../support/text.ts';
 import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
 

@@ -2,7 +2,7 @@
 import { prefixOf } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
 import type { MigratingMember } from '../../contract/migrations.ts';
-import type { NodeReport } from '../../contract/nodes.ts';
+import type { NodeReport } from '../../contract/status.ts';
 import { machineNamespaces } from '../../host/leaks/index.ts';
 import { migrationOf, readCluster } from './fence.ts';
 import { groupBy } from './groupBy.ts';

@@ -1,16 +1,23 @@
 /** An operator confirms a checkpoint that this node cannot confirm itself. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
-import type { CheckpointReport } from '../../contract/checkpoints.ts';
+import type { CheckpointMethods, CheckpointReport } from '../../contract/checkpoints.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { checkpointOf } from '../status/checkpoint.ts';
-import { stopped } from './untilReady.ts';
+import { type Binding, stopped } from './guard.ts';
+
+/** Binds this area's operations to an agent. */
+export function checkpointMethods({ parts, ending }: Binding): CheckpointMethods {
+  return {
+    takeCheckpoint: (id) => takeCheckpoint(parts, id, ending),
+  };
+}
 
 /** The checkpoint is taken once it is stored and no register write is in flight. Milliseconds. */
 const [patienceMs, lookMs] = [5_000, 50];
 
 /** See `Agent.takeCheckpoint`. */
-export async function takeCheckpoint(
+async function takeCheckpoint(
   parts: Parts,
   id: string,
   end: AbortSignal,

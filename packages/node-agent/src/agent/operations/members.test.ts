@@ -2,7 +2,7 @@ import { ok } from '@hedgerow/core';
 import { expect, it } from 'vitest';
 import { createRollCall } from '../admission/rollCall.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { changeKey } from './keyChange.ts';
+import { changeKey } from './members.ts';
 
 it('in a large cluster members that are not connected are called, once, to say that they have the new key', async () => {
   const called: string[] = [];

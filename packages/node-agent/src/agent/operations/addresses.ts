@@ -1,20 +1,37 @@
-/** What this node knows of one address, and its release by an operator. */
-import { ok, type Result, refuse } from '@hedgerow/core';
+/** The operations that allocate, inspect and release addresses. */
+import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
+  addressAt,
   bitsOf,
   contains,
+  covers,
   formatAddress,
   formatPrefix,
+  type Prefix,
   parseAddress,
+  parsePrefix,
   prefixOf,
+  sizeNumber,
 } from '@hedgerow/core/address';
 import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
-import { blockState, keptLeft, restLeft } from '@hedgerow/core/claims';
+import { blockState, defaultRunDir, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
-import type { AddressDetail, ReleaseReport } from '../../contract/addresses.ts';
+import { allocate as allocateOn, wishKinds } from '../../allocator/allocate.ts';
+import { type Ground, nodeHost } from '../../allocator/ground.ts';
+import { release as releaseOn } from '../../allocator/held.ts';
+import type {
+  AddressDetail,
+  AddressMethods,
+  AttachmentName,
+  BlockAddress,
+  BlockReport,
+  DroppedName,
+  ReleaseReport,
+} from '../../contract/addresses.ts';
+import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/routes/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
@@ -22,6 +39,32 @@ import { placeOf, restMsOf } from '../runtime/assemble.ts';
 import { type Held, heldInForce } from '../runtime/held.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
+import { type Binding, stopped } from './guard.ts';
+
+/** Binds this area's operations to an agent. */
+export function addressMethods({ parts, ending, guard }: Binding): AddressMethods {
+  const { runDirectory } = parts;
+  return {
+    addresses: () => runDirectory.addresses(),
+    listAddresses: () => runDirectory.listAddresses(),
+    podUse: () => runDirectory.podUse(),
+    collectGarbage: (dryRun = false) => runDirectory.collect(dryRun),
+    aboutLoss: () => runDirectory.loss.report(),
+    acceptLoss: async (ignoreBlind) =>
+      ending.aborted ? stopped() : runDirectory.loss.accept(ignoreBlind),
+    showAddress: guard(showAddress, { address: 'a text' }),
+    showBlock: guard(showBlock, { block: 'a text' }),
+    releaseAddress: guard(releaseAddress, { address: 'a text', force: 'true or false?' }),
+    dropName: guard(dropName, { address: 'a text' }),
+    allocate: async (wish) => {
+      if (ending.aborted) return stopped();
+      const given = await allocate(parts, wish, ending);
+      return ending.aborted && !given.ok ? stopped() : given;
+    },
+    // Works without an agent, so also when this one was stopped.
+    release: (held) => release(parts, held),
+  };
+}
 
 interface Located {
   readonly address: Address;
@@ -29,7 +72,7 @@ interface Located {
 }
 
 /** Everything this node knows about an address. Refusals: `address`. */
-export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
+function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   const located = locate(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
@@ -90,11 +133,7 @@ function keptLeftOf(parts: Parts, pool: Pool, address: Address): number {
 }
 
 /** Frees what holds an address here. Refusals: `address`, `unknown`, and those of `releaseHeld`. */
-export function releaseAddress(
-  parts: Parts,
-  text: string,
-  isForced: boolean,
-): Result<ReleaseReport> {
+function releaseAddress(parts: Parts, text: string, isForced = false): Result<ReleaseReport> {
   const located = locate(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
@@ -208,4 +247,109 @@ function releaseForeign(
   }
   lan.forget(address);
   return ok({ address, pool, foreignMac: mac, holder: noHolder });
+}
+
+type Holders = ReadonlyMap<string, NonNullable<BlockAddress['holder']>>;
+
+function holdersOf({ runDirectory }: Parts, block: Prefix): Holders {
+  const held = runDirectory.addresses((_, prefix) => covers(block, prefix));
+  return new Map(held.map(({ address, pool: _, block: __, ...holder }) => [address, holder]));
+}
+
+/** Refusals: `block` when no pool has a block of this prefix. */
+function showBlock(parts: Parts, text: string): Result<BlockReport> {
+  const parsed = parsePrefix(text);
+  if (!parsed.ok) return refuse('block', parsed.error.message);
+  const prefix = parsed.value;
+  const pool = parts.pools.find((each) => covers(prefixOf(each.prefix), prefix));
+  if (pool === undefined || pool.blockLength !== prefix.length) {
+    const blocks = parts.pools.map((each) => `/${each.blockLength} in ${each.prefix}`);
+    return refuse('block', `${text} is not a block of any pool. Blocks are ${blocks.join(', ')}.`);
+  }
+  const block = formatPrefix(prefix);
+  const place = placeOf(parts);
+  const isHere = blockState(nodeFiles, place, pool.name, prefix) !== 'absent';
+  if (!isHere) return ok({ pool: pool.name, block, addresses: [] });
+  const held = holdersOf(parts, prefix);
+  const book = bookPool(pool);
+  const rest = { name: pool.name, restMs: restMsOf(parts.options, pool) };
+  const addresses = Array.from({ length: sizeNumber(prefix) }, (_, at) => addressAt(prefix, at));
+  const known = addresses.flatMap((each): readonly BlockAddress[] => {
+    if (each === undefined) return [];
+    const address = formatAddress(each);
+    const holder = held.get(address);
+    if (holder !== undefined) return [{ address, state: 'used', holder }];
+    const reason = reservedReason(book, prefix, each);
+    if (reason !== undefined)
+      return [{ address, state: 'reserved', reason: explainReserved(book, prefix, reason) }];
+    const isResting = restLeft(nodeFiles, place, rest, each, Date.now()) > 0;
+    return isResting ? [{ address, state: 'resting' }] : [];
+  });
+  return ok({ pool: pool.name, block, addresses: known });
+}
+
+/** Refusals: `address`, `not-kept`. */
+function dropName({ pools, shell }: Parts, text: string): Result<DroppedName> {
+  const parsed = parseAddress(text);
+  if (!parsed.ok) return refuse('address', parsed.error.message);
+  const address = formatAddress(parsed.value);
+  const prefix = `${address}/${bitsOf(parsed.value.family)}`;
+  const kept = pools.map(({ name }) => keptAt(shell.state, name, prefix)).find(Boolean);
+  if (kept === undefined) {
+    const why = 'Only a sticky pool of single-address blocks keeps addresses across nodes.';
+    return refuse('not-kept', `${address} does not follow a name, so nothing was changed. ${why}`);
+  }
+  shell.dispatch({ type: 'dropName', pool: kept.pool, prefix });
+  return ok({ address, pool: kept.pool, wasInUse: kept.releasedAtMs === undefined });
+}
+
+// Addresses for programs that embed the agent: by the same claims as the plugin's, so both may be used on one node at once.
+
+/** The network of attachments that have only a name. */
+const library = 'library';
+
+type Wish = Parameters<Agent['allocate']>[0];
+const optionKinds: OptionKinds<Wish> = {
+  ...wishKinds,
+  pool: 'a text',
+  attachment: 'a text or an object',
+};
+
+/** See `Agent.allocate`. `ending`: aborted when the agent stops. */
+async function allocate(
+  parts: Parts,
+  options: Wish,
+  ending: AbortSignal,
+): ReturnType<Agent['allocate']> {
+  const sound = checkOptions(options, optionKinds);
+  if (!sound.ok) return sound;
+  const { pool, signal = ending, ...wish } = options;
+  const given = await allocateOn(groundOf(parts, wish.attachment), {
+    ...wish,
+    pools: [pool],
+    signal: AbortSignal.any([signal, ending]),
+  });
+  if (!given.ok) return given;
+  const [first] = given.value;
+  return first === undefined
+    ? refuse('no-space', `No address was allocated from pool ${pool}.`)
+    : ok(first);
+}
+
+/** See `Agent.release`. */
+function release(
+  parts: Parts,
+  held: Parameters<Agent['release']>[0],
+): ReturnType<Agent['release']> {
+  const sound = checkOptions(held, { attachment: 'a text or an object' });
+  if (!sound.ok) return sound;
+  const { attachment } = held;
+  const freed = releaseOn(groundOf(parts, attachment), { attachment });
+  return freed.ok ? ok(undefined) : freed;
+}
+
+function groundOf({ options, bootId }: Parts, attachment: AttachmentName): Ground {
+  const network = typeof attachment === 'string' ? library : attachment.network;
+  const host = { ...nodeHost, bootId: () => bootId };
+  return { host, root: options.runDir ?? defaultRunDir, network };
 }

@@ -1,0 +1,36 @@
+import type { StatusMethods } from '../../contract/status.ts';
+import { takeAddNotes } from '../../rundir/index.ts';
+import { placeOf } from '../runtime/assemble.ts';
+import { askAlarms } from '../status/alarms.ts';
+import { checkpointOf } from '../status/checkpoint.ts';
+import { mapReport } from '../status/mapReport.ts';
+import { askNode, nodesOf } from '../status/nodes.ts';
+import { recoveryOf } from '../status/recovery.ts';
+import { countsOf, readinessOf, statusOf } from '../status/reports.ts';
+import type { Binding } from './guard.ts';
+
+/** Binds this area's operations to an agent. */
+export function statusMethods({ parts, ending }: Binding): StatusMethods {
+  const { state, env, journal, runDirectory } = parts;
+  const { network } = state.store.identity;
+  const { member } = state.key;
+  return {
+    status() {
+      const now = statusOf(parts);
+      if (ending.aborted) return { ...now, state: 'stopped' };
+      // A caller that sees `ready` may start a container at once, so plugins must know it first.
+      runDirectory.setReadiness(readinessOf(parts, now));
+      return { ...now, ...recoveryOf(parts), checkpoint: checkpointOf(parts) };
+    },
+    nodes: () => nodesOf(parts),
+    askNode: (member) => askNode(parts, member),
+    askAlarms: (member) => askAlarms(parts, member),
+    map: (pool) => {
+      const { view, members } = env.replica;
+      return mapReport({ network, member, pools: parts.pools, members, view }, pool);
+    },
+    journal: (after = 0) => journal.after(after),
+    counts: () => countsOf(parts),
+    takeAdds: () => takeAddNotes(placeOf(parts)),
+  };
+}

@@ -1,0 +1,78 @@
+/** The reports and methods for departures. */
+
+import type { Result } from '@hedgerow/core';
+import type { Cidr } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { GiveUpOrder, Order } from '@hedgerow/core/entries';
+import type { NamedMember } from './members.ts';
+import type { Status } from './status.ts';
+
+/** `hedgerow forget`: what a member owns, and what happens to it. */
+export interface ForgetReport {
+  readonly member: MemberId;
+  readonly name: string;
+  /** It left, or was forgotten before. */
+  readonly isGone: boolean;
+  /** It is running and connected to this node, so it cannot be forgotten now. */
+  readonly isConnected: boolean;
+  /** The time since the last contact, or null if there was none since this agent started. */
+  readonly lastHeardMs: number | null;
+  /** The time since this revoked member last tried to connect to this node, which shows that it is running. */
+  readonly triedMs?: number;
+  /** Why it is not connected, if an agent answers at its address. */
+  readonly answers?: string;
+  /** It was revoked. Members no longer accept its messages, so they cannot tell whether it is running. */
+  readonly isRevoked?: boolean;
+  /** What it owns according to this node. `size` is the number of addresses, capped at 2^53 - 1. */
+  readonly owned: readonly {
+    readonly pool: string;
+    readonly prefix: Cidr;
+    readonly size: number;
+  }[];
+  /** The hold-down that the heir applies to its blocks. */
+  readonly restMs: number;
+  readonly state: 'none' | 'running' | 'done' | 'refused';
+  /** The outcome or, while the operation runs, what it is waiting for. */
+  readonly message?: string;
+  /** The member that now owns its space. */
+  readonly heir?: { readonly member: MemberId; readonly name: string };
+}
+
+/** `hedgerow leave`: the progress of this node. */
+export interface LeaveReport {
+  /** `quarantined`: quarantine interrupted the leave. */
+  readonly state: 'no' | 'leaving' | 'left' | 'quarantined';
+  readonly waiting: Status['waiting'];
+  /** Why the leave stopped, and what still runs on the node. */
+  readonly message?: string;
+}
+
+/** The arguments of a force-forget, for a member whose register has lost its quorum. */
+export interface Unsafe {
+  /** Orders signed by an authority that name this node as the heir: one for the member, and one for each member lost with it. */
+  readonly orders: readonly GiveUpOrder[];
+}
+
+/** The agent's methods that remove members. */
+export interface DepartureMethods {
+  /**
+   * Reports what this node knows about a candidate for `forget`, and how the last attempt ended. `member` is an id, a prefix of an
+   * id, or a name. Codes: `unknown-member`, `ambiguous`, `self`.
+   */
+  aboutForget(member: string): Result<ForgetReport>;
+  /**
+   * Removes a permanently stopped member and transfers all its space to this node. Returns immediately; the event `forgotten`
+   * reports the outcome. Codes: those of `aboutForget`, and `not-authority` for `unsafe` and `order`.
+   *
+   * - `now` skips the hold-down.
+   * - `unsafe` replaces a lost quorum of its guardians with a census of all remaining members.
+   * - `order` is signed by an authority. It is required unless this node has the operator role.
+   */
+  forget(member: string, now?: boolean, unsafe?: Unsafe, order?: Order): Result<ForgetReport>;
+  /** Starts handing over all of this node's space and duties. The event `left` reports completion. Codes: `alone`, `quarantined`. */
+  leave(): Result<LeaveReport>;
+  /** The progress of `leave`. */
+  leaving(): LeaveReport;
+  /** Orders another node to leave. `order` is as for `forget`. Codes: `not-authority`, `not-connected`, and those of `aboutForget`. */
+  orderLeave(member: string, order?: Order): Promise<Result<NamedMember>>;
+}
