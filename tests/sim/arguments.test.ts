@@ -19,6 +19,8 @@ describe('npm run sim', () => {
     ['--for', '10', '--for 10: write 30s, 10m or 2h'],
     ['--faults', '{lose:0.1}', '--faults {lose:0.1}: write rates by name as JSON'],
     ['--faults', '{"loose":0.1}', 'no fault is named loose: lose, '],
+    ['--main', '--nodes=2', '--main determines the run: leave out --nodes'],
+    ['--replay=a.json', '--seed=2', '--replay determines the run: leave out --seed'],
     ['--replay', 'nowhere.json', 'no such file'],
   ])('%s %s is refused', (name, value, message) => {
     expect(() => readArguments([name, value])).toThrow(message);
@@ -31,4 +33,13 @@ describe('npm run sim', () => {
     const said = "Unknown option '--fautls'; see --help\n";
     expect({ code, stdout, stderr }).toEqual({ code: 2, stdout: '', stderr: said });
   });
+});
+
+it.each([
+  ['acceptSpen', 'No mutant is named acceptSpen.'],
+  ['--seeds=many', '--seeds needs a whole number.'],
+])('sim:mutants refuses %s', async (word, message) => {
+  const cli = fileURLToPath(new URL('mutants/cli.ts', import.meta.url));
+  const { code, stderr } = await run(process.execPath, ['--conditions=hedgerow-source', cli, word]);
+  expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(message) });
 });

@@ -1,5 +1,5 @@
 // What is said to `npm run sim`, as data. Throws, with a line for whoever mistyped it, before anything runs.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { checkFaults, type Faults, type Script } from '@hedgerow/core/testing';
 
@@ -39,7 +39,8 @@ export interface Arguments {
 
 /** Reads them. */
 export function readArguments(args: readonly string[]): Arguments {
-  const { values } = parseArgs({ args: [...args], options });
+  const { values, tokens } = parseArgs({ args: [...args], options, tokens: true });
+  checkCombination(tokens.flatMap((token) => (token.kind === 'option' ? [token.name] : [])));
   const { checkpoints, faults, for: lasts, hours, nodes, replay, seed, steps, ...flags } = values;
   return {
     ...flags,
@@ -53,6 +54,20 @@ export function readArguments(args: readonly string[]): Arguments {
     checkpoints: checkpoints === undefined ? undefined : numberOf('checkpoints', checkpoints, 1),
     script: replay === undefined ? undefined : scriptIn(replay),
   };
+}
+
+/** The flags that another flag leaves without effect. */
+const overridden: Readonly<Record<string, readonly string[]>> = {
+  main: ['nodes', 'hours', 'faults'],
+  night: ['nodes', 'hours', 'faults'],
+  replay: ['seed', 'nodes', 'hours', 'steps', 'faults', 'for'],
+};
+
+function checkCombination(given: readonly string[]): void {
+  for (const name of given) {
+    const other = overridden[name]?.find((each) => given.includes(each));
+    if (other !== undefined) throw new Error(`--${name} determines the run: leave out --${other}`);
+  }
 }
 
 function numberOf(name: string, text: string, least: number): number {
@@ -81,6 +96,8 @@ function durationOf(text: string): number {
 }
 
 function scriptIn(path: string): Script {
+  if (!existsSync(path))
+    throw new Error(`--replay ${path}: no such file. A failing run writes one and prints its name`);
   const { script } = JSON.parse(readFileSync(path, 'utf8')) as { readonly script?: Script };
   if (script === undefined)
     throw new Error(`--replay ${path}: the file does not contain a stored run`);

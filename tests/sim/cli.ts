@@ -21,7 +21,8 @@ npm run sim -- --replay FILE [--claims] [--main] [--checkpoints N] [--trace]
 Runs one seed, or with --for as many as fit, from --seed on. --faults takes rates by name, {"lose":0.1}; without it
 each seed draws its own mix. --claims: the real run directory over files in memory, in place of a model. --main (or --night): the cluster and
 faults that the main mix draws for the seed. --checkpoints: the cluster makes a checkpoint every N entries.
-A run that violates an invariant is shortened and written to a file for --replay.`;
+--steps: the faults end after N steps, and the cluster then settles.
+A run that violates an invariant is shrunk and written to a file for --replay.`;
 
 const values = argumentsOrExit();
 

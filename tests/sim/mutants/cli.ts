@@ -24,6 +24,21 @@ const { values, positionals } = parseArgs({
 const RESULTS = new URL('../report/mutants.json', import.meta.url);
 const PAGE = new URL('../report/README.md', import.meta.url);
 
+const problems = [
+  ...positionals
+    .filter((word) => !mutants.some(({ name }) => name === word))
+    .map((word) => `No mutant is named ${word}. tests/sim/report/README.md lists them.\n`),
+  ...(['seeds', 'nodes', 'shrink', 'shrink-steps'] as const)
+    .filter((flag) => !/^\d+$/.test(values[flag]))
+    .map((flag) => `--${flag} needs a whole number.\n`),
+];
+if (problems.length > 0) {
+  process.stderr.write(problems.join(''));
+  process.exit(2);
+}
+if (values.shrink !== '0')
+  process.stderr.write('Shrinking a trace can take minutes; --shrink 0 skips it.\n');
+
 const commit = values.record ? sourceCommit() : undefined;
 const chosen = mutants.filter(({ name }) => positionals.length === 0 || positionals.includes(name));
 const events: number[] = [];

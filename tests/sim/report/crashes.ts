@@ -60,7 +60,7 @@ export function crashSection(coverage: Coverage): readonly string[] {
       causes.map((cause) => [cause, ...names.map((point) => `${hits(coverage, cause, point)}`)]),
     ),
     '',
-    `The simulator also records the other faults in the minute before each crash. Of ${all} combinations of cause, crash point and other`,
+    `The simulator also records which of ${nearby.length} ordinary faults struck in the minute before each crash. It leaves out those that need guardians or break an invariant on purpose. Of ${all} combinations of cause, crash point and other`,
     `fault, ${never} never occurred. [neverHit.csv](neverHit.csv) lists them.`,
     '',
   ];

@@ -28,7 +28,7 @@ function mutantsSection(mutants: readonly MutantResult[]): string {
   return [
     TITLE,
     '',
-    `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. The checkers detect ${killed.length} of ${mutants.length}:`,
+    `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. The checkers and core's own assertions ("own") detect ${killed.length} of ${mutants.length}:`,
     `${killed.length - played.length} in random runs, and ${played.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${alike.length} are equivalent to the original code.`,
     'A violation counts only if the original code passes the same run. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
     'The reverted fixes in `tests/sim/regressions` are further mutants, which their own tests must kill.',

@@ -77,7 +77,7 @@ export interface ClusterOptions {
   readonly isTraced?: boolean;
   /** Invariants whose violation does not end the run, for scenarios that show a known limit. */
   readonly tolerated?: readonly string[];
-  /** Stops after this many steps, even before the end of `lastsMs`. */
+  /** Ends the faults after this many steps, even before the end of `lastsMs`. The cluster then settles, which takes more steps. */
   readonly maxSteps?: number;
   /** Stops at this virtual time, if it is before the end of `lastsMs`. */
   readonly untilMs?: number;
