@@ -1,4 +1,4 @@
-/** Bounded memory for pure functions of a string. */
+/** Caches for pure functions. */
 
 /** `compute`, with up to `most` results kept. Callers share these, so none may change one. An undefined result is not kept. */
 export function memoized<T>(most: number, compute: (text: string) => T): (text: string) => T {

@@ -1,12 +1,19 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { formatAddress, formatPrefix, overlaps, prefixOf, splitInto } from '../address/index.ts';
+import {
+  formatAddress,
+  formatPrefix,
+  overlaps,
+  prefixOf,
+  splitInto,
+  subtract,
+} from '../address/index.ts';
 import { formatSpan, inSpans } from '../address/spans.ts';
 import { formatPoolFile, maxPoolFileBytes, parsePoolFile } from '../claims/layout/poolFile.ts';
 import { parsePoolSpec } from '../pool/poolSpec.ts';
 import type { Pool } from '../pool/types.ts';
 import { must } from '../result.ts';
-import { automaticIn, unusableBlocks, usableBlocks } from './automatic.ts';
+import { automaticIn, usableBlocks } from './automatic.ts';
 import { bookPool, candidates, checkRequested, usableCount } from './index.ts';
 import type { BookPool } from './types.ts';
 
@@ -62,7 +69,7 @@ test('spans, candidates, counts and usable blocks agree', () => {
       const spans = automaticIn(book, book.prefix);
       const each = [...splitInto(book.prefix, 32)].filter((one) => inSpans(spans, one));
       expect(allOf(book)).toEqual(each.map(formatAddress));
-      const [usable, unusable] = [usableBlocks(book), unusableBlocks(book)];
+      const [usable, unusable] = [usableBlocks(book), subtract(book.prefix, usableBlocks(book))];
       const wrong = [...splitInto(book.prefix, book.blockLength)].filter((block) =>
         (usableCount(book, block) > 0 ? unusable : usable).some((one) => overlaps(one, block)),
       );

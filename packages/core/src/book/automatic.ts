@@ -1,13 +1,7 @@
 // Which addresses of a pool are allocated without being requested: those in its ranges, outside its static area, its exclusions
 // and the addresses that its subnet keeps. A disabled pool has none. `candidates` yields the same addresses one by one.
 
-import {
-  bitsOf,
-  enclosingPrefix,
-  formatAddress,
-  mergePrefixes,
-  subtract,
-} from '../address/index.ts';
+import { bitsOf, enclosingPrefix, formatAddress, mergePrefixes } from '../address/index.ts';
 import { countSpans, prefixesOf, type Span, spanOf, withoutSpans } from '../address/spans.ts';
 import type { Prefix } from '../address/types.ts';
 import type { Pool } from '../pool/types.ts';
@@ -64,11 +58,6 @@ function findUsable(pool: BookPool, excluded: readonly Prefix[]): readonly Prefi
       .flatMap(prefixesOf)
       .map((each) => enclosingPrefix(each, Math.min(each.length, pool.blockLength))),
   );
-}
-
-/** The other blocks of the pool. A node opens one only for a requested address. */
-export function unusableBlocks(pool: BookPool): readonly Prefix[] {
-  return subtract(pool.prefix, usableBlocks(pool));
 }
 
 // What an operator should know about the ranges, the static area and the sticky names of a valid pool.

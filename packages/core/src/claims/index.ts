@@ -14,7 +14,6 @@ export {
   removeDrained,
   undrainBlock,
 } from './agent/publish.ts';
-export { type Swept, sweep, sweepSteps } from './agent/sweep.ts';
 export { type AttachContext, attach, heldBy } from './allocation/attach.ts';
 export { defaultWaitMs } from './allocation/claimWish.ts';
 export { type Collected, collectGarbage } from './allocation/collect.ts';
@@ -22,6 +21,7 @@ export { checkPlain, findPlace, holdsNothing, readAgent } from './allocation/ent
 export { keptLeft } from './allocation/kept.ts';
 export { openPoolNames, readPools } from './allocation/openPools.ts';
 export { type AttachRefusal, heldAlready, type Shortage } from './allocation/refused.ts';
+export { type Swept, sweep, sweepSteps } from './allocation/sweep.ts';
 export { detach, takeBack, undoClaim } from './allocation/undo.ts';
 export { isAllExcluded, rebootAdvice, whyNoSpace } from './allocation/whyNoSpace.ts';
 export { giverOf, takenBy, whyNotGiven } from './allocation/whyNot.ts';

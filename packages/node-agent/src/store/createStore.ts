@@ -1,9 +1,10 @@
 // Makes the database of a new member, complete or not at all: it is built under another name, synced, and
 // given its name last. Only `init` and a first `join` come here.
 import { randomBytes } from 'node:crypto';
-import { closeSync, fsyncSync, linkSync, openSync, readdirSync, rmSync } from 'node:fs';
+import { closeSync, linkSync, openSync, readdirSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { syncDirectory } from '../support/files.ts';
 import { connect, durably, guarded, type Stored, storageRefusal } from './database.ts';
 import { writeMeta } from './meta.ts';
 import { registerRow } from './registerRow.ts';
@@ -35,16 +36,6 @@ export function createStore(directory: string, contents: NewStore): Result<void>
     return storageRefusal(code === 'ENOSPC' ? 'storage-full' : 'storage-io', path, message);
   } finally {
     removeDraft(draft);
-  }
-}
-
-/** Makes a directory's new and renamed entries durable. */
-export function syncDirectory(directory: string): void {
-  const file = openSync(directory, 'r');
-  try {
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
   }
 }
 

@@ -1,4 +1,5 @@
-export { createStore, syncDirectory } from './createStore.ts';
+export { syncDirectory } from '../support/files.ts';
+export { createStore } from './createStore.ts';
 export { durably, openDatabase } from './database.ts';
 export { newStoreId } from './meta.ts';
 export { type DamagedState, damagedState, moveState, setAside } from './moveState.ts';

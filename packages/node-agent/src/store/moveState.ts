@@ -6,7 +6,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { loadKey } from '../identity/keys/index.ts';
 import { fileErrorText } from '../support/fileErrorText.ts';
-import { syncDirectory } from './createStore.ts';
+import { syncDirectory } from '../support/files.ts';
 import { checkUnused, draftKeyPath, finishKey, keyPath, openState } from './state.ts';
 import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';

@@ -1,4 +1,4 @@
-// The cluster's pre-shared key in front of every connection (see keyedConnection.ts), with a proof that
+// The cluster's pre-shared key in front of every connection, with a proof that
 // both sides have the same one. Without the proof a wrong key shows as noise, and as a time-out seconds
 // later; with it both sides know within one round trip.
 

@@ -3,13 +3,13 @@
  * wrote its list is not on it either: a claim younger than a minute stays.
  */
 
-import { type Swept, sweep } from '../agent/sweep.ts';
 import { type Attachment, attachmentPath, recordPath } from '../layout/attachment.ts';
 import { removeAttachment } from '../layout/ending.ts';
 import { isAbsent } from '../layout/entry.ts';
 import { listAttachments } from '../layout/list.ts';
 import type { RunPlace } from '../layout/paths.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
+import { type Swept, sweep } from './sweep.ts';
 import { undoClaim } from './undo.ts';
 
 /** A claim must be older than this to be undone. Milliseconds. */

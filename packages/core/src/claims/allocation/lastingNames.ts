@@ -7,7 +7,7 @@ import type { OpenPool } from '../layout/poolFile.ts';
 import type { Files } from '../types.ts';
 import { keepFor, keptFor, keyOf, nameKey } from './kept.ts';
 
-/** Which names of pods and containers come back, and so keep an address. */
+/** Decides which names of pods and containers keep an address, and binds those of running containers. */
 
 /** Kubernetes cuts the prefix of a generated name to 58 characters, and adds five. */
 const longestGenerated = 63;

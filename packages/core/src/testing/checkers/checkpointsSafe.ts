@@ -1,4 +1,4 @@
-/** S15 to S17: what a checkpoint may not change. */
+/** S15 to S18: what a checkpoint may not change. */
 
 import { equalBytes } from '../../crypto/index.ts';
 import { setText } from '../../register/quorum.ts';

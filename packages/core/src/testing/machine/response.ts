@@ -1,4 +1,4 @@
-/** The operators of a simulated cluster: what they do when a node raises an alarm, has left, or has forgotten somebody. */
+/** The operators of a simulated cluster: what they do when a node raises an alarm, has left, has forgotten a member, or needs a checkpoint confirmed. */
 
 import { checkpointStatus } from '../../cluster/checkpoints/index.ts';
 import type { Alarm, ClusterEvent } from '../../cluster/contract/index.ts';

@@ -1,10 +1,10 @@
 /** What container runtimes would find: copies of the plugin, and networks that take their addresses from it. */
 
-import { execFile } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { readInputBytes } from '../../support/inputFile.ts';
+import { runProgram } from '../../support/programs.ts';
 import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
 
 const ours = 'hedgerow-ipam';
@@ -48,7 +48,7 @@ export async function gatherCni({ binDirs, confDirs }: CniPlaces): Promise<CniFa
 
 /** Without a verb it says what it is. */
 async function aboutPlugin(path: string): Promise<PluginFacts> {
-  const { stderr, problem } = await runProgram(path, {}, '');
+  const { stderr, problem } = await runPlugin(path, {}, '');
   const version = / v(\S+)/.exec(stderr)?.[1];
   if (problem !== undefined) return { path, problem };
   return version === undefined
@@ -102,34 +102,19 @@ async function aboutNetwork(
 /** What the plugin itself says of the network's keys, the run directory and the pools. Only 1.1.0 has that question. */
 async function statusOf(path: string, name: string, main: Plugin): Promise<string | undefined> {
   const input = JSON.stringify({ ...main, name, cniVersion: '1.1.0' });
-  const { stdout, problem } = await runProgram(path, { CNI_COMMAND: 'STATUS' }, input);
+  const { stdout, problem } = await runPlugin(path, { CNI_COMMAND: 'STATUS' }, input);
   if (problem !== undefined || stdout.trim() === '') return problem;
   const { msg = '', details = '' } = JSON.parse(stdout) as Readonly<Record<string, string>>;
   return details === '' ? msg : `${msg}: ${details}`;
 }
 
-// Runs a program of the host that may be broken, missing or slow.
-
-/** What came of it. */
-interface Ran {
-  readonly stdout: string;
-  readonly stderr: string;
-  /** Why it could not be run, or did not end within 5 s. */
-  readonly problem?: string;
-}
-
-/** `input` goes to its standard input. An exit status other than 0 is no problem here. */
-function runProgram(
+/** `problem`: why the plugin did not run, or did not end within 5 s. A failing exit status is no problem here. */
+async function runPlugin(
   path: string,
-  env: Readonly<Record<string, string>>,
+  env: NodeJS.ProcessEnv,
   input: string,
-): Promise<Ran> {
-  return new Promise((resolve) => {
-    const child = execFile(path, [], { env, timeout: 5000 }, (error, stdout, stderr) => {
-      const hasRun = error === null || typeof error.code === 'number';
-      resolve({ stdout, stderr, ...(hasRun ? {} : { problem: `${error.code ?? error.message}` }) });
-    });
-    child.stdin?.on('error', () => undefined);
-    child.stdin?.end(input);
-  });
+): Promise<{ stdout: string; stderr: string; problem?: string }> {
+  const { error, ...output } = await runProgram(path, [], { env, input, timeout: 5000 });
+  const hasRun = error === null || typeof error.code === 'number';
+  return hasRun ? output : { ...output, problem: `${error.code ?? error.message}` };
 }

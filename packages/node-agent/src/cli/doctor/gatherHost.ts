@@ -1,5 +1,6 @@
 /** The host's directories, pools and routes. */
-import { existsSync, readFileSync, statfsSync, statSync } from 'node:fs';
+
+import { existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import {
   checkHeard,
@@ -23,6 +24,7 @@ import {
   tableOf,
 } from '../../host/routes/index.ts';
 import { nodeFiles, readBootId, readUptimeSeconds, rootProblem } from '../../rundir/index.ts';
+import { textOrEmpty } from '../../support/files.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 
 /** A directory of the agent, as the user sees it who asks. `look`: what else may be wrong with it. */
@@ -103,9 +105,5 @@ export function readSwitches(names: readonly string[]): Facts['switches'] {
 }
 
 function readSwitch(name: string): string {
-  try {
-    return readFileSync(`/proc/sys/${name.replaceAll('.', '/')}`, 'utf8').trim();
-  } catch {
-    return '';
-  }
+  return textOrEmpty(`/proc/sys/${name.replaceAll('.', '/')}`).trim();
 }

@@ -1,8 +1,8 @@
 /** Reads the addresses of network namespaces that have a mount and no process, such as a pod's between two containers. Never throws. */
-import { execFile } from 'node:child_process';
+
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { runProgram } from '../../support/programs.ts';
 import { ofList, ofTrie } from './netFiles.ts';
 import type { Blind } from './types.ts';
 
@@ -63,23 +63,15 @@ async function byNetlink(paths: readonly string[]): Promise<readonly Reading[]> 
 
 async function netlinkLines(verb: string, paths: readonly string[]): Promise<readonly string[]> {
   if (plugin === undefined) return [];
-  const call = promisify(execFile)(plugin, [verb, ...paths], { ...limits, env: {} });
-  call.child.stdin?.end();
-  return (await call.catch(() => ({ stdout: '' }))).stdout.split('\n').slice(0, -1);
+  const { error, stdout } = await runProgram(plugin, [verb, ...paths], { ...limits, env: {} });
+  return error === null ? stdout.split('\n').slice(0, -1) : [];
 }
 
 /** `denied`: this process can enter no namespace. */
 async function byEntering(path: string): Promise<readonly string[] | 'denied' | undefined> {
   const files = ['fib_trie', 'if_inet6'].map((name) => `/proc/self/net/${name}`).filter(existsSync);
   const options = { ...limits, env: { ...process.env, LC_ALL: 'C' } };
-  try {
-    const { stdout } = await promisify(execFile)(
-      'nsenter',
-      [`-n${path}`, 'cat', ...files],
-      options,
-    );
-    return [...ofTrie(stdout), ...ofList(stdout)];
-  } catch (error) {
-    return /not permitted|spawn nsenter/.test(String(error)) ? 'denied' : undefined;
-  }
+  const { error, stdout } = await runProgram('nsenter', [`-n${path}`, 'cat', ...files], options);
+  if (error === null) return [...ofTrie(stdout), ...ofList(stdout)];
+  return /not permitted|spawn nsenter/.test(String(error)) ? 'denied' : undefined;
 }

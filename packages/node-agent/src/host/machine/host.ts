@@ -1,6 +1,5 @@
 /** The addresses of this machine, and which of them others are told. */
 
-import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { must } from '@hedgerow/core';
@@ -8,6 +7,7 @@ import { type Address, contains, formatAddress, parseAddress } from '@hedgerow/c
 import { type BookPool, blockOf, bookPool, gatewayOf } from '@hedgerow/core/book';
 import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
+import { textOrEmpty } from '../../support/files.ts';
 import { type Interfaces, readInterfaces } from './interfaces.ts';
 
 /** Most addresses that a node tells: each is one more that others try when it is gone. */
@@ -100,7 +100,7 @@ const switches = {
 /** One sentence for each address family of the pools that is not forwarded. */
 export function forwardingProblems(
   pools: readonly Pick<Pool, 'prefix'>[],
-  read: (path: string) => string = readSwitch,
+  read: (path: string) => string = textOrEmpty,
 ): readonly Diagnostic[] {
   const families = new Set(pools.map(({ prefix }) => (prefix.includes(':') ? 6 : 4)));
   return [...families].sort().flatMap((family) => {
@@ -108,13 +108,4 @@ export function forwardingProblems(
     if (read(path).trim() !== '0') return [];
     return [waiting('forwarding', 'off', { setting: name })];
   });
-}
-
-/** '' when it cannot be read: then nobody knows. */
-function readSwitch(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }

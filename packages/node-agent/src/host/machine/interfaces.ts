@@ -1,6 +1,8 @@
 /** What the kernel says of the interfaces of this host: which leads out, which belong to containers. */
-import { closeSync, existsSync, openSync, readdirSync, readSync } from 'node:fs';
+
+import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
+import { namesIn } from '../../support/files.ts';
 
 /** The interfaces of a host, read once. */
 export interface Interfaces {
@@ -115,12 +117,4 @@ function startOf(path: string): string {
     // A kernel without that family.
   }
   return buffer.toString('latin1', 0, length);
-}
-
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }

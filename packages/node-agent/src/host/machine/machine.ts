@@ -1,7 +1,8 @@
 /** By what this machine is known: what changes when a state directory, or a whole virtual machine, is copied. */
-import { readdirSync, readFileSync } from 'node:fs';
+
 import { join } from 'node:path';
 import type { MachineIds } from '../../contract/agent.ts';
+import { namesIn, textOrEmpty } from '../../support/files.ts';
 
 const machineFiles = ['etc/machine-id', 'sys/class/dmi/id/product_uuid'];
 
@@ -27,28 +28,12 @@ function generationPaths(root: string): readonly string[] {
   });
 }
 
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).sort();
-  } catch {
-    return [];
-  }
-}
-
 /** The first file that has an id: hex digits and dashes, not all the same. */
 function firstOf(paths: readonly string[]): string | undefined {
   for (const path of paths) {
-    const text = textOf(path).trim().toLowerCase();
+    const text = textOrEmpty(path).trim().toLowerCase();
     // Images that are yet to be started say "uninitialized"; broken firmware says 0000... or ffff...
     if (/^[0-9a-f-]{32,64}$/.test(text) && new Set(text.replaceAll('-', '')).size > 1) return text;
   }
   return undefined;
-}
-
-function textOf(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    return '';
-  }
 }

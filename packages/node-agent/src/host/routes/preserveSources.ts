@@ -5,8 +5,9 @@
  * The kernel applies the first source NAT that matches a connection. So a chain ahead of the plugins' rules maps such
  * connections to their own source address. The table stays while the agent is down, as its routes do.
  */
-import { execFile } from 'node:child_process';
+
 import type { PoolReport } from '../../contract/pools.ts';
+import { runProgram } from '../../support/programs.ts';
 
 type Routed = Pick<PoolReport, 'prefix' | 'routes' | 'grownFrom'>;
 
@@ -111,13 +112,7 @@ export function preserveSources({ network, pools, isOn, warn }: Options): Keeper
 }
 
 /** `failure` is the first line of the error. The rules are an argument, because nft cannot open Node's input socket as a file. */
-function runNft(rules: string): Promise<{ output: string; failure: string | undefined }> {
-  return new Promise((resolve) => {
-    execFile('nft', [rules], { timeout: 30_000 }, (error, output, errors) =>
-      resolve({
-        output,
-        failure: error === null ? undefined : (errors || error.message).split('\n')[0],
-      }),
-    );
-  });
+async function runNft(rules: string): Promise<{ output: string; failure: string | undefined }> {
+  const { error, stdout, stderr } = await runProgram('nft', [rules], { timeout: 30_000 });
+  return { output: stdout, failure: error ? (stderr || error.message).split('\n')[0] : undefined };
 }

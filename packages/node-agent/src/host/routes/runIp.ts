@@ -1,7 +1,8 @@
 /** Starts iproute2's `ip`, without a shell. */
-import { execFile } from 'node:child_process';
+
 import { existsSync, readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
+import { runProgram } from '../../support/programs.ts';
 
 /** Runs a program: `ip` with these arguments and this input. */
 export type RunIp = (args: readonly string[], input: string) => Promise<IpOutput>;
@@ -14,17 +15,11 @@ export interface IpOutput {
 }
 
 /** Starts `ip`; rejects when it is missing or takes longer than 10 s. */
-export function runIp(args: readonly string[], input: string): Promise<IpOutput> {
-  return new Promise((resolve, reject) => {
-    const options = { timeout: 10_000, maxBuffer: 64 * 1024 * 1024 };
-    const child = execFile('ip', [...args], options, (error, stdout, stderr) => {
-      const status = error === null ? 0 : error.code;
-      if (typeof status === 'number') resolve({ stdout, stderr, status });
-      else reject(new Error(`cannot run ip (iproute2): ${error?.message ?? status}`));
-    });
-    child.stdin?.on('error', () => child.kill());
-    child.stdin?.end(input);
-  });
+export async function runIp(args: readonly string[], input: string): Promise<IpOutput> {
+  const { error, ...output } = await runProgram('ip', args, { input, timeout: 10_000 });
+  const status = error === null ? 0 : error.code;
+  if (typeof status === 'number') return { ...output, status };
+  throw new Error(`cannot run ip (iproute2): ${error?.message ?? status}`);
 }
 
 // Asks `ip` only where the answer may be another one than before. An agent looks at its host each minute, for as long as it runs, and

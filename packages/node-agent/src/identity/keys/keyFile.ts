@@ -2,16 +2,7 @@
 // is refused, because whoever has it can give this node's addresses away.
 
 import { createCipheriv, createDecipheriv, randomBytes, scryptSync } from 'node:crypto';
-import {
-  closeSync,
-  fsyncSync,
-  lstatSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeSync,
-} from 'node:fs';
+import { lstatSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { geteuid } from 'node:process';
 import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
 import { fileErrorText } from '../../support/fileErrorText.ts';
@@ -82,13 +73,7 @@ export function sealKey(path: string, key: AgentKey, passphrase: string): Result
 
 function writeNew(path: string, bytes: Uint8Array): Result<void> {
   try {
-    const file = openSync(path, 'wx', 0o600);
-    try {
-      writeSync(file, bytes);
-      fsyncSync(file);
-    } finally {
-      closeSync(file);
-    }
+    writeFileSync(path, bytes, { flag: 'wx', mode: 0o600, flush: true });
     return ok(undefined);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') {

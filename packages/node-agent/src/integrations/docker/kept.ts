@@ -2,18 +2,12 @@
  * Addresses that networks name for others: gateways, and what `--aux-address` names. Docker asks for them on every host and
  * says so only once, so they are nobody's claim, and stand in a file that outlives the machine's next start.
  */
-import {
-  closeSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  writeSync,
-} from 'node:fs';
+
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { parseAddress } from '@hedgerow/core/address';
+import { syncDirectory } from '../../support/files.ts';
 
 /**
  * An entry is a canonical address, a space and the id of the network that reserves it. Where the network is unknown, the entry is
@@ -92,20 +86,10 @@ function write(path: string, kept: ReadonlySet<string>): Result<undefined> {
   const next = `${path}.new`;
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    const file = openSync(next, 'w', 0o600);
-    try {
-      writeSync(file, [...kept].map((address) => `${address}\n`).join(''));
-      fsyncSync(file);
-    } finally {
-      closeSync(file);
-    }
+    const text = [...kept].map((address) => `${address}\n`).join('');
+    writeFileSync(next, text, { mode: 0o600, flush: true });
     renameSync(next, path);
-    const folder = openSync(dirname(path), 'r');
-    try {
-      fsyncSync(folder);
-    } finally {
-      closeSync(folder);
-    }
+    syncDirectory(dirname(path));
     return ok(undefined);
   } catch (error) {
     const why = (error as Error).message;

@@ -2,9 +2,11 @@
  * Waits for CNI calls that are under way. A runtime that read the network's file just before it changed still calls the previous
  * allocator, and that container's address is in no list until its ADD has ended.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+
+import { readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { textOrEmpty } from '../../support/files.ts';
 
 /** The time that a runtime gets to notice the new file. */
 const reloadMs = 1_000;
@@ -38,18 +40,11 @@ export async function untilAddsEnd(ignoring?: string): Promise<Result<void>> {
 
 /** Those of the processes that carry out an ADD, without the ignored plugin and the main plugins that called it. */
 function runningAdds(pids: readonly string[], ignoring: string | undefined): readonly string[] {
-  const adds = pids.filter((pid) => read(pid, 'environ').split('\0').includes('CNI_COMMAND=ADD'));
+  const adds = pids.filter((pid) =>
+    textOrEmpty(`/proc/${pid}/environ`).split('\0').includes('CNI_COMMAND=ADD'),
+  );
   const ignored = adds
-    .filter((pid) => read(pid, 'comm').trim() === ignoring)
-    .flatMap((pid) => [pid, /^PPid:\s*(\d+)/m.exec(read(pid, 'status'))?.[1]]);
+    .filter((pid) => textOrEmpty(`/proc/${pid}/comm`).trim() === ignoring)
+    .flatMap((pid) => [pid, /^PPid:\s*(\d+)/m.exec(textOrEmpty(`/proc/${pid}/status`))?.[1]]);
   return adds.filter((pid) => !ignored.includes(pid));
-}
-
-/** Empty for a process that has ended. */
-function read(pid: string, name: string): string {
-  try {
-    return readFileSync(`/proc/${pid}/${name}`, 'utf8');
-  } catch {
-    return '';
-  }
 }

@@ -1,6 +1,7 @@
 /** Reads the host's forward chains from both iptables backends and from nftables, which all filter the same packets. Changes nothing. */
-import { execFile } from 'node:child_process';
+
 import { readFile } from 'node:fs/promises';
+import { runProgram } from '../../../support/programs.ts';
 import type { ForwardChain } from './chains.ts';
 import { parseIptables } from './iptables.ts';
 import { parseNftables } from './nftables.ts';
@@ -48,11 +49,8 @@ async function ofNftables(): Promise<readonly ForwardChain[] | undefined> {
 }
 
 /** Undefined if the program is missing, fails or takes over 5 s. */
-function outputOf(program: string, args: readonly string[]): Promise<string | undefined> {
+async function outputOf(program: string, args: readonly string[]): Promise<string | undefined> {
   const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
-  return new Promise((resolve) => {
-    execFile(program, args, { env, timeout: 5000, maxBuffer: 2 ** 26 }, (error, stdout) => {
-      resolve(error === null ? stdout : undefined);
-    });
-  });
+  const { error, stdout } = await runProgram(program, args, { env, timeout: 5000 });
+  return error === null ? stdout : undefined;
 }

@@ -7,8 +7,6 @@
  * its ADD may be on its way. GC and DEL undo those.
  */
 import type { Address } from '../../address/types.ts';
-import { keptLeft, sweepKept } from '../allocation/kept.ts';
-import { keepRunning } from '../allocation/lastingNames.ts';
 import {
   type Attachment,
   attachmentPath,
@@ -32,6 +30,8 @@ import { maxPoolFileBytes, type OpenPool, parsePoolFile } from '../layout/poolFi
 import { hasAllRecords } from '../layout/records.ts';
 import { endRest, removeStrayOwner, restLeft } from '../layout/resting.ts';
 import type { Files } from '../types.ts';
+import { keptLeft, sweepKept } from './kept.ts';
+import { keepRunning } from './lastingNames.ts';
 
 /** What a sweep removed. */
 export interface Swept {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { PoolReport } from '../../contract/pools.ts';
-import type { PoolStatus } from '../../contract/status.ts';
-import { capacityOf, withheldOf } from '../metrics.ts';
+import type { PoolReport } from '../contract/pools.ts';
+import type { PoolStatus } from '../contract/status.ts';
+import { capacityOf, withheldOf } from './metrics.ts';
 
 const shape = { name: 'p', prefix: '10.0.0.0/16', blockLength: 26 };
 

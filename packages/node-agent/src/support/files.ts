@@ -1,0 +1,30 @@
+// File operations that several parts share.
+import { closeSync, fsyncSync, openSync, readdirSync, readFileSync } from 'node:fs';
+
+/** The text of a file that may be absent or unreadable, such as one in /proc. Empty in that case. */
+export function textOrEmpty(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/** The sorted names in a directory; none if it cannot be read. */
+export function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder).sort();
+  } catch {
+    return [];
+  }
+}
+
+/** Makes a directory's new and renamed entries durable. */
+export function syncDirectory(directory: string): void {
+  const file = openSync(directory, 'r');
+  try {
+    fsyncSync(file);
+  } finally {
+    closeSync(file);
+  }
+}
