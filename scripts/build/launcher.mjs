@@ -54,7 +54,8 @@ program=hedgerow
 export const LAUNCHER_ENVIRONMENT = `# The C library would keep free memory for each thread of Node: 5 MB of an agent.
 export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-1}"
 # It would also raise this threshold after the first large buffer is freed, and then keep such buffers: 1.5 MB.
-export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_:-131072}"
+# Node reads sockets into buffers of 64 KiB. Below the threshold, a flood of them fragments the heap, which then stays large.
+export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_:-65536}"
 # The program keeps its compiled code there, if the directory belongs to the user who runs it.
 export NODE_HEDGEROW_CACHE="$cache"
 # Without TurboFan an agent is about 5 MB smaller. The flag adds 25 ms to a start, so other commands do not get it.
