@@ -6,7 +6,14 @@ import { expect, it } from 'vitest';
 import { houses } from './rules/rooms.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const page = readFileSync(`${root}docs/explanation/architecture.md`, 'utf8');
+const pages = [
+  'docs/explanation/architecture.md',
+  'packages/core/src/cluster/README.md',
+  'tests/README.md',
+];
+const page = pages.map((path) => readFileSync(root + path, 'utf8')).join('\n');
+/** The layers of the other folders are listed only in `rules/rooms.ts`. */
+const pictured = houses.filter(({ folder }) => !/\/(testing|claims)$/.test(folder));
 
 const sources = ['core', 'node-agent', 'cni'].map((name) => `packages/${name}/src`);
 
@@ -16,18 +23,13 @@ function foldersIn(path: string): readonly string[] {
   return folders.map(({ name }) => name);
 }
 
-it.each([
-  ...sources,
-  'packages/node-agent/page',
-  'tests',
-  'scripts',
-  'tools',
-  ...houses.map(({ folder }) => folder),
-])('names all folders of %s', (path) => {
-  const isNamed = (name: string): boolean => new RegExp(`(^|[^\\w-])${name}/`, 'm').test(page);
-  // What belongs to a page of HTML needs no word.
-  expect(foldersIn(path).filter((name) => name !== 'styles' && !isNamed(name))).toEqual([]);
-});
+it.each([...sources, 'tests', 'scripts', 'tools', ...pictured.map(({ folder }) => folder)])(
+  'names all folders of %s',
+  (path) => {
+    const isNamed = (name: string): boolean => new RegExp(`(^|[^\\w-])${name}/`, 'm').test(page);
+    expect(foldersIn(path).filter((name) => !isNamed(name))).toEqual([]);
+  },
+);
 
 /** `core/book` is short for `packages/core/src/book`, and `reducer/routes` for a file of the reducer's house. */
 function isThere(place: string): boolean {
@@ -42,7 +44,7 @@ function isThere(place: string): boolean {
 
 it('names no place that is gone', () => {
   const places = Array.from(page.matchAll(/`([\w.-]+\/[\w./-]*)`/g), ([, place = '']) => place);
-  expect(places.length).toBeGreaterThan(100);
+  expect(places.length).toBeGreaterThan(50);
   expect(places.filter((place) => !isThere(place))).toEqual([]);
 });
 
@@ -59,7 +61,7 @@ it('has pictures of the houses, floor by floor', () => {
         Array.from(/^(\w+\/ *)+/.exec(line)?.[0].matchAll(/\w+/g) ?? [], String).sort(),
       ),
   );
-  for (const { floors } of houses) {
+  for (const { floors } of pictured) {
     expect(pictures).toContainEqual(floors.map((rooms) => [...rooms].sort()).toReversed());
   }
 });

@@ -77,6 +77,8 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
       { 'packages/core/src/cluster/blocks/a.ts': "import type { a } from '../members/index.ts';" },
       { 'packages/core/src/cluster/commit/a.ts': "import { a } from '../register/own.ts';" },
       { 'packages/core/src/cluster/attic/a.ts': 'export {};' },
+      { 'packages/node-agent/src/host/a.ts': "import { a } from '../cli/a.ts';" },
+      { 'packages/node-agent/src/agent/status/a.ts': "import { a } from '../tasks/a.ts';" },
     ],
     good: [
       {

@@ -10,6 +10,7 @@ export const indexPresence: Rule = {
     const folders = new Set(sources.map((file) => posix.dirname(file.path)));
     return [...folders]
       .filter((folder) => folder !== 'packages/core/src/internal')
+      .filter((folder) => !folder.startsWith('packages/core/src/claims/'))
       .filter((folder) => !paths.has(`${folder}/index.ts`))
       .map((folder) => `${folder}/index.ts:1: is missing`);
   },

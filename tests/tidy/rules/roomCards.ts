@@ -11,7 +11,8 @@ const others = new Set([...cellar, 'nobody']);
 /** A room's index begins with a card that says whom it calls. It is worth reading only while it is true. */
 export const roomCards: Rule = {
   says: "the card in a room's index names the rooms that it calls, and no others",
-  check: (files) => houses.flatMap(({ folder }) => problemsIn(`${folder}/`, files)),
+  check: (files) =>
+    houses.flatMap(({ folder, isDirect }) => (isDirect ? [] : problemsIn(`${folder}/`, files))),
 };
 
 function problemsIn(house: string, files: readonly ProjectFile[]): readonly string[] {

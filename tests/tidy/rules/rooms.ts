@@ -13,9 +13,11 @@ export interface House {
   readonly folder: string;
   /** From the ground up. */
   readonly floors: readonly (readonly string[])[];
+  /** Folders import each other's files directly, and need no index. */
+  readonly isDirect?: boolean;
 }
 
-/** All houses. docs/explanation/architecture.md has a picture of each. */
+/** All layered folders. architecture.test.ts compares the lists in the docs with these. */
 export const houses: readonly House[] = [
   {
     folder: 'packages/core/src/cluster',
@@ -46,19 +48,35 @@ export const houses: readonly House[] = [
     ],
   },
   {
-    folder: 'packages/node-agent/src/agent',
+    folder: 'packages/core/src/claims',
+    isDirect: true,
+    floors: [['layout'], ['messages'], ['allocation'], ['agent']],
+  },
+  {
+    folder: 'packages/node-agent/src',
+    isDirect: true,
     floors: [
-      ['machine'],
+      ['support'],
       ['contract'],
-      ['birth', 'loss', 'shell'],
-      ['entrance'],
-      ['parts'],
+      ['host', 'identity'],
+      ['store', 'transport'],
+      ['rundir'],
+      ['allocator'],
+      ['agent'],
+      ['api'],
+      ['integrations'],
+      ['cli', 'testing'],
+    ],
+  },
+  {
+    folder: 'packages/node-agent/src/agent',
+    isDirect: true,
+    floors: [
+      ['admission', 'journal', 'forgetting'],
+      ['runtime'],
       ['status'],
-      ['departures', 'migrations'],
-      ['returning'],
-      ['admitting'],
-      ['answers'],
-      ['start'],
+      ['operations', 'setup'],
+      ['tasks'],
     ],
   },
 ];
@@ -69,10 +87,17 @@ export const roomOrder: Rule = {
   check: (files) => houses.flatMap((house) => checkHouse(house, files)),
 };
 
-function checkHouse({ folder, floors }: House, files: readonly ProjectFile[]): readonly string[] {
+function checkHouse(
+  { folder, floors, isDirect }: House,
+  files: readonly ProjectFile[],
+): readonly string[] {
   const floorOf = new Map(floors.flatMap((rooms, floor) => rooms.map((room) => [room, floor])));
-  const roomIn = (path: string): string | undefined =>
-    path.startsWith(`${folder}/`) ? path.slice(folder.length + 1).split('/')[0] : undefined;
+  const roomIn = (path: string): string | undefined => {
+    const name = path.startsWith(`${folder}/`)
+      ? path.slice(folder.length + 1).split('/')[0]
+      : undefined;
+    return isDirect && name?.endsWith('.ts') ? undefined : name;
+  };
   return packageSources(files).flatMap((file) => {
     const room = roomIn(file.path);
     if (room === undefined || room === 'index.ts' || isTest(file.path)) return [];
@@ -85,7 +110,7 @@ function checkHouse({ folder, floors }: House, files: readonly ProjectFile[]): r
       if (other === undefined || other === room) return [];
       const isBelow = (floorOf.get(other) ?? floors.length) < floor;
       if (!isBelow) return [problem(file, node.start, `${room} must not know ${other}`)];
-      if (posix.basename(target) === 'index.ts') return [];
+      if (isDirect || posix.basename(target) === 'index.ts') return [];
       return [problem(file, node.start, `come into ${other} by its door, ${other}/index.ts`)];
     });
   });
