@@ -31,6 +31,8 @@ export const goldenRuns: readonly GoldenRun[] = [
   ...seeds('swarm', 700, 24),
   ...seeds('main', 1, 16),
   ...seeds('chosen', 4_000, 10),
+  // Offline blocks and handovers, which the first 16 seeds of the main mix do not reach.
+  ...[25, 89, 110, 109, 127].map((seed) => ({ kind: 'main' as const, seed })),
 ];
 
 function seeds(kind: GoldenRun['kind'], first: number, count: number): readonly GoldenRun[] {
