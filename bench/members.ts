@@ -14,7 +14,7 @@ import { genesisRecords } from '../packages/core/src/membership/index.ts';
 import { certificateOf } from '../packages/core/src/register/fixtures.ts';
 import { encodeCertificate } from '../packages/core/src/register/index.ts';
 import { createLedger, createYjsReplica } from '../packages/core/src/replica/index.ts';
-import { storedGenesis } from '../packages/node-agent/src/agent/setup/born.ts';
+import { storedGenesis } from '../packages/node-agent/src/agent/runtime/storedSet.ts';
 import { keyFromSeed, signerOf, verify } from '../packages/node-agent/src/identity/keys/index.ts';
 import { openState, type State } from '../packages/node-agent/src/store/index.ts';
 import { createTransport } from '../packages/node-agent/src/transport/index.ts';

@@ -6,15 +6,16 @@ export type { Prepared } from '../contract/tokens.ts';
 export { createAgent } from './createAgent.ts';
 export { renewMember } from './operations/members.ts';
 export type { Born } from './setup/born.ts';
-export { foundAside, foundingPath, settleFounding } from './setup/foundAside.ts';
 export {
   authorityKeyPath,
   type Founded,
+  foundAside,
+  foundingPath,
   type InitOptions,
   initCluster,
   initWithKey,
+  settleFounding,
 } from './setup/initCluster.ts';
-export { finishReplacing, joinAnew, memberIn } from './setup/joinAnew.ts';
+export { finishReplacing, joinAnew, livingHere, memberIn } from './setup/joinAnew.ts';
 export { type JoinOptions, joinCluster } from './setup/joinCluster.ts';
-export { livingHere } from './setup/livingHere.ts';
 export { openLoss } from './setup/openLoss.ts';

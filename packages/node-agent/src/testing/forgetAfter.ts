@@ -2,8 +2,7 @@
 import { hasConfirmedQuorum, isIsolated } from '@hedgerow/core/internal/recovery';
 import { type FaultEvent, type SimNode, tellForget } from '@hedgerow/core/testing';
 import { observeEveryMs, unattendedOrders, type Watch } from '../agent/forgetting/unattended.ts';
-import { isApart } from '../agent/status/apart.ts';
-import { silentFor } from '../agent/status/silence.ts';
+import { isApart, silentFor } from '../agent/status/peers.ts';
 import type { PeerStatus } from '../contract/status.ts';
 
 /** Sets the option on all present and future nodes, until the faults end. */

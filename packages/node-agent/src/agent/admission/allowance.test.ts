@@ -1,6 +1,6 @@
 import type { Volume } from '@hedgerow/core/replica';
 import { expect, it, vi } from 'vitest';
-import { createAllowance } from './allowance.ts';
+import { createAllowance } from './access.ts';
 
 it('a member is heard until it has published too much; then that is said once', () => {
   const volumes = new Map<string, Volume>();

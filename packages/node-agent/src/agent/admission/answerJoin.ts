@@ -7,7 +7,7 @@
 import { randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
 import { type Refusal, type Result, refuse } from '@hedgerow/core';
-import type { Env } from '@hedgerow/core/cluster';
+import type { Env, Input } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { encodeEntry, type MembershipEntry, signAdmission } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
@@ -17,14 +17,13 @@ import { signerOf, verify } from '../../identity/keys/index.ts';
 import { type Invitation, judgeInvitation, revoked } from '../../identity/token/index.ts';
 import type { State } from '../../store/index.ts';
 import type { JoinAnswer, JoinQuestion } from '../../transport/index.ts';
-import type { Shell } from '../runtime/shell.ts';
 import { checkJoinerLevel } from './levels.ts';
 
 /** What of a running agent lets others in. */
 export interface Entrance {
   readonly state: State;
   readonly env: Env;
-  readonly shell: Pick<Shell, 'dispatch'>;
+  readonly shell: { dispatch(input: Input): void };
   readonly log: Log;
 }
 

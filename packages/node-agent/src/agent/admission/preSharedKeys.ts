@@ -3,9 +3,10 @@
  * each other, and then the old one ends. What is in use is on the disk before anybody else hears of it.
  */
 import { randomBytes } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { compareBytes } from '@hedgerow/core/crypto';
+import { compareBytes, type MemberId } from '@hedgerow/core/crypto';
+import type { Replica } from '@hedgerow/core/replica';
 import {
   type KeyRing,
   readKeyRing,
@@ -14,6 +15,7 @@ import {
   verify,
 } from '../../identity/keys/index.ts';
 import type { State } from '../../store/index.ts';
+import type { Transport } from '../../transport/index.ts';
 import type { Entrance } from './answerJoin.ts';
 
 const ringNote = 'pre-shared keys';
@@ -219,4 +221,30 @@ export function renewKey(state: State, psk: Uint8Array): Result<boolean> {
 
 function bytesOf(base64: string | undefined): Uint8Array | undefined {
   return base64 === undefined ? undefined : Uint8Array.from(Buffer.from(base64, 'base64'));
+}
+
+// A new key spreads from neighbour to neighbour, but only a member's own word shows that it has come, and members say that when they
+// connect. So in a large cluster the operator's node calls all that have not said it, some at a time.
+
+/** Members that are called in a second: each takes a handshake. */
+export const calledEachSecond = 16;
+
+/** Calls them all, unless it is at that already. */
+export type RollCall = (members: readonly MemberId[]) => Promise<void>;
+
+/** Any message connects two members: this one has them compare their sets. */
+export function createRollCall(
+  transport: Pick<Transport, 'send'>,
+  replica: Pick<Replica, 'mark'>,
+): RollCall {
+  let isUnderway = false;
+  return async (members) => {
+    if (isUnderway) return;
+    isUnderway = true;
+    for (const member of members) {
+      transport.send(member, { type: 'syncHash', hash: replica.mark() });
+      await sleep(1000 / calledEachSecond, undefined, { ref: false });
+    }
+    isUnderway = false;
+  };
 }

@@ -36,7 +36,7 @@ import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/routes/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
 import { placeOf, restMsOf } from '../runtime/assemble.ts';
-import { type Held, heldInForce } from '../runtime/held.ts';
+import { type Held, heldInForce } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
 import { type Binding, stopped } from './guard.ts';

@@ -1,9 +1,11 @@
 /** An operator confirms a checkpoint that this node cannot confirm itself. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { checkpointStatus } from '@hedgerow/core/internal/checkpoint';
 import type { CheckpointMethods, CheckpointReport } from '../../contract/checkpoints.ts';
+import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { checkpointOf } from '../status/checkpoint.ts';
 import { type Binding, stopped } from './guard.ts';
 
 /** Binds this area's operations to an agent. */
@@ -58,4 +60,17 @@ function notOffered({ offered }: CheckpointReport): Result<never> {
       ? 'No connected member offers this node a checkpoint that it lacks. If it is behind, start its agent with `peers` and the address of a current member'
       : `This node is offered another checkpoint, of generation ${offered.generation}. The cluster may have moved on: read the id again from "hedgerow status" on a member that you trust`;
   return refuse('not-offered', `${why}. Nothing was changed.`);
+}
+
+/** Computed only on request, because it looks at every member. */
+export function checkpointOf({ shell, env }: Pick<Parts, 'shell' | 'env'>): CheckpointReport {
+  const { id, waitsFor, offered, ...counts } = checkpointStatus(shell.state, env);
+  const named = (members: readonly MemberId[]): readonly NamedMember[] =>
+    members.map((member) => ({ member, name: env.replica.members.get(member)?.name ?? '' }));
+  return {
+    ...counts,
+    ...(id === '' ? {} : { id }),
+    waitsFor: named(waitsFor),
+    ...(offered && { offered: { ...offered, members: named(offered.members) } }),
+  };
 }

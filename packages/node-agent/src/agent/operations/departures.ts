@@ -19,10 +19,10 @@ import type {
 } from '../../contract/departures.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
-import { answeringMembers } from '../status/dials.ts';
 import { reportedSize } from '../status/mapReport.ts';
+import { silentFor } from '../status/peers.ts';
 import { statusOf, withNames } from '../status/reports.ts';
-import { silentFor } from '../status/silence.ts';
+import { answeringMembers } from '../status/waiting.ts';
 import { findMember } from './findMember.ts';
 import type { Binding } from './guard.ts';
 

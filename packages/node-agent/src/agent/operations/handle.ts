@@ -3,7 +3,7 @@ import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
 import type { Outlet } from '../runtime/outlet.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { givesAddresses } from '../status/givesAddresses.ts';
+import { givesAddresses } from '../status/readiness.ts';
 import { addressMethods } from './addresses.ts';
 import { checkpointMethods } from './checkpoints.ts';
 import { departureMethods } from './departures.ts';

@@ -1,6 +1,6 @@
 import { ok } from '@hedgerow/core';
 import { expect, it } from 'vitest';
-import { createRollCall } from '../admission/rollCall.ts';
+import { createRollCall } from '../admission/preSharedKeys.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { changeKey } from './members.ts';
 

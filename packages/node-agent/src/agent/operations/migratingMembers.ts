@@ -18,7 +18,7 @@ import { addressesSeen } from '../../host/leaks/index.ts';
 import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { askNode } from '../status/nodes.ts';
-import { holdStrays } from '../tasks/watchStrays.ts';
+import { holdStrays } from './strays.ts';
 
 /** The feature level from which agents obey fences. */
 const fenceLevel = 1;

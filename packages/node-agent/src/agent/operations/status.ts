@@ -1,12 +1,12 @@
 import type { StatusMethods } from '../../contract/status.ts';
 import { takeAddNotes } from '../../rundir/index.ts';
 import { placeOf } from '../runtime/assemble.ts';
-import { askAlarms } from '../status/alarms.ts';
-import { checkpointOf } from '../status/checkpoint.ts';
 import { mapReport } from '../status/mapReport.ts';
-import { askNode, nodesOf } from '../status/nodes.ts';
+import { askAlarms, askNode, nodesOf } from '../status/nodes.ts';
+import { readinessOf } from '../status/readiness.ts';
 import { recoveryOf } from '../status/recovery.ts';
-import { countsOf, readinessOf, statusOf } from '../status/reports.ts';
+import { countsOf, statusOf } from '../status/reports.ts';
+import { checkpointOf } from './checkpoints.ts';
 import type { Binding } from './guard.ts';
 
 /** Binds this area's operations to an agent. */

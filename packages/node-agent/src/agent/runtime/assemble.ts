@@ -17,20 +17,16 @@ import {
   readBootId,
 } from '../../rundir/index.ts';
 import { importedNameNote, type State } from '../../store/index.ts';
-import { Guests } from '../admission/guests.ts';
-import { PreSharedKeys } from '../admission/preSharedKeys.ts';
-import { createRollCall } from '../admission/rollCall.ts';
+import { Guests } from '../admission/access.ts';
+import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
-import { storedGenesis } from '../setup/born.ts';
 import { CheckedVotes } from './checkedVotes.ts';
-import { loadForeign } from './foreign.ts';
-import { loadHeld } from './held.ts';
-import { createLateStore } from './lateStore.ts';
+import { loadForeign, loadHeld } from './findings.ts';
 import { openRoutes, openTransport, type RouteEvents } from './network.ts';
 import { nothingYet, type Parts } from './parts.ts';
 import { poolsHere } from './poolsHere.ts';
 import { Shell } from './shell.ts';
-import { openSet } from './storedSet.ts';
+import { createLateStore, openSet, storedGenesis } from './storedSet.ts';
 
 type Look = Parts['kernel']['look'];
 

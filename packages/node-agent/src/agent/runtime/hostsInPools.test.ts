@@ -1,8 +1,8 @@
 import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it, vi } from 'vitest';
-import { hostsInPools } from './hostsInPools.ts';
 import type { Parts } from './parts.ts';
+import { hostsInPools } from './poolsHere.ts';
 
 it('walks the members again only after they or the pools have changed', () => {
   const members = new Map([

@@ -2,7 +2,7 @@ import { ok, refuse } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { silent } from '../../contract/log.ts';
 import type { Store } from '../../store/index.ts';
-import { createLateStore } from './lateStore.ts';
+import { createLateStore } from './storedSet.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();

@@ -1,5 +1,6 @@
 /** What an agent has of the network: its transport, and the routes of its host. */
 import { type Env, isLargeCluster, type Message } from '@hedgerow/core/cluster';
+import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
 import {
   createNextHops,
@@ -20,11 +21,10 @@ import {
   ownAddresses,
   type Transport,
 } from '../../transport/index.ts';
-import { createAllowance } from '../admission/allowance.ts';
+import { createAllowance, type Guests, tellRevoked } from '../admission/access.ts';
 import { answerJoin, type Entrance, whyNot } from '../admission/answerJoin.ts';
-import type { Guests } from '../admission/guests.ts';
-import { tellRevoked } from '../admission/parting.ts';
 import type { PreSharedKeys } from '../admission/preSharedKeys.ts';
+import type { Parts } from './parts.ts';
 import type { Shell } from './shell.ts';
 
 /** Where the agent listens, as the operator wants it. */
@@ -162,4 +162,36 @@ function blocksAskedBy(
   if (message.type === 'survey') return stock(message.pool, message.excluded);
   const isRequested = message.type === 'request' && message.isRequested === true;
   return isRequested && message.block ? stock(message.pool, [], message.block) : undefined;
+}
+
+/** How long somebody who was taken out stays connected, to hear of that. */
+const partingMs = 1000;
+
+/**
+ * The members as the set has them are those to stay connected with, in a large cluster only some; those who left, were forgotten
+ * or taken out are not. The last are cut off soon.
+ */
+export function learnPeers({ env, transport, state, shell, options }: Parts): void {
+  const { members, registers, admissions } = env.replica;
+  const known = shell.state.stayConnectedTo?.keys() ?? members.keys();
+  const others = [...known].flatMap((member) => {
+    const body = member === state.key.member ? undefined : members.get(member);
+    return body === undefined ? [] : [body];
+  });
+  const isGone = ({ member }: { readonly member: MemberId }): boolean =>
+    registers.isGone(member) || !admissions.isAdmitted(member);
+  // A retired member is not listed, but a token or the configuration may still name it.
+  const named = [...state.store.identity.bootstrap, ...(options.peers ?? [])];
+  const retired = named
+    .flatMap((address) => /\/p2p\/(\w+)$/.exec(address)?.[1] ?? [])
+    .filter((member) => registers.isGone(member));
+  transport.setPeers(
+    others.filter((each) => !isGone(each)).map(({ member, dial }) => ({ member, dial })),
+    new Set([...others.filter(isGone).map(({ member }) => member), ...retired]),
+  );
+  for (const member of transport.remoteAddresses().keys()) {
+    if (!admissions.isRevoked(member)) continue;
+    void tellRevoked(env, transport, member);
+    setTimeout(() => void transport.disconnect(member), partingMs).unref();
+  }
 }

@@ -15,16 +15,13 @@ import type { Neighbourhood, RouteProblem, Routes } from '../../host/routes/inde
 import type { RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
-import type { Guests } from '../admission/guests.ts';
-import type { PreSharedKeys } from '../admission/preSharedKeys.ts';
-import type { RollCall } from '../admission/rollCall.ts';
+import type { Guests } from '../admission/access.ts';
+import type { PreSharedKeys, RollCall } from '../admission/preSharedKeys.ts';
 import type { Journal } from '../journal/journal.ts';
 import type { CheckedVotes } from './checkedVotes.ts';
-import type { Foreign } from './foreign.ts';
-import type { Held } from './held.ts';
-import type { LateStore } from './lateStore.ts';
+import type { Foreign, Held } from './findings.ts';
 import type { Shell } from './shell.ts';
-import type { StoredSet } from './storedSet.ts';
+import type { LateStore, StoredSet } from './storedSet.ts';
 
 /** The parts of an agent. */
 export interface Parts {

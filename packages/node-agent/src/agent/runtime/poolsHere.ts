@@ -1,12 +1,12 @@
 /** Pools as containers of this host may use them. */
 import { type Address, bitsOf, mergePrefixes, type Prefix, prefixOf } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
 import { type FencedPool, withFence } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
-import { withNewest, withoutHosts } from '../../host/routes/index.ts';
-import { isMigrating } from './foreign.ts';
-import { heldInForce } from './held.ts';
-import { hostsInPools } from './hostsInPools.ts';
+import { toldIn, withNewest, withoutHosts } from '../../host/routes/index.ts';
+import { heldInForce, isMigrating } from './findings.ts';
 import type { Parts } from './parts.ts';
 
 type Known = Pick<Parts, 'pools' | 'near' | 'env'>;
@@ -44,4 +44,24 @@ export function withoutHostsHere(
   const { admissions } = env.replica;
   const believed = hostsInPools({ pools, env }).filter(([member]) => admissions.isAdmitted(member));
   return withoutHosts(pools, withNewest(near), new Map(believed), blocks, foreign);
+}
+
+// The members whose hosts have addresses inside a pool. Most clusters have none, and the agent asks once a minute.
+
+type Hosts = readonly (readonly [MemberId, MemberBody])[];
+
+/** The last result for each replica, and what it was computed from. */
+const last = new WeakMap<object, { readonly from: string; readonly hosts: Hosts }>();
+
+/** Includes departed and revoked members until they are retired. Walks all members only after an announcement, a pool's prefix or the checkpoint has changed. */
+export function hostsInPools({ pools, env: { replica } }: Pick<Parts, 'pools' | 'env'>): Hosts {
+  const { members, memberChanges, checkpoint } = replica;
+  const from = [checkpoint?.id, memberChanges, ...pools.map(({ prefix }) => prefix)].join(' ');
+  const known = last.get(replica);
+  if (memberChanges !== undefined && known?.from === from) return known.hosts;
+  const hosts = [...members].filter(([, body]) =>
+    pools.some((pool) => toldIn(pool, body).length > 0),
+  );
+  last.set(replica, { from, hosts });
+  return hosts;
 }

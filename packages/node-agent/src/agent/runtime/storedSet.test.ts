@@ -13,10 +13,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import { silent } from '../../contract/log.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import { openState, type Store } from '../../store/index.ts';
-import { storedGenesis } from '../setup/born.ts';
 import { initCluster } from '../setup/initCluster.ts';
 import { CheckedVotes } from './checkedVotes.ts';
-import { openSet } from './storedSet.ts';
+import { openSet, storedGenesis } from './storedSet.ts';
 
 it('a set is loaded from its checkpoint and the later entries, compacted or not', () => {
   const stateDir = mkdtempSync(`${tmpdir()}/hedgerow-set-`);

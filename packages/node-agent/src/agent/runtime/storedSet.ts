@@ -1,8 +1,14 @@
 /** The replicated set of this node. Its store has all entries: their bytes are most of the set, and stay there. */
 /// <reference lib="es2024.arraybuffer" />
 import { must, ok, type Result } from '@hedgerow/core';
+import type { NetworkId } from '@hedgerow/core/crypto';
 import { adoptCheckpoint, readCheckpoint } from '@hedgerow/core/internal/checkpoint';
-import { type Genesis, genesisRecords } from '@hedgerow/core/membership';
+import {
+  decodeGenesis,
+  type Genesis,
+  genesisRecords,
+  networkIdOf,
+} from '@hedgerow/core/membership';
 import { createLedger, createYjsReplica, type YjsReplica } from '@hedgerow/core/replica';
 import type { Log } from '../../contract/log.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
@@ -101,4 +107,69 @@ function compact(store: Store, replica: YjsReplica, log: Log): void {
     return log.warn({ problem: (error as Error).message }, 'cannot compact the stored updates');
   }
   for (const update of whole) replica.shelve(update, store.numberOf(update) as number, true);
+}
+
+// Stores what others published, a little later and several at once: losing the last second of it costs
+// one round of anti-entropy, and one write a second is kinder to the disk than one per update.
+
+const delayMs = 200;
+/** Waiting updates are written at once above this. */
+const maxWaiting = 256;
+
+export interface LateStore {
+  storeLater(update: Uint8Array): void;
+  /** Does a write with what waits in it. What was refused goes on waiting. */
+  storeWith(write: (waiting: readonly Uint8Array[]) => Result<void>): Result<void>;
+  /** Writes what waits. True when all that ever came is stored. */
+  flush(): boolean;
+}
+
+/** Nothing waits at first. `onStored` hears of each update that was stored. */
+export function createLateStore(
+  store: Pick<Store, 'appendUpdates'>,
+  log: Log,
+  onStored: (update: Uint8Array) => void,
+): LateStore {
+  let waiting: Uint8Array[] = [];
+  let timer: NodeJS.Timeout | undefined;
+  let isWhole = true;
+  function flush(): boolean {
+    clearTimeout(timer);
+    timer = undefined;
+    if (waiting.length === 0) return isWhole;
+    const stored = store.appendUpdates(waiting);
+    // Kept in memory they would only grow: anti-entropy brings them again after a restart.
+    if (!stored.ok)
+      log.warn({ problem: stored.error.message }, 'cannot store updates from other members');
+    isWhole &&= stored.ok;
+    if (stored.ok) waiting.forEach(onStored);
+    waiting = [];
+    return isWhole;
+  }
+  return {
+    storeLater(update) {
+      waiting.push(update);
+      if (waiting.length >= maxWaiting) flush();
+      else timer ??= setTimeout(flush, delayMs);
+    },
+    storeWith(write) {
+      const stored = write(waiting);
+      if (stored.ok) {
+        clearTimeout(timer);
+        timer = undefined;
+        waiting.forEach(onStored);
+        waiting = [];
+      }
+      return stored;
+    },
+    flush,
+  };
+}
+
+/** The genesis that a store was made with. Throws when the database holds another: it was tampered with. */
+export function storedGenesis(bytes: Uint8Array, network: NetworkId): Genesis {
+  const genesis = must(decodeGenesis(bytes));
+  if (networkIdOf(genesis) !== network)
+    throw new Error('the stored genesis belongs to another cluster');
+  return genesis;
 }

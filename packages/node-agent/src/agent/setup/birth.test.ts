@@ -6,9 +6,15 @@ import { genesisHoldings } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openState, prepareKey } from '../../store/index.ts';
-import { bornIn, storedGenesis } from './born.ts';
-import { foundAside, foundingPath, settleFounding } from './foundAside.ts';
-import { type InitOptions, initCluster } from './initCluster.ts';
+import { storedGenesis } from '../runtime/storedSet.ts';
+import { bornIn } from './born.ts';
+import {
+  foundAside,
+  foundingPath,
+  type InitOptions,
+  initCluster,
+  settleFounding,
+} from './initCluster.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
 
 let home: string;

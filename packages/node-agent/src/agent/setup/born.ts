@@ -1,12 +1,11 @@
 /**
  * What makes a member, be it by `init` or by a first `join`: key, register and database together, once.
  */
-import { must, ok, type Result } from '@hedgerow/core';
+import { ok, type Result } from '@hedgerow/core';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import type { SignedEntry } from '@hedgerow/core/entries';
 import { firstEstate } from '@hedgerow/core/estate';
 import {
-  decodeGenesis,
   encodeGenesis,
   type Genesis,
   genesisHoldings,
@@ -95,12 +94,4 @@ function firstWords(
   const update = replica.prepare(proof);
   if (update instanceof Uint8Array) return update;
   throw new Error('the proof of membership is not a valid update');
-}
-
-/** The genesis that a store was made with. Throws when the database holds another: it was tampered with. */
-export function storedGenesis(bytes: Uint8Array, network: NetworkId): Genesis {
-  const genesis = must(decodeGenesis(bytes));
-  if (networkIdOf(genesis) !== network)
-    throw new Error('the stored genesis belongs to another cluster');
-  return genesis;
 }

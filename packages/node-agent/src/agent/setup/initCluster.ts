@@ -1,10 +1,10 @@
 /** How a cluster comes into being, with its first member and the key of its authority. Nothing is left behind when it fails. */
 import { randomBytes } from 'node:crypto';
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkOptions, type OptionKinds, ok, type Result } from '@hedgerow/core';
 import { formatPrefix, parseCidr, subtract } from '@hedgerow/core/address';
-import type { MemberId } from '@hedgerow/core/crypto';
+import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
 import { fencesAtBirth } from '@hedgerow/core/internal/fence';
 import { parseNewPools } from '@hedgerow/core/internal/newPools';
 import { withLiftableExclusions } from '@hedgerow/core/internal/pool';
@@ -17,9 +17,9 @@ import {
   signerOf,
   writeKey,
 } from '../../identity/keys/index.ts';
-import { birthKey, checkUnused, prepareStateDirectory } from '../../store/index.ts';
+import { birthKey, checkUnused, moveState, prepareStateDirectory } from '../../store/index.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
-import { type Born, beBorn } from './born.ts';
+import { type Born, beBorn, bornIn } from './born.ts';
 
 /** Options of `initCluster`. */
 export interface InitOptions {
@@ -148,4 +148,43 @@ function withFounder(
   const others = founders.filter((founder) => founder.member !== member);
   const own = founders.find((founder) => founder.member === member)?.prefixes ?? [];
   return [{ member, prefixes: [...own, ...prefixes] }, ...others];
+}
+
+// A cluster that is made before anybody can say whether it is the one: several machines may found at once, and each may be killed
+// at any moment. It waits in a folder of the state directory, where it counts for nothing, until the token that all others get
+// is known to be its own.
+
+/** Where the state of such a cluster is. */
+export function foundingPath(stateDir: string): string {
+  return join(stateDir, 'founding');
+}
+
+/** Makes one, in place of an earlier one that came to nothing. Codes: those of `initCluster`. */
+export function foundAside(options: InitOptions): Result<Founded> {
+  const { stateDir } = options;
+  const prepared = prepareStateDirectory(stateDir);
+  if (!prepared.ok) return prepared;
+  const unused = checkUnused(stateDir);
+  if (!unused.ok) return unused;
+  const aside = foundingPath(stateDir);
+  rmSync(aside, { recursive: true, force: true });
+  return initCluster({ ...options, stateDir: aside });
+}
+
+/**
+ * The cluster of this network is the one that all others join. Where it was founded here this node is its first member from now
+ * on; any other one is dropped, and undefined returned.
+ */
+export function settleFounding(stateDir: string, network: NetworkId): Result<Born | undefined> {
+  const aside = foundingPath(stateDir);
+  if (!existsSync(aside)) return ok(undefined);
+  const founded = bornIn(aside);
+  // Another process may be at it in this moment: nothing is dropped that may be the one.
+  if (!founded.ok) return founded;
+  const isTheOne = founded.value?.network === network;
+  const moved = isTheOne ? moveState(aside, stateDir) : ok(undefined);
+  const here = bornIn(stateDir);
+  if (!moved.ok && !(here.ok && here.value !== undefined)) return moved;
+  rmSync(aside, { recursive: true, force: true });
+  return isTheOne ? here : ok(undefined);
 }

@@ -2,12 +2,14 @@
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { defaultRunDir, listAttachments, ownerText, podOf, runPlace } from '@hedgerow/core/claims';
+import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
 import { decodeToken } from '../../identity/token/index.ts';
+import { nodeFiles, readBootId } from '../../rundir/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../store/index.ts';
 import { endOf, type MemberEnd } from '../runtime/memberEnd.ts';
 import { type Born, bornIn } from './born.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
-import { livingHere, type RunPlaceOptions } from './livingHere.ts';
 
 /** `damaged`: its database cannot be used any more, though the cluster may still count it as a member. */
 type End = MemberEnd | 'damaged';
@@ -112,4 +114,35 @@ function inUseText(end: End, living: readonly string[]): string {
       ? "This node's database is damaged, and its containers still use addresses that a new member would not own"
       : `This node ${what}, and its containers still use addresses that other nodes now own`;
   return `${why}: ${named}${more}. Stop them, then repeat this command. Nothing was changed.`;
+}
+
+// Which containers of this boot hold addresses and may live: read from the run directory, without an agent.
+
+/** Where the run directory is. */
+interface RunPlaceOptions {
+  /** Absolute path. Default `/run/hedgerow`. */
+  readonly runDir?: string;
+  /** Boot id of the machine; for tests. */
+  readonly bootId?: string;
+}
+
+/** By the name of the pod where the runtime told it. One whose network namespace is gone has ended, whoever did not say so. */
+export function livingHere({
+  runDir = defaultRunDir,
+  bootId = readBootId(),
+}: RunPlaceOptions): readonly string[] {
+  const place = runPlace(runDir, bootId);
+  if (place === undefined) return [];
+  const listed = listAttachments(nodeFiles, place);
+  // No agent has run on this boot.
+  if (listed === 'ENOENT' || listed === 'ENOTDIR') return [];
+  if (typeof listed === 'string')
+    return [`unknown containers (cannot read ${place.boot}: ${listed})`];
+  return listed.flatMap(({ attachment, claims }) => {
+    const mayLive = claims.some(
+      ({ record }) =>
+        record !== undefined && namespaceState(machineNamespaces, record.netns) !== 'gone',
+    );
+    return mayLive ? [podOf(nodeFiles, place, attachment) ?? ownerText(attachment)] : [];
+  });
 }

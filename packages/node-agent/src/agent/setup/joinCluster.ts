@@ -30,7 +30,7 @@ import {
 import { checkAbsolute } from '../../support/absolute.ts';
 import { askToJoin, type JoinQuestion } from '../../transport/index.ts';
 import { type Born, beBorn } from './born.ts';
-import { settleFounding } from './foundAside.ts';
+import { settleFounding } from './initCluster.ts';
 
 /** Options of `joinCluster`. */
 export interface JoinOptions {

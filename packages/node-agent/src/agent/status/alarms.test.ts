@@ -1,6 +1,6 @@
 import { encode } from 'cborg';
 import { expect, it } from 'vitest';
-import { encodeAlarms, readAlarms } from './alarms.ts';
+import { encodeAlarms, readAlarms } from './nodes.ts';
 
 it('many long alarms fit one frame, and no code is lost', () => {
   const many = Array.from({ length: 500 }, () => ({ code: 'wiped', message: '€'.repeat(5000) }));

@@ -1,6 +1,6 @@
 import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
-import { withCounts } from './counted.ts';
+import { withCounts } from './waiting.ts';
 
 const grant = (counter: number, member: string) =>
   waiting('acknowledgement', 'grant', {

@@ -4,7 +4,7 @@ import { memberWord, type Remedy, recoveryStep } from '@hedgerow/core/internal/d
 import { isServing, remediesOf, removalInMs } from '@hedgerow/core/internal/recovery';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { answeringMembers } from './dials.ts';
+import { answeringMembers } from './waiting.ts';
 
 const maxReasons = 3;
 

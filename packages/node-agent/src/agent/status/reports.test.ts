@@ -6,7 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { version } from '../../support/version.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { aboutOf, readAbout } from './about.ts';
-import { readinessOf, statusOf, withNames } from './reports.ts';
+import { readinessOf } from './readiness.ts';
+import { statusOf, withNames } from './reports.ts';
 
 const pools: readonly Pool[] = [
   { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' },

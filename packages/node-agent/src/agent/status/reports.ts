@@ -1,10 +1,9 @@
-/** Status and readiness, read from the parts of a running agent. Changes nothing. */
+/** The status, read from the parts of a running agent. Changes nothing. */
 
 import { prefixOf, sizeNumber, subtract } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import {
   alarmsOf,
-  areBlocksConfirmed,
   freeOf,
   guardiansOf,
   phaseOf,
@@ -20,11 +19,11 @@ import {
   type WaitingArguments,
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
+import { isServingOffline, offlineBlocksOf, offlineTerm } from '@hedgerow/core/internal/offline';
 import { prefixesOf, withheldSpans } from '@hedgerow/core/internal/pool';
 import {
   holdDownLeftMs,
   isHoldDownExtended,
-  isIsolated,
   waitingForHoldDowns,
 } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
@@ -37,22 +36,16 @@ import type {
   StatusAdvice,
 } from '../../contract/status.ts';
 import { forwardingProblems } from '../../host/machine/host.ts';
-import type { Readiness } from '../../rundir/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
-import { heldInForce } from '../runtime/held.ts';
+import { heldInForce } from '../runtime/findings.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { isApart } from './apart.ts';
-import { withCounts } from './counted.ts';
-import { dialsOf, whileDialling } from './dials.ts';
-import { givesAddresses } from './givesAddresses.ts';
 import { reportedSize } from './mapReport.ts';
-import { membershipWarnings } from './membershipWarnings.ts';
 import { migrationsInForce } from './migrations.ts';
-import { offlineStatus, waitingForOffline } from './offline.ts';
-import { silentFor } from './silence.ts';
-import { supplyNote } from './supplyNote.ts';
+import { isApart, silentFor } from './peers.ts';
+import { dialsOf, whileDialling, withCounts } from './waiting.ts';
+import { membershipWarnings } from './warnings.ts';
 
 /** What `hedgerow status` shows. `among`: of its peers only these are wanted. */
 export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
@@ -275,32 +268,32 @@ function isLast({ env: { replica }, shell }: Parts): boolean {
   return replica.checkpoint !== undefined || members.size > (members.has(self) ? 1 : 0);
 }
 
-/** What agent.json tells plugins. */
-export function readinessOf({ pools: all, shell, departures }: Parts, status: Status): Readiness {
-  const reasons = status.waiting
-    .filter((each) => each.code !== 'space')
-    .map((each) => each.message);
-  const pools: Record<string, Readiness['pools'][string]> = {};
-  const alarms = status.alarms.map(({ message }) => message);
-  // A node in quarantine gets no more space: why it is there is what whoever starts a container must know.
-  const stop = shell.state.quarantined ? alarms.join('; ') : '';
-  for (const { name } of all) {
-    const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);
-    const reason = stop || space?.message;
-    const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
-    const why = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
-    pools[name] = { ...why, ...supplyNote(shell.state, name) };
-  }
-  const ready = givesAddresses(status.state);
-  const confirmed = areBlocksConfirmed(shell.state);
-  const offlineUntilMs = shell.state.offline?.untilMs;
+/** Empty on a node without the option. */
+function offlineStatus({ shell: { state }, env }: Parts): Pick<Status, 'offline'> {
+  const wanted = state.offline?.count ?? 0;
+  if (wanted === 0) return {};
+  const blocks = offlineBlocksOf(state, env);
+  const term = blocks.length === 0 ? ({ state: 'unconfirmed' } as const) : offlineTerm(state, env);
+  const until = 'untilMs' in term ? { until: isoTime(term.untilMs) } : {};
+  const valid = isServingOffline(state) ? 'in-use' : 'standby';
   return {
-    ready,
-    confirmed,
-    ...(departures.allocationLeftMs && { leftMs: departures.allocationLeftMs }),
-    ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
-    ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
-    reasons: [...alarms, ...(ready ? [] : [status.state]), ...reasons],
-    pools,
+    offline: { wanted, blocks, state: term.state === 'valid' ? valid : term.state, ...until },
   };
+}
+
+/** Why a start that has offline blocks does not use them. */
+function waitingForOffline({ shell: { state }, env }: Parts): readonly Waiting[] {
+  if (state.booted || offlineBlocksOf(state, env).length === 0) return [];
+  const term = offlineTerm(state, env);
+  if (term.state === 'expired')
+    return [waiting('start', 'offline-expired', { time: isoTime(term.untilMs) })];
+  if (term.state !== 'clock-behind') return [];
+  return [waiting('start', 'offline-clock', { time: isoTime(term.seenAtMs) })];
+}
+
+/** The latest time that a `Date` can hold. A very long hold-down ends after it. */
+const lastMs = 8.64e15;
+
+function isoTime(ms: number): string {
+  return new Date(Math.min(ms, lastMs)).toISOString().replace(/\.\d+Z$/, 'Z');
 }

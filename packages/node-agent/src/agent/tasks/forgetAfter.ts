@@ -2,13 +2,11 @@
  * `forgetAfterMs`: this node orders the plain `forget` of members that stay unreachable, as the policy in `forgetting/` decides.
  * It never skips the hold-down and never force-forgets. The hourly limit is stored before each order, so it holds across a restart.
  */
-import { ok, type Result, refuse } from '@hedgerow/core';
-import { defaultTuning } from '@hedgerow/core/cluster';
+import { ok, type Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { hasConfirmedQuorum, isIsolated, isKeptAlone } from '@hedgerow/core/internal/recovery';
 import { durationText } from '@hedgerow/core/pool';
 import * as z from 'zod';
-import { forgetAfterProblem } from '../../contract/advice.ts';
-import type { AgentOptions } from '../../contract/agent.ts';
 import {
   forgetInMs,
   observeEveryMs,
@@ -28,15 +26,6 @@ const notOperator =
   'this node is not an operator, so `forgetAfterMs` only stops it when it is isolated. To forget members, also set it on an operator node ("hedgerow member ls" lists them)';
 const cutOff =
   '`forgetAfterMs` is paused: this node lost contact with half of the members or more at once, so it may be cut off itself. If they are permanently off, run "hedgerow forget"';
-
-/** Code: `bad-option`. */
-export function checkForgetAfter({ forgetAfterMs, tuning }: AgentOptions): Result<void> {
-  const heartbeatMs = tuning?.heartbeatMs ?? defaultTuning.heartbeatMs;
-  const problem = forgetAfterProblem(forgetAfterMs, heartbeatMs);
-  return problem === undefined
-    ? ok(undefined)
-    : refuse('bad-option', `\`forgetAfterMs\` ${problem}.`);
-}
 
 interface Run {
   readonly parts: Parts;
@@ -139,4 +128,53 @@ function storeLimit(run: Run): Result<void> {
 function warn({ departures, log }: Parts, warning: string | undefined): void {
   if (warning !== undefined && warning !== departures.warning) log.warn({}, warning);
   departures.warning = warning;
+}
+
+// A node with `forgetAfterMs` stops allocating when it has had no quorum for that long, because the others may have forgotten it. The
+// time of its last quorum is stored, so that neither a restart nor a reboot begins the count again.
+
+const note = 'last quorum';
+
+/** Starts to watch if the option is set. Returns the function that stops it. */
+export function watchIsolation(parts: Parts): () => void {
+  const { shell, state, log, departures } = parts;
+  const afterMs = parts.options.forgetAfterMs;
+  if (afterMs === undefined) {
+    // It would be out of date when the option is set again.
+    if (storedAtMs(parts) !== undefined) state.store.putNotes({ [note]: undefined });
+    return () => undefined;
+  }
+  const ageMs = Date.now() - (storedAtMs(parts) ?? Date.now());
+  // A clock that is behind the stored time cannot tell how long ago that was.
+  let lastMs = performance.now() - (ageMs < 0 ? afterMs : ageMs);
+  let writtenMs = storedAtMs(parts) === undefined ? Number.NEGATIVE_INFINITY : lastMs;
+  const store = (): void => {
+    if (writtenMs === lastMs) return;
+    writtenMs = lastMs;
+    const wallMs = Math.floor(Date.now() - (performance.now() - lastMs));
+    const stored = state.store.putNotes({ [note]: String(wallMs) });
+    if (!stored.ok) log.warn({}, `cannot store the time of the ${note}: ${stored.error.message}`);
+  };
+  const look = (): void => {
+    const hasQuorum = hasConfirmedQuorum(shell.state);
+    if (hasQuorum) lastMs = performance.now();
+    if (!hasQuorum || lastMs - writtenMs >= Math.min(afterMs / 10, 300_000)) store();
+    if (performance.now() - lastMs >= afterMs && !isIsolated(shell.state))
+      shell.dispatch({ type: 'isolated', afterMs });
+  };
+  departures.allocationLeftMs = () => {
+    if (isKeptAlone(shell.state)) return undefined;
+    return hasConfirmedQuorum(shell.state) ? afterMs : lastMs + afterMs - performance.now();
+  };
+  look();
+  const timer = setInterval(look, Math.min(1_000, afterMs / 8)).unref();
+  return () => {
+    clearInterval(timer);
+    store();
+  };
+}
+
+function storedAtMs({ state }: Parts): number | undefined {
+  const stored = state.store.note(note);
+  return stored.ok && stored.value !== undefined ? Number(stored.value) || 0 : undefined;
 }

@@ -1,27 +1,14 @@
 /** Connects the reducer's table of names with the run directory and the database. Does nothing while no pool follows names. */
 import { isDeepStrictEqual } from 'node:util';
-import type { NameBinding } from '@hedgerow/core/cluster';
 import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
-import { bindingsOf, bindingsShape, isFollowing, nameListsOf } from '@hedgerow/core/internal/names';
+import { bindingsOf, isFollowing, nameListsOf } from '@hedgerow/core/internal/names';
 import { nodeFiles } from '../../rundir/index.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
-import type { Notes } from './lastStart.ts';
-
-const namesNote = 'names';
+import { namesNote } from '../setup/start.ts';
 
 /** The table is stored at most this often. A crash loses what peers can send again. Milliseconds. */
 const storeMs = 500;
-
-/** A note that cannot be read is an empty table. */
-export function loadNames(notes: Notes): readonly NameBinding[] {
-  const note = notes.note(namesNote);
-  try {
-    return bindingsShape.parse(JSON.parse((note.ok && note.value) || '[]'));
-  } catch {
-    return [];
-  }
-}
 
 /** The running connection. */
 export interface NamesWatch {

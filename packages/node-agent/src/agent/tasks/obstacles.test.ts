@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { Parts } from '../runtime/parts.ts';
-import { watchObstacles } from './obstacles.ts';
+import { watchObstacles } from './ownerHints.ts';
 
 afterEach(() => void vi.useRealTimers());
 

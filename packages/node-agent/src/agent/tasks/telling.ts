@@ -1,8 +1,12 @@
 /** What the agent tells of itself, to plugins, to programs and to the journal, whenever something may have changed. */
+
+import type { EventEmitter } from 'node:events';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { AgentEvents } from '../../contract/agent.ts';
+import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { readinessOf, statusOf } from '../status/reports.ts';
-import { createStatusEvents } from './statusEvents.ts';
-import { watchedMembers } from './watched.ts';
+import { givesAddresses, readinessOf } from '../status/readiness.ts';
+import { statusOf } from '../status/reports.ts';
 
 /** Plugins learn of a change in what the agent waits for within this time. Milliseconds. */
 const tellDelayMs = 50;
@@ -46,5 +50,52 @@ export function createTelling(parts: Parts): Telling {
       isStopped = true;
       clearTimeout(timer);
     },
+  };
+}
+
+/** Looks at each status and emits `state`, `ready` and `full`. */
+export function createStatusEvents(
+  events: Pick<EventEmitter<AgentEvents>, 'emit'>,
+): (status: Pick<Status, 'state' | 'pools' | 'waiting'>) => void {
+  let last: Status['state'] | undefined;
+  const full = new Set<string>();
+  return ({ state, pools, waiting }) => {
+    const before = last;
+    last = state;
+    if (state !== before) events.emit('state', state, before);
+    if (givesAddresses(state) && !givesAddresses(before)) events.emit('ready');
+    for (const { name, free } of pools) {
+      const why = waiting.find(({ code, pool }) => code === 'space' && pool === name);
+      if (free.committed > 0 || why === undefined) full.delete(name);
+      else if (!full.has(name) && free.reserve === 0) {
+        full.add(name);
+        events.emit('full', name, why.message);
+      }
+    }
+  };
+}
+
+// Of which members something may be new since the last look at this node. An agent looks after each step, and in a large cluster
+// nearly all members are as they were: not connected, not missed, and called by the same name.
+
+/** To be called once for each look. Undefined: look at all. */
+function watchedMembers({ shell, env, events }: Parts): () => ReadonlySet<MemberId> | undefined {
+  let due = new Set<MemberId>();
+  /** The authorities at the last look, where the cluster was large: with others anybody may stand differently. */
+  let before: readonly MemberId[] | undefined;
+  events.on('members', (members) => {
+    for (const { member } of members) due.add(member);
+  });
+  return () => {
+    const { peers, called, knocks, stayConnectedTo } = shell.state;
+    const { current } = env.replica.admissions.authorities;
+    const isSame = before === current && stayConnectedTo !== undefined;
+    before = stayConnectedTo && current;
+    const near = [peers, called, knocks, stayConnectedTo].flatMap((each) => [
+      ...(each?.keys() ?? []),
+    ]);
+    const watched = new Set([...due, ...near]);
+    due = new Set(near);
+    return isSame ? watched : undefined;
   };
 }

@@ -18,12 +18,10 @@ import {
   toldIn,
 } from '../../host/routes/index.ts';
 import { databasePath } from '../../store/index.ts';
-import { noteBlind } from '../runtime/blind.ts';
-import { heldInForce } from '../runtime/held.ts';
+import { heldInForce, noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { poolsHere } from '../runtime/poolsHere.ts';
-import { sharedWithHosts } from './sharedWithHosts.ts';
-import { vmWarnings } from './vmWarnings.ts';
+import { sharedWithHosts, vmWarnings } from '../status/warnings.ts';
 
 /** Networks come and go while an agent runs, and so do agents of other clusters. */
 const lookEveryMs = 60_000;

@@ -22,13 +22,11 @@ import {
 import { isGiven } from '../../host/routes/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import { placeOf as runPlaceOf } from '../runtime/assemble.ts';
-import { noteBlind } from '../runtime/blind.ts';
-import { isMigrating, storeForeign } from '../runtime/foreign.ts';
+import { isMigrating, noteBlind, storeForeign } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
-import { foreignWarnings } from '../status/foreignText.ts';
-import { createBlockGate } from './blockGate.ts';
-import { inSequence } from './inSequence.ts';
+import { foreignWarnings } from '../status/warnings.ts';
+import { inSequence } from './schedule.ts';
 import { tellPools } from './watchHost.ts';
 
 const lookEveryMs = 1_000;
@@ -184,5 +182,38 @@ function reportOf(parts: Parts, machine: Machine): ForeignStatus {
     device,
     ...(seenAtMs > 0 ? { lastSeen: new Date(seenAtMs).toISOString() } : {}),
     ...(holder && { container: holder.pod ?? holder.container }),
+  };
+}
+
+/** Delays the opening of blocks. Guarantee: the effects on one block run in their order, and none runs after `stop`. */
+interface BlockGate {
+  /** Runs once `after` has resolved. Earlier effects on the block that still wait run just before it. */
+  open(block: string, run: () => void, after: Promise<unknown>): void;
+  /** Runs after the effects that wait. If plugins can allocate from the block already, waiting protects nothing, so all run now. */
+  close(block: string, run: () => void, isOpen: () => boolean): void;
+  stop(): void;
+}
+
+/** A gate at which nothing waits yet. */
+export function createBlockGate(): BlockGate {
+  const waiting = new Map<string, (() => void)[]>();
+  const flush = (block: string, runs: readonly (() => void)[]): void => {
+    if (waiting.get(block) !== runs) return;
+    waiting.delete(block);
+    for (const each of runs) each();
+  };
+  return {
+    open(block, run, after) {
+      const runs = [...(waiting.get(block) ?? []), run];
+      waiting.set(block, runs);
+      void after.then(() => flush(block, runs));
+    },
+    close(block, run, isOpen) {
+      const runs = waiting.get(block);
+      if (runs === undefined) return run();
+      runs.push(run);
+      if (isOpen()) flush(block, runs);
+    },
+    stop: () => waiting.clear(),
   };
 }

@@ -2,7 +2,7 @@ import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import type { AgentEvents } from '../../contract/agent.ts';
 import type { Status } from '../../contract/status.ts';
-import { createStatusEvents } from './statusEvents.ts';
+import { createStatusEvents } from './telling.ts';
 
 /** What is told of these looks, in order. */
 function told(...looks: readonly (readonly [Status['state'], free: number, reserve: number])[]) {

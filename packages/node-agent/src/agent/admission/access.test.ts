@@ -1,6 +1,6 @@
 import type { Message } from '@hedgerow/core/cluster';
 import { expect, it } from 'vitest';
-import { Guests } from './guests.ts';
+import { Guests } from './access.ts';
 
 function setUp() {
   const members = new Set(['member']);

@@ -2,7 +2,7 @@ import { must } from '@hedgerow/core';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
 import type { Parts } from '../runtime/parts.ts';
-import { sharedWithHosts } from './sharedWithHosts.ts';
+import { sharedWithHosts } from './warnings.ts';
 
 /** A node with one block of the LAN, whose containers have .3 and .4; others tell these addresses of their hosts. */
 function node(hosts: Readonly<Record<string, string>>, gone: readonly string[] = []) {

@@ -2,7 +2,7 @@ import { waiting } from '@hedgerow/core/internal/diagnostics';
 import { expect, it } from 'vitest';
 import type { DialFault } from '../../transport/types.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { answeringMembers, dialsOf, whileDialling } from './dials.ts';
+import { answeringMembers, dialsOf, whileDialling } from './waiting.ts';
 
 type Dial = Parameters<typeof dialsOf>[0][number];
 

@@ -5,8 +5,10 @@ import { signRevocation } from '@hedgerow/core/entries';
 import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it, vi } from 'vitest';
 import { silent } from '../../contract/log.ts';
+import { learnPeers } from '../runtime/network.ts';
 import { nothingYet, type Parts } from '../runtime/parts.ts';
-import { greet, learnPeers, startOf } from './greet.ts';
+import { greet } from '../tasks/effects.ts';
+import { startOf } from './start.ts';
 
 const register = {
   ballot: { counter: 3, proposer: 'Ka', bootNonce: 'n1' },

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Parts } from '../runtime/parts.ts';
-import { membershipWarnings } from './membershipWarnings.ts';
+import { membershipWarnings } from './warnings.ts';
 
 test.each([1, 2, 3, 4, 5])(
   '%i authority keys are warned of unless the others can replace a lost one',

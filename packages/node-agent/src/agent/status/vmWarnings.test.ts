@@ -1,7 +1,7 @@
 import type { Pool } from '@hedgerow/core/pool';
 import { expect, it } from 'vitest';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
-import { vmWarnings } from './vmWarnings.ts';
+import { vmWarnings } from './warnings.ts';
 
 const single: Pool = { name: 'lan', prefix: '10.0.0.0/24', blockLength: 32, subnet: 'pool' };
 const sticky = { ...single, stickyMs: 60_000 };

@@ -1,17 +1,21 @@
-/**
- * Peers that are not members here, and may stay connected to exchange a checkpoint: a retired member, which needs it to learn that it
- * has ended, and a member that joined after this node's checkpoint, whose admission is in a later one.
- */
+/** What a connected peer may do when it is not a member, has reached its publishing limit, or is revoked. */
 import type { Env, Message, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import { encodeEntry } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import { isFull } from '@hedgerow/core/replica';
+import type { Log } from '../../contract/log.ts';
+import type { Transport } from '../../transport/index.ts';
 
 /** How long a peer with another checkpoint has to prove its membership. Milliseconds. */
 const proofMs = 5_000;
 /** The transport has refused the gossip and the notices of a peer that was not a member for longer. Milliseconds. */
 const briefMs = 2_000;
 
-/** See the head of this file. */
+/**
+ * Peers that are not members here, and may stay connected to exchange a checkpoint: a retired member, which needs it to learn that it
+ * has ended, and a member that joined after this node's checkpoint, whose admission is in a later one.
+ */
 export class Guests {
   readonly #env: Pick<Env, 'replica' | 'nowMs'>;
   readonly #state: Pick<NodeState, 'checkpoints'>;
@@ -51,5 +55,40 @@ export class Guests {
     const admitted = [...this.#sinceMs].filter(([peer]) => replica.admissions.isAdmitted(peer));
     for (const [peer] of admitted) this.#sinceMs.delete(peer);
     return admitted.flatMap(([peer, sinceMs]) => (nowMs - sinceMs > briefMs ? [peer] : []));
+  }
+}
+
+/** The result is false for a member at its publishing limit, whose updates are then ignored. Logs each such member once. */
+export function createAllowance(
+  { replica }: { readonly replica: Pick<Env['replica'], 'published'> },
+  log: Pick<Log, 'warn'>,
+): (member: MemberId) => boolean {
+  const told = new Set<MemberId>();
+  return (member) => {
+    const published = replica.published(member);
+    if (!isFull(published)) return true;
+    if (!told.has(member)) {
+      told.add(member);
+      log.warn(
+        { member, ...published },
+        'a member exceeded its publishing limit, and its further entries are rejected: it is faulty or ' +
+          'compromised. To remove it, run: hedgerow member revoke',
+      );
+    }
+    return false;
+  };
+}
+
+/**
+ * Sends a revoked member its revocation, after the entries that prove the authority; an honest member then stops. Gossip is not
+ * enough: the member would have to request any missing earlier entry, and no member answers it any more.
+ */
+export async function tellRevoked(
+  env: Env,
+  transport: Pick<Transport, 'orderLeave'>,
+  member: MemberId,
+): Promise<void> {
+  for (const entry of env.replica.admissions.proofOfEnd(member)) {
+    if (!(await transport.orderLeave(member, encodeEntry(entry)))) return;
   }
 }

@@ -1,7 +1,7 @@
 import { must, ok, refuse } from '@hedgerow/core';
 import { describe, expect, it } from 'vitest';
 import type { MachineIds } from '../../contract/agent.ts';
-import { type LastStart, type Notes, noteStart, whyIdIsNeeded } from './lastStart.ts';
+import { type LastStart, type Notes, noteStart, whyIdIsNeeded } from './start.ts';
 
 /** Notes in memory. */
 function notesIn(kept: Map<string, string>): Notes {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createBlockGate } from './blockGate.ts';
+import { createBlockGate } from './watchLan.ts';
 
 it.each([false, true])(
   'closes a block before the look ends only if it is open already: %s',

@@ -1,6 +1,17 @@
-/** How long ago a member was there, for people who decide by that whether its machine is off for good. */
+/** What this node knows about its contact with another member. */
+import { seemsAlive } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Parts } from '../runtime/parts.ts';
+
+/** True for a member of a large cluster that this node neither stays connected to nor has failed to reach. It may be alive or not. */
+export function isApart(
+  { shell: { state }, env }: Pick<Parts, 'shell' | 'env'>,
+  member: MemberId,
+): boolean {
+  const { stayConnectedTo } = state;
+  const isLetGo = stayConnectedTo !== undefined && !stayConnectedTo.has(member);
+  return isLetGo && seemsAlive({ state, env }, member);
+}
 
 /** Milliseconds since it said something, or since its connection ended; `null` where this node never met it. */
 export function silentFor(

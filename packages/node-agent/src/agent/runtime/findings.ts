@@ -1,0 +1,113 @@
+/**
+ * What this node has found on its host: addresses that are live without a claim, foreign machines, and safety checks that could
+ * not run. The database keeps the first two across a restart.
+ */
+import { type Address, contains, parseAddress } from '@hedgerow/core/address';
+import type { Env, Waiting } from '@hedgerow/core/cluster';
+import { type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
+import { stageOf } from '@hedgerow/core/internal/fence';
+import * as z from 'zod';
+import type { Log } from '../../contract/log.ts';
+import type { ForeignStatus } from '../../contract/status.ts';
+import { formatMachines, type Machine, parseMachines } from '../../host/lan/index.ts';
+import type { State } from '../../store/index.ts';
+
+const heldNote = 'held-addresses';
+
+/** One held address. */
+export interface Held {
+  readonly pool: string;
+  readonly address: Address;
+  /** Canonical. */
+  readonly text: string;
+  /** The network namespace that had it, in words. */
+  readonly where: string;
+}
+
+const heldShape = z.object({
+  bootId: z.string(),
+  held: z.array(z.object({ pool: z.string(), text: z.string(), where: z.string() })),
+});
+
+/** What the last start held on this boot. The first look finds them again, so a damaged note does not stop the agent. */
+export function loadHeld({ store }: State, log: Log, bootId: string): readonly Held[] {
+  const text = store.note(heldNote);
+  if (text.ok && text.value === undefined) return [];
+  try {
+    const stored = heldShape.parse(JSON.parse((text.ok && text.value) || ''));
+    return (stored.bootId === bootId ? stored.held : []).flatMap((each) => {
+      const address = parseAddress(each.text);
+      return address.ok ? [{ ...each, address: address.value }] : [];
+    });
+  } catch {
+    log.warn({}, 'cannot read the stored list of held addresses; it is built again');
+    return [];
+  }
+}
+
+/** Replaces the note. */
+export function storeHeld({ store }: State, log: Log, bootId: string, all: readonly Held[]): void {
+  const held = all.map(({ pool, text, where }) => ({ pool, text, where }));
+  const text = held.length === 0 ? undefined : JSON.stringify({ bootId, held });
+  const stored = store.putNotes({ [heldNote]: text });
+  if (!stored.ok) log.warn({}, `cannot store the held addresses: ${stored.error.message}`);
+}
+
+/** Those that no migration covers. An import must be able to claim the others, and the fence protects them until then. */
+export function heldInForce({ replica, signer }: Env, held: readonly Held[]): readonly Held[] {
+  const fences = held.length === 0 ? undefined : replica.fences?.of(signer.member);
+  return held.filter(({ pool, address }) => {
+    const fence = fences?.get(pool);
+    if (fence === undefined) return true;
+    const range = stageOf(fence, signer.member) === 'imported' ? [] : fence.range;
+    return ![...range, ...fence.fenced].some((prefix) => contains(prefix, address));
+  });
+}
+
+const foreignNote = 'foreign-machines';
+
+/** Replaced after each look at the neighbour table. */
+export interface Foreign {
+  readonly machines: readonly Machine[];
+  readonly reports: readonly ForeignStatus[];
+  readonly warnings: readonly string[];
+}
+
+/** What the last start knew. The survey finds machines again, so a note that cannot be read does not stop the agent. */
+export function loadForeign({ store }: State, log: Log): Foreign {
+  const text = store.note(foreignNote);
+  const machines = text.ok ? parseMachines(text.value ?? '[]') : undefined;
+  if (machines === undefined)
+    log.warn({}, 'cannot read the stored list of foreign machines; it is built again');
+  return { machines: machines ?? [], reports: [], warnings: [] };
+}
+
+/** Static entries are not stored: they count only while the table has them. */
+export function storeForeign({ store }: State, log: Log, machines: readonly Machine[]): void {
+  const kept = machines.filter(({ seenAtMs }) => seenAtMs > 0);
+  const stored = store.putNotes({
+    [foreignNote]: kept.length === 0 ? undefined : formatMachines(kept),
+  });
+  if (!stored.ok) log.warn({}, `cannot store the foreign machines: ${stored.error.message}`);
+}
+
+/** True where the containers of the old allocator are expected. They are not foreign: an import must be able to claim their addresses. */
+export function isMigrating({ replica, signer }: Env, pool: string, address: Address): boolean {
+  const { range = [], fenced = [] } = replica.fences?.of(signer.member).get(pool) ?? {};
+  return [range, fenced].some((list) => list.some((prefix) => contains(prefix, address)));
+}
+
+/** Records why a check failed, or with undefined that it ran. `status` shows the failure while it lasts, and the log has each change. */
+export function noteBlind(
+  { blind, log }: { readonly blind: Map<string, Waiting>; readonly log: Log },
+  check: keyof WaitingArguments['blind'],
+  detail: string | undefined,
+): void {
+  if (detail === undefined) {
+    if (blind.delete(check)) log.info({ check }, 'the safety check runs again');
+    return;
+  }
+  const entry = waiting('blind', check, { detail });
+  if (!blind.has(check)) log.warn({ check }, entry.message);
+  blind.set(check, entry);
+}

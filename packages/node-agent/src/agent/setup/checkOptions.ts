@@ -1,0 +1,70 @@
+/** Checks the options of `createAgent`, whose caller may have no type checker. */
+import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { defaultTuning } from '@hedgerow/core/cluster';
+import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
+import { forgetAfterProblem } from '../../contract/advice.ts';
+import type { AgentOptions } from '../../contract/agent.ts';
+import { checkAbsolute } from '../../support/absolute.ts';
+
+const optionKinds: OptionKinds<AgentOptions> = {
+  stateDir: 'a text',
+  runDir: 'a text?',
+  listen: 'a list of texts?',
+  advertise: 'a list of texts?',
+  peers: 'a list of texts?',
+  name: 'a text?',
+  zone: 'a text?',
+  nodeAddresses: 'a list of texts?',
+  routes: 'a text?',
+  tuning: 'an object?',
+  restMs: 'a number?',
+  offlineBlocks: 'a number?',
+  leakCollection: 'a text?',
+  probeAddresses: 'a text?',
+  holdDownProbe: 'a text?',
+  forgetAfterMs: 'a number?',
+  adopt: 'true or false?',
+  alone: 'true or false?',
+  bootId: 'a text?',
+  machine: 'an object?',
+  log: 'an object?',
+  reword: 'a function?',
+};
+
+/** Codes: `bad-option`, `relative-path`. */
+export function checkAgentOptions(options: AgentOptions): Result<unknown> {
+  const given = checkOptions(options, optionKinds);
+  if (!given.ok) return given;
+  const forgetAfter = checkForgetAfter(options);
+  if (!forgetAfter.ok) return forgetAfter;
+  const offline = checkOfflineBlocks(options);
+  if (!offline.ok) return offline;
+  for (const name of ['probeAddresses', 'holdDownProbe'] as const) {
+    const mode = options[name] ?? 'off';
+    if (mode !== 'on' && mode !== 'off')
+      return refuse('bad-option', `${name} is "${mode}", but must be on or off.`);
+  }
+  const { stateDir, runDir } = options;
+  const state = checkAbsolute('stateDir', stateDir);
+  return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
+}
+
+function checkOfflineBlocks({ offlineBlocks = 0, tuning }: AgentOptions): Result<void> {
+  if (!Number.isInteger(offlineBlocks) || offlineBlocks < 0 || offlineBlocks > maxOfflineBlocks) {
+    const message = `offlineBlocks is ${offlineBlocks}, but must be a whole number from 0 to ${maxOfflineBlocks}.`;
+    return refuse('bad-option', message);
+  }
+  if (offlineBlocks === 0 || (tuning?.forgetRestMs ?? tuning?.restMs) !== 0) return ok(undefined);
+  return refuse(
+    'bad-option',
+    'offlineBlocks needs a hold-down, because offline blocks are usable for half of it. Set tuning.forgetRestMs above 0, or remove offlineBlocks.',
+  );
+}
+
+function checkForgetAfter({ forgetAfterMs, tuning }: AgentOptions): Result<void> {
+  const heartbeatMs = tuning?.heartbeatMs ?? defaultTuning.heartbeatMs;
+  const problem = forgetAfterProblem(forgetAfterMs, heartbeatMs);
+  return problem === undefined
+    ? ok(undefined)
+    : refuse('bad-option', `\`forgetAfterMs\` ${problem}.`);
+}

@@ -1,0 +1,59 @@
+/** What the agent tells plugins about its ability to allocate. */
+import { prefixOf } from '@hedgerow/core/address';
+import { areBlocksConfirmed, type NodeState } from '@hedgerow/core/cluster';
+import { wishId } from '@hedgerow/core/internal/noSpace';
+import { isIsolated } from '@hedgerow/core/internal/recovery';
+import type { Status } from '../../contract/status.ts';
+import type { Readiness } from '../../rundir/index.ts';
+import type { Parts } from '../runtime/parts.ts';
+
+/** True where a node in this state gives out addresses: one that reaches nobody gives out what it has. */
+export function givesAddresses(state: Status['state'] | undefined): boolean {
+  return state === 'ready' || state === 'isolated';
+}
+
+/** Whether the node needs no block to be ready, and what the search for the latest waiting container found. */
+function supplyNote(state: NodeState, pool: string): Readiness['pools'][string] {
+  const { quarantined, isLeaving, small, onDemand, searches } = state;
+  if (quarantined || isLeaving) return {};
+  const isOnDemand = small?.has(pool) === true || onDemand?.has(pool) === true;
+  const note = isOnDemand ? { isOnDemand } : {};
+  const { shortage, excluded = [] } =
+    [...(searches?.values() ?? [])]
+      .filter((search) => search.pool === pool)
+      .sort((a, b) => a.wishedAtMs - b.wishedAtMs)
+      .at(-1) ?? {};
+  if (shortage === undefined) return note;
+  const wish = wishId(excluded.map(prefixOf));
+  return { ...note, shortage: { kind: shortage.kind, checkedMs: shortage.checkedWallMs, wish } };
+}
+
+/** What agent.json tells plugins. */
+export function readinessOf({ pools: all, shell, departures }: Parts, status: Status): Readiness {
+  const reasons = status.waiting
+    .filter((each) => each.code !== 'space')
+    .map((each) => each.message);
+  const pools: Record<string, Readiness['pools'][string]> = {};
+  const alarms = status.alarms.map(({ message }) => message);
+  // A node in quarantine gets no more space: why it is there is what whoever starts a container must know.
+  const stop = shell.state.quarantined ? alarms.join('; ') : '';
+  for (const { name } of all) {
+    const space = status.waiting.find((each) => each.code === 'space' && each.pool === name);
+    const reason = stop || space?.message;
+    const isBlocked = space?.cause === 'no-quorum' || space?.cause === 'storage';
+    const why = reason === undefined ? {} : { reason, ...(isBlocked ? { isBlocked } : {}) };
+    pools[name] = { ...why, ...supplyNote(shell.state, name) };
+  }
+  const ready = givesAddresses(status.state);
+  const confirmed = areBlocksConfirmed(shell.state);
+  const offlineUntilMs = shell.state.offline?.untilMs;
+  return {
+    ready,
+    confirmed,
+    ...(departures.allocationLeftMs && { leftMs: departures.allocationLeftMs }),
+    ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
+    ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
+    reasons: [...alarms, ...(ready ? [] : [status.state]), ...reasons],
+    pools,
+  };
+}
