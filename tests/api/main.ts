@@ -1,10 +1,12 @@
-// Writes docs/api and docs/reference/cli.md: `npm run api`.
+// Writes docs/api, docs/reference/cli.md and the local API's response schemas: `npm run api`.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { commandsFile, commandsPage } from './commandsPage.ts';
 import { apiPages, folder } from './pages.ts';
+import { responseSchemas, responsesFile } from './responseSchemas.ts';
 
 writeFileSync(commandsFile, commandsPage());
+writeFileSync(responsesFile, responseSchemas());
 
 const { pages, warnings } = await apiPages();
 for (const warning of warnings) process.stderr.write(`${warning}\n`);

@@ -124,6 +124,13 @@ function tidy(project: ProjectReflection): void {
   for (const type of types.filter((one) => OPAQUE.has(one.getFullName()))) {
     for (const member of [...(type.children ?? [])]) project.removeReflection(member);
   }
+  // `Agent` extends one private interface for each area. Readers see its methods as its own.
+  for (const agent of types.filter((one) => one.getFullName() === 'node-agent.Agent')) {
+    delete agent.extendedTypes;
+    delete agent.typeHierarchy;
+    for (const member of agent.children ?? [])
+      for (const part of [member, ...(member.signatures ?? [])]) delete part.inheritedFrom;
+  }
 }
 
 /** TypeDoc looks for mentioned types without a page in one package: that of the project. */

@@ -186,7 +186,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['half of `waitMs` and at most #', 'claims/allocation/patience.ts releaseMs'],
   ['at least #(?= ADDs wait)', 'verbs/waiter.ts burstSize'],
   ['removes the library.s after #', 'rundir/waiters.ts leaseMs'],
-  ['JSON body of up to #', 'api/requestBody.ts maxBodyBytes'],
+  ['JSON body of up to #', 'api/router.ts maxBodyBytes'],
   ['node holds at most #', 'start/watchKernel.ts maxHeld'],
   ['consecutive checks, at least #', 'host/leaks/collector.ts apartMs'],
   ['together forget at most #', constant('agent/forgetting/policy.ts mostPercent') / 100],

@@ -1,8 +1,9 @@
-// The reference page of the local API lists the routes that the agent serves.
+// The reference page and the response schemas of the local API match the routes that the agent serves.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { streamPath } from '../../packages/node-agent/src/api/handle.ts';
 import { operations } from '../../packages/node-agent/src/api/operations.ts';
+import { responseSchemas, responsesFile } from '../api/responseSchemas.ts';
 
 it('the page lists every route, and no other', () => {
   const page = readFileSync(new URL('../../docs/reference/local-api.md', import.meta.url), 'utf8');
@@ -12,4 +13,8 @@ it('the page lists every route, and no other', () => {
     `GET ${streamPath}`,
   ];
   expect(listed.sort()).toEqual(served.sort());
+});
+
+it('the response schemas are up to date: `npm run api` writes them', () => {
+  expect(readFileSync(responsesFile, 'utf8')).toBe(responseSchemas());
 });

@@ -6,6 +6,7 @@ import { must } from '@hedgerow/core';
 import { startHealth } from '../../../packages/node-agent/src/api/health.ts';
 import { createMetrics, type Measured } from '../../../packages/node-agent/src/api/metrics.ts';
 import { openApi } from '../../../packages/node-agent/src/api/openApi.ts';
+import responses from '../../../packages/node-agent/src/api/responses.json' with { type: 'json' };
 import { createApi } from '../../../packages/node-agent/src/api/server.ts';
 import { testAgent } from '../../../packages/node-agent/src/api/testAgent.ts';
 import { allOptions, variableOf } from '../../../packages/node-agent/src/cli/config/index.ts';
@@ -100,8 +101,16 @@ interface Operation {
   readonly responses: Readonly<Record<string, Body>>;
 }
 
+/** A copy with each `$ref` replaced by the schema that it names. */
+function withoutReferences(part: unknown): unknown {
+  const schemas: Readonly<Record<string, unknown>> = responses.schemas;
+  return JSON.parse(JSON.stringify(part), (_, value) =>
+    value?.$ref ? withoutReferences(schemas[value.$ref.split('/').at(-1)]) : value,
+  );
+}
+
 function operationItems(): readonly NamedItem[] {
-  const paths = openApi()['paths'] as Record<string, Record<string, Operation>>;
+  const paths = withoutReferences(openApi()['paths']) as Record<string, Record<string, Operation>>;
   const schemaOf = ({ content }: Body): JsonSchema => content['application/json'].schema;
   return Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).flatMap(([method, { requestBody, parameters = [], responses }]) => {

@@ -50,5 +50,5 @@ export type PropertyName = Exclude<
 
 /** Some properties of a pool as they are from now on, each whole. `null`: the pool says nothing of it any more. */
 export type Properties = {
-  readonly [Name in PropertyName]?: NonNullable<Pool[Name]> | null;
+  readonly [Name in PropertyName]?: Exclude<Pool[Name], undefined> | null;
 };

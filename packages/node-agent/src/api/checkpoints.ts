@@ -2,7 +2,6 @@
 import * as z from 'zod';
 import type { CheckpointReport } from '../contract/checkpoints.ts';
 import type { Handlers, Route } from './operation.ts';
-import { checkpointSchema } from './schemas.ts';
 
 /** The routes for checkpoints. */
 export interface CheckpointRoutes {
@@ -15,7 +14,6 @@ export const checkpoints: Handlers<CheckpointRoutes> = {
     id: 'takeCheckpoint',
     summary: 'Take a checkpoint that other members offer and this node cannot confirm',
     input: z.strictObject({ id: z.string().max(256) }),
-    output: checkpointSchema,
     run: (agent, { id }) => agent.takeCheckpoint(id),
   },
 };

@@ -10,8 +10,7 @@ import { ordinaryReasons } from '../rundir/heartbeat.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { version } from '../support/version.ts';
 import { apiSocketPath, streamPath } from './handle.ts';
-import { agentLacks, agentOf623671a, agentOfVersion, isOf623671a } from './olderAgent.ts';
-import type { Routes } from './operations.ts';
+import type { Responses, Routes } from './operations.ts';
 
 const timeoutMs = 10_000;
 
@@ -22,7 +21,7 @@ const sharedWith623671a = /^\/v1\/(map|addresses|address|address\/release|gc|lea
 export type RouteName = keyof Routes;
 
 /** What a route answers. */
-export type OutputOf<Name extends RouteName> = Routes[Name]['output'];
+export type OutputOf<Name extends RouteName> = Responses[Name];
 
 /** The arguments after a route's name: its input, which is optional if it has no required field. */
 export type Call<Name extends RouteName> =
@@ -160,4 +159,38 @@ function explain(runDir: string, error: NodeJS.ErrnoException): Result<never> {
     ? ' The agent is hung or overloaded. Run `hedgerow status` later to see whether the request took effect.'
     : '';
   return refuse('agent', `Cannot reach the agent on ${socketPath}: ${error.message}.${advice}`);
+}
+
+// What a command says when the running agent is of an earlier version: the programs were replaced, and it was not restarted.
+
+/** The agent of 623671a is the only one whose status has no version. */
+function isOf623671a(status: unknown): boolean {
+  return typeof status === 'object' && status !== null && !('version' in status);
+}
+
+/** Code: `agent-version`. */
+function agentOf623671a(): Result<never> {
+  return refuse(
+    'agent-version',
+    `The running agent is of the release 623671a, which this command (version ${version}) cannot work with. Nothing was changed. ` +
+      'Use the hedgerow program of that release, or upgrade the cluster: see `hedgerow import 623671a --help`.',
+  );
+}
+
+/** For an answer that a command could not read. Code: `agent-version`. */
+function agentOfVersion(running: string): Result<never> {
+  return refuse(
+    'agent-version',
+    `The running agent has version ${running}, and this command (version ${version}) cannot read its answer. ` +
+      'Restart the agent so that it runs the installed version, or use the hedgerow program of its version.',
+  );
+}
+
+/** For a path that the agent does not serve. Code: `not-found`, as the agent has it. */
+function agentLacks(path: string): Result<never> {
+  return refuse(
+    'not-found',
+    `The running agent does not serve ${path.split('?')[0]}: it is older than this command (version ${version}). Nothing was changed. ` +
+      'Restart the agent so that it runs the installed version.',
+  );
 }

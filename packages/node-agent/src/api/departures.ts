@@ -4,9 +4,15 @@ import type { GiveUpOrder, Order } from '@hedgerow/core/entries';
 import * as z from 'zod';
 import type { ForgetReport, LeaveReport } from '../contract/departures.ts';
 import type { NamedMember } from '../contract/members.ts';
-import { base64, bytesOf, type Encoded } from './base64.ts';
-import { forgetSchema, leaveSchema, namedMember } from './departureSchemas.ts';
-import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+import {
+  base64,
+  bytesOf,
+  type Encoded,
+  type Handlers,
+  type Nothing,
+  nothing,
+  type Route,
+} from './operation.ts';
 
 const text = z.string().min(1).max(253);
 const whichMember = z.strictObject({ member: text });
@@ -54,14 +60,12 @@ export const departures: Handlers<DepartureRoutes> = {
     id: 'getForget',
     summary: 'What a member owns, and the result of the last attempt to forget it',
     input: whichMember,
-    output: forgetSchema,
     run: (agent, { member }) => agent.aboutForget(member),
   },
   'POST /v1/forget': {
     id: 'forget',
     summary: 'Start to forget a permanently stopped member; returns at once, so poll with GET',
     input: forget,
-    output: forgetSchema,
     run: (agent, { member, now, unsafe, order }) =>
       agent.forget(
         member,
@@ -74,21 +78,18 @@ export const departures: Handlers<DepartureRoutes> = {
     id: 'getLeave',
     summary: "This node's progress in leaving",
     input: nothing,
-    output: leaveSchema,
     run: (agent) => ok(agent.leaving()),
   },
   'POST /v1/leave': {
     id: 'leave',
     summary: 'Start to leave the cluster; returns at once, so poll with GET',
     input: nothing,
-    output: leaveSchema,
     run: (agent) => agent.leave(),
   },
   'POST /v1/members/leave': {
     id: 'orderLeave',
     summary: 'Order another node to leave, as an operator or an authority',
     input: leaveOrder,
-    output: namedMember,
     run: (agent, { member, order }) => agent.orderLeave(member, order && signed(order)),
   },
 };

@@ -1,5 +1,3 @@
-export type { TokenRequest } from './admitting.ts';
-export type { Encoded } from './base64.ts';
 export {
   type Call,
   callAgent,
@@ -9,3 +7,5 @@ export {
 } from './client.ts';
 export { type AgentHandle, apiSocketPath } from './handle.ts';
 export { type Endpoint, endpointOf, listenOn } from './listen.ts';
+export type { Encoded } from './operation.ts';
+export type { TokenRequest } from './tokens.ts';

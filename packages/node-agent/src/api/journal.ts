@@ -4,35 +4,7 @@ import * as z from 'zod';
 import type { JournalEntry } from '../contract/journal.ts';
 import { type AgentHandle, streamPath } from './handle.ts';
 import type { Handlers, Route } from './operation.ts';
-import type { Router } from './router.ts';
-import { count } from './schemas.ts';
-import { addStream } from './stream.ts';
-
-const entry: z.ZodType<JournalEntry> = z.object({
-  number: count,
-  time: z.string(),
-  level: z.enum(['info', 'warn', 'error']),
-  code: z.enum([
-    'state',
-    'block',
-    'space',
-    'pool',
-    'guardians',
-    'member',
-    'peer',
-    'waiting',
-    'alarm',
-  ]),
-  message: z.string(),
-  isOver: z.literal(true).exactOptional(),
-  records: z.array(z.string()).exactOptional(),
-  member: z.string().exactOptional(),
-  pool: z.string().exactOptional(),
-  prefix: z.string().exactOptional(),
-  diagnostic: z.string().exactOptional(),
-  cause: z.string().exactOptional(),
-  runbook: z.string().exactOptional(),
-});
+import { addStream, type Router } from './router.ts';
 
 // A query is text.
 const which = z.strictObject({ after: z.coerce.number().int().min(0).exactOptional() });
@@ -48,7 +20,6 @@ export const journal: Handlers<JournalRoutes> = {
     id: 'listEvents',
     summary: 'The last 1,000 events since the agent started; /v1/events/stream follows new ones',
     input: which,
-    output: z.array(entry),
     run: (agent, { after }) => ok(agent.journal(after)),
   },
 };

@@ -3,7 +3,6 @@ import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { MigrationReport, MigrationStep } from '../contract/migrations.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
-import { migrationSchema } from './schemas.ts';
 
 const pool = z.string().min(1).max(63);
 const list = z.array(z.string().min(2).max(64));
@@ -41,14 +40,12 @@ export const migrations: Handlers<MigrationRoutes> = {
     id: 'listMigrations',
     summary: "Each pool's latest migration: what is fenced, and why",
     input: nothing,
-    output: z.array(migrationSchema).readonly(),
     run: (agent) => ok(agent.migrations()),
   },
   'POST /v1/migrations': {
     id: 'migrate',
     summary: "Take one step of a pool's migration from another allocator",
     input: stepSchema,
-    output: migrationSchema,
     run: (agent, step) => agent.migrate(step),
   },
 };

@@ -1,8 +1,13 @@
-/** The OpenAPI 3.1 description of the local API, made from the operations' schemas. */
+/** The OpenAPI 3.1 description of the local API. Inputs come from the operations' schemas, and responses from their types. */
 import * as z from 'zod';
 import type { Operation } from './operation.ts';
 import { operations } from './operations.ts';
-import { errorSchema } from './schemas.ts';
+import responses from './responses.json' with { type: 'json' };
+
+const responseOf: Readonly<Record<string, object>> = responses.routes;
+
+/** Every 4xx and 5xx. */
+const errorSchema = z.toJSONSchema(z.object({ code: z.string(), message: z.string() }));
 
 /** The document, as plain data. */
 export function openApi(): Readonly<Record<string, unknown>> {
@@ -20,24 +25,25 @@ export function openApi(): Readonly<Record<string, unknown>> {
         'Served on the Unix socket api.sock in the run directory. Only the owner of the socket can connect.',
     },
     paths,
+    components: { schemas: responses.schemas },
   };
 }
 
 function describeOperation(operation: Operation): Readonly<Record<string, unknown>> {
-  const { id, summary, output } = operation;
+  const { id, summary, method, path } = operation;
   return {
     operationId: id,
     summary,
     ...describeInput(operation),
     responses: {
-      200: { description: 'Success', ...jsonContent(output) },
+      200: { description: 'Success', ...jsonContent(responseOf[`${method} ${path}`]) },
       default: { description: 'Error', ...jsonContent(errorSchema) },
     },
   };
 }
 
 function describeInput({ method, input }: Operation): Readonly<Record<string, unknown>> {
-  if (method === 'POST') return { requestBody: jsonContent(input) };
+  if (method === 'POST') return { requestBody: jsonContent(z.toJSONSchema(input)) };
   const { properties = {}, required = [] } = z.toJSONSchema(input);
   const parameters = Object.entries(properties).map(([name, schema]) => ({
     name,
@@ -48,6 +54,6 @@ function describeInput({ method, input }: Operation): Readonly<Record<string, un
   return { parameters };
 }
 
-function jsonContent(schema: z.ZodType): Readonly<Record<string, unknown>> {
-  return { content: { 'application/json': { schema: z.toJSONSchema(schema) } } };
+function jsonContent(schema: unknown): Readonly<Record<string, unknown>> {
+  return { content: { 'application/json': { schema } } };
 }

@@ -20,12 +20,11 @@ interface Handler<Input, Output> {
   readonly id: string;
   readonly summary: string;
   readonly input: z.ZodType<Input>;
-  readonly output: z.ZodType<Output>;
   /** `input` has passed the schema. */
   run(agent: AgentHandle, input: Input): Result<Output> | Promise<Result<Output>>;
 }
 
-/** One handler for each route, keyed by `METHOD /path`. The compiler checks its schemas against the route's types. */
+/** One handler for each route, keyed by `METHOD /path`. The compiler checks its input schema and its result against the route's types. */
 export type Handlers<Routes> = {
   readonly [Key in keyof Routes]: Routes[Key] extends Route<infer Input, infer Output>
     ? Handler<Input, Output>
@@ -46,4 +45,15 @@ export function operationsOf(
     const [method, path] = route.split(' ') as [Operation['method'], string];
     return { ...handler, method, path };
   });
+}
+
+/** Bytes as text. */
+export const base64: z.ZodType<string> = z.base64().max(8192);
+
+/** A signed order as JSON carries it: the signature is in base64. */
+export type Encoded<T> = Omit<T, 'signature'> & { readonly signature: string };
+
+/** The bytes behind such a text. */
+export function bytesOf(text: string): Uint8Array {
+  return Uint8Array.from(Buffer.from(text, 'base64'));
 }

@@ -1,9 +1,11 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { AgentHandle } from './handle.ts';
+import { openApi } from './openApi.ts';
 import { operations } from './operations.ts';
 import { createApi } from './server.ts';
 import { testAgent } from './testAgent.ts';
 import { testRequest } from './testRequest.ts';
+import { createValidator } from './testValidator.ts';
 
 /** Sends `GET /path`, or a POST with this body; returns the status and what the JSON says. */
 async function ask(request: string, payload?: unknown, agent: AgentHandle = testAgent) {
@@ -138,12 +140,13 @@ describe('an operation', () => {
 
   test('answers in the shape that its description says', async () => {
     const tried = [...answered, ['POST /v1/tokens', undefined] as const, signed];
-    for (const { id, method, path, output } of operations) {
+    const validate = createValidator(openApi());
+    for (const { id, method, path } of operations) {
       const [request, body] = tried.find(
         ([each]) => each.split('?')[0] === `${method} ${path}`,
       ) ?? [`no request for ${id}`];
       const { answer } = await ask(request, body);
-      expect(output.safeParse(answer).error, id).toBeUndefined();
+      expect(validate(`${method} ${path}`, answer), id).toEqual([]);
     }
   });
 });

@@ -3,12 +3,6 @@ import { ok } from '@hedgerow/core';
 import * as z from 'zod';
 import type { AdditionPlan, GrowthPlan, PoolPlan, PoolReport } from '../contract/pools.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
-import {
-  additionPlanSchema,
-  growthPlanSchema,
-  poolPlanSchema,
-  poolsSchema,
-} from './poolSchemas.ts';
 
 /** The routes for pools. */
 export interface PoolRoutes {
@@ -30,7 +24,6 @@ export const pools: Handlers<PoolRoutes> = {
     id: 'listPools',
     summary: 'Pool properties, and local allocations that the pools no longer allow',
     input: nothing,
-    output: poolsSchema,
     run: (agent) => ok(agent.pools()),
   },
   'GET /v1/pools/change': {
@@ -41,7 +34,6 @@ export const pools: Handlers<PoolRoutes> = {
       set: z.string().min(1).max(8192),
       writer: z.string().min(1).max(128),
     }),
-    output: poolPlanSchema,
     run: (agent, { pool, set, writer }) => agent.planPool(pool, set.split('\n'), writer),
   },
   'GET /v1/pools/addition': {
@@ -52,7 +44,6 @@ export const pools: Handlers<PoolRoutes> = {
       pool: z.string().min(1).max(8192),
       writer: z.string().min(1).max(128),
     }),
-    output: additionPlanSchema,
     run: (agent, { pool, writer }) => agent.planAddition(pool, writer),
   },
   'GET /v1/pools/growth': {
@@ -63,7 +54,6 @@ export const pools: Handlers<PoolRoutes> = {
       prefix: z.string().min(1).max(128),
       writer: z.string().min(1).max(128),
     }),
-    output: growthPlanSchema,
     run: (agent, { pool, prefix, writer }) => agent.planGrowth(pool, prefix, writer),
   },
 };

@@ -3,7 +3,75 @@ import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:ht
 import { type ParsedUrlQuery, parse as parseQuery } from 'node:querystring';
 import type { Duplex } from 'node:stream';
 import type { Refusal } from '@hedgerow/core';
-import { hasUnknownType, readBody } from './requestBody.ts';
+
+// Reads the body of a POST, up to a limit.
+
+const maxBodyBytes = 64 * 1024;
+
+/** A parsed body, or the HTTP status and the reason for its rejection. */
+type Read = { readonly body: unknown } | (Refusal & { readonly status: number });
+
+// Clients of earlier releases match these codes.
+const rejections = {
+  type: { status: 415, code: 'FST_ERR_CTP_INVALID_MEDIA_TYPE', message: 'Unsupported Media Type' },
+  size: { status: 413, code: 'FST_ERR_CTP_BODY_TOO_LARGE', message: 'Request body is too large' },
+  empty: {
+    status: 400,
+    code: 'FST_ERR_CTP_EMPTY_JSON_BODY',
+    message: "Body cannot be empty when content-type is set to 'application/json'",
+  },
+  syntax: {
+    status: 400,
+    code: 'FST_ERR_CTP_INVALID_JSON_BODY',
+    message: "Body is not valid JSON but content-type is set to 'application/json'",
+  },
+} as const;
+
+function mediaType({ headers }: IncomingMessage): string | undefined {
+  return headers['content-type']?.split(';')[0]?.trim().toLowerCase();
+}
+
+/** True if the request has a type other than JSON and plain text, or a body without a type. */
+function hasUnknownType(request: IncomingMessage): boolean {
+  const type = mediaType(request);
+  if (type !== undefined) return type !== 'application/json' && type !== 'text/plain';
+  const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.headers;
+  return length !== '0' || encoding !== undefined;
+}
+
+/** JSON is parsed, and plain text is a string. Rejects if the client disconnects first. */
+async function readBody(request: IncomingMessage): Promise<Read> {
+  if (hasUnknownType(request)) return rejections.type;
+  const type = mediaType(request);
+  if (type === undefined) return { body: undefined };
+  if (Number(request.headers['content-length']) > maxBodyBytes) return rejections.size;
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  // The connection must outlive a rejected body, to carry the response.
+  for await (const chunk of request.iterator({ destroyOnReturn: false })) {
+    bytes += chunk.length;
+    if (bytes > maxBodyBytes) return rejections.size;
+    chunks.push(chunk);
+  }
+  const text = Buffer.concat(chunks).toString();
+  return type === 'text/plain' ? { body: text } : parseJson(text);
+}
+
+function parseJson(text: string): Read {
+  if (text === '') return rejections.empty;
+  try {
+    return { body: JSON.parse(text.replace(/^\ufeff/, ''), withoutPrototypes) };
+  } catch {
+    return rejections.syntax;
+  }
+}
+
+/** Throws on a key that would change a prototype if the value were merged into another object. */
+function withoutPrototypes(key: string, value: unknown): unknown {
+  const isConstructor = key === 'constructor' && Object.hasOwn(Object(value), 'prototype');
+  if (key === '__proto__' || isConstructor) throw new SyntaxError(`forbidden key ${key}`);
+  return value;
+}
 
 /** A request that matched a route, and its response. */
 export interface Exchange {
@@ -121,4 +189,42 @@ export function sendJson(response: ServerResponse, status: number, value: unknow
 /** Sends the code and the message of a refusal, and none of its other fields. */
 export function sendError(response: ServerResponse, status: number, error: Refusal): void {
   sendJson(response, status, { code: error.code, message: error.message });
+}
+
+// Server-sent events, as browsers read them: https://html.spec.whatwg.org/multipage/server-sent-events.html
+
+/** Sends one event. `name` and `id` are those of the standard. */
+type Send = (data: unknown, about?: { readonly name?: string; readonly id?: number }) => void;
+
+/** Proxies and readers learn that the stream is alive. */
+const pulseMs = 15_000;
+/** Who reads slower than things happen is cut off, and may ask again. Bytes beside what was sent first. */
+const maxUnread = 1024 * 1024;
+
+/** Serves a stream at `path` until its reader or the server goes. `begin` sends what was, then what comes, until its answer is called. */
+export function addStream(
+  router: Router,
+  path: string,
+  begin: (query: ParsedUrlQuery, send: Send) => () => void,
+): void {
+  router.routes.set(`GET ${path}`, ({ response, query }) => {
+    response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
+    // The router ends the response some time before it closes.
+    const write = (text: string): void => {
+      if (!response.writableEnded) response.write(text);
+    };
+    write(':\n\n');
+    let most = Number.POSITIVE_INFINITY;
+    const stop = begin(query, (data, { name, id } = {}) => {
+      const head = `${id === undefined ? '' : `id: ${id}\n`}${name === undefined ? '' : `event: ${name}\n`}`;
+      if (response.writableLength > most) response.destroy();
+      else write(`${head}data: ${JSON.stringify(data)}\n\n`);
+    });
+    most = response.writableLength + maxUnread;
+    const pulse = setInterval(write, pulseMs, ':\n\n').unref();
+    response.once('close', () => {
+      clearInterval(pulse);
+      stop();
+    });
+  });
 }

@@ -6,7 +6,6 @@ import { issueText, ok, type Result } from '@hedgerow/core';
 import { jsonInTurns } from '../support/turns.ts';
 import { type AgentHandle, apiSocketPath } from './handle.ts';
 import { addJournalStream } from './journal.ts';
-import { openApi } from './openApi.ts';
 import type { Operation } from './operation.ts';
 import { operations } from './operations.ts';
 import {
@@ -73,7 +72,10 @@ async function serve(path: string, agent: AgentHandle): Promise<Result<ApiServer
 /** The server without a listener. */
 export function createApi(agent: AgentHandle): Router {
   const router = new Router();
-  router.routes.set('GET /openapi.json', ({ response }) => sendJson(response, 200, openApi()));
+  router.routes.set('GET /openapi.json', async ({ response }) => {
+    const { openApi } = await import('./openApi.ts');
+    sendJson(response, 200, openApi());
+  });
   addOperations(router, agent, operations);
   addJournalStream(router, agent);
   return router;

@@ -68,6 +68,7 @@ export interface AdditionPlan {
 
 /** What an authority signs to widen a pool, and the effect. It signs `addition` with `signAddition`. */
 export interface GrowthPlan extends AdditionPlan {
+  readonly addition: AdditionBody & { readonly grows: Cidr };
   readonly before: PoolReport;
   readonly after: PoolReport;
   /** What the growth means for running containers and their networks. */

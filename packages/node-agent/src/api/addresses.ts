@@ -1,0 +1,88 @@
+/** Operations on this node's addresses. */
+import { ok } from '@hedgerow/core';
+import * as z from 'zod';
+import type {
+  AddressDetail,
+  AddressReport,
+  BlockReport,
+  DroppedName,
+  GcReport,
+  LossReport,
+  ReleaseReport,
+} from '../contract/addresses.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+
+const whichAddress = z.strictObject({ address: z.string().min(2).max(64) });
+const whichBlock = z.strictObject({ block: z.string().min(2).max(64) });
+const release = z.strictObject({
+  address: z.string().min(2).max(64),
+  force: z.boolean().optional(),
+});
+const collect = z.strictObject({ dryRun: z.boolean().optional() });
+
+/** The routes for addresses. */
+export interface AddressRoutes {
+  'GET /v1/addresses': Route<Nothing, readonly AddressReport[]>;
+  'GET /v1/address': Route<{ readonly address: string }, AddressDetail>;
+  'GET /v1/block': Route<{ readonly block: string }, BlockReport>;
+  'POST /v1/address/release': Route<
+    { readonly address: string; readonly force?: boolean | undefined },
+    ReleaseReport
+  >;
+  'POST /v1/address/drop-name': Route<{ readonly address: string }, DroppedName>;
+  'POST /v1/gc': Route<{ readonly dryRun?: boolean | undefined }, GcReport>;
+  'GET /v1/run-dir/loss': Route<Nothing, LossReport>;
+  'POST /v1/run-dir/loss': Route<{ readonly ignoreBlind?: boolean | undefined }, LossReport>;
+}
+
+/** Their handlers. */
+export const addresses: Handlers<AddressRoutes> = {
+  'GET /v1/addresses': {
+    id: 'listAddresses',
+    summary: 'The allocations on this node',
+    input: nothing,
+    run: async (agent) => ok(await agent.listAddresses()),
+  },
+  'GET /v1/address': {
+    id: 'showAddress',
+    summary: 'What this node knows about one address',
+    input: whichAddress,
+    run: (agent, { address }) => agent.showAddress(address),
+  },
+  'GET /v1/block': {
+    id: 'showBlock',
+    summary: 'The addresses of a local block that cannot be allocated now, and why',
+    input: whichBlock,
+    run: (agent, { block }) => agent.showBlock(block),
+  },
+  'POST /v1/address/release': {
+    id: 'releaseAddress',
+    summary: 'Release an address on this node; refused while its container may use it',
+    input: release,
+    run: (agent, { address, force }) => agent.releaseAddress(address, force),
+  },
+  'POST /v1/address/drop-name': {
+    id: 'dropName',
+    summary: 'Stop keeping an address for the name that it follows',
+    input: whichAddress,
+    run: (agent, { address }) => agent.dropName(address),
+  },
+  'POST /v1/gc': {
+    id: 'collectGarbage',
+    summary: 'Release the addresses of containers that are certainly gone',
+    input: collect,
+    run: async (agent, { dryRun }) => ok(await agent.collectGarbage(dryRun)),
+  },
+  'GET /v1/run-dir/loss': {
+    id: 'getLoss',
+    summary: 'Blocks that the run directory lost while containers may have been running',
+    input: nothing,
+    run: async (agent) => ok(await agent.aboutLoss()),
+  },
+  'POST /v1/run-dir/loss': {
+    id: 'acceptLoss',
+    summary: 'Confirm that no container uses the lost blocks, and use them again',
+    input: z.strictObject({ ignoreBlind: z.boolean().optional() }),
+    run: (agent, { ignoreBlind }) => agent.acceptLoss(ignoreBlind),
+  },
+};

@@ -1,0 +1,59 @@
+/** Operations that report on this node and the cluster. */
+import { ok, refuse } from '@hedgerow/core';
+import * as z from 'zod';
+import type { MapReport, NodeAlarm, NodeReport, Status } from '../contract/status.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+
+const whichPool = z.strictObject({ pool: z.string().min(1).max(63).optional() });
+const whichMember = z.strictObject({ member: z.string().min(1).max(64) });
+
+/** The routes for reports. */
+export interface StatusRoutes {
+  'GET /v1/status': Route<Nothing, Status>;
+  'GET /v1/nodes': Route<Nothing, readonly NodeReport[]>;
+  'GET /v1/node/alarms': Route<{ readonly member: string }, readonly NodeAlarm[]>;
+  'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
+}
+
+/** Their handlers. */
+export const status: Handlers<StatusRoutes> = {
+  'GET /v1/status': {
+    id: 'getStatus',
+    summary: "This node's pools, blocks, peers, alarms and waiting codes",
+    input: nothing,
+    run: (agent) => ok(agent.status()),
+  },
+  'GET /v1/nodes': {
+    id: 'listNodes',
+    summary: 'All members, with the space that they own and use; queries the connected ones',
+    input: nothing,
+    run: async (agent) => ok(await agent.nodes()),
+  },
+  'GET /v1/node/alarms': {
+    id: 'getNodeAlarms',
+    summary: 'The alarms of the member with this id; queries that member',
+    input: whichMember,
+    async run(agent, { member }) {
+      const alarms = await agent.askAlarms(member);
+      if (alarms !== undefined) return ok(alarms);
+      return refuse(
+        'no-answer',
+        `No alarm report from ${member}: this is not a member's id, the member is unreachable, or its agent is too old. Run "hedgerow status" on that node.`,
+      );
+    },
+  },
+  'GET /v1/map': {
+    id: 'getMap',
+    summary: "This node's ownership view",
+    input: whichPool,
+    run(agent, { pool }) {
+      const report = agent.map(pool);
+      if (pool === undefined || report.pools.length > 0) return ok(report);
+      const names = agent.map().pools.map(({ name }) => name);
+      return refuse(
+        'unknown-pool',
+        `No pool is named "${pool}". Available pools: ${names.join(', ')}.`,
+      );
+    },
+  },
+};

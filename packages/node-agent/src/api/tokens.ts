@@ -1,0 +1,67 @@
+/** Operations on join tokens. */
+import { ok } from '@hedgerow/core';
+import * as z from 'zod';
+import type { TokenReport } from '../contract/tokens.ts';
+import { maxTokenTtlMs, type TokenWish } from '../identity/token/index.ts';
+import { base64, bytesOf, type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+
+const member = z.string().min(1).max(253);
+const tokenWish = z.strictObject({
+  ttlSeconds: z
+    .int()
+    .min(1)
+    .max(maxTokenTtlMs / 1000)
+    .exactOptional(),
+  uses: z.int().min(1).max(100_000).exactOptional(),
+  role: z.enum(['member', 'sponsor', 'operator']).exactOptional(),
+  member: member.exactOptional(),
+  /** What an authority signed; then the rest stands in there. */
+  prepared: z.strictObject({ signed: base64, bearer: base64.exactOptional() }).exactOptional(),
+});
+
+/** The body of `POST /v1/tokens`. */
+export interface TokenRequest extends Omit<TokenWish, 'ttlMs'> {
+  readonly ttlSeconds?: number;
+  readonly prepared?: { readonly signed: string; readonly bearer?: string };
+}
+
+/** The routes for join tokens. */
+export interface TokenRoutes {
+  'POST /v1/tokens': Route<TokenRequest, { readonly token: string }>;
+  'GET /v1/tokens': Route<Nothing, readonly TokenReport[]>;
+  'POST /v1/tokens/revoke': Route<{ readonly id: string }, TokenReport>;
+}
+
+/** Their handlers. */
+export const tokens: Handlers<TokenRoutes> = {
+  'POST /v1/tokens': {
+    id: 'createToken',
+    summary: 'Create a join token',
+    input: tokenWish,
+    run(agent, { ttlSeconds, prepared, ...wish }) {
+      const ttl = ttlSeconds === undefined ? {} : { ttlMs: ttlSeconds * 1000 };
+      const token = agent.createToken(
+        { ...wish, ...ttl },
+        prepared === undefined
+          ? undefined
+          : {
+              signed: bytesOf(prepared.signed),
+              ...(prepared.bearer === undefined ? {} : { bearer: bytesOf(prepared.bearer) }),
+            },
+      );
+      return token.ok ? ok({ token: token.value }) : token;
+    },
+  },
+  'GET /v1/tokens': {
+    id: 'listTokens',
+    summary: 'Tokens created or used on this node, and the members that joined with them',
+    input: nothing,
+    run: (agent) => agent.tokens(),
+  },
+  'POST /v1/tokens/revoke': {
+    id: 'revokeToken',
+    summary: 'Revoke a token on this node',
+    input: z.strictObject({ id: member }),
+    run: (agent, { id }) => agent.revokeToken(id),
+  },
+};

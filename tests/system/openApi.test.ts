@@ -1,0 +1,143 @@
+// Real agents answer as their /openapi.json says, with no undeclared field.
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { must } from '@hedgerow/core';
+import { encodeEntry, signAddition } from '@hedgerow/core/entries';
+import { openAllocator } from '@hedgerow/node-agent/allocator';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import {
+  type Call,
+  callAgent,
+  type OutputOf,
+  type RouteName,
+} from '../../packages/node-agent/src/api/client.ts';
+import { apiSocketPath } from '../../packages/node-agent/src/api/handle.ts';
+import { operations } from '../../packages/node-agent/src/api/operations.ts';
+import { startApi } from '../../packages/node-agent/src/api/server.ts';
+import {
+  createValidator,
+  type Validator,
+} from '../../packages/node-agent/src/api/testValidator.ts';
+import {
+  createKey,
+  loadAuthorityKey,
+  signerOf,
+} from '../../packages/node-agent/src/identity/keys/index.ts';
+import { CheckpointCluster } from '../support/checkpointCluster.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { until } from '../support/until.ts';
+
+/** Only a Byzantine member can cause the dispute that this route needs. api/operations.test.ts validates a sample answer. */
+const UNREACHED = ['GET /v1/disputes/ruling'];
+
+const cleanup = createCleanup();
+const cluster = new CheckpointCluster(cleanup);
+const runDir = join(cluster.home, 'alder/run');
+const covered = new Set<string>();
+let validate: Validator;
+
+beforeAll(async () => {
+  await cluster.form('birch', 'cedar');
+  const api = must(await startApi(runDir, cluster.agent('alder')));
+  cleanup.add('the local API', () => api.close());
+  const request = get({ socketPath: apiSocketPath(runDir), path: '/openapi.json', agent: false });
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  validate = createValidator((await json(response)) as object);
+});
+afterAll(() => cleanup.run());
+
+/** Calls a route that must succeed, and validates the answer. */
+async function call<Name extends RouteName>(
+  route: Name,
+  ...input: Call<Name>
+): Promise<OutputOf<Name>> {
+  const answer = must(await callAgent(runDir, route, ...input));
+  expect.soft(validate(route, answer)).toEqual([]);
+  covered.add(route);
+  return answer;
+}
+
+it('an undeclared field is an error, at any depth', () => {
+  const status = cluster.agent('alder').status();
+  for (const more of [{ extra: 1 }, { guardians: { ...status.guardians, extra: 1 } }])
+    expect(validate('GET /v1/status', { ...status, ...more })).toEqual([
+      expect.stringContaining('"additionalProperty":"extra"'),
+    ]);
+});
+
+it('every route answers as the document says', async () => {
+  const signer = signerOf(must(loadAuthorityKey(join(cluster.home, 'alder/state/authority.key'))));
+  const writer = signer.member;
+  await cluster.advance(1);
+  // The cluster may make another checkpoint between the two calls.
+  await until('the current checkpoint is taken', async () => {
+    const { checkpoint } = await call('GET /v1/status');
+    return call('POST /v1/checkpoint/take', { id: checkpoint?.id ?? '' });
+  });
+
+  await call('GET /v1/pools/change', { pool: 'default', set: 'rest=1m', writer });
+  await call('GET /v1/pools/growth', { pool: 'default', prefix: '10.70.0.0/15', writer });
+  const pool = 'named=10.72.0.0/24,block=32,sticky=10m';
+  const { addition } = await call('GET /v1/pools/addition', { pool, writer });
+  const entry = Buffer.from(encodeEntry(signAddition(signer, addition))).toString('base64');
+  await call('POST /v1/members', { entries: [entry] });
+
+  const allocator = must(openAllocator({ runDir, network: 'pods' }));
+  const wish = { attachment: 'web', pools: ['named'], pod: 'lab/web', stickyName: 'lab/web' };
+  const [held] = await until('the new pool allocates', async () =>
+    must(await allocator.allocate(wish)),
+  );
+  const address = held?.address ?? '';
+  await call('GET /v1/pools');
+  await call('GET /v1/addresses');
+  await call('GET /v1/address', { address });
+  await call('GET /v1/block', { block: `${address}/32` });
+  await call('POST /v1/gc', { dryRun: true });
+  await call('POST /v1/address/release', { address, force: true });
+  await until('the address follows its name', () =>
+    call('POST /v1/address/drop-name', { address }),
+  );
+  await call('GET /v1/run-dir/loss');
+  await call('POST /v1/run-dir/loss', { ignoreBlind: true });
+
+  await until('all confirm the fence', () =>
+    call('POST /v1/migrations', { pool: 'default', step: 'begin', range: ['10.70.9.0/24'] }),
+  );
+  await call('GET /v1/migrations');
+  await call('GET /v1/nodes');
+  await until('birch answers', () =>
+    call('GET /v1/node/alarms', { member: cluster.agent('birch').member }),
+  );
+  await call('GET /v1/map');
+  await call('GET /v1/disputes');
+
+  await call('POST /v1/tokens', { uses: 2 });
+  const [token] = await call('GET /v1/tokens');
+  await call('POST /v1/tokens/revoke', { id: token?.id ?? '' });
+  await call('GET /v1/members');
+  await call('GET /v1/members/revocation', { member: 'birch' });
+  await call('GET /v1/authorities');
+  await call('GET /v1/authorities/vote', {
+    keys: `${writer},${createKey().member}`,
+    voter: writer,
+  });
+  await call('POST /v1/key');
+
+  await cluster.stop('cedar');
+  await call('POST /v1/forget', { member: 'cedar' });
+  await call('GET /v1/forget', { member: 'cedar' });
+  await call('POST /v1/members/leave', { member: 'birch' });
+  await call('POST /v1/leave');
+  await call('GET /v1/leave');
+  // By now the status has a migration, an unreachable peer and waiting codes.
+  await call('GET /v1/status');
+  await call('GET /v1/events');
+
+  const routes = operations.map(({ method, path }) => `${method} ${path}`);
+  expect(
+    routes.filter((route) => !covered.has(route)),
+    'call these routes above',
+  ).toEqual(UNREACHED);
+});
