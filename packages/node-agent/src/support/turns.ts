@@ -2,7 +2,7 @@
  * Runs long synchronous work in slices, so that the agent answers guardians and plugins meanwhile. A turn of the event loop runs one
  * slice, however many scans are under way. Slices are counted, not timed, so a busy machine cuts them in the same places.
  */
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as immediate } from 'node:timers/promises';
 
 /** Work that may be interrupted at each `yield`. Anything may change there, including the run directory. */
 export type Steps<T> = Generator<void, T>;
@@ -14,7 +14,7 @@ let lastTurn: Promise<void> = Promise.resolve();
 
 /** Resolves in a later turn of the event loop, which no other caller gets. */
 export function nextTurn(): Promise<void> {
-  lastTurn = lastTurn.then(() => nextTurn());
+  lastTurn = lastTurn.then(() => immediate());
   return lastTurn;
 }
 
