@@ -31,7 +31,7 @@ export const fencing: readonly Mutant[] = [
       'seekNoUnfenced',
       'an imported node does not request the blocks of its own range',
       'cluster/supply/watermarks.ts',
-      'if (isLacking && isFenced) seekUnfenced(turn, pool, fence, excluded);',
+      "if (named?.kind === 'unfenced') seekUnfenced(turn, pool, named.fence, excluded);",
       '',
     ),
   ),

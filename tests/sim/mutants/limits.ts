@@ -56,9 +56,9 @@ export const limits: readonly Mutant[] = [
     mutant(
       'keptHidesReserve',
       'one kept address makes all reserve unavailable',
-      'cluster/blocks/kept.ts',
-      'let { holdings } = estate;',
-      "let holdings = estate.holdings.filter(({ use }) => use !== 'reserve');",
+      'cluster/blocks/estateFor.ts',
+      'return [...(names?.kept.values() ?? [])]',
+      'return (names?.kept.size ? reserve : [])',
     ),
   ),
 ];

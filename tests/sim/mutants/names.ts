@@ -61,9 +61,9 @@ export const names: readonly Mutant[] = [
     'holderForgotten',
     'nameReserveOpened',
     'a kept address in the reserve counts as free space',
-    'cluster/blocks/kept.ts',
-    'if (containing(reserve, pool, address))',
-    'if (false)',
+    'cluster/blocks/estateFor.ts',
+    'containing(reserve, pool, address)',
+    'false',
   ),
   one(
     'keptUntilFull',

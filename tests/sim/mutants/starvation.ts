@@ -109,8 +109,8 @@ export const starvation: readonly Mutant[] = [
     'worthless',
     'worthlessOpened',
     'blocks outside the ranges are opened',
-    'blocks/excluded',
-    'withoutUnusable(state, withoutForbidden(state, estate))',
-    'withoutForbidden(state, estate)',
+    'blocks/estateFor',
+    'capacityOf(pool).unusable',
+    '[]',
   ),
 ];

@@ -117,7 +117,7 @@ export const grants: readonly Regression[] = [
     fix: '9da46f63',
     patches: [
       {
-        file: 'cluster/blocks/disputes.ts',
+        file: 'cluster/blocks/estateFor.ts',
         search: 'view.status(record) !== undefined',
         replace: 'true',
       },

@@ -4,7 +4,7 @@ import { containing, reservedBlock } from '../../estate/index.ts';
 import { mostHoldings } from '../contract/index.ts';
 import { estateOf, mayOpen, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
-import { certain } from './disputes.ts';
+import { estateFor } from './estateFor.ts';
 
 /** Each block splits the reserve around it. Beyond this many holdings, further blocks stay in reserve and are only not granted. */
 const mostPieces = mostHoldings / 2;
@@ -23,7 +23,7 @@ export function heldDue(turn: Turn): void {
       continue;
     // The same block of an earlier member of this machine stays closed when it is committed, so it is no obstacle.
     const blocks = new Map([...state.blocks].filter(([other]) => other !== key));
-    const usable = certain({ ...state, blocks }, env.replica.view, estate);
+    const usable = estateFor({ state: { ...state, blocks }, env }, 'own');
     if (reservedBlock(usable, pool, prefixOf(block)) === undefined) continue;
     intend(turn, { kind: 'change', change: { kind: 'commit', pool: name, block } });
     return;

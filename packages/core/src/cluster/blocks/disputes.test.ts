@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { overlaps, prefixOf } from '../../address/index.ts';
 import { pool } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
-import { usableEstate } from './disputes.ts';
+import { estateFor } from './estateFor.ts';
 import { letGo, noteFound } from './letGo.ts';
 
 it.each([
@@ -15,7 +15,7 @@ it.each([
     const turn = node.turn();
     noteFound(turn, [{ pool: name, prefix, used: 3 }]);
     letGo(turn, node.estate);
-    const { holdings } = usableEstate(turn.state, turn.env.replica.view, node.estate);
+    const { holdings } = estateFor(turn, 'open', node.estate);
     const overlapping = holdings.filter((each) =>
       overlaps(prefixOf(each.prefix), prefixOf(prefix)),
     );

@@ -7,14 +7,8 @@
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
-import { type Estate, without } from '../../estate/index.ts';
 import { blockKey, type NodeState, type Turn } from '../state/index.ts';
 import { writable } from './writable.ts';
-
-type Holdings = Estate['holdings'];
-
-/** Holdings and the held blocks are immutable, and each request asks. */
-const known = new WeakMap<Holdings, { readonly held: object; readonly holdings: Holdings }>();
 
 /** Replaces the held addresses of one pool. */
 export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr[]): void {
@@ -30,16 +24,4 @@ export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr
 /** True for a block with a held address. */
 export function isHeld({ held }: NodeState, pool: string, prefix: Cidr): boolean {
   return held?.has(blockKey(pool, prefix)) === true;
-}
-
-/** The estate without the blocks that have a held address. */
-export function withoutHeld({ held }: NodeState, estate: Estate): Estate {
-  if (held === undefined || held.size === 0) return estate;
-  const before = known.get(estate.holdings);
-  if (before?.held === held) return { ...estate, holdings: before.holdings };
-  let { holdings } = estate;
-  for (const { pool, prefix } of held.values())
-    holdings = without(holdings, pool, prefixOf(prefix));
-  known.set(estate.holdings, { held, holdings });
-  return { ...estate, holdings };
 }

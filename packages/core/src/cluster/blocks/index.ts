@@ -6,10 +6,11 @@
  */
 export { heldDue } from './commitHeld.ts';
 export { closeContradicted } from './contradicted.ts';
-export { certain, grantable, usableEstate, watchDisputes } from './disputes.ts';
-export { onWithheld, recount, withoutExcluded, withoutForbidden } from './excluded.ts';
+export { watchDisputes } from './disputes.ts';
+export { allowedFor, estateFor } from './estateFor.ts';
+export { onWithheld, recount } from './excluded.ts';
 export { isHeld } from './held.ts';
-export { withoutKept, yieldKept } from './kept.ts';
+export { yieldKept } from './kept.ts';
 export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
 export {
   freeCommitted,

@@ -11,7 +11,7 @@ import type { RulingBody } from '../../entries/types.ts';
 import type { Piece } from '../contract/index.ts';
 import { blockKey, estateOf, markedOffline, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay, isOnItsWay, isYielding } from '../writes/index.ts';
-import { certain } from './disputes.ts';
+import { estateFor } from './estateFor.ts';
 import { watchStrays } from './letGo.ts';
 import { shut } from './shut.ts';
 import { writable } from './writable.ts';
@@ -90,7 +90,7 @@ function reopen(turn: Turn): void {
   const { state, env } = turn;
   const blocks = [...state.blocks.values()];
   if (!blocks.some(({ phase }) => phase === 'closed' || phase === 'late')) return;
-  const usable = certain(state, env.replica.view, estateOf(state));
+  const usable = estateFor(turn, 'own');
   for (const { pool, prefix, use, promisedTo } of usable.holdings) {
     if (!state.pools.has(pool)) continue;
     const block = writable(state).blocks.get(blockKey(pool, prefix));

@@ -8,12 +8,9 @@ import type { Prefix } from '../../address/types.ts';
 import { automaticIn, usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
-import { type Estate, without } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import type { NodeState } from '../state/index.ts';
 
-type Holdings = Estate['holdings'];
 type Shares = ReadonlyMap<MemberId, bigint>;
 
 /** How much of a pool is allocated automatically. */
@@ -25,9 +22,8 @@ export interface Capacity {
   readonly addresses: number;
 }
 
-/** Pools, holdings and shares are immutable, and most steps ask about them. */
+/** Pools and shares are immutable, and most steps ask about them. */
 const capacities = new WeakMap<Pool, Capacity>();
-const trimmed = new WeakMap<Holdings, { readonly pools: object; readonly holdings: Holdings }>();
 const counted = new WeakMap<Shares, { readonly pool: Pool; readonly shares: Shares }>();
 
 /** The capacity of a pool. A disabled pool has none. */
@@ -44,20 +40,6 @@ export function capacityOf(pool: Pool): Capacity {
   };
   capacities.set(pool, capacity);
   return capacity;
-}
-
-/** The estate without the unusable blocks of all pools. */
-export function withoutUnusable({ pools }: Pick<NodeState, 'pools'>, estate: Estate): Estate {
-  const known = trimmed.get(estate.holdings);
-  let holdings = known?.pools === pools ? known.holdings : undefined;
-  if (holdings === undefined) {
-    holdings = estate.holdings;
-    for (const pool of pools.values())
-      for (const prefix of capacityOf(pool).unusable)
-        holdings = without(holdings, pool.name, prefix);
-    trimmed.set(estate.holdings, { pools, holdings });
-  }
-  return holdings === estate.holdings ? estate : { ...estate, holdings };
 }
 
 /** How many addresses in usable blocks each member owns, as the view has it. */

@@ -13,7 +13,7 @@ import {
   reservedBlock,
 } from '../../estate/index.ts';
 import { isSameTarget, promiseOf } from '../../estate/promises.ts';
-import { grantable, withoutExcluded, withoutKept } from '../blocks/index.ts';
+import { estateFor } from '../blocks/index.ts';
 import { mayCoalesce, ownStamp, refuseGrant } from '../exchange/index.ts';
 import type { Applied, Intent, Turn } from '../state/index.ts';
 import { estateOf } from '../state/index.ts';
@@ -66,7 +66,7 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   const { state, env } = turn;
   const pool = state.pools.get(intent.pool);
   if (pool === undefined) return undefined;
-  const usable = grantable(state, env.replica.view, estate);
+  const usable = estateFor(turn, 'transfer', estate);
   // Who leaves hands on everything; who asks wants what containers may have.
   const { length, minLeft } = intent;
   const isPromised = (each: Holding): boolean =>
@@ -74,7 +74,7 @@ function changeOf(turn: Turn, estate: Estate, intent: Intent): Change | undefine
   const promised = intent.promisedTo && usable.holdings.find(isPromised)?.prefix;
   const prefix =
     intent.prefix === undefined
-      ? pickGrant(withoutKept(state, withoutExcluded(state, usable)), pool, length, minLeft)
+      ? pickGrant(estateFor(turn, 'grant', estate), pool, length, minLeft)
       : (promised ?? reservedBlock(usable, pool, prefixOf(intent.prefix)));
   if (prefix === undefined) return undefined;
   const body = grantBody(usable, state.network, pool.name, prefix, intent.to);

@@ -4,14 +4,7 @@ import type { Cidr } from '../../address/types.ts';
 import { type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
 import { containing, heldPrefixes, reserveBlocks, reservedBlock } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import {
-  grantable,
-  isClosable,
-  shutEmpty,
-  withoutExcluded,
-  withoutForbidden,
-  yieldKept,
-} from '../blocks/index.ts';
+import { estateFor, isClosable, shutEmpty, yieldKept } from '../blocks/index.ts';
 import { type BlockStock, maxCounted } from '../contract/index.ts';
 import { isInReach } from '../members/index.ts';
 import {
@@ -63,17 +56,15 @@ export function whyNotThis(
   pool: Pool,
   block: Cidr,
 ): Diagnostic<'no-reserve'> | undefined {
-  const { state, env } = turn;
-  const estate = estateOf(state);
   const prefix = prefixOf(block);
-  const usable = withoutForbidden(state, grantable(state, env.replica.view, estate));
+  const usable = estateFor(turn, 'grantNamed');
   const isBlock = prefix.length === pool.blockLength;
   if (!isBlock) return grantRefusal('no-reserve', 'not-a-block', {});
   if (!yieldKept(turn, { pool: pool.name, prefix: block }))
     return grantRefusal('no-reserve', 'in-use', {});
   if (reservedBlock(usable, pool, prefix) === undefined) {
     const hasReserve =
-      reserveBlocks(withoutExcluded(state, usable).holdings, pool.name, pool.blockLength) > 0;
+      reserveBlocks(estateFor(turn, 'count').holdings, pool.name, pool.blockLength) > 0;
     shutEmpty(turn, { pool: pool.name, prefix: block }, graceMs, hasReserve);
     return grantRefusal('no-reserve', 'in-use', {});
   }
@@ -89,7 +80,7 @@ interface Verdict {
 
 /** Judges a request for a container that needs this very block. `seen`: the block as the run directory has it now. */
 export function judgeRequested(turn: Turn, pool: Pool, block: Cidr, seen?: BlockStock): Verdict {
-  const { state, env } = turn;
+  const { state } = turn;
   const estate = estateOf(state);
   const prefix = prefixOf(block);
   const stays = (cause: 'not-a-block' | 'moving' | 'hold-down' | 'withheld'): Verdict => ({
@@ -99,7 +90,7 @@ export function judgeRequested(turn: Turn, pool: Pool, block: Cidr, seen?: Block
   const use = containing(estate.holdings, pool.name, prefix)?.use;
   if (use === undefined || isAwaitedHere(state, pool.name, block)) return stays('moving');
   if (use === 'resting') return stays('hold-down');
-  const usable = withoutForbidden(state, grantable(state, env.replica.view, estate));
+  const usable = estateFor(turn, 'grantNamed');
   const verdict = use === 'committed' ? judgeOpen(turn, pool, block, seen) : {};
   if (verdict.why?.cause === 'in-use') return verdict;
   if (containing(usable.holdings, pool.name, prefix) === undefined) return stays('withheld');

@@ -2,9 +2,9 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { reserveBlocks } from '../../estate/index.ts';
-import { grantable, usableShares, withoutExcluded, withoutKept } from '../blocks/index.ts';
+import { estateFor, usableShares } from '../blocks/index.ts';
 import type { FreeHint } from '../contract/index.ts';
-import { estateOf, type Turn } from '../state/index.ts';
+import type { Turn } from '../state/index.ts';
 
 /** Members that an answer names. */
 const maxHinted = 3;
@@ -14,8 +14,7 @@ export function hintFor(turn: Turn, pool: string, asker: MemberId): FreeHint {
   const { state, env } = turn;
   const shape = state.pools.get(pool);
   if (shape === undefined) return { left: 0, better: [] };
-  const usable = withoutExcluded(state, grantable(state, env.replica.view, estateOf(state)));
-  const left = reserveBlocks(withoutKept(state, usable).holdings, pool, shape.blockLength);
+  const left = reserveBlocks(estateFor(turn, 'grant').holdings, pool, shape.blockLength);
   const shares = usableShares(env.replica.view, shape);
   const ours = shares.get(state.member) ?? 0n;
   const better: MemberId[] = [];

@@ -9,14 +9,7 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { type Estate, ofUse, pickOutside, without } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import {
-  grantable,
-  isClosable,
-  isHeld,
-  sizeIn,
-  withoutExcluded,
-  withoutKept,
-} from '../blocks/index.ts';
+import { estateFor, isClosable, isHeld, sizeIn } from '../blocks/index.ts';
 import { type BlockStock, type Message, maxOffers, type Stock } from '../contract/index.ts';
 import { canTake } from '../register/index.ts';
 import type { NodeState, Turn } from '../state/index.ts';
@@ -52,8 +45,8 @@ export function stockOf(
   const estate = estateOf(state);
   const mayGrant = !state.quarantined && !state.isLeaving && canTake(state);
   const { idle, ...counts } = stockInBlocks(turn, pool, excluded, seen, mayGrant);
-  const usable = withoutExcluded(state, grantable(state, env.replica.view, estate));
-  const spare = withoutKept(state, usable);
+  const usable = estateFor(turn, 'count');
+  const spare = estateFor(turn, 'grant');
   const area = usableBlocks(bookPool(pool), excluded);
   const count = ({ holdings }: Estate, use: 'resting' | 'reserve' | 'committed'): bigint =>
     ofUse(holdings, pool.name, use).reduce(

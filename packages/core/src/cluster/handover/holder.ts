@@ -12,7 +12,7 @@ import { isSameTarget } from '../../estate/promises.ts';
 import type { Estate, HandoverTarget, Holding } from '../../estate/types.ts';
 import { mayReceive } from '../../fence/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { grantable, lend, noteReleased, reopenShared, shut } from '../blocks/index.ts';
+import { estateFor, lend, noteReleased, reopenShared, shut } from '../blocks/index.ts';
 import type { Input, Piece } from '../contract/index.ts';
 import { isGivenUp } from '../guarding/index.ts';
 import {
@@ -79,11 +79,11 @@ function write(
 }
 
 function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal | undefined {
-  const { state, env } = turn;
+  const { state } = turn;
   const unready = whyNotBegin(turn);
   if (unready !== undefined) return unready;
   const { family, length } = prefixOf(at.prefix);
-  const holding = holdingAt(grantable(state, env.replica.view, estateOf(state)), at);
+  const holding = holdingAt(estateFor(turn, 'transfer'), at);
   const { used = 0, phase = 'lost' } = state.blocks.get(keyOf(at)) ?? {};
   const isUsed = used > 0 && ['open', 'late', 'lent', 'withdrawing'].includes(phase);
   if (holding?.use !== 'committed' || length !== bitsOf(family) || !isUsed) return 'not-ready';
@@ -183,7 +183,7 @@ export function holderDue(turn: Turn): void {
 
 /** Keeps a promised block closed, withdraws it when the first pod has ended, and then passes it on. */
 function advance(turn: Turn, standing: Standing): void {
-  const { state, env } = turn;
+  const { state } = turn;
   const { pool, prefix, promisedTo } = standing;
   lend(turn, standing);
   const { used, phase } = state.blocks.get(keyOf(standing)) ?? {};
@@ -191,8 +191,7 @@ function advance(turn: Turn, standing: Standing): void {
   if (phase !== 'withdrawn' || isWriting(state, standing)) return;
   if (standing.goneSinceMs !== undefined)
     return write(turn, standing, { kind: 'cancelPromise', promisedTo, rest: true });
-  if (holdingAt(grantable(state, env.replica.view, estateOf(state)), standing) === undefined)
-    return;
+  if (holdingAt(estateFor(turn, 'transfer'), standing) === undefined) return;
   const { length } = prefixOf(prefix);
   intend(turn, {
     kind: 'grant',

@@ -9,7 +9,7 @@ import { wholeReserve } from '../../estate/index.ts';
 import { mayReceive } from '../../fence/index.ts';
 import { certify, encodeCertificate } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { grantable, hasBlocks, shutAll } from '../blocks/index.ts';
+import { estateFor, hasBlocks, shutAll } from '../blocks/index.ts';
 import { heldHere } from '../fences/index.ts';
 import { keptNow, publishProof } from '../guarding/index.ts';
 import { isReachable, livingMembers, seemsAlive } from '../members/index.ts';
@@ -78,7 +78,7 @@ function handOver(turn: Turn): boolean {
   const heirs = heirsOf(turn);
   if (hasBlocks(state) && env.nowMs < state.gathersUntilMs) return false;
   if (heirs.length === 0) return false;
-  const estate = grantable(state, env.replica.view, estateOf(state));
+  const estate = estateFor(turn, 'transfer');
   const pools = [...new Set(estate.holdings.map(({ pool }) => pool))];
   const given = pools.flatMap((pool) =>
     wholeReserve(estate, pool).map((prefix) => ({ pool, prefix })),

@@ -3,7 +3,7 @@ import { prefixOf } from '../../address/index.ts';
 import type { Obstacle } from '../../claims/messages/owners.ts';
 import { containing } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { certain } from '../blocks/index.ts';
+import { estateFor } from '../blocks/index.ts';
 import { seemsAlive } from '../members/index.ts';
 import { canTake, mayAccept } from '../register/index.ts';
 import { type AddressRequest, blockKey, estateOf, mayOpen, type Turn } from '../state/index.ts';
@@ -69,7 +69,7 @@ function whyOwnIsClosed({ state, env }: Turn, { pool, block }: AddressRequest): 
   const use = containing(estate.holdings, pool, prefix)?.use;
   if (use === undefined) return 'it is being transferred to another node';
   if (use === 'resting') return 'it is in hold-down, because its previous owner was forgotten';
-  if (!containing(certain(state, env.replica.view, estate).holdings, pool, prefix))
+  if (!containing(estateFor({ state, env }, 'own').holdings, pool, prefix))
     return `${disputed}, or containers of an earlier member on this machine use it`;
   const phase = state.blocks.get(blockKey(pool, block))?.phase;
   if (phase === 'withdrawing' || phase === 'closed')

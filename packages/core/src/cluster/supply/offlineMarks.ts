@@ -8,7 +8,7 @@
 import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { certain, openAgain } from '../blocks/index.ts';
+import { estateFor, openAgain } from '../blocks/index.ts';
 import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
 import {
   blockKey,
@@ -115,7 +115,7 @@ function choose(turn: Turn, count: number, marked: readonly Piece[]): readonly P
   const { state } = turn;
   const estate = estateOf(state);
   const holdings = estate.holdings.filter(({ use }) => use === 'committed');
-  const owned = certain(state, turn.env.replica.view, { ...estate, holdings });
+  const owned = estateFor(turn, 'own', { ...estate, holdings });
   const kept = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
   return [...state.pools.keys()].flatMap((name) => {
     const ofPool = kept.filter(({ pool }) => pool === name);

@@ -4,7 +4,7 @@
  * Guarantee: plugins may use only marked blocks in this way, only while no quorum is reachable, and only until half the hold-down has
  * passed since the last confirmation, by the wall clock. A start without a confirmation never extends that time.
  */
-import { certain, openUnconfirmed } from '../blocks/index.ts';
+import { estateFor, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
 import { guardiansOf, isIsolated, isKeptAlone } from '../register/index.ts';
 import { blockKey, estateOf, type NodeState, type Turn } from '../state/index.ts';
@@ -43,7 +43,7 @@ export function offlineTerm(state: NodeState, env: Pick<Env, 'wallMs' | 'nowMs'>
 export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): readonly Piece[] {
   const { stored, count = 0 } = state.offline ?? {};
   if (stored === undefined || state.isLeaving) return [];
-  const owned = certain(state, env.replica.view, estateOf(state));
+  const owned = estateFor({ state, env }, 'own');
   const blocks = stored.blocks.filter((block) => isOpenIn(owned, block));
   return [...state.pools.keys()].flatMap((name) =>
     blocks.filter(({ pool }) => pool === name).slice(0, count),

@@ -12,7 +12,7 @@ import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, sharesIn } from '../blocks/index.ts';
+import { capacityOf, estateFor, sharesIn } from '../blocks/index.ts';
 import { type Message, maxSurveyExcluded } from '../contract/index.ts';
 import { askForThis, resetPause } from '../exchange/index.ts';
 import { answerMs, isInReach, isReachable } from '../members/index.ts';
@@ -20,7 +20,7 @@ import { canTake } from '../register/index.ts';
 import type { NodeState, Search, Survey, Turn } from '../state/index.ts';
 import { blockKey, mayOpen, send, unusableIn } from '../state/index.ts';
 import { hasLastResort, shortageOf } from './shortage.ts';
-import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor, spareOf } from './wishes.ts';
+import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor } from './wishes.ts';
 import { writable } from './writable.ts';
 
 /** A plugin that waits repeats its wish within this time. Milliseconds. */
@@ -121,7 +121,8 @@ function advance(turn: Turn, pool: Pool, search: Search, excluded: readonly Pref
   const isDue = isLive && env.nowMs >= search.nextAtMs && search.isRepeated;
   if (search.survey === undefined && !isDue) return;
   const isComing =
-    isCommitting(state, pool.name) || pickFor(spareOf(turn), pool, excluded) !== undefined;
+    isCommitting(state, pool.name) ||
+    pickFor(estateFor(turn, 'open'), pool, excluded) !== undefined;
   if (isComing || state.quarantined || !canTake(state)) {
     search.survey = undefined;
     search.shortage = undefined;
@@ -222,7 +223,7 @@ function request(
   const cost = ({ donor, rank }: Survey['offers'][number]): number =>
     rank + (slow.has(donor) ? 2 : 0);
   survey.offers.sort((a, b) => cost(b) - cost(a));
-  while (coming < batchOf(turn, pool)) {
+  while (coming < batchOf(state, pool, env.nowMs)) {
     const { donor, block } = survey.offers.pop() ?? {};
     if (donor === undefined || block === undefined) break;
     const key = blockKey(pool.name, block);

@@ -7,7 +7,7 @@ import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
 import { type Estate, reservedBlock } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { certain, withoutForbidden } from '../blocks/index.ts';
+import { estateFor } from '../blocks/index.ts';
 import { mostHoldings } from '../contract/index.ts';
 import { askForThis } from '../exchange/index.ts';
 import { blockKey, estateOf, type Intent, mayOpen, type Turn } from '../state/index.ts';
@@ -50,8 +50,8 @@ export function soughtDue(turn: Turn): void {
 
 /** True where the block is opened now. */
 function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
-  const { state, env } = turn;
-  const usable = withoutForbidden(state, certain(state, env.replica.view, estateOf(state)));
+  const { state } = turn;
+  const usable = estateFor(turn, 'openNamed');
   if (reservedBlock(usable, pool, prefixOf(block)) === undefined) return false;
   // After a reboot many containers may ask at once, each for the address that it had: one write opens all these blocks.
   const isAsked = (intent: Intent): boolean =>

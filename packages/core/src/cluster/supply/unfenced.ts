@@ -57,7 +57,7 @@ export function seekConfined(
   excluded: readonly Prefix[],
   hasReserve: boolean,
 ): void {
-  if (excluded.length === 0 || isPausing(turn, pool)) return;
+  if (isPausing(turn, pool)) return;
   if (!isConfined(pool, excluded) && !hasReserve) return;
   const allowed = minus([prefixOf(pool.prefix)], excluded);
   const unusable = [...excluded, ...fencedIn(turn.state, pool.name)];

@@ -8,14 +8,12 @@
  * without it.
  */
 import { prefixOf } from '../../address/index.ts';
-import type { Cidr, Prefix } from '../../address/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
-import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import {
   capacityOf,
+  estateFor,
   freeCommitted,
-  hasOpen,
   noteOpened,
   noteUse,
   noteWiped,
@@ -24,18 +22,10 @@ import {
   shut,
 } from '../blocks/index.ts';
 import type { Input } from '../contract/index.ts';
-import {
-  askForSpace,
-  blocksFor,
-  endPause,
-  forgetAnswers,
-  isScarce as isScarceIn,
-  keepPromise,
-} from '../exchange/index.ts';
+import { askForSpace, endPause, forgetAnswers, keepPromise } from '../exchange/index.ts';
 import type { Pace, Turn } from '../state/index.ts';
 import {
   blockKey,
-  fencedIn,
   idlePace,
   isKept,
   isMarkedOffline,
@@ -44,125 +34,37 @@ import {
   watermarksOf,
 } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
-import { lacksOffline, release } from './offlineMarks.ts';
+import { release } from './offlineMarks.ts';
 import { leadMs, lowMark, quicken } from './pace.ts';
-import { beginSearch, isSearching, searchesDue } from './search.ts';
+import { planSupply } from './plan.ts';
+import { beginSearch, searchesDue } from './search.ts';
 import { onDemandDue, smallPoolsDue } from './small.ts';
 import { soughtDue } from './sought.ts';
 import { seekConfined, seekUnfenced } from './unfenced.ts';
-import {
-  batchOf,
-  excludedOf,
-  freeFor,
-  hasPlenty,
-  helps,
-  isCommitting,
-  isConfined,
-  noteBacklog,
-  noteWish,
-  pickFor,
-  spareOf,
-} from './wishes.ts';
+import { excludedOf, freeFor, helps, isCommitting, noteBacklog, noteWish } from './wishes.ts';
 import { writable } from './writable.ts';
 
 /** A wish that arrives this soon after a block was opened has not seen that block yet. */
 const freshMs = 1_000;
 
-/** Why a block is opened. `isFree`: few addresses are free, so a block is of use even if it has none outside `excluded`. */
-interface Occasion {
-  readonly excluded: readonly Prefix[];
-  readonly isDue: boolean;
-  readonly isFree: boolean;
-}
-
-/** The block to open next, if any. */
-function nextBlock(
-  state: NodeState,
-  usable: Estate,
-  pool: Pool,
-  { excluded, isDue, isFree }: Occasion,
-): Cidr | undefined {
-  const fenced = fencedIn(state, pool.name);
-  const picked = isDue ? pickFor(usable, pool, [...excluded, ...fenced]) : undefined;
-  const block = picked ?? (isFree ? pickFor(usable, pool, fenced) : undefined);
-  if (block !== undefined || fenced.length === 0 || hasOpen(state, pool)) return block;
-  // A node without any block is not ready, so it opens a fenced one: if possible, one that no other node needs.
-  const { othersOwn = [] } = state.fences?.get(pool.name) ?? {};
-  return pickFor(usable, pool, othersOwn) ?? pickCommit(usable, pool);
-}
-
-/** Sees to it that a pool has enough: commit, else ask. */
+/** Executes the plan for one pool, unless the node cannot open a block or is already opening one. */
 function ensureSpace(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving) return;
   onDemandDue(turn, pool);
   if (capacityOf(pool).blocks === 0) return forgetAnswers(turn, pool.name);
   if (isCommitting(state, pool.name)) return;
-  const usable = spareOf(turn);
+  const spare = estateFor(turn, 'open');
   const excluded = excludedOf(state, pool.name, env.nowMs);
-  const free = freeCommitted(state, pool);
-  const marks = watermarksOf(state, pool);
-  const isScarce = isScarceIn(state, pool.name, env.nowMs);
-  const isWanted = state.wanted.has(pool.name);
-  const isNeedy = isWanted || !hasOpen(state, pool);
-  const isShort = isNeedy || (free < marks.lowFree && !isScarce);
-  const isBrisk = free < lowMark(paceOf(state, pool.name), marks, env.nowMs) && !isScarce;
-  const isFree = excluded.length > 0 && free < marks.lowFree;
-  const needsOffline = !isScarce && lacksOffline(state, pool);
-  const isDue = isShort || isBrisk || needsOffline;
-  const block = nextBlock(state, usable, pool, { excluded, isDue, isFree });
-  const left = reserveBlocks(usable.holdings, pool.name, pool.blockLength);
-  const opened = block === undefined ? 0 : commit(turn, usable, pool, block, excluded);
-  // Its run directory was wiped: it goes on with what it has.
-  if (state.quarantined) return;
-  const isLacking = isShort && block === undefined;
-  const fence = state.fences?.get(pool.name);
-  const isFenced = fence?.state === 'open' && hasOpen(state, pool);
-  if (isLacking && isFenced) seekUnfenced(turn, pool, fence, excluded);
-  const asks = isLacking && !isFenced && !isLeftToSearch(state, pool, excluded, left > 0);
-  if (asks) seekConfined(turn, pool, excluded, left > 0);
-  const needed = asks && (excluded.length === 0 || !hasPlenty(usable, pool));
-  const isBare = isLacking && left === 0 && !hasOpen(state, pool);
-  const isLow = (isBare || left - opened < marks.reserveBlocks) && !isScarce;
-  const isChoosy = needed && excluded.length > 0;
-  // Under a fence, what arrives may be fenced too.
-  const isOut = needsOffline && left === 0 && fencedIn(state, pool.name).length === 0;
-  if (needed || isLow || isOut) askForSpace(turn, pool, { needed, isChoosy });
-  else forgetAnswers(turn, pool.name);
-}
-
-/** Opens a block, and if no address is free as many more as `batchOf` says. Returns their number. */
-function commit(
-  turn: Turn,
-  usable: Estate,
-  pool: Pool,
-  first: Cidr,
-  excluded: readonly Prefix[],
-): number {
-  const { state } = turn;
-  const isOut = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
-  const count = isOut ? batchOf(turn, pool) : 1;
-  const unusable = [...excluded, ...fencedIn(state, pool.name)];
-  const more = count > 1 ? blocksFor(usable, pool, unusable, count) : [];
-  const blocks = new Set([first, ...more]);
-  for (const block of blocks)
+  const { open, named, request } = planSupply({ state, pool, nowMs: env.nowMs, spare, excluded });
+  for (const block of open)
     intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
-  return blocks.size;
-}
-
-/**
- * True where rounds of requests would take blocks that others need, or bring blocks that the waiting container cannot use.
- * `hasReserve`: the node has spare blocks, and none of them helps.
- */
-function isLeftToSearch(
-  state: NodeState,
-  pool: Pool,
-  excluded: readonly Prefix[],
-  hasReserve: boolean,
-): boolean {
-  if (state.small?.has(pool.name))
-    return !state.wanted.has(pool.name) || isSearching(state, pool.name);
-  return isSearching(state, pool.name) && (hasReserve || isConfined(pool, excluded));
+  if (named?.kind === 'unfenced') seekUnfenced(turn, pool, named.fence, excluded);
+  if (named?.kind === 'confined') seekConfined(turn, pool, excluded, named.hasReserve);
+  if (request === 'wait') return;
+  if (request === 'none') return forgetAnswers(turn, pool.name);
+  const needed = request === 'urgent';
+  askForSpace(turn, pool, { needed, isChoosy: needed && excluded.length > 0 });
 }
 
 /** `ensureSpace` for every pool, and what certain addresses need. */

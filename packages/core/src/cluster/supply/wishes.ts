@@ -10,10 +10,9 @@ import { usableBlocks } from '../../book/automatic.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, pickCommit, pickOutside, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { capacityOf, usableEstate, withoutKept } from '../blocks/index.ts';
+import { capacityOf } from '../blocks/index.ts';
 import {
   backlogOf,
-  estateOf,
   type Intent,
   isKept,
   type NodeState,
@@ -79,11 +78,6 @@ export function isConfined(pool: Pool, excluded: readonly Prefix[]): boolean {
   return 2 * left < capacityOf(pool).blocks;
 }
 
-/** What this node may open for any container. */
-export function spareOf({ state, env }: Turn): Estate {
-  return withoutKept(state, usableEstate(state, env.replica.view, estateOf(state)));
-}
-
 /** At least this many addresses outside `excluded` are free in blocks that are open or about to be, and were opened after `sinceMs`. */
 export function freeFor(
   state: NodeState,
@@ -138,11 +132,11 @@ const burstMs = 1_000;
  * How many blocks to get for a wish: enough for all ADDs that wait. Older plugins are not counted, and a burst may go on, so the node
  * gets at least as many small blocks as were just taken. With single-address blocks that number doubles while a burst lasts.
  */
-export function batchOf({ state, env }: Turn, pool: Pool): number {
+export function batchOf(state: NodeState, pool: Pool, nowMs: number): number {
   const most = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
   let taken = 0;
   for (const { pool: name, used, openedAtMs } of state.blocks.values())
-    if (name === pool.name && used > 0 && env.nowMs - openedAtMs < burstMs) taken += 1;
-  const backlog = Math.min(maxBlocksAtOnce, backlogOf(state, pool.name, env.nowMs));
+    if (name === pool.name && used > 0 && nowMs - openedAtMs < burstMs) taken += 1;
+  const backlog = Math.min(maxBlocksAtOnce, backlogOf(state, pool.name, nowMs));
   return Math.max(backlog, Math.min(most, taken));
 }

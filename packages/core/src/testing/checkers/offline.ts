@@ -1,6 +1,6 @@
 // The invariants of offline blocks.
 
-import { withoutExcluded } from '../../cluster/blocks/index.ts';
+import { allowedFor } from '../../cluster/blocks/index.ts';
 import { areBlocksConfirmed, phaseOf } from '../../cluster/index.ts';
 import { isIsolated } from '../../cluster/register/index.ts';
 import type { NodeState } from '../../cluster/state/index.ts';
@@ -114,7 +114,7 @@ function lackOf(node: Machine): string | undefined {
   const { blocks = [], confirmedAtMs = 0 } = disk.offline ?? {};
   if (blocks.length > 0 && wallMsOf(node) - confirmedAtMs > 600_000)
     return `${name} has not renewed the confirmation of its offline blocks`;
-  const { holdings } = withoutExcluded(state, disk.register.estate);
+  const { holdings } = allowedFor('automatic', state, disk.register.estate);
   for (const pool of state.pools.keys()) {
     const count = blocks.filter((block) => block.pool === pool).length;
     const what = `${name} has ${count} offline blocks of ${pool}, and wants ${offlineBlocks}`;

@@ -2,7 +2,7 @@
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
-import { withoutForbidden } from '../../cluster/blocks/index.ts';
+import { allowedFor } from '../../cluster/blocks/index.ts';
 import { blockKey, estateOf, isMarkedOffline } from '../../cluster/state/index.ts';
 import { containing, type Estate } from '../../estate/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
@@ -60,7 +60,7 @@ function whereFree(node: Machine, pool: Pool, block: Cidr): string | undefined {
       if (estate && useIn(estate) === 'reserve' && hasGuardiansUp(owner))
         return `${name} is down and has it in reserve`;
     } else if (isHealthy(owner) && !givesWhatIsThere(cluster, member, node.member)) {
-      const use = useIn(withoutForbidden(state, estateOf(state)));
+      const use = useIn(allowedFor('requested', state, estateOf(state)));
       if (use === 'reserve') return `${name} has it in reserve`;
       if (use === 'committed' && isIdle(owner, pool, block))
         return `${name} has it open and unused`;

@@ -1,7 +1,7 @@
 /** L2: a request for space succeeds if any reachable member has reserve. */
 import { covers, prefixOf, sizeOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
-import { withoutExcluded } from '../../cluster/blocks/index.ts';
+import { allowedFor } from '../../cluster/blocks/index.ts';
 import { awaitsConfirmation } from '../../cluster/register/index.ts';
 import { blockKey, type NodeState } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
@@ -76,7 +76,7 @@ function reserveSomewhere(cluster: World, pool: string, asker: string): string |
     // A kept address is not free space: it moves only for a container that goes on waiting.
     const reserve = cluster.registers
       .of(member)
-      .flatMap((estate) => ofUse(withoutExcluded(state, estate).holdings, pool, 'reserve'))
+      .flatMap((estate) => ofUse(allowedFor('automatic', state, estate).holdings, pool, 'reserve'))
       .filter(({ prefix }) => !isAllKept(state, pool, prefix))
       .find(({ prefix }) => !cluster.isTainted(pool, prefix) && !hasStrays(state, prefix));
     if (reserve === undefined || hasNoQuorum(cluster, member)) continue;

@@ -1,0 +1,137 @@
+/** Which part of its estate a node may use for each purpose. No purpose includes space whose ownership is in doubt. */
+import { prefixOf } from '../../address/index.ts';
+import type { Prefix } from '../../address/types.ts';
+import { containing, type Estate, without } from '../../estate/index.ts';
+import type { OwnershipView } from '../../ownership/types.ts';
+import type { Env } from '../contract/index.ts';
+import { estateOf, type NodeState } from '../state/index.ts';
+import { isContradicted } from './contradicted.ts';
+import { capacityOf } from './usable.ts';
+
+type Holdings = Estate['holdings'];
+
+/** Returns the same array if it has nothing to remove, so that the caches of later filters apply. */
+type Filter = (holdings: Holdings, state: NodeState, view: OwnershipView) => Holdings;
+
+/** Blocks with an address that is live on this host without a claim. */
+const held = removing(
+  (state) => state.held,
+  (state) => [...(state.held?.values() ?? [])].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
+);
+
+/**
+ * Blocks that a pool excludes entirely. No container could use them, so they stay with their owner until the exclusion ends. The same
+ * holds for blocks that are withheld entirely: a recipient might not know of the machines that use them.
+ */
+const forbidden = removing(
+  (state) => state.withheld,
+  ({ pools, withheld }) =>
+    [...pools.values()].flatMap(({ name, blockLength, exclude = [] }) =>
+      [...exclude.map(prefixOf), ...(withheld?.get(name) ?? [])]
+        .filter(({ length }) => length <= blockLength)
+        .map((prefix) => [name, prefix] as const),
+    ),
+);
+
+/** Blocks that serve only requested addresses, or none. */
+const unusable = removing(
+  (state) => state.pools,
+  ({ pools }) =>
+    [...pools.values()].flatMap((pool) =>
+      capacityOf(pool).unusable.map((prefix) => [pool.name, prefix] as const),
+    ),
+);
+
+/** Reserve blocks whose one address is kept for a name. */
+const kept = removing(
+  (state) => state.names?.kept,
+  ({ names }, holdings) => {
+    const reserve = holdings.filter(({ use }) => use === 'reserve');
+    return [...(names?.kept.values() ?? [])]
+      .map(({ pool, prefix }) => [pool, prefixOf(prefix)] as const)
+      .filter(([pool, address]) => containing(reserve, pool, address));
+  },
+);
+
+type Purpose = 'own' | 'openNamed' | 'open' | 'transfer' | 'grantNamed' | 'count' | 'grant';
+
+/** What each purpose leaves out. */
+const leftOut: Readonly<Record<Purpose, readonly Filter[]>> = {
+  /** Treat as this node's own. */
+  own: [uncertain],
+  /** Open for a requested address. */
+  openNamed: [uncertain, forbidden],
+  /** Open for any container. */
+  open: [uncertain, forbidden, unusable, kept],
+  /** Pass on whether or not containers can use it, as a leaving node does. */
+  transfer: [held, uncertain, unpublished],
+  /** Grant to a member that names the block. */
+  grantNamed: [held, uncertain, unpublished, forbidden],
+  /** Count as stock, which includes what is kept for names. */
+  count: [held, uncertain, unpublished, forbidden, unusable],
+  /** Grant as free space. */
+  grant: [held, uncertain, unpublished, forbidden, unusable, kept],
+};
+
+/** The part of an estate that may be used for a purpose. The default is the estate that the register decided last. */
+export function estateFor(
+  { state, env }: { readonly state: NodeState; readonly env: Pick<Env, 'replica'> },
+  purpose: Purpose,
+  estate: Estate = estateOf(state),
+): Estate {
+  let { holdings } = estate;
+  for (const filter of leftOut[purpose]) holdings = filter(holdings, state, env.replica.view);
+  return holdings === estate.holdings ? estate : { ...estate, holdings };
+}
+
+/** For the simulator's checkers: the part of an estate that the pools allow for such addresses, even if its ownership is in doubt. */
+export function allowedFor(
+  addresses: 'requested' | 'automatic',
+  state: NodeState,
+  estate: Estate,
+): Estate {
+  const holdings = forbidden(estate.holdings, state);
+  return { ...estate, holdings: addresses === 'requested' ? holdings : unusable(holdings, state) };
+}
+
+/** Disputed space, and space that containers of another member on this machine use, whatever its pool and block size were. */
+function uncertain(all: Holdings, state: NodeState, view: OwnershipView): Holdings {
+  let holdings = all;
+  for (const { phase, prefix } of state.blocks.values()) {
+    if (phase !== 'lost') continue;
+    for (const pool of state.pools.keys()) holdings = without(holdings, pool, prefixOf(prefix));
+  }
+  for (const dispute of view.disputes()) {
+    holdings = without(holdings, dispute.pool, prefixOf(dispute.prefix));
+  }
+  // Space that was lost in a dispute resolution belongs to others, even if this node has not yielded it yet.
+  const isLost = (each: Holdings[number]): boolean =>
+    view.status(each.record) === 'fallen' || isContradicted(state, view, each);
+  return holdings.some(isLost) ? holdings.filter((each) => !isLost(each)) : holdings;
+}
+
+/**
+ * Holdings whose record is not in the replicated set. A grant of one would wait at its recipient for that record, and so would all
+ * later grants. Example: this node accepted a Byzantine member's record, and crashed before publishing it.
+ */
+function unpublished(holdings: Holdings, _state: NodeState, view: OwnershipView): Holdings {
+  const published = holdings.filter(({ record }) => view.status(record) !== undefined);
+  return published.length === holdings.length ? holdings : published;
+}
+
+/** A filter that removes prefixes. Most steps ask, so it caches its result until the holdings, the pools or the source are replaced. */
+function removing(
+  sourceOf: (state: NodeState) => unknown,
+  prefixesOf: (state: NodeState, holdings: Holdings) => (readonly [pool: string, Prefix])[],
+): (holdings: Holdings, state: NodeState) => Holdings {
+  const cache = new WeakMap<Holdings, { pools: unknown; source: unknown; left: Holdings }>();
+  return (holdings, state) => {
+    const source = sourceOf(state);
+    const cached = cache.get(holdings);
+    if (cached?.pools === state.pools && cached.source === source) return cached.left;
+    let left = holdings;
+    for (const [pool, prefix] of prefixesOf(state, holdings)) left = without(left, pool, prefix);
+    cache.set(holdings, { pools: state.pools, source, left });
+    return left;
+  };
+}

@@ -1,0 +1,82 @@
+import { describe, expect, it } from 'vitest';
+import { prefixOf } from '../../address/index.ts';
+import type { Fence } from '../../fence/index.ts';
+import { pool } from '../reducer/testEntries.ts';
+import { running } from '../reducer/testNode.ts';
+import type { Turn } from '../state/index.ts';
+import { planSupply } from './plan.ts';
+
+const node = running({ tuning: { reserveBlocks: 1 } });
+const { nowMs } = node.clock;
+
+/** The plan of a node with one empty open block, this reserve, and these changes to its state. */
+function plan(reserve: string[], changes: Partial<Turn['state']> = {}, excluded: string[] = []) {
+  const origin = { pool: pool.name, use: 'reserve', record: '', version: 1 } as const;
+  const spare = { ...node.estate, holdings: reserve.map((prefix) => ({ ...origin, prefix })) };
+  const state = { ...node.turn().state, ...changes };
+  return planSupply({ state, pool, nowMs, spare, excluded: excluded.map(prefixOf) });
+}
+
+const ofPool = <T>(value: T) => new Map([[pool.name, value]]);
+const waiting = { wanted: new Set([pool.name]) };
+const [block, fourBlocks, half] = ['10.0.1.0/26', '10.0.1.0/24', '10.0.128.0/17'];
+
+describe('the supply plan', () => {
+  it('1: a quarantined node opens its reserve and requests nothing', () => {
+    const state = { ...waiting, quarantined: true };
+    expect(plan([block], state)).toEqual({ open: [block], request: 'wait' });
+    expect(plan([], state)).toEqual({ open: [], request: 'wait' });
+  });
+
+  it('2: a node with enough free addresses only refills its reserve, unless space is scarce', () => {
+    expect(plan([block])).toEqual({ open: [], request: 'none' });
+    expect(plan([])).toEqual({ open: [], request: 'refill' });
+    expect(plan([], { scarceUntilMs: ofPool(nowMs + 1) }).request).toBe('none');
+  });
+
+  it('2: waiting ADDs get blocks of the reserve', () => {
+    expect(plan([fourBlocks], waiting)).toEqual({ open: [block], request: 'none' });
+    expect(plan([block], waiting)).toEqual({ open: [block], request: 'refill' });
+    const backlogs = ofPool({ blocks: 3, atMs: nowMs });
+    expect(plan([fourBlocks], { ...waiting, backlogs }).open).toHaveLength(3);
+  });
+
+  it('2: a node that keeps no reserve still requests space for offline blocks', () => {
+    const said = { reserveBlocks: 0 };
+    const offline = { count: 2, stored: undefined, withdrawn: new Map() };
+    expect(plan([], { said }).request).toBe('none');
+    expect(plan([], { said, offline }).request).toBe('refill');
+    expect(plan([block], { said, offline })).toEqual({ open: [block], request: 'none' });
+  });
+
+  it('3: under a fence, a node names a block once it has opened its first', () => {
+    const parts: Partial<Fence> = { state: 'open', fenced: [prefixOf(fourBlocks)] };
+    const fence = parts as Fence;
+    const state = { ...waiting, fences: ofPool(fence) };
+    const named = { kind: 'unfenced', fence };
+    expect(plan([block], state)).toEqual({ open: [], named, request: 'none' });
+    expect(plan([block], { ...state, blocks: new Map() }).open).toEqual([block]);
+  });
+
+  it('4: a survey replaces urgent requests while all owners answer it', () => {
+    const times = { wishedAtMs: nowMs, nextAtMs: nowMs, isRepeated: true };
+    const search = { pool: pool.name, excluded: [], slow: new Map(), hasSilent: false, ...times };
+    const state = { ...waiting, searches: ofPool(search) };
+    expect(plan([block], state, [block])).toEqual({ open: [], request: 'none' });
+    const small = ofPool(1);
+    expect(plan([], { ...state, small }).request).toBe('refill');
+    const searches = ofPool({ ...search, hasSilent: true });
+    expect(plan([], { ...waiting, small, searches }).request).toBe('urgent');
+  });
+
+  it('5: a node without reserve requests space urgently', () => {
+    expect(plan([], waiting)).toEqual({ open: [], request: 'urgent' });
+    expect(plan([], { blocks: new Map() })).toEqual({ open: [], request: 'urgent' });
+  });
+
+  it('6: exclusions lead to a named block, and to no request by a node with half of the pool', () => {
+    const named = { kind: 'confined', hasReserve: true };
+    expect(plan([block], waiting, [block])).toEqual({ open: [], named, request: 'urgent' });
+    expect(plan([half], waiting, [half])).toEqual({ open: [], named, request: 'none' });
+  });
+});

@@ -1,0 +1,135 @@
+/**
+ * Decides what a node does to have enough addresses of a pool. It changes nothing: `ensureSpace` executes the plan.
+ *
+ * The node opens a block of its reserve if it is short of addresses, if the pace of ADDs calls for one, or if it lacks offline blocks.
+ * What it asks of other members follows from the first of these cases that applies:
+ *
+ *  1. It is quarantined: it asks for nothing, and continues with its own reserve.
+ *  2. It is not short, or its reserve has a suitable block: there is no urgent request.
+ *  3. A migration fence is open, and the node has a block: it requests an unfenced block by name.
+ *  4. A request would take blocks that others need, or bring unsuitable ones: it relies on the survey in `search.ts`.
+ *  5. Any block would do: it requests space urgently.
+ *  6. The waiting ADD excludes addresses: it may request a block by name, and it requests space urgently unless it already has
+ *     half of the pool in reserve.
+ *
+ * In cases 2 to 6, a node without an urgent request still refills a low reserve.
+ */
+import type { Cidr, Prefix } from '../../address/types.ts';
+import { type Estate, pickCommit, reserveBlocks } from '../../estate/index.ts';
+import type { Fence } from '../../fence/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import { freeCommitted, hasOpen } from '../blocks/index.ts';
+import { blocksFor, isScarce } from '../exchange/index.ts';
+import { fencedIn, idlePace, type NodeState, watermarksOf } from '../state/index.ts';
+import { lacksOffline } from './offlineMarks.ts';
+import { lowMark } from './pace.ts';
+import { isSearching } from './search.ts';
+import { batchOf, hasPlenty, isConfined, pickFor } from './wishes.ts';
+
+/** What a plan is based on. */
+export interface Supply {
+  readonly state: NodeState;
+  readonly pool: Pool;
+  readonly nowMs: number;
+  /** The space that this node may open for any container. */
+  readonly spare: Estate;
+  /** The addresses that the waiting ADD cannot use. */
+  readonly excluded: readonly Prefix[];
+}
+
+/** What to do, in this order. */
+interface Plan {
+  readonly open: readonly Cidr[];
+  /** Request one block by name: see `unfenced.ts`. */
+  readonly named?:
+    | { readonly kind: 'unfenced'; readonly fence: Fence }
+    | { readonly kind: 'confined'; readonly hasReserve: boolean };
+  /** Request any space. `none` discards the answers to earlier requests, and `wait` keeps them. */
+  readonly request: 'urgent' | 'refill' | 'none' | 'wait';
+}
+
+/** How much the node needs another block. */
+interface Need {
+  /** An ADD waits, no block is open, or the free addresses are below `lowFree` while space is not scarce. */
+  readonly isShort: boolean;
+  /** A block should be opened if the reserve has one. */
+  readonly isDue: boolean;
+  readonly hasFewFree: boolean;
+  readonly needsOffline: boolean;
+}
+
+/** The plan for one pool. See the top of this file. */
+export function planSupply(supply: Supply): Plan {
+  const { state, pool, spare, excluded } = supply;
+  const need = needOf(supply);
+  const first = nextBlock(supply, need);
+  const open = first === undefined ? [] : batchFrom(supply, first);
+  if (state.quarantined) return { open, request: 'wait' };
+
+  const reserve = reserveBlocks(spare.holdings, pool.name, pool.blockLength);
+  const request = needsRefill(supply, need, reserve, open.length) ? 'refill' : 'none';
+  if (!need.isShort || open.length > 0) return { open, request };
+
+  const fence = state.fences?.get(pool.name);
+  if (fence?.state === 'open' && hasOpen(state, pool))
+    return { open, named: { kind: 'unfenced', fence }, request };
+
+  const hasReserve = reserve > 0;
+  if (isLeftToSurvey(supply, hasReserve)) return { open, request };
+  if (excluded.length === 0) return { open, request: 'urgent' };
+
+  const named = { kind: 'confined', hasReserve } as const;
+  return { open, named, request: hasPlenty(spare, pool) ? request : 'urgent' };
+}
+
+/** While space is scarce, a node opens no block ahead of need. */
+function needOf({ state, pool, nowMs }: Supply): Need {
+  const free = freeCommitted(state, pool);
+  const marks = watermarksOf(state, pool);
+  const mayStockUp = !isScarce(state, pool.name, nowMs);
+  const hasFewFree = free < marks.lowFree;
+  const isNeeded = state.wanted.has(pool.name) || !hasOpen(state, pool);
+  const isShort = isNeeded || (mayStockUp && hasFewFree);
+  const isBusy = mayStockUp && free < lowMark(state.paces.get(pool.name) ?? idlePace, marks, nowMs);
+  const needsOffline = mayStockUp && lacksOffline(state, pool);
+  return { isShort, isDue: isShort || isBusy || needsOffline, hasFewFree, needsOffline };
+}
+
+/** The block to open next, if any. */
+function nextBlock({ state, pool, spare, excluded }: Supply, need: Need): Cidr | undefined {
+  const fenced = fencedIn(state, pool.name);
+  let block = need.isDue ? pickFor(spare, pool, [...excluded, ...fenced]) : undefined;
+  // A block that the waiting ADD cannot use still serves other containers.
+  if (excluded.length > 0 && need.hasFewFree) block ??= pickFor(spare, pool, fenced);
+  if (block !== undefined || fenced.length === 0 || hasOpen(state, pool)) return block;
+  // A node without any block is not ready, so it opens a fenced one: if possible, one that no other node needs.
+  const { othersOwn = [] } = state.fences?.get(pool.name) ?? {};
+  return pickFor(spare, pool, othersOwn) ?? pickCommit(spare, pool);
+}
+
+/** The first block, and if no address is free as many more as `batchOf` says. */
+function batchFrom({ state, pool, nowMs, spare, excluded }: Supply, first: Cidr): readonly Cidr[] {
+  const isExhausted = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
+  const count = isExhausted ? batchOf(state, pool, nowMs) : 1;
+  if (count <= 1) return [first];
+  const unusable = [...excluded, ...fencedIn(state, pool.name)];
+  return [...new Set([first, ...blocksFor(spare, pool, unusable, count)])];
+}
+
+/** `reserve` counts the spare blocks, of which `opened` are about to be opened. */
+function needsRefill(supply: Supply, need: Need, reserve: number, opened: number): boolean {
+  const { state, pool, nowMs } = supply;
+  if (isScarce(state, pool.name, nowMs)) return false;
+  if (reserve - opened < watermarksOf(state, pool).reserveBlocks) return true;
+  if (reserve > 0) return false;
+  if (opened === 0 && !hasOpen(state, pool)) return true;
+  // Under a fence, what arrives may be fenced too.
+  return need.needsOffline && fencedIn(state, pool.name).length === 0;
+}
+
+/** Case 4. `hasReserve`: the node has spare blocks, and none of them helps. */
+function isLeftToSurvey({ state, pool, excluded }: Supply, hasReserve: boolean): boolean {
+  if (state.small?.has(pool.name))
+    return !state.wanted.has(pool.name) || isSearching(state, pool.name);
+  return isSearching(state, pool.name) && (hasReserve || isConfined(pool, excluded));
+}
