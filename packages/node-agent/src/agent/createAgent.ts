@@ -2,45 +2,33 @@
  * One live node: the reducer in its shell, the database, the network, the run directory and the
  * routes. What was stored before something was sent or used stays true over crashes at any point.
  */
+
 import { ok, type Result } from '@hedgerow/core';
+import type { BlockUsage } from '@hedgerow/core/cluster';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { endAddNotes } from '../rundir/index.ts';
 import { openState } from '../store/index.ts';
-import { obeyLeave } from './operations/departures.ts';
 import { agentHandle } from './operations/handle.ts';
-import { hearRevocation, repeatKeys } from './operations/members.ts';
-import { answerLook } from './operations/migratingMembers.ts';
-import { watchStrays } from './operations/strays.ts';
 import { assemble, placeOf } from './runtime/assemble.ts';
+import type { HostFindings } from './runtime/findings.ts';
 import { checkNotLeft, lastWords } from './runtime/memberEnd.ts';
 import { createOutlet } from './runtime/outlet.ts';
 import type { Parts } from './runtime/parts.ts';
+import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
-import { startOf } from './setup/start.ts';
-import { aboutOf } from './status/about.ts';
-import { alarmsToTell } from './status/nodes.ts';
-import { startAnnouncing } from './tasks/announcing.ts';
-import { greet, portsOf } from './tasks/effects.ts';
+import { type Start, startOf } from './setup/start.ts';
+import { announceAddresses } from './tasks/announcing.ts';
+import { greet, runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
 import { watchNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
+import { answerRequests, repeatKeys } from './tasks/peerMessages.ts';
 import { probeHoldDowns } from './tasks/probeHoldDowns.ts';
 import { createTelling } from './tasks/telling.ts';
 import { watchHost } from './tasks/watchHost.ts';
 import { watchKernel } from './tasks/watchKernel.ts';
 import { watchLan } from './tasks/watchLan.ts';
-import { watchHeld } from './tasks/watchMigrations.ts';
-
-/** Each starts after the reducer, and returns the function that stops it. */
-const watches = [
-  startAnnouncing,
-  watchHeld,
-  watchStrays,
-  watchUnreachable,
-  watchIsolation,
-  probeHoldDowns,
-  repeatKeys,
-];
+import { watchHeld, watchStrays } from './tasks/watchMigrations.ts';
 
 /**
  * Opens the state directory, starts the agent and connects to the cluster. A refusal leaves nothing running. Codes: `bad-option`,
@@ -51,7 +39,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   if (!checked.ok) return checked;
   const state = openState(options.stateDir);
   if (!state.ok) return state;
-  const assembled = await assemble(options, state.value);
+  const assembled = await assemble(options, state.value, createTasks);
   if (!assembled.ok) {
     state.value.store.close();
     return assembled;
@@ -64,7 +52,9 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
     await stopParts(parts, start.error.message);
     return start;
   }
-  await watchKernel(parts);
+  // Live addresses are held before any member can request space.
+  parts.tasks.kernel.start?.();
+  await parts.tasks.kernel.look();
   const listening = await parts.transport.start();
   const found = listening.ok ? parts.runDirectory.found() : listening;
   if (!found.ok) {
@@ -72,42 +62,75 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
     return found;
   }
   const outlet = createOutlet(parts.events);
-  const telling = createTelling(parts);
-  const hints = createOwnerHints(parts);
-  for (const event of ['ownership', 'members'] as const) parts.events.on(event, hints.changed);
-  parts.about = () => aboutOf(parts);
-  parts.alarms = () => alarmsToTell(parts);
-  parts.answerLook = () => answerLook(parts);
-  parts.obey = (told) => void (hearRevocation(parts, told) || obeyLeave(parts, told));
-  const lan = watchLan(parts);
-  const names = watchNames(parts);
-  parts.shell.connect(portsOf(parts, telling, lan, names, hints.look));
-  hints.changed();
-  greet(parts, start.value, found.value);
-  names.look();
-  const watch = watchHost(parts);
-  const stops = watches.map((begin) => begin(parts));
+  const stopTasks = startTasks(parts, start.value, found.value);
   outlet.open();
   return ok(
     agentHandle(parts, outlet, async () => {
-      for (const stop of stops) stop();
-      telling.stop();
-      hints.stop();
-      names.stop();
-      watch.stop();
-      lan.stop();
+      stopTasks();
       await stopParts(parts, lastWords(parts));
     }),
   );
 }
 
-/** `why`: what plugins that find nothing tell then. */
+/** Creates the tasks that other code reads or calls. */
+export function createTasks(parts: Parts, initial: HostFindings): Tasks {
+  return {
+    kernel: watchKernel(parts, initial.held),
+    telling: createTelling(parts),
+    hints: createOwnerHints(parts),
+    requests: answerRequests(parts),
+    lan: watchLan(parts, initial),
+    names: watchNames(parts),
+    effects: runEffects(parts),
+    host: watchHost(parts, initial.near),
+    migrationHolds: watchHeld(parts),
+    unreachable: watchUnreachable(parts),
+    isolation: watchIsolation(parts),
+  };
+}
+
+/** Starts every task but `kernel`, which runs for as long as the shell. Returns the function that stops them. */
+function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): () => void {
+  const { tasks } = parts;
+  const boot = (): void => {
+    tasks.hints.changed();
+    greet(parts, start, found);
+    tasks.names.look();
+  };
+  const order: readonly Task[] = [
+    // These must be ready for the reducer's first effect.
+    tasks.telling,
+    tasks.hints,
+    tasks.requests,
+    tasks.lan,
+    tasks.names,
+    tasks.effects,
+    { start: boot },
+    // These need a reducer that has started.
+    tasks.host,
+    announceAddresses(parts),
+    tasks.migrationHolds,
+    watchStrays(parts),
+    tasks.unreachable,
+    tasks.isolation,
+    probeHoldDowns(parts),
+    repeatKeys(parts),
+  ];
+  for (const task of order) task.start?.();
+  // The reducer's effects call these, so they stop last.
+  const last: readonly Task[] = [tasks.telling, tasks.hints, tasks.names, tasks.host, tasks.lan];
+  return () => {
+    for (const task of [...order.filter((each) => !last.includes(each)), ...last]) task.stop?.();
+  };
+}
+
+/** `why`: the reason that plugins report from then on when no address is free. */
 async function stopParts(parts: Parts, why?: string): Promise<void> {
   const { shell, transport, routes, runDirectory, lateStore, votes, state } = parts;
   // Guardians that are told need not wait until they believe the next start.
   shell.dispatch({ type: 'stopping' });
   shell.stop();
-  parts.kernel.stop();
+  parts.tasks.kernel.stop?.();
   runDirectory.stop(why);
   endAddNotes(placeOf(parts));
   await routes?.stop();

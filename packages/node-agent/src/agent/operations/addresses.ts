@@ -118,9 +118,11 @@ function whyReserved(
   if (reason !== undefined) return explainReserved(open, block, reason);
   const held = heldOf(parts, address);
   if (held) return `it is held, because it is live in ${held.where} without an allocation`;
-  const foreign = parts.foreign.reports.find((each) => each.address === formatAddress(address));
+  const foreign = foreignOf(parts, address);
   if (foreign) return `another machine uses it (${foreign.mac} on ${foreign.device})`;
-  const isOfHost = withoutHostsHere(parts, [block], []).some((each) => isExcluded(each, address));
+  const isOfHost = withoutHostsHere(parts, parts.pools, [block]).some((each) =>
+    isExcluded(each, address),
+  );
   return isOfHost ? "a member's host or a router uses it" : undefined;
 }
 
@@ -140,11 +142,11 @@ function releaseAddress(parts: Parts, text: string, isForced = false): Result<Re
   if (pool !== undefined) {
     const released = parts.runDirectory.release(placeIn(pool, address), isForced);
     // If its container runs after all, the address is held.
-    if (released.ok) void parts.kernel.look();
+    if (released.ok) void parts.tasks.kernel.look();
     if (released.ok || released.error.code !== 'free') return released;
     const held = heldOf(parts, address);
     const unheld = held && releaseUnclaimed(parts, held, isForced);
-    const foreign = parts.foreign.reports.find((each) => each.address === formatAddress(address));
+    const foreign = foreignOf(parts, address);
     if (foreign !== undefined) return releaseForeign(parts, foreign, isForced);
     if (unheld !== undefined) return unheld;
     const { block } = placeIn(pool, address);
@@ -184,13 +186,17 @@ function ownerIn({ env, state }: Parts, pool: Pool, address: Address): AddressDe
   return { member, name: members.get(member)?.name ?? '', prefix, version, disputed, isSelf };
 }
 
-function heldOf({ env, held }: Parts, address: Address): Held | undefined {
-  return heldInForce(env, held).find(({ text }) => text === formatAddress(address));
+function foreignOf({ tasks }: Parts, address: Address): ForeignStatus | undefined {
+  return tasks.lan.foreign().reports.find((each) => each.address === formatAddress(address));
+}
+
+function heldOf({ env, tasks }: Parts, address: Address): Held | undefined {
+  return heldInForce(env, tasks.kernel.held()).find(({ text }) => text === formatAddress(address));
 }
 
 /** Ends the hold of an address that is gone unseen, or belongs to an unrelated network. */
 function releaseUnclaimed(
-  { kernel }: Parts,
+  { tasks }: Parts,
   { pool, text, where }: Held,
   isForced: boolean,
 ): Result<ReleaseReport> {
@@ -198,7 +204,7 @@ function releaseUnclaimed(
   const advice =
     'Stop that container, or add `force` if you are sure that it is gone or on an unrelated network.';
   if (!isForced) return refuse('in-use', `${used} ${advice}`);
-  kernel.release(text);
+  tasks.kernel.release(text);
   return ok({ address: text, pool, holder: noHolder });
 }
 
@@ -232,7 +238,7 @@ const noHolder = {
 
 /** Ends the withholding of an address whose machine is gone. */
 function releaseForeign(
-  { lan }: Parts,
+  { tasks }: Parts,
   { address, pool, mac, device, lastSeen }: ForeignStatus,
   isForced: boolean,
 ): Result<ReleaseReport> {
@@ -245,7 +251,7 @@ function releaseForeign(
     const advice = 'Add `force` if you are sure that it no longer uses the address.';
     return refuse('in-use', `${used}, last seen at ${lastSeen}. ${advice}`);
   }
-  lan.forget(address);
+  tasks.lan.forget(address);
   return ok({ address, pool, foreignMac: mac, holder: noHolder });
 }
 

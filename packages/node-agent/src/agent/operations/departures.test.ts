@@ -4,7 +4,7 @@ import { createNode, type Input } from '@hedgerow/core/cluster';
 import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it } from 'vitest';
 import { checkNotLeft, onLeft } from '../runtime/memberEnd.ts';
-import { nothingYet, type Parts } from '../runtime/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { aboutForget, forget, leave, leaveReport, onForgotten, resumeLeave } from './departures.ts';
 
 const revoked: string[] = [];
@@ -58,7 +58,8 @@ function node(gone: readonly string[] = []) {
       dispatch: (input: Input) => told.push(input),
     },
     events: new EventEmitter(),
-    ...nothingYet(),
+    departures: { forgets: new Map(), own: 'no' },
+    tasks: { kernel: { look: async () => undefined } },
     log: { info: () => {} },
     register,
     pools: [{ name: 'default' }],

@@ -161,7 +161,7 @@ export function leave(parts: Parts): Result<LeaveReport> {
     const noted = state.store.putNotes({ [leavingNote]: 'yes' });
     if (!noted.ok) return noted;
     departures.own = 'leaving';
-    void parts.kernel.look().then(() => shell.dispatch({ type: 'leave' }));
+    void parts.tasks.kernel.look().then(() => shell.dispatch({ type: 'leave' }));
   }
   return ok(leaveReport(parts));
 }

@@ -240,18 +240,6 @@ export function changeKey(parts: Parts, isEnd = false, isForced = false): Result
   return ok(isEnd ? { ...report, lacking } : report);
 }
 
-/**
- * While a rotation is open, tells the connected members this node's keys at each heartbeat. That repeats both the new key and its
- * confirmation, which a short partition can lose without ending a connection. Returns the function that stops it.
- */
-export function repeatKeys({ preSharedKeys, transport, shell }: Parts): () => void {
-  const timer = setInterval(() => {
-    const { told, keys } = preSharedKeys;
-    if (told !== undefined && keys.length > 1) transport.tellKeys(told);
-  }, shell.state.tuning.heartbeatMs).unref();
-  return () => clearInterval(timer);
-}
-
 /** In a large cluster they must be called to say it. Returns what an operator is told of that. */
 function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacking']): string {
   if (!isLargeCluster(shell.state)) return '';

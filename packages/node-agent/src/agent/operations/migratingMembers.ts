@@ -152,7 +152,7 @@ async function look(parts: Parts): Promise<Answer> {
     addressesSeen(),
     ...pools.map((pool) => holdStrays(parts, pool)),
   ]);
-  await parts.kernel.look();
+  await parts.tasks.kernel.look();
   return [unseen.slice(0, maxUnseen), pools.filter((_, at) => found[at])];
 }
 

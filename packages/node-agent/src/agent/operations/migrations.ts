@@ -95,7 +95,7 @@ async function migrate(
   if (!done.ok) return refuse(done.error.code, withNames(parts, done.error.message));
   if (asked.step === 'end') await untilSpread(parts, pool, until);
   // Addresses that were held for lack of a claim have one now, or their containers have ended.
-  if (asked.step === 'imported') await parts.kernel?.look();
+  if (asked.step === 'imported') await parts.tasks.kernel.look();
   const report = migrationOf(parts, pool);
   return report === undefined
     ? refuse('not-migrating', `Pool ${pool} has no migration.`)
@@ -128,7 +128,7 @@ async function state(
 ): Promise<Result<void>> {
   const node = parts.shell.state;
   const isIdle = (): boolean =>
-    node.booted && !node.isInDoubt && !isStating(node) && parts.isFencePublished;
+    node.booted && !node.isInDoubt && !isStating(node) && parts.poolFiles.isFencePublished();
   // Another call may have taken a step between the end of the wait and this line.
   while (!isIdle()) if (!(await until(isIdle))) return notReady();
   const next = afterStep(positionIn(parts, pool), step);

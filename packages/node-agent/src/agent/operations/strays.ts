@@ -10,43 +10,12 @@ import { type FenceStep, isStating, minus, stageOf } from '@hedgerow/core/intern
 import { addressesSeen } from '../../host/leaks/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 
-/** Between two looks at the interfaces, while this node has imported and the migration is open. Milliseconds. */
-const lookEveryMs = 5_000;
 /** How soon this node notices the end, and looks for the last time. Milliseconds. */
-const tickMs = 200;
+export const tickMs = 200;
 /** A container that is being removed loses its allocation a moment before its interface. Milliseconds. */
 const lookAgainMs = 1_500;
 /** A step that cannot be taken within this time is left to the next look. Milliseconds. */
 const patienceMs = 2_000;
-
-/** Returns what stops it. */
-export function watchStrays(parts: Parts): () => void {
-  const watched = new Map<string, readonly Prefix[]>();
-  let [lookedMs, isLooking] = [performance.now(), false];
-  async function check(): Promise<void> {
-    const isDue = performance.now() - lookedMs >= lookEveryMs;
-    if (isDue) lookedMs = performance.now();
-    for (const [pool, fence] of [...(parts.shell.state.fences ?? [])]) {
-      const range = oldRangeOf(parts, pool);
-      if (range.length > 0) watched.set(pool, range);
-      if (fence.state !== 'ended') {
-        if (isDue) await holdStrays(parts, pool);
-        continue;
-      }
-      const last = watched.get(pool) ?? [];
-      watched.delete(pool);
-      const held = await straysIn(parts, pool, last);
-      if (held.length > 0) await take(parts, pool, () => ({ step: 'hold', held }));
-    }
-  }
-  const timer = setInterval(async () => {
-    if (isLooking) return;
-    isLooking = true;
-    await check();
-    isLooking = false;
-  }, tickMs).unref();
-  return () => clearInterval(timer);
-}
 
 /** Looks once, if this node has imported in an open migration of the pool. True if it found one. */
 export async function holdStrays(parts: Parts, pool: string): Promise<boolean> {
@@ -66,8 +35,18 @@ export async function holdStrays(parts: Parts, pool: string): Promise<boolean> {
   return true;
 }
 
+/** The last look, after the migration has ended. `range`: where this node's old allocator allocated. */
+export async function holdLastStrays(
+  parts: Parts,
+  pool: string,
+  range: readonly Prefix[],
+): Promise<void> {
+  const held = await straysIn(parts, pool, range);
+  if (held.length > 0) await take(parts, pool, () => ({ step: 'hold', held }));
+}
+
 /** Where this node's old allocator allocated. Empty unless the node has imported in an open migration. */
-function oldRangeOf({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
+export function oldRangeOf({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
   const fence = state.fences?.get(pool);
   if (fence?.state !== 'open' || stageOf(fence, state.member) !== 'imported') return [];
   const own = fence.statements.get(state.member)?.own ?? [];

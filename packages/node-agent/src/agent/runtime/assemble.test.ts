@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { must } from '@hedgerow/core';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { openState, type State } from '../../store/index.ts';
+import { createTasks } from '../createAgent.ts';
 import { initCluster } from '../setup/initCluster.ts';
 import { assemble, bytesOf, placeOf, restMsOf } from './assemble.ts';
 import type { Parts } from './parts.ts';
@@ -25,7 +26,7 @@ afterEach(() => {
 
 async function assembled(): Promise<Parts> {
   const places = { stateDir: join(home, 'state'), runDir: join(home, 'run') };
-  return must(await assemble({ ...places, bootId, listen: [], name: 'alder' }, state));
+  return must(await assemble({ ...places, bootId, listen: [], name: 'alder' }, state, createTasks));
 }
 
 it('parts that are put together do nothing yet: no block is open, and gossip is not passed on', async () => {

@@ -1,14 +1,14 @@
 /** Builds the parts of an agent and connects them: inputs go into the shell, effects come out. */
+
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
 import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
-import { createNode, type Effect, type Env, type Input } from '@hedgerow/core/cluster';
+import { createNode, type Env, type Input } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica, Update } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silent } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/told.ts';
-import { areSame, neighbourhood } from '../../host/routes/index.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
   createRunDirectory,
@@ -21,18 +21,62 @@ import { Guests } from '../admission/access.ts';
 import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
 import { CheckedVotes } from './checkedVotes.ts';
-import { loadForeign, loadHeld } from './findings.ts';
-import { openRoutes, openTransport, type RouteEvents } from './network.ts';
-import { nothingYet, type Parts } from './parts.ts';
-import { poolsHere } from './poolsHere.ts';
+import { type HostFindings, loadFindings } from './findings.ts';
+import { openRoutes, openTransport } from './network.ts';
+import type { Parts, StoredNode } from './parts.ts';
+import { createPoolFiles, poolsHere } from './poolsHere.ts';
 import { Shell } from './shell.ts';
 import { createLateStore, openSet, storedGenesis } from './storedSet.ts';
+import type { Tasks } from './tasks.ts';
 
-type Look = Parts['kernel']['look'];
+type Look = Tasks['kernel']['look'];
 
-/** All parts over an open state. The shell is not connected yet: nothing happens. */
-export async function assemble(options: AgentOptions, state: State): Promise<Result<Parts>> {
-  const { store } = state;
+/** Builds all parts over an open state. Nothing runs yet. `createTasks` must not read `parts.tasks`. */
+export async function assemble(
+  options: AgentOptions,
+  state: State,
+  createTasks: (parts: Parts, initial: HostFindings) => Tasks,
+): Promise<Result<Parts>> {
+  const opened = openNode(options, state);
+  if (!opened.ok) return opened;
+  const node = opened.value;
+  const { log, env, shell, bootId, register } = node;
+  const currentPools = (): readonly Pool[] => [...env.replica.pools.current.values()];
+  // Before any plugin may ask: a pool that is the LAN would give away this host's own address.
+  const initial = await loadFindings(state, log, bootId);
+  const pools = poolsHere({ pools: currentPools(), ...initial, env }, register.estate.holdings);
+  const runDirectory = openRunDirectory(node, pools, (mayReuse) => tasks.kernel.look(mayReuse));
+  if (!runDirectory.ok) return runDirectory;
+  const preSharedKeys = PreSharedKeys.open(node);
+  if (!preSharedKeys.ok) return preSharedKeys;
+  const access = { guests: new Guests(env, shell.state), preSharedKeys: preSharedKeys.value };
+  const transport = await openTransport({ ...node, ...access }, () => parts);
+  const parts: Parts = {
+    ...node,
+    ...access,
+    transport,
+    rollCall: createRollCall(transport, env.replica),
+    runDirectory: runDirectory.value,
+    poolFiles: createPoolFiles(() => parts),
+    ...openRoutes({ ...node, transport }, () => tasks.host),
+    ...openJournal(log),
+    startedMs: performance.now(),
+    departures: { forgets: new Map(), own: 'no' },
+    probeExempt: new Map(),
+    blind: new Map(),
+    get pools() {
+      return currentPools();
+    },
+    get tasks() {
+      return tasks;
+    },
+  };
+  const tasks = createTasks(parts, initial);
+  return ok(parts);
+}
+
+function openNode(options: AgentOptions, state: State): Result<StoredNode> {
+  const { store, key } = state;
   const [log, name] = [options.log ?? silent, nodeName(options.name || importedName(state))];
   const genesis = storedGenesis(store.identity.genesis, store.identity.network);
   const votes = new CheckedVotes(verify, store, log);
@@ -42,96 +86,31 @@ export async function assemble(options: AgentOptions, state: State): Promise<Res
   const env = createEnv(state, replica);
   const register = store.loadRegister();
   if (!register.ok) return register;
-  const shell = createShell(options, state, env, { genesis, register: register.value });
+  const known = { genesis, register: register.value };
+  const [pools, { tuning = {} }] = [replica.pools.current, options];
+  const node = createNode({ ...known, member: key.member, pools, store: store.storeId, tuning });
+  const shell = new Shell(node, env);
+  const lateStore = createLateStore(store, log, stored.shelve);
   const bootId = options.bootId ?? readBootId();
-  // Before any plugin may ask: a pool that is the LAN would give away this host's own address.
-  const host = await lookAround(state, log, bootId);
-  const known = { pools: [...replica.pools.current.values()], ...host, env };
-  const pools = poolsHere(known, register.value.estate.holdings);
-  const look: Look = (mayReuse) => parts.kernel.look(mayReuse);
-  const site = { options, log, name, pools, state, shell, bootId };
-  const runDirectory = openRunDirectory(site, look);
-  if (!runDirectory.ok) return runDirectory;
-  const guests = new Guests(env, shell.state);
-  const entrance = { state, env, shell, log, guests, stock: runDirectory.value.stock };
-  const preSharedKeys = PreSharedKeys.open(entrance);
-  if (!preSharedKeys.ok) return preSharedKeys;
-  const callers = callersOf(() => parts);
-  const transport = await openTransport(options, entrance, preSharedKeys.value, callers);
-  const heard = eventsFor(() => parts);
-  const parts: Parts = {
-    ...{ options, log, name, genesis },
-    get pools() {
-      return [...replica.pools.current.values()];
-    },
+  return ok({
+    ...known,
+    ...stored,
+    options,
+    log,
+    name,
     state,
-    register: register.value,
     env,
     shell,
-    transport,
-    preSharedKeys: preSharedKeys.value,
-    guests,
-    rollCall: createRollCall(transport, replica),
-    runDirectory: runDirectory.value,
-    routes: openRoutes(options, state, env, transport, heard),
-    lateStore: createLateStore(store, log, stored.shelve),
-    ...stored,
+    lateStore,
     votes,
-    ...openJournal(log),
     bootId,
-    ...nothingYet(),
-    ...host,
-  };
-  return ok(parts);
-}
-
-async function lookAround(
-  state: State,
-  log: Log,
-  bootId: string,
-): Promise<Pick<Parts, 'near' | 'foreign' | 'held'>> {
-  const near = await neighbourhood().catch(() => ({ networks: [], addresses: [], routers: [] }));
-  return { near, foreign: loadForeign(state, log), held: loadHeld(state, log, bootId) };
+  });
 }
 
 /** The name that the node had in the cluster from which it was imported. */
 function importedName({ store }: State): string | undefined {
   const note = store.note(importedNameNote);
   return note.ok ? note.value : undefined;
-}
-
-function createShell(
-  { tuning = {} }: AgentOptions,
-  { store, key }: State,
-  env: Env,
-  known: Pick<Parameters<typeof createNode>[0], 'genesis' | 'register'>,
-): Shell {
-  const pools = env.replica.pools.current;
-  const node = createNode({ ...known, member: key.member, pools, store: store.storeId, tuning });
-  return new Shell(node, env);
-}
-
-function callersOf(parts: () => Parts): Parameters<typeof openTransport>[3] {
-  return {
-    onConnected: () => parts().routes?.update(),
-    onAsked: () => parts().about(),
-    onAskedAlarms: () => parts().alarms(),
-    onAskedToLook: () => parts().answerLook(),
-    onOrdered: (order) => parts().obey(order),
-    look: (mayReuse) => parts().kernel.look(mayReuse),
-  };
-}
-
-/** What routes tell becomes known in the parts, which are whole before the first round has looked around. */
-function eventsFor(parts: () => Parts): RouteEvents {
-  return {
-    onProblems: (problems) => {
-      parts().routeProblems = problems;
-    },
-    onNetworks: (networks) => {
-      if (!areSame(networks, parts().near.networks)) parts().lookAtHost();
-    },
-  };
 }
 
 /** Each entry is a line of the log and an event, too. */
@@ -146,17 +125,8 @@ function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
 }
 
 function openRunDirectory(
-  {
-    options,
-    log,
-    name,
-    pools,
-    state,
-    shell,
-    bootId,
-  }: Pick<Parts, 'options' | 'log' | 'name' | 'state' | 'shell' | 'bootId'> & {
-    readonly pools: readonly Pool[];
-  },
+  { options, log, name, state, shell, bootId }: StoredNode,
+  pools: readonly Pool[],
   look: Look,
 ): Result<RunDirectory> {
   return createRunDirectory({
@@ -230,15 +200,4 @@ function createEnv({ key }: State, replica: Replica): Env {
 export function bytesOf(update: Update): Uint8Array {
   if (update instanceof Uint8Array) return update;
   throw new Error('a plain update in a live agent');
-}
-
-/** Carries out what an effect wants of the run directory. */
-export function runBlock(
-  runDirectory: RunDirectory,
-  effect: Extract<Effect, { pool: string }>,
-): void {
-  if (effect.type === 'publishBlock') runDirectory.publish(effect);
-  else if (effect.type === 'reopenBlock') runDirectory.reopen(effect);
-  else if (effect.type === 'withdrawBlock') runDirectory.withdraw(effect);
-  else runDirectory.close(effect);
 }

@@ -2,6 +2,7 @@
  * What this node has found on its host: addresses that are live without a claim, foreign machines, and safety checks that could
  * not run. The database keeps the first two across a restart.
  */
+
 import { type Address, contains, parseAddress } from '@hedgerow/core/address';
 import type { Env, Waiting } from '@hedgerow/core/cluster';
 import { type WaitingArguments, waiting } from '@hedgerow/core/internal/diagnostics';
@@ -10,9 +11,26 @@ import * as z from 'zod';
 import type { Log } from '../../contract/log.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { formatMachines, type Machine, parseMachines } from '../../host/lan/index.ts';
+import { type Neighbourhood, neighbourhood } from '../../host/routes/index.ts';
 import type { State } from '../../store/index.ts';
 
 const heldNote = 'held-addresses';
+
+/** The state of the tasks `host`, `lan` and `kernel`. */
+export interface HostFindings {
+  /** The networks, addresses and routers of this host. */
+  readonly near: Neighbourhood;
+  /** Other machines on addresses of this node. */
+  readonly foreign: Foreign;
+  /** Addresses that are live on this host without a claim. */
+  readonly held: readonly Held[];
+}
+
+/** The findings that an agent starts with. */
+export async function loadFindings(state: State, log: Log, bootId: string): Promise<HostFindings> {
+  const near = await neighbourhood().catch(() => ({ networks: [], addresses: [], routers: [] }));
+  return { near, foreign: loadForeign(state, log), held: loadHeld(state, log, bootId) };
+}
 
 /** One held address. */
 export interface Held {
@@ -30,7 +48,7 @@ const heldShape = z.object({
 });
 
 /** What the last start held on this boot. The first look finds them again, so a damaged note does not stop the agent. */
-export function loadHeld({ store }: State, log: Log, bootId: string): readonly Held[] {
+function loadHeld({ store }: State, log: Log, bootId: string): readonly Held[] {
   const text = store.note(heldNote);
   if (text.ok && text.value === undefined) return [];
   try {
@@ -74,7 +92,7 @@ export interface Foreign {
 }
 
 /** What the last start knew. The survey finds machines again, so a note that cannot be read does not stop the agent. */
-export function loadForeign({ store }: State, log: Log): Foreign {
+function loadForeign({ store }: State, log: Log): Foreign {
   const text = store.note(foreignNote);
   const machines = text.ok ? parseMachines(text.value ?? '[]') : undefined;
   if (machines === undefined)

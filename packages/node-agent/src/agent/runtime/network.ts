@@ -1,66 +1,50 @@
 /** What an agent has of the network: its transport, and the routes of its host. */
-import { type Env, isLargeCluster, type Message } from '@hedgerow/core/cluster';
+
+import { isLargeCluster, type Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
 import {
+  areSame,
   createNextHops,
   createRoutes,
   desiredRoutes,
-  type HostNetwork,
   hostNetworks,
   onlyRouted,
   type RouteProblem,
-  type Routes,
   tableOf,
 } from '../../host/routes/index.ts';
 import type { RunDirectory } from '../../rundir/index.ts';
-import type { State } from '../../store/index.ts';
 import {
   createTransport,
   defaultListen,
   ownAddresses,
   type Transport,
 } from '../../transport/index.ts';
-import { createAllowance, type Guests, tellRevoked } from '../admission/access.ts';
-import { answerJoin, type Entrance, whyNot } from '../admission/answerJoin.ts';
-import type { PreSharedKeys } from '../admission/preSharedKeys.ts';
-import type { Parts } from './parts.ts';
-import type { Shell } from './shell.ts';
+import { createAllowance, tellRevoked } from '../admission/access.ts';
+import { answerJoin, whyNot } from '../admission/answerJoin.ts';
+import type { Parts, StoredNode } from './parts.ts';
+import type { RequestHandlers, Tasks } from './tasks.ts';
 
 /** Where the agent listens, as the operator wants it. */
 export function listenOf({ listen }: Pick<AgentOptions, 'listen'>): readonly string[] {
   return listen ?? defaultListen;
 }
 
-/** What happens on the network and is no input of the shell. */
-interface Callers {
-  readonly onConnected: () => void;
-  readonly onAsked: () => Uint8Array | undefined;
-  readonly onAskedAlarms: () => Uint8Array | undefined;
-  readonly onAskedToLook: () => Promise<Uint8Array | undefined>;
-  /** Looks at this host's containers: see `Parts.kernel`. */
-  readonly look: (mayReuse: boolean) => Promise<void>;
-  readonly onOrdered: (order: Uint8Array) => void;
-}
-
-/** The connections to other members: what comes in goes to the shell. */
+/** The connections to other members. `parts` is called only after the transport has started. */
 export async function openTransport(
-  options: AgentOptions,
-  entrance: Entrance &
-    Pick<RunDirectory, 'stock'> & { readonly shell: Shell; readonly guests: Guests },
-  preSharedKeys: PreSharedKeys,
-  { onConnected, onAsked, onAskedAlarms, onAskedToLook, onOrdered, look }: Callers,
+  node: StoredNode & Pick<Parts, 'guests' | 'preSharedKeys'>,
+  parts: () => Parts,
 ): Promise<Transport> {
-  const { state, env, shell, log, guests } = entrance;
+  const { options, state, env, shell, log, guests, preSharedKeys } = node;
+  const requests = (): RequestHandlers | undefined => parts().tasks.requests.handlers();
   const { network, bootstrap } = state.store.identity;
-  const advertise = options.advertise ?? [];
   const mayPublish = createAllowance(env, log);
   const transport = await createTransport({
     key: state.key,
     keys: () => preSharedKeys.keys,
     network,
     listen: listenOf(options),
-    advertise,
+    advertise: options.advertise ?? [],
     bootstrap: options.peers ?? [],
     fallback: bootstrap,
     admits: (peer) => env.replica.admissions.isAdmitted(peer),
@@ -78,23 +62,23 @@ export async function openTransport(
         shell.dispatch({ type: 'connected', peer, roundTripMs });
         void tellRevoked(env, transport, peer);
         if (preSharedKeys.told !== undefined) transport.tellKeys(preSharedKeys.told, peer);
-        onConnected();
+        parts().routes?.update();
       },
       onDisconnected: (peer, isSilent) => {
         guests.disconnected(peer);
         shell.dispatch({ type: 'disconnected', peer, isSilent });
       },
-      whyNot: (peer) => whyNot(entrance, peer),
+      whyNot: (peer) => whyNot(node, peer),
       onKeys: (from, told) => {
         if (preSharedKeys.hear(from, told)) transport.tellKeys(told);
         const later = preSharedKeys.laterThan(told);
         if (later !== undefined) transport.tellKeys(later, from);
       },
-      onAsked,
-      onAskedAlarms,
-      onAskedToLook,
-      onOrdered,
-      onJoin: (peer, question, seenAt) => answerJoin(entrance, peer, question, seenAt),
+      onAsked: () => requests()?.about(),
+      onAskedAlarms: () => requests()?.alarms(),
+      onAskedToLook: async () => requests()?.look(),
+      onOrdered: (order) => requests()?.obey(order),
+      onJoin: (peer, question, seenAt) => answerJoin(node, peer, question, seenAt),
       onMessage: (from, message) => {
         guests.hear(from, message);
         // Of a grant this node publishes the record.
@@ -102,11 +86,11 @@ export async function openTransport(
         const input = { type: 'message', from, message } as const;
         const dispatch = (): void => {
           // The last count may be a second old, and a pool must not be called full if a container has just stopped.
-          const blocks = blocksAskedBy(message, entrance);
+          const blocks = blocksAskedBy(message, parts());
           shell.dispatch(blocks === undefined ? input : { ...input, blocks });
         };
         // No block is granted while one of its addresses is live here.
-        if (message.type === 'request') void look(true).then(dispatch);
+        if (message.type === 'request') void parts().tasks.kernel.look(true).then(dispatch);
         else dispatch();
       },
       checkGossip: (from, update) => (mayPublish(from) ? shell.offer(update, from) : 'ignore'),
@@ -115,48 +99,43 @@ export async function openTransport(
   return transport;
 }
 
-/** What is learned in each round of the routes. */
-export interface RouteEvents {
-  readonly onProblems: (problems: readonly RouteProblem[]) => void;
-  readonly onNetworks: (networks: readonly HostNetwork[]) => void;
-}
-
-/** Routes to what others own; undefined where this agent is to write none. */
+/** The routes to the prefixes of other members, if this agent writes any. */
 export function openRoutes(
-  options: AgentOptions,
-  { key }: State,
-  { replica }: Env,
-  transport: Transport,
-  { onProblems, onNetworks }: RouteEvents,
-): Routes | undefined {
-  if (options.routes !== 'host-gw') return undefined;
+  { options, state, env: { replica }, transport }: StoredNode & Pick<Parts, 'transport'>,
+  host: () => Tasks['host'],
+): Pick<Parts, 'routes' | 'routeProblems'> {
+  if (options.routes !== 'host-gw') return { routes: undefined, routeProblems: () => [] };
+  let problems: readonly RouteProblem[] = [];
   const hops = createNextHops();
   const pools = () => [...replica.pools.current.values()];
-  return createRoutes({
+  const routes = createRoutes({
     table: tableOf(pools),
     desired: async () => {
       const networks = await hostNetworks();
-      onNetworks(networks);
+      if (!areSame(networks, host().near().networks)) host().look();
       const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
       const { view, members, admissions } = replica;
       hops.keep(members);
       const wanted = desiredRoutes(
         view,
         members,
-        key.member,
+        state.key.member,
         (member, told) => hops.choose(member, told, here),
         (owner) => admissions.isAdmitted(owner),
       );
       return onlyRouted(wanted, pools(), networks);
     },
-    onProblems,
+    onProblems: (found) => {
+      problems = found;
+    },
   });
+  return { routes, routeProblems: () => problems };
 }
 
 /** The blocks that a survey, or a request for a requested address, is about. */
 function blocksAskedBy(
   message: Message,
-  { shell, stock }: Pick<RunDirectory, 'stock'> & { readonly shell: Shell },
+  { shell, runDirectory: { stock } }: Parts,
 ): ReturnType<RunDirectory['stock']> | undefined {
   if (!('pool' in message) || !shell.state.pools.has(message.pool)) return undefined;
   if (message.type === 'survey') return stock(message.pool, message.excluded);

@@ -5,15 +5,49 @@ import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
 import { type FencedPool, withFence } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
-import { toldIn, withNewest, withoutHosts } from '../../host/routes/index.ts';
-import { heldInForce, isMigrating } from './findings.ts';
-import type { Parts } from './parts.ts';
+import { maxHeldBack, toldIn, withNewest, withoutHosts } from '../../host/routes/index.ts';
+import { type HostFindings, heldInForce, isMigrating } from './findings.ts';
+import type { Parts, PoolFiles } from './parts.ts';
 
-type Known = Pick<Parts, 'pools' | 'near' | 'env'>;
+type Known = Pick<Parts, 'pools' | 'env'> & Pick<HostFindings, 'near'>;
+
+/** Writes nothing before the first call. */
+export function createPoolFiles(parts: () => Parts): PoolFiles {
+  let [isComplete, isFencePublished] = [false, true];
+  /** What the reducer was last told, by pool. */
+  const withheld = new Map<string, string>();
+  /** The reducer must not count as free what plugins may not allocate. That follows the pool's own exclusions, and precedes the fence. */
+  function tellWithheld({ name, exclude = [], fenced = 0 }: FencedPool): void {
+    const { env, shell, tasks } = parts();
+    const own = env.replica.pools.current.get(name)?.exclude?.length ?? 0;
+    const prefixes = exclude.slice(own, exclude.length - fenced);
+    const held = heldInForce(env, tasks.kernel.held())
+      .filter(({ pool }) => pool === name)
+      .map(({ address, text }) => `${text}/${bitsOf(address.family)}`);
+    const told = [...prefixes, ...held].join();
+    if (told === (withheld.get(name) ?? '')) return;
+    withheld.set(name, told);
+    shell.dispatch({ type: 'withheld', pool: name, prefixes, held });
+  }
+  function write(): boolean {
+    const { env, pools, shell, tasks, runDirectory } = parts();
+    const [near, foreign, held] = [tasks.host.near(), tasks.lan.foreign(), tasks.kernel.held()];
+    const { holdings } = shell.state.register.value.estate;
+    const published = poolsHere({ env, pools, near, foreign, held }, holdings);
+    const isUnfenced = published.every(({ fenced }) => fenced === undefined);
+    const allHostsFit = published.every(({ exclude = [] }) => exclude.length < maxHeldBack);
+    isComplete = held.length === 0 && isUnfenced && allHostsFit;
+    const isWritten = runDirectory.setPools(published);
+    isFencePublished = isWritten || isUnfenced;
+    for (const pool of published) tellWithheld(pool);
+    return isWritten;
+  }
+  return { write, isComplete: () => isComplete, isFencePublished: () => isFencePublished };
+}
 
 /** As they are now, without fenced and held addresses, and those of hosts, routers and foreign machines that this node knows of. */
 export function poolsHere(
-  known: Known & Partial<Pick<Parts, 'foreign' | 'held'>>,
+  known: Known & Partial<HostFindings>,
   holdings: readonly Pick<Holding, 'prefix' | 'use'>[],
 ): readonly FencedPool[] {
   const { env } = known;
@@ -28,15 +62,24 @@ export function poolsHere(
     ...address,
     length: bitsOf(address.family),
   }));
-  return withoutHostsHere(known, blocks, foreign).map((pool) => {
+  return withoutKnownHosts(known, blocks, foreign).map((pool) => {
     // Held addresses fit into the pool's file in the same way as the fence, but no import may claim them.
     const { fenced: _, ...withHeld } = withFence(pool, mergePrefixes(held), blocks);
     return withFence(withHeld, fences?.get(pool.name)?.fenced ?? [], blocks);
   });
 }
 
-/** Hosts that left the cluster may still be on their LAN; what a revoked member says of its own counts no more. */
+/** These pools without the addresses of hosts and routers. */
 export function withoutHostsHere(
+  { env, tasks }: Parts,
+  pools: readonly Pool[],
+  blocks: readonly Prefix[] = [],
+): readonly Pool[] {
+  return withoutKnownHosts({ env, pools, near: tasks.host.near() }, blocks, []);
+}
+
+/** Hosts that left the cluster may still be on their LAN; what a revoked member says of its own counts no more. */
+function withoutKnownHosts(
   { pools, near, env }: Known,
   blocks: readonly Prefix[],
   foreign: readonly Address[],

@@ -21,8 +21,8 @@ import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
 import type { Update } from '@hedgerow/core/replica';
 import type { Verdict } from '../../transport/index.ts';
 
-/** The world as effects need it. */
-export interface ShellPorts {
+/** The database as effects need it. */
+export interface StoragePorts {
   /** One durable transaction, now. A refusal changed nothing. */
   persist(write: { readonly register?: Versioned; readonly update?: Update }): Result<void>;
   /** One register that is kept for its owner, durable when this returns. A refusal changed nothing. */
@@ -35,6 +35,10 @@ export interface ShellPorts {
   dropAcceptor(owner: MemberId, epoch: number): void;
   /** Store when convenient. */
   storeLater(update: Update): void;
+}
+
+/** The world as effects need it. */
+export interface ShellPorts extends StoragePorts {
   send(to: MemberId, message: Message): void;
   gossip(update: Update, since: number): void;
   /** Stay connected to these members; undefined: to all. */

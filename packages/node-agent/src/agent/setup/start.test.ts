@@ -6,7 +6,7 @@ import { firstEstate } from '@hedgerow/core/estate';
 import { describe, expect, it, vi } from 'vitest';
 import { silent } from '../../contract/log.ts';
 import { learnPeers } from '../runtime/network.ts';
-import { nothingYet, type Parts } from '../runtime/parts.ts';
+import type { Parts } from '../runtime/parts.ts';
 import { greet } from '../tasks/effects.ts';
 import { startOf } from './start.ts';
 
@@ -37,7 +37,8 @@ function node(
     name: 'alder',
     log: silent,
     register,
-    ...nothingYet(),
+    departures: { forgets: new Map(), own: 'no' },
+    blind: new Map(),
     env: {
       replica: {
         members: new Map(members as []),

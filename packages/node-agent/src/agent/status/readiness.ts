@@ -29,7 +29,7 @@ function supplyNote(state: NodeState, pool: string): Readiness['pools'][string] 
 }
 
 /** What agent.json tells plugins. */
-export function readinessOf({ pools: all, shell, departures }: Parts, status: Status): Readiness {
+export function readinessOf({ pools: all, shell, tasks }: Parts, status: Status): Readiness {
   const reasons = status.waiting
     .filter((each) => each.code !== 'space')
     .map((each) => each.message);
@@ -50,7 +50,7 @@ export function readinessOf({ pools: all, shell, departures }: Parts, status: St
   return {
     ready,
     confirmed,
-    ...(departures.allocationLeftMs && { leftMs: departures.allocationLeftMs }),
+    ...(tasks.isolation.allocationLeftMs && { leftMs: tasks.isolation.allocationLeftMs }),
     ...(isIsolated(shell.state) ? { isIsolated: true } : {}),
     ...(offlineUntilMs === undefined ? {} : { offlineUntilMs }),
     reasons: [...alarms, ...(ready ? [] : [status.state]), ...reasons],

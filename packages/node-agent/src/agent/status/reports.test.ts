@@ -58,12 +58,16 @@ function node({
     state: { store: { identity: { network: 'sha256:00' } } },
     transport: { dials: () => [] },
     runDirectory: { problems: () => [] },
-    routeProblems: [],
-    hostWarnings: [],
-    held: [],
+    routeProblems: () => [],
     blind: new Map(),
-    foreign: { machines: [], reports: [], warnings: [] },
-    departures: {},
+    tasks: {
+      host: { warnings: () => [] },
+      kernel: { held: () => [] },
+      lan: { foreign: () => ({ machines: [], reports: [], warnings: [] }) },
+      migrationHolds: { problem: () => undefined },
+      unreachable: {},
+      isolation: {},
+    },
   } as unknown as Parts;
 }
 
@@ -129,7 +133,7 @@ describe('the status of a node', () => {
         ],
       },
       runDirectory: { problems: () => [waiting('run-directory', 'records-lost', {})] },
-      routeProblems: [
+      routeProblems: () => [
         { prefix: '10.0.1.0/24', reason: 'Kc has no address' },
         { prefix: '', reason: 'not permitted', isRefused: true },
       ],

@@ -36,6 +36,7 @@ import type {
   StatusAdvice,
 } from '../../contract/status.ts';
 import { forwardingProblems } from '../../host/machine/host.ts';
+import type { RouteProblem } from '../../host/routes/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';
 import { heldInForce } from '../runtime/findings.ts';
@@ -54,13 +55,14 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
   const node = shell.state;
   const others = present.size - (present.has(node.member) ? 1 : 0);
   const dials = parts.transport.dials();
+  const foreign = parts.tasks.lan.foreign().reports;
   const pending = [
     ...waitingForOffline(parts),
     ...waitingOf(node, env).map((each) => whileDialling(dials, withExpiry(parts, each))),
     ...waitingForHoldDowns(node),
     ...dialsOf(dials, isLast(parts)),
     ...parts.runDirectory.problems(),
-    ...routeProblems.map(routeWaiting),
+    ...routeProblems().map(routeWaiting),
     ...forwarding(parts),
     ...waitingForHeld(parts),
     ...waitingForUnclaimed(parts),
@@ -87,7 +89,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     ...warningsOf(parts, among === undefined),
     ...migrationsInForce(parts),
     ...offlineStatus(parts),
-    ...(parts.foreign.reports.length === 0 ? {} : { foreign: parts.foreign.reports }),
+    ...(foreign.length === 0 ? {} : { foreign }),
   };
 }
 
@@ -104,10 +106,11 @@ function warningsOf(
   parts: Parts,
   isWhole: boolean,
 ): Pick<Status, 'warnings' | 'membershipWarnings'> {
-  const { warning } = parts.departures;
+  const { host, lan, unreachable } = parts.tasks;
+  const warning = unreachable.warning?.();
   const paused = warning === undefined ? [] : [withNames(parts, warning)];
   const membership = isWhole ? [...paused, ...membershipWarnings(parts)] : [];
-  const warnings = [...parts.hostWarnings, ...parts.foreign.warnings, ...membership];
+  const warnings = [...host.warnings(), ...lan.foreign().warnings, ...membership];
   return {
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(isWhole ? { membershipWarnings: membership } : {}),
@@ -127,11 +130,7 @@ function described<Told extends Waiting>(
   };
 }
 
-function routeWaiting({
-  prefix,
-  reason: detail,
-  isRefused,
-}: Parts['routeProblems'][number]): Waiting {
+function routeWaiting({ prefix, reason: detail, isRefused }: RouteProblem): Waiting {
   if (prefix === '') return waiting('route-refused', 'all', { detail });
   return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
 }
@@ -207,18 +206,18 @@ function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStat
       ...(revoked ? { revoked } : {}),
     };
     const peer = { member, name, connected, lastHeardMs, ...more };
-    const forgetInMs = parts.departures.forgetInMs?.(peer);
+    const forgetInMs = parts.tasks.unreachable.forgetInMs?.(peer);
     return [forgetInMs === undefined ? peer : { ...peer, forgetInMs }];
   });
 }
 
-function waitingForHeld({ heldProblem }: Parts): Status['waiting'] {
-  if (heldProblem === undefined) return [];
-  return [waiting('migration', 'cannot-observe', { detail: heldProblem })];
+function waitingForHeld({ tasks }: Parts): Status['waiting'] {
+  const detail = tasks.migrationHolds.problem();
+  return detail === undefined ? [] : [waiting('migration', 'cannot-observe', { detail })];
 }
 
-function waitingForUnclaimed({ env, held, pools }: Parts): Status['waiting'] {
-  const all = heldInForce(env, held);
+function waitingForUnclaimed({ env, tasks, pools }: Parts): Status['waiting'] {
+  const all = heldInForce(env, tasks.kernel.held());
   return pools.flatMap(({ name: pool }) => {
     const addresses = all
       .filter((each) => each.pool === pool)
@@ -250,10 +249,10 @@ export function withNames({ env, options }: Parts, message: string): string {
 }
 
 /** What this node has done and said. */
-export function countsOf({ registerWrites, transport }: Parts): Counts {
+export function countsOf({ tasks, transport }: Parts): Counts {
   const stats = transport.stats();
   return {
-    registerWrites,
+    registerWrites: tasks.effects.registerWrites(),
     messages: { sent: stats.sent + stats.published, received: stats.received + stats.gossiped },
     bytes: { sent: stats.bytesSent, received: stats.bytesReceived },
   };

@@ -5,7 +5,7 @@ import { featureLevel } from '@hedgerow/core/internal/levels';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { silent } from '../../contract/log.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { startAnnouncing } from './announcing.ts';
+import { announceAddresses } from './announcing.ts';
 
 beforeEach(() => {
   vi.useFakeTimers();
@@ -40,17 +40,16 @@ function node(options: Partial<Parts['options']> = {}, last?: object) {
     transport: { addresses: () => [] },
     events: new EventEmitter(),
     pools: [],
-    held: [],
-    near: { networks: [], addresses: [], routers: [] },
-    runDirectory: { setPools: () => undefined },
+    poolFiles: { write: () => true },
     routes: { update: () => world.rounds++ },
   } as unknown as Parts;
-  const stop = startAnnouncing(
+  const task = announceAddresses(
     parts,
     () => world.hosts,
     () => world.inPools,
   );
-  return { told, world, stop, events: parts.events };
+  task.start?.();
+  return { told, world, stop: () => task.stop?.(), events: parts.events };
 }
 
 const at = (...hosts: readonly string[]) => ({

@@ -2,6 +2,7 @@
  * Tells the others how this node is reached, now and whenever that changes: networks come up after the agent, leases
  * end, and routes of others lead to what is told here.
  */
+
 import type { Cidr } from '@hedgerow/core/address';
 import type { Input } from '@hedgerow/core/cluster';
 import { featureLevel } from '@hedgerow/core/internal/levels';
@@ -10,19 +11,21 @@ import { dialOf } from '../../host/machine/told.ts';
 import { ownInPools, withNewest } from '../../host/routes/index.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { tellPools } from './watchHost.ts';
+import type { Task } from '../runtime/tasks.ts';
+import { every } from './schedule.ts';
 
 /** Between two looks at the addresses of this host. */
 const lookMs = 30_000;
 
 type Body = Extract<Input, { type: 'announce' }>['body'];
 
-/** Looks now and from then on. Returns what ends it. */
-export function startAnnouncing(
+/** Announces at its start, and after each change. */
+export function announceAddresses(
   parts: Parts,
   look: () => readonly string[] = () => hostAddresses(parts.pools),
-  lookInPools: () => readonly Cidr[] = () => ownInPools(parts.pools, withNewest(parts.near)),
-): () => void {
+  lookInPools: () => readonly Cidr[] = () =>
+    ownInPools(parts.pools, withNewest(parts.tasks.host.near())),
+): Task {
   let told = '';
   let hadInPools: readonly Cidr[] = [];
   const mayTell = createAllowance();
@@ -41,16 +44,20 @@ export function startAnnouncing(
     hadInPools = body.inPools ?? [];
     parts.shell.dispatch({ type: 'announce', body, level: featureLevel });
     parts.routes?.update();
-    tellPools(parts);
+    parts.poolFiles.write();
   };
-  tell();
-  // Of other pools other addresses count.
-  parts.events.on('pools', tell);
-  const timer = setInterval(tell, lookMs);
-  timer.unref();
-  return () => {
-    parts.events.off('pools', tell);
-    clearInterval(timer);
+  const timer = every(lookMs, tell);
+  return {
+    start() {
+      tell();
+      // The pools decide which of the host's addresses are announced.
+      parts.events.on('pools', tell);
+      timer.start();
+    },
+    stop() {
+      parts.events.off('pools', tell);
+      timer.stop();
+    },
   };
 }
 

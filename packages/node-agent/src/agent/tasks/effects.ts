@@ -1,78 +1,42 @@
 /** Carries out the reducer's effects on the database, the network and the run directory. */
 
 import { refuse } from '@hedgerow/core';
-import type { BlockUsage, ClusterEvent } from '@hedgerow/core/cluster';
+import type { BlockUsage, ClusterEvent, Effect } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { recordId, type SignedRecord } from '@hedgerow/core/entries';
 import { isRetired } from '@hedgerow/core/internal/checkpoint';
+import type { RunDirectory } from '../../rundir/index.ts';
 import { onForgotten, resumeLeave } from '../operations/departures.ts';
 import { pruneTokens } from '../operations/tokens.ts';
-import { bytesOf, runBlock } from '../runtime/assemble.ts';
+import { bytesOf } from '../runtime/assemble.ts';
 import { noteEnd, onLeft } from '../runtime/memberEnd.ts';
 import { learnPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
-import type { ShellPorts } from '../runtime/shell.ts';
+import type { ShellPorts, StoragePorts } from '../runtime/shell.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { type Start, storeOfflineMarks } from '../setup/start.ts';
 import { withNames } from '../status/reports.ts';
-import type { NamesWatch } from './names.ts';
-import type { Telling } from './telling.ts';
-import { tellPools } from './watchHost.ts';
-import type { LanWatch } from './watchLan.ts';
-
-interface Pruning {
-  taken(event: Extract<ClusterEvent, { type: 'checkpoint' }>): void;
-  /** The shell has no input left. Before that, an update may be stored and not yet in the set, and compaction would lose it. */
-  idle(): void;
-}
-
-/** Does nothing before a checkpoint is taken. */
-export function createPruning(parts: Parts): Pruning {
-  let isDue = false;
-  return {
-    taken({ generation, id, isChecked }) {
-      isDue = true;
-      parts.log.info({ generation, id, isRecomputed: isChecked }, 'took a checkpoint');
-    },
-    idle() {
-      if (!isDue) return;
-      isDue = false;
-      prune(parts);
-    },
-  };
-}
-
-function prune(parts: Parts): void {
-  const { env, state, log, departures } = parts;
-  parts.lateStore.flush();
-  parts.compact();
-  parts.votes.prune();
-  for (const peer of parts.guests.takeAdmitted()) void parts.transport.disconnect(peer);
-  const retired = (member: MemberId): boolean => isRetired(env.replica, member);
-  parts.preSharedKeys.prune(retired);
-  for (const member of departures.forgets.keys())
-    if (retired(member)) departures.forgets.delete(member);
-  const pruned = pruneTokens(state.store, retired, env.wallMs ?? Date.now());
-  if (!pruned.ok) log.warn({ problem: pruned.error.message }, 'cannot remove old join tokens');
-}
 
 const unpublishedFence =
   'the migration fence must first be written to the run directory, which is not writable';
 
 /** True once plugins have the fence. Until then this node stores nothing, and so does not confirm the fence to others. */
-function publishFence(parts: Parts): boolean {
-  if (!parts.isFencePublished) tellPools(parts);
-  return parts.isFencePublished;
+function publishFence({ poolFiles }: Parts): boolean {
+  if (!poolFiles.isFencePublished()) poolFiles.write();
+  return poolFiles.isFencePublished();
 }
 
-export function portsOf(
-  parts: Parts,
-  telling: Telling,
-  lan: LanWatch,
-  names: NamesWatch,
-  onIdle: () => void,
-): ShellPorts {
-  const { state, lateStore, transport, runDirectory, log, events } = parts;
-  const pruning = createPruning(parts);
+/** Its start connects the shell, which then works on the inputs that have waited. */
+export function runEffects(parts: Parts): Tasks['effects'] {
+  let registerWrites = 0;
+  return {
+    registerWrites: () => registerWrites,
+    start: () => parts.shell.connect(portsOf(parts, () => registerWrites++)),
+  };
+}
+
+function storagePorts(parts: Parts, onRegisterWrite: () => void): StoragePorts {
+  const { state, lateStore, log } = parts;
   return {
     persist: ({ register, update }) => {
       if (!publishFence(parts)) return refuse('run-directory', unpublishedFence);
@@ -84,7 +48,7 @@ export function portsOf(
           updates: [...waiting, ...own],
         }),
       );
-      if (stored.ok && register !== undefined) parts.registerWrites += 1;
+      if (stored.ok && register !== undefined) onRegisterWrite();
       return stored;
     },
     persistAcceptor: (record) => {
@@ -105,6 +69,15 @@ export function portsOf(
       if (dropped && !dropped.ok) log.debug({ owner }, dropped.error.message);
     },
     storeLater: (update) => lateStore.storeLater(bytesOf(update)),
+  };
+}
+
+function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
+  const { transport, runDirectory, log, events } = parts;
+  const { telling, hints, lan, names } = parts.tasks;
+  let isPruningDue = false;
+  return {
+    ...storagePorts(parts, onRegisterWrite),
     send: (to, message) => transport.send(to, message),
     gossip: (update, since) => {
       transport.gossip(bytesOf(parts.env.replica.sent(update, since)));
@@ -113,7 +86,7 @@ export function portsOf(
     },
     peers: () => learnPeers(parts),
     block: (effect) => {
-      if (!parts.areAllHostsTold) tellPools(parts);
+      if (!parts.poolFiles.isComplete()) parts.poolFiles.write();
       // Plugins must know when offline blocks expire before they can find one.
       if (parts.shell.state.offline?.untilMs !== undefined) telling.now();
       lan.block(effect, () => runBlock(runDirectory, effect));
@@ -122,13 +95,19 @@ export function portsOf(
       // Its blocks are closed by now: whoever finds nothing free is told why from the first moment on.
       if (event.type === 'alarm') telling.now();
       if (event.type === 'names') names.changed();
-      if (event.type === 'checkpoint') pruning.taken(event);
+      if (event.type === 'checkpoint') {
+        isPruningDue = true;
+        const { generation, id, isChecked } = event;
+        log.info({ generation, id, isRecomputed: isChecked }, 'took a checkpoint');
+      }
       onEvent(parts, event);
     },
     idle: () => {
-      pruning.idle();
+      // While inputs are left, an update may be stored and not yet in the set, and compaction would lose it.
+      if (isPruningDue) prune(parts);
+      isPruningDue = false;
       telling.soon();
-      onIdle();
+      hints.look();
     },
     fail: (error) => {
       log.error(
@@ -153,7 +132,7 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
       events.emit('ownership', event.records);
       // Containers of an earlier member of this machine may run in space that has just arrived.
       if (event.records.some(({ body }) => body.owner === parts.state.key.member))
-        void parts.kernel.look(true);
+        void parts.tasks.kernel.look(true);
       routes?.update();
       return;
     case 'members':
@@ -163,15 +142,15 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
       return;
     case 'pools':
       // Before all that follows from it: nobody gives from now on what a pool excludes.
-      tellPools(parts);
+      parts.poolFiles.write();
       journal.pools(event.pools);
       events.emit('pools', event.pools);
       routes?.update();
       return;
     case 'fences':
-      tellPools(parts);
+      parts.poolFiles.write();
       // Which overlaps with host networks are expected depends on the migrations.
-      return parts.lookAtHost();
+      return parts.tasks.host.look();
     case 'alarm':
       noteEnd(parts, event.alarm);
       events.emit('alarm', event.alarm);
@@ -189,4 +168,27 @@ function onEvent(parts: Parts, event: ClusterEvent): void {
 export function greet(parts: Parts, start: Start, found: readonly BlockUsage[]): void {
   learnPeers(parts);
   parts.shell.dispatch({ ...start, isLeaving: resumeLeave(parts), found });
+}
+
+/** Carries out what an effect wants of the run directory. */
+function runBlock(runDirectory: RunDirectory, effect: Extract<Effect, { pool: string }>): void {
+  if (effect.type === 'publishBlock') runDirectory.publish(effect);
+  else if (effect.type === 'reopenBlock') runDirectory.reopen(effect);
+  else if (effect.type === 'withdrawBlock') runDirectory.withdraw(effect);
+  else runDirectory.close(effect);
+}
+
+/** After a checkpoint, drops what the agent kept about the history that it replaces. */
+function prune(parts: Parts): void {
+  const { env, state, log, departures } = parts;
+  parts.lateStore.flush();
+  parts.compact();
+  parts.votes.prune();
+  for (const peer of parts.guests.takeAdmitted()) void parts.transport.disconnect(peer);
+  const retired = (member: MemberId): boolean => isRetired(env.replica, member);
+  parts.preSharedKeys.prune(retired);
+  for (const member of departures.forgets.keys())
+    if (retired(member)) departures.forgets.delete(member);
+  const pruned = pruneTokens(state.store, retired, env.wallMs ?? Date.now());
+  if (!pruned.ok) log.warn({ problem: pruned.error.message }, 'cannot remove old join tokens');
 }

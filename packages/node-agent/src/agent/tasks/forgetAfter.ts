@@ -2,6 +2,7 @@
  * `forgetAfterMs`: this node orders the plain `forget` of members that stay unreachable, as the policy in `forgetting/` decides.
  * It never skips the hold-down and never force-forgets. The hourly limit is stored before each order, so it holds across a restart.
  */
+
 import { ok, type Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { hasConfirmedQuorum, isIsolated, isKeptAlone } from '@hedgerow/core/internal/recovery';
@@ -15,7 +16,9 @@ import {
 } from '../forgetting/unattended.ts';
 import { forget } from '../operations/departures.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { statusOf, withNames } from '../status/reports.ts';
+import { every } from './schedule.ts';
 
 const limitNote = 'forgotten within the hour';
 const limitShape = z.record(z.string(), z.number());
@@ -36,13 +39,14 @@ interface Run {
   watch: Watch;
   /** The members in the stored limit. */
   stored: string;
+  /** `status` shows it while it lasts; the log has it once. */
+  warning?: string | undefined;
 }
 
-/** Starts to watch if the option is set. Returns the function that stops it. */
-export function watchUnreachable(parts: Parts): () => void {
+/** Does nothing without `forgetAfterMs`. */
+export function watchUnreachable(parts: Parts): Tasks['unreachable'] {
   const afterMs = parts.options.forgetAfterMs;
-  if (afterMs === undefined) return () => undefined;
-  if (!isOperator(parts)) parts.log.info({}, withNames(parts, notOperator));
+  if (afterMs === undefined) return {};
   const watch = { gone: {}, forgotten: storedLimit(parts) };
   const stored = Object.keys(watch.forgotten).join();
   const run: Run = { parts, afterMs, ordered: new Set(), refused: [], watch, stored };
@@ -51,23 +55,34 @@ export function watchUnreachable(parts: Parts): () => void {
     run.refused.push(member);
     parts.log.warn({ member }, withNames(parts, `${member} was not forgotten: ${message}`));
   };
-  parts.events.on('forgotten', onEnd);
   const everyMs = observeEveryMs(afterMs);
-  let lastMs = performance.now();
+  /** Undefined before the start. */
+  let lastMs: number | undefined;
   const look = (): void => {
     const nowMs = performance.now();
-    warn(parts, observe(run, Math.min(nowMs - lastMs, mostIntervals * everyMs)));
+    lastMs ??= nowMs;
+    const warning = observe(run, Math.min(nowMs - lastMs, mostIntervals * everyMs));
+    if (warning !== undefined && warning !== run.warning) parts.log.warn({}, warning);
+    run.warning = warning;
     lastMs = nowMs;
   };
-  parts.departures.forgetInMs = (peer) =>
-    isIdle(parts) || !isOperator(parts) || parts.departures.warning !== undefined
-      ? undefined
-      : forgetInMs(run.watch, peer, { afterMs, passedMs: performance.now() - lastMs });
-  look();
-  const timer = setInterval(look, everyMs).unref();
-  return () => {
-    clearInterval(timer);
-    parts.events.off('forgotten', onEnd);
+  const timer = every(everyMs, look);
+  return {
+    warning: () => run.warning,
+    forgetInMs: (peer) =>
+      lastMs === undefined || isIdle(parts) || !isOperator(parts) || run.warning !== undefined
+        ? undefined
+        : forgetInMs(run.watch, peer, { afterMs, passedMs: performance.now() - lastMs }),
+    start() {
+      if (!isOperator(parts)) parts.log.info({}, withNames(parts, notOperator));
+      parts.events.on('forgotten', onEnd);
+      look();
+      timer.start();
+    },
+    stop() {
+      timer.stop();
+      parts.events.off('forgotten', onEnd);
+    },
   };
 }
 
@@ -124,36 +139,31 @@ function storeLimit(run: Run): Result<void> {
   return stored;
 }
 
-/** `status` shows it while it lasts; the log has it once. */
-function warn({ departures, log }: Parts, warning: string | undefined): void {
-  if (warning !== undefined && warning !== departures.warning) log.warn({}, warning);
-  departures.warning = warning;
-}
-
 // A node with `forgetAfterMs` stops allocating when it has had no quorum for that long, because the others may have forgotten it. The
 // time of its last quorum is stored, so that neither a restart nor a reboot begins the count again.
 
-const note = 'last quorum';
+const quorumNote = 'last quorum';
 
-/** Starts to watch if the option is set. Returns the function that stops it. */
-export function watchIsolation(parts: Parts): () => void {
-  const { shell, state, log, departures } = parts;
+/** Does nothing without `forgetAfterMs`. */
+export function watchIsolation(parts: Parts): Tasks['isolation'] {
+  const { shell, state, log } = parts;
   const afterMs = parts.options.forgetAfterMs;
   if (afterMs === undefined) {
-    // It would be out of date when the option is set again.
-    if (storedAtMs(parts) !== undefined) state.store.putNotes({ [note]: undefined });
-    return () => undefined;
+    // The note would be out of date when the option is set again.
+    const start = (): void => {
+      if (storedAtMs(parts) !== undefined) state.store.putNotes({ [quorumNote]: undefined });
+    };
+    return { start };
   }
-  const ageMs = Date.now() - (storedAtMs(parts) ?? Date.now());
-  // A clock that is behind the stored time cannot tell how long ago that was.
-  let lastMs = performance.now() - (ageMs < 0 ? afterMs : ageMs);
-  let writtenMs = storedAtMs(parts) === undefined ? Number.NEGATIVE_INFINITY : lastMs;
+  let isStarted = false;
+  let [lastMs, writtenMs] = [0, 0];
   const store = (): void => {
     if (writtenMs === lastMs) return;
     writtenMs = lastMs;
     const wallMs = Math.floor(Date.now() - (performance.now() - lastMs));
-    const stored = state.store.putNotes({ [note]: String(wallMs) });
-    if (!stored.ok) log.warn({}, `cannot store the time of the ${note}: ${stored.error.message}`);
+    const stored = state.store.putNotes({ [quorumNote]: String(wallMs) });
+    if (!stored.ok)
+      log.warn({}, `cannot store the time of the ${quorumNote}: ${stored.error.message}`);
   };
   const look = (): void => {
     const hasQuorum = hasConfirmedQuorum(shell.state);
@@ -162,19 +172,33 @@ export function watchIsolation(parts: Parts): () => void {
     if (performance.now() - lastMs >= afterMs && !isIsolated(shell.state))
       shell.dispatch({ type: 'isolated', afterMs });
   };
-  departures.allocationLeftMs = () => {
+  const timer = every(Math.min(1_000, afterMs / 8), look);
+  const leftMs = (): number | undefined => {
     if (isKeptAlone(shell.state)) return undefined;
     return hasConfirmedQuorum(shell.state) ? afterMs : lastMs + afterMs - performance.now();
   };
-  look();
-  const timer = setInterval(look, Math.min(1_000, afterMs / 8)).unref();
-  return () => {
-    clearInterval(timer);
-    store();
+  return {
+    // Absent before the start, so that agent.json is rewritten when the limit appears.
+    get allocationLeftMs() {
+      return isStarted ? leftMs : undefined;
+    },
+    start() {
+      const ageMs = Date.now() - (storedAtMs(parts) ?? Date.now());
+      // A clock that is behind the stored time cannot tell how long ago that was.
+      lastMs = performance.now() - (ageMs < 0 ? afterMs : ageMs);
+      writtenMs = storedAtMs(parts) === undefined ? Number.NEGATIVE_INFINITY : lastMs;
+      isStarted = true;
+      look();
+      timer.start();
+    },
+    stop() {
+      timer.stop();
+      store();
+    },
   };
 }
 
 function storedAtMs({ state }: Parts): number | undefined {
-  const stored = state.store.note(note);
+  const stored = state.store.note(quorumNote);
   return stored.ok && stored.value !== undefined ? Number(stored.value) || 0 : undefined;
 }

@@ -1,26 +1,19 @@
 /** Connects the reducer's table of names with the run directory and the database. Does nothing while no pool follows names. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
 import { bindingsOf, isFollowing, nameListsOf } from '@hedgerow/core/internal/names';
 import { nodeFiles } from '../../rundir/index.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { namesNote } from '../setup/start.ts';
 
 /** The table is stored at most this often. A crash loses what peers can send again. Milliseconds. */
 const storeMs = 500;
 
-/** The running connection. */
-export interface NamesWatch {
-  /** Tells the reducer what changed in the run directory, then tells plugins what is kept. Not to be called within a step. */
-  look(): void;
-  /** The reducer's table has changed. */
-  changed(): void;
-  stop(): void;
-}
-
 /** Does nothing before the first call. */
-export function watchNames(parts: Parts): NamesWatch {
+export function watchNames(parts: Parts): Tasks['names'] {
   const { shell, env } = parts;
   const place = placeOf(parts);
   let last: unknown;
@@ -49,8 +42,8 @@ export function watchNames(parts: Parts): NamesWatch {
     });
     if (!stored.ok) parts.log.warn({}, `cannot store the sticky names: ${stored.error.message}`);
   }
-  parts.runDirectory.onNames(look);
   return {
+    start: () => parts.runDirectory.onNames(look),
     look,
     changed() {
       if (isStopped) return;

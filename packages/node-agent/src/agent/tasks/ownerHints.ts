@@ -2,13 +2,15 @@
  * Tells plugins which node has which addresses, for their messages: large pieces first, rewritten soon after
  * the map changed, and never more often than its cost allows.
  */
-import { type Prefix, prefixOf } from '@hedgerow/core/address';
+
+import { prefixOf } from '@hedgerow/core/address';
 import type { OwnerHint } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
 import type { Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 
 /** Most lines of a file. */
 const maxHints = 4096;
@@ -18,16 +20,8 @@ const costShare = 0.02;
 /** The larger a cluster, the longer its file and the more often something changes: what that costs in a minute must not grow with both. */
 const pauseMsAMember = 10;
 
-/** The writer. */
-interface OwnerHints {
-  /** The map or a name changed. */
-  changed(): void;
-  readonly look: Obstacles['look'];
-  stop(): void;
-}
-
 /** Writes nothing before the first change. */
-export function createOwnerHints(parts: Parts): OwnerHints {
+export function createOwnerHints(parts: Parts): Tasks['hints'] {
   let timer: NodeJS.Timeout | undefined;
   let pauseMs = 0;
   // A plugin waits for a new finding, so it is written at once.
@@ -50,6 +44,9 @@ export function createOwnerHints(parts: Parts): OwnerHints {
   return {
     changed,
     look: obstacles.look,
+    start() {
+      for (const event of ['ownership', 'members'] as const) parts.events.on(event, changed);
+    },
     stop() {
       obstacles.stop();
       clearTimeout(timer);
@@ -76,15 +73,10 @@ export function ownerHints(
   return sizes
     .flatMap(([, pieces]) => pieces)
     .slice(0, maxHints)
-    .map(({ prefix, owner }) => hint(prefixOf(prefix), owner, members));
-}
-
-function hint(
-  prefix: Prefix,
-  owner: MemberId,
-  members: ReadonlyMap<MemberId, Pick<MemberBody, 'name'>>,
-): OwnerHint {
-  return { prefix, name: memberWord(members.get(owner)?.name, owner) };
+    .map(({ prefix, owner }) => ({
+      prefix: prefixOf(prefix),
+      name: memberWord(members.get(owner)?.name, owner),
+    }));
 }
 
 // Tells plugins why the blocks of requested addresses have not arrived, as the reducer has it. It decides nothing.

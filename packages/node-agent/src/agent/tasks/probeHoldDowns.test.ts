@@ -23,7 +23,9 @@ vi.mock('../../host/routes/networks.ts', async (original) => ({
   ],
   hostRouters: async () => [],
 }));
-vi.mock('../runtime/poolsHere.ts', () => ({ withoutHostsHere: ({ pools }: Parts) => pools }));
+vi.mock('../runtime/poolsHere.ts', () => ({
+  withoutHostsHere: (_: Parts, pools: unknown) => pools,
+}));
 vi.mock('@hedgerow/core/internal/recovery', () => ({
   dueForProbe: ({ register }: Parts['shell']['state']) =>
     register.value.estate.holdings.filter(({ use }) => use === 'resting'),
@@ -60,7 +62,7 @@ async function probed(prefix: string, pool: object = {}, before: object = {}): P
       tuning: { heartbeatMs: 1_000 },
       register: { value: { estate: { holdings: [{ pool: 'p', prefix, record: 'r', ...phase }] } } },
     };
-    const stop = probeHoldDowns({
+    const task = probeHoldDowns({
       pools: [{ name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool', ...pool }],
       shell: { state, dispatch },
       state: { store },
@@ -71,8 +73,9 @@ async function probed(prefix: string, pool: object = {}, before: object = {}): P
       options: {},
       events: new EventEmitter(),
     } as unknown as Parts);
+    task.start?.();
     await vi.advanceTimersByTimeAsync(2_000);
-    stop();
+    task.stop?.();
   }
   const { answered, failure } = dispatch.mock.lastCall?.[0] ?? {};
   return failure ?? answered;
@@ -139,7 +142,7 @@ it('probes behind the former owner although a checkpoint drops the record at onc
     tuning: { heartbeatMs: 1_000 },
     register: { value: { estate: { holdings: [holding] } } },
   };
-  const stop = probeHoldDowns({
+  const task = probeHoldDowns({
     pools: [{ name: 'p', prefix: '10.0.0.0/8', blockLength: 32, subnet: 'pool' }],
     shell: { state, dispatch },
     state: { store: { note: () => ({ ok: true }), putNotes: () => ({ ok: true }) } },
@@ -150,9 +153,10 @@ it('probes behind the former owner although a checkpoint drops the record at onc
     options: {},
     events,
   } as unknown as Parts);
+  task.start?.();
   events.emit('ownership', entries);
   entries.length = 0;
   await vi.advanceTimersByTimeAsync(1_000);
-  stop();
+  task.stop?.();
   expect(dispatch.mock.lastCall?.[0]).toMatchObject({ answered: ['10.8.0.9'] });
 });

@@ -2,6 +2,7 @@
  * Probes the addresses of a forgotten member before their hold-down ends: on the links of this host, and with `host-gw` through a
  * temporary route to the former owner. The reducer releases the blocks that were silent, and none if the probe failed.
  */
+
 import { networkInterfaces } from 'node:os';
 import {
   contains,
@@ -37,6 +38,8 @@ import {
 } from '../../host/routes/index.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
+import type { Task } from '../runtime/tasks.ts';
+import { every } from './schedule.ts';
 
 /** Addresses in one round, which then takes about a minute. A larger prefix has a round to itself. */
 const mostAddresses = 4_096;
@@ -66,10 +69,10 @@ interface Round {
   readonly signal: AbortSignal;
 }
 
-/** Starts to watch unless the option is off. Returns the function that stops it. */
-export function probeHoldDowns(parts: Parts): () => void {
+/** Does nothing if `holdDownProbe` is off. */
+export function probeHoldDowns(parts: Parts): Task {
   const { shell, env, options } = parts;
-  if (options.holdDownProbe === 'off') return () => undefined;
+  if (options.holdDownProbe === 'off') return {};
   const stop = new AbortController();
   const formerHosts = trackFormerHosts(parts);
   const logged = new Map<string, string>();
@@ -88,7 +91,7 @@ export function probeHoldDowns(parts: Parts): () => void {
       running = undefined;
     });
   };
-  const timer = setInterval(look, Math.min(1_000, shell.state.tuning.heartbeatMs)).unref();
+  const timer = every(Math.min(1_000, shell.state.tuning.heartbeatMs), look);
   // The timer may be too late: a checkpoint that waited for the `forget` drops these records within a second.
   const onRecords = (records: readonly SignedRecord[]): void => {
     const isHeir = records.some(
@@ -96,11 +99,16 @@ export function probeHoldDowns(parts: Parts): () => void {
     );
     if (isHeir && parts.routes !== undefined) formerHosts();
   };
-  parts.events.on('ownership', onRecords);
-  return () => {
-    parts.events.off('ownership', onRecords);
-    clearInterval(timer);
-    stop.abort();
+  return {
+    start() {
+      timer.start();
+      parts.events.on('ownership', onRecords);
+    },
+    stop() {
+      parts.events.off('ownership', onRecords);
+      timer.stop();
+      stop.abort();
+    },
   };
 }
 
@@ -118,7 +126,7 @@ function subjectsOf(parts: Parts, pool: Pool, due: readonly Holding[]): readonly
   const subjects: Subject[] = [];
   // A container keeps an address that is excluded later, and the exclusion can be removed again.
   const pools = [{ ...pool, exclude: [] }];
-  const book = bookPool(withoutHostsHere({ ...parts, pools }, [], [])[0] ?? pool);
+  const book = bookPool(withoutHostsHere(parts, pools)[0] ?? pool);
   const exclusions = (pool.exclude ?? []).map(prefixOf);
   let total = 0;
   for (const holding of due.filter((each) => each.pool === pool.name)) {

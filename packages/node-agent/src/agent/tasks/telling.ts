@@ -5,6 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentEvents } from '../../contract/agent.ts';
 import type { Status } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { givesAddresses, readinessOf } from '../status/readiness.ts';
 import { statusOf } from '../status/reports.ts';
 
@@ -13,17 +14,8 @@ const tellDelayMs = 50;
 /** Where that takes long it is done less often: at most this share of the time goes into it. */
 const tellingShare = 0.05;
 
-/** Keeps agent.json true: plugins read there why nothing is free. */
-export interface Telling {
-  /** Before anything else is done. */
-  readonly now: () => void;
-  /** A moment later, with all that comes until then. */
-  readonly soon: () => void;
-  readonly stop: () => void;
-}
-
-/** The same status goes to plugins, to programs as events, and to the journal. */
-export function createTelling(parts: Parts): Telling {
+/** Sends one status to programs as events, to the journal, and to agent.json, where plugins read why nothing is free. */
+export function createTelling(parts: Parts): Tasks['telling'] {
   let timer: NodeJS.Timeout | undefined;
   let isStopped = false;
   let delayMs = tellDelayMs;

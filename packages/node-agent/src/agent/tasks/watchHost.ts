@@ -1,16 +1,16 @@
-/** What the agent sees to on its host: old routes go, pools that meet other networks are told, and plugins know pools as they are. */
+/** Watches the networks of this host: removes old routes, warns of conflicts with pools, and keeps the pool files current. */
+
 import { existsSync } from 'node:fs';
-import { bitsOf } from '@hedgerow/core/address';
 import { isLargeCluster } from '@hedgerow/core/cluster';
 import type { MemberBody } from '@hedgerow/core/entries';
-import { type FencedPool, isInForce } from '@hedgerow/core/internal/fence';
+import { isInForce } from '@hedgerow/core/internal/fence';
 import { isLauncher } from '@hedgerow/core/internal/podNames';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
 import {
   createPresence,
   hostRoutes,
   isPodBridge,
-  maxHeldBack,
+  type Neighbourhood,
   neighbourhood,
   overlapWarnings,
   removeLeftRoutes,
@@ -18,10 +18,11 @@ import {
   toldIn,
 } from '../../host/routes/index.ts';
 import { databasePath } from '../../store/index.ts';
-import { heldInForce, noteBlind } from '../runtime/findings.ts';
+import { noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { poolsHere } from '../runtime/poolsHere.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { sharedWithHosts, vmWarnings } from '../status/warnings.ts';
+import { every } from './schedule.ts';
 
 /** Networks come and go while an agent runs, and so do agents of other clusters. */
 const lookEveryMs = 60_000;
@@ -29,39 +30,19 @@ const lookEveryMs = 60_000;
 /** After members changed, what they tell of their hosts is looked at once for all that changes within this time. */
 const soonMs = 100;
 
-/** Plugins of this host know pools as they are from now on. False where their files could not be written. */
-export function tellPools(parts: Parts): boolean {
-  const pools = poolsHere(parts, parts.shell.state.register.value.estate.holdings);
-  parts.areAllHostsTold =
-    parts.held.length === 0 &&
-    pools.every(({ exclude = [], fenced }) => exclude.length < maxHeldBack && fenced === undefined);
-  const isWritten = parts.runDirectory.setPools(pools);
-  parts.isFencePublished = isWritten || pools.every(({ fenced }) => fenced === undefined);
-  tellWithheld(parts, pools);
-  return isWritten;
-}
-
-/** The reducer must not count as free what plugins may not allocate. That follows the pool's own exclusions, and precedes the fence. */
-function tellWithheld(parts: Parts, published: readonly FencedPool[]): void {
-  for (const { name, exclude = [], fenced = 0 } of published) {
-    const own = parts.env.replica.pools.current.get(name)?.exclude?.length ?? 0;
-    const prefixes = exclude.slice(own, exclude.length - fenced);
-    const held = heldInForce(parts.env, parts.held)
-      .filter(({ pool }) => pool === name)
-      .map(({ address, text }) => `${text}/${bitsOf(address.family)}`);
-    const told = [...prefixes, ...held].join();
-    if (told === (parts.withheld.get(name) ?? '')) continue;
-    parts.withheld.set(name, told);
-    parts.shell.dispatch({ type: 'withheld', pool: name, prefixes, held });
-  }
+/** The state of the task. */
+interface Watch {
+  near: Neighbourhood;
+  warnings: readonly string[];
+  isRunning: boolean;
 }
 
 /**
  * Looks at once, when pools or networks change, and now and then. What members tell of their hosts is compared with the last look:
  * a look starts several programs, and in a large cluster somebody comes or goes all the time.
  */
-export function watchHost(parts: Parts): { readonly stop: () => void } {
-  if (parts.options.routes !== 'host-gw') void removeLeft(parts);
+export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
+  const watch: Watch = { near, warnings: [], isRunning: false };
   const presence = createPresence();
   let isLooking = false;
   let ofHost: readonly string[] = [];
@@ -69,37 +50,43 @@ export function watchHost(parts: Parts): { readonly stop: () => void } {
   let soon: NodeJS.Timeout | undefined;
   const tellMembers = (): void => {
     soon = undefined;
-    tellPools(parts);
+    parts.poolFiles.write();
     const ofVms = vmWarnings(parts.pools, claims);
-    warn(parts, [...lostState(parts), ...sharedWithHosts(parts), ...ofHost, ...ofVms]);
+    warn(parts, watch, [...lostState(parts), ...sharedWithHosts(parts), ...ofHost, ...ofVms]);
   };
   const lookNow = async (): Promise<void> => {
     presence.show(parts.pools);
     if (isLooking) return;
     isLooking = true;
-    ofHost = (await look(parts)) ?? ofHost;
+    ofHost = (await look(parts, watch)) ?? ofHost;
     claims = (await parts.runDirectory.claims()).filter(({ pod = '' }) => isLauncher(pod));
     isLooking = false;
-    parts.lan.refresh();
+    parts.tasks.lan.refresh();
     tellMembers();
   };
-  void lookNow();
-  parts.lookAtHost = lookNow;
-  parts.events.on('pools', lookNow);
   // Many join at once, and one that lies could announce itself all the time.
   const tellSoon = (members: readonly MemberBody[]): void => {
     if (mayKeepBack(parts, members)) soon ??= setTimeout(tellMembers, soonMs).unref();
   };
-  parts.events.on('members', tellSoon);
-  const timer = setInterval(lookNow, lookEveryMs);
-  timer.unref();
+  const timer = every(lookEveryMs, lookNow);
   return {
-    stop: () => {
+    near: () => watch.near,
+    warnings: () => watch.warnings,
+    look: () => watch.isRunning && lookNow(),
+    start() {
+      if (parts.options.routes !== 'host-gw') void removeLeft(parts);
+      void lookNow();
+      watch.isRunning = true;
+      parts.events.on('pools', lookNow);
+      parts.events.on('members', tellSoon);
+      timer.start();
+    },
+    stop() {
       parts.events.off('pools', lookNow);
       parts.events.off('members', tellSoon);
       clearTimeout(soon);
-      parts.lookAtHost = () => undefined;
-      clearInterval(timer);
+      watch.isRunning = false;
+      timer.stop();
       presence.stop();
     },
   };
@@ -133,11 +120,11 @@ async function removeLeft({ pools, log }: Parts): Promise<void> {
 }
 
 /** What is wrong between the pools and the networks of this host; undefined where it cannot be looked at. */
-async function look(parts: Parts): Promise<readonly string[] | undefined> {
+async function look(parts: Parts, watch: Watch): Promise<readonly string[] | undefined> {
   try {
     const near = await neighbourhood();
     const routes = await hostRoutes();
-    parts.near = near;
+    watch.near = near;
     noteBlind(parts, 'networks', undefined);
     const { pools } = parts;
     const networks = near.networks.filter(
@@ -157,8 +144,8 @@ async function look(parts: Parts): Promise<readonly string[] | undefined> {
 }
 
 /** `status` has them from now on; the log has each once. */
-function warn(parts: Parts, found: readonly string[]): void {
-  const before = new Set(parts.hostWarnings);
+function warn(parts: Parts, watch: Watch, found: readonly string[]): void {
+  const before = new Set(watch.warnings);
   for (const warning of found) if (!before.has(warning)) parts.log.warn({}, warning);
-  parts.hostWarnings = found;
+  watch.warnings = found;
 }

@@ -4,6 +4,7 @@
  * The agent looks at its start, at each leak scan, and before a block opens, returns to the reserve or is granted. When `look` resolves,
  * plugins and the reducer have the result. An incomplete look holds what it saw, releases nothing, and is reported.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Address, contains, formatPrefix, prefixOf } from '@hedgerow/core/address';
 import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
@@ -17,8 +18,8 @@ import { placeOf } from '../runtime/assemble.ts';
 import { type Held, heldInForce, noteBlind, storeHeld } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
-import { inSequence } from './schedule.ts';
-import { tellPools } from './watchHost.ts';
+import type { Tasks } from '../runtime/tasks.ts';
+import { every, inSequence } from './schedule.ts';
 
 /** Between two looks while addresses are held. Milliseconds. */
 const lookEveryMs = 3_000;
@@ -29,9 +30,15 @@ const [pauseFactor, mostReuseMs] = [4, 1_000];
 /** Any process with a network namespace of its own can give itself addresses, so their number needs a bound. */
 const maxHeld = 1_024;
 
-/** Sets `parts.kernel`. Resolves after the first look. */
-export function watchKernel(parts: Parts): Promise<void> {
-  let isStopped = false;
+/** The state of the task. */
+interface Watch {
+  held: readonly Held[];
+  isRunning: boolean;
+}
+
+/** `held`: the addresses that the last start held. */
+export function watchKernel(parts: Parts, held: readonly Held[]): Tasks['kernel'] {
+  const watch: Watch = { held, isRunning: false };
   /** Released by an operator, and ignored for as long as they stay live. */
   let ignored: readonly string[] = [];
   const reuse = reusing(addressesSeen);
@@ -42,27 +49,29 @@ export function watchKernel(parts: Parts): Promise<void> {
   };
   const look = inSequence(async (isFresh) => {
     try {
-      if (!isStopped) await check(parts, read, isFresh, () => isStopped);
+      if (watch.isRunning) await check(parts, watch, read, isFresh);
     } catch (error) {
       noteBlind(parts, 'containers', String(error));
     }
   });
-  const timer = setInterval(() => parts.held.length > 0 && look(true), lookEveryMs).unref();
-  parts.kernel = {
+  const timer = every(lookEveryMs, () => watch.held.length > 0 && look(true));
+  return {
+    held: () => watch.held,
     look: (mayReuse = false) => look(!mayReuse),
     release(text) {
       ignored = [...ignored, text];
-      publish(
-        parts,
-        parts.held.filter((each) => each.text !== text),
-      );
+      const kept = watch.held.filter((each) => each.text !== text);
+      publish(parts, watch, kept);
+    },
+    start() {
+      watch.isRunning = true;
+      timer.start();
     },
     stop() {
-      isStopped = true;
-      clearInterval(timer);
+      watch.isRunning = false;
+      timer.stop();
     },
   };
-  return look(true);
 }
 
 type Read = (isFresh: boolean) => Promise<AddressesSeen>;
@@ -83,48 +92,45 @@ function reusing(read: () => Promise<AddressesSeen>): Read {
   };
 }
 
-async function check(
-  parts: Parts,
-  read: Read,
-  isFresh: boolean,
-  isStopped: () => boolean,
-): Promise<void> {
+async function check(parts: Parts, watch: Watch, read: Read, isFresh: boolean): Promise<void> {
   let seen = await read(isFresh);
-  const first = await unclaimed(parts, seen);
+  const first = await unclaimed(parts, watch, seen);
   let held: readonly Held[] | undefined;
-  if (first.size !== parts.held.length || parts.held.some(({ text }) => !first.has(text))) {
+  if (first.size !== watch.held.length || watch.held.some(({ text }) => !first.has(text))) {
     // An address is held, or released, only if two readings agree.
     await sleep(settleMs);
     seen = await read(true);
-    const second = await unclaimed(parts, seen);
-    const kept = parts.held.filter(({ text }) => first.has(text) || second.has(text));
+    const second = await unclaimed(parts, watch, seen);
+    const kept = watch.held.filter(({ text }) => first.has(text) || second.has(text));
     const known = new Set(kept.map(({ text }) => text));
     held = [
       ...kept,
       ...[...second.values()].filter(({ text }) => first.has(text) && !known.has(text)),
     ];
   }
-  if (isStopped()) return;
-  held ??= parts.held;
+  if (!watch.isRunning) return;
+  held ??= watch.held;
   noteBlind(parts, 'containers', seen.unseen);
   noteBlind(
     parts,
     'too-many',
     held.length > maxHeld ? `${held.length}, of which it holds ${maxHeld}` : undefined,
   );
-  const hasGrown = publish(parts, held.slice(0, maxHeld));
-  while (parts.held.length > 0 && !isStopped() && !tellPools(parts)) await sleep(lookEveryMs);
+  const hasGrown = publish(parts, watch, held.slice(0, maxHeld));
+  while (watch.held.length > 0 && watch.isRunning && !parts.poolFiles.write())
+    await sleep(lookEveryMs);
   if (hasGrown) await sleep(settleMs);
 }
 
 /** Tells plugins and the reducer first, also of new addresses of the host itself. True if an address is newly held. */
-function publish(parts: Parts, held: readonly Held[]): boolean {
-  const { held: before, log } = parts;
+function publish(parts: Parts, watch: Watch, held: readonly Held[]): boolean {
+  const { log } = parts;
+  const before = watch.held;
   const [had, has] = [before, held].map((list) => new Set(list.map(({ text }) => text)));
   const added = held.filter(({ text }) => !had?.has(text));
   const released = before.filter(({ text }) => !has?.has(text));
-  parts.held = held;
-  tellPools(parts);
+  watch.held = held;
+  parts.poolFiles.write();
   if (added.length + released.length > 0) storeHeld(parts.state, log, parts.bootId, held);
   for (const { pool, text, where } of heldInForce(parts.env, added))
     log.warn(
@@ -142,18 +148,19 @@ function publish(parts: Parts, held: readonly Held[]): boolean {
  */
 async function unclaimed(
   parts: Parts,
+  watch: Watch,
   { addresses, unseen }: AddressesSeen,
 ): Promise<ReadonlyMap<string, Held>> {
   const found = new Map<string, Held>();
   const { pools } = parts;
   let withoutHosts: readonly Pool[] | undefined;
   const live = addresses.map((each) => ({ ...each, where: whereSeen(each) }));
-  await eachInTurns([...(unseen === undefined ? [] : parts.held), ...live], (each) => {
+  await eachInTurns([...(unseen === undefined ? [] : watch.held), ...live], (each) => {
     const { address, text, where } = each;
     const at = pools.findIndex(({ prefix }) => contains(prefixOf(prefix), address));
     const pool = pools[at];
     if (pool === undefined || !needsHold(parts, pool, address)) return;
-    withoutHosts ??= withoutHostsHere({ ...parts, pools }, [], []);
+    withoutHosts ??= withoutHostsHere(parts, pools);
     // Gateways, hosts and exclusions are never allocated. An operator may widen the ranges at any time.
     const book = bookPool(withoutHosts[at] ?? pool);
     if (

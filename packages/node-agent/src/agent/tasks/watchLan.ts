@@ -1,10 +1,10 @@
 /** Runs the survey of foreign machines: before a block opens, and every second. It does nothing while no pool lies on a shared network. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { blockOf, bookPool } from '@hedgerow/core/book';
 import { blockState } from '@hedgerow/core/claims';
-import type { Effect } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressHolder } from '../../contract/addresses.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
@@ -22,57 +22,54 @@ import {
 import { isGiven } from '../../host/routes/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
 import { placeOf as runPlaceOf } from '../runtime/assemble.ts';
-import { isMigrating, noteBlind, storeForeign } from '../runtime/findings.ts';
+import {
+  type Foreign,
+  type HostFindings,
+  isMigrating,
+  noteBlind,
+  storeForeign,
+} from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
+import type { Tasks } from '../runtime/tasks.ts';
 import { foreignWarnings } from '../status/warnings.ts';
-import { inSequence } from './schedule.ts';
-import { tellPools } from './watchHost.ts';
+import { every, inSequence } from './schedule.ts';
 
 const lookEveryMs = 1_000;
 /** The reducer stops counting on a block that is not open after 2 s. Milliseconds. */
 const maxDelayMs = 1_000;
 
-type BlockEffect = Extract<Effect, { pool: string }>;
-
-/** The running survey. */
-export interface LanWatch {
-  /** Runs an effect on a block. A block opens after a look at this host's containers, and at its network if that is shared. */
-  readonly block: (effect: BlockEffect, run: () => void) => void;
-  readonly stop: () => void;
-}
-
 /** Starts before the reducer does, so that the first block waits for the first look. */
-export function watchLan(parts: Parts): LanWatch {
-  let links = linksOf(parts.pools, parts.near);
-  let timer: NodeJS.Timeout | undefined;
+export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
+  let { foreign } = initial;
+  let links = linksOf(parts.pools, initial.near);
   let isStopped = false;
-  const survey = surveyOf(
-    parts,
-    () => links,
-    (findings) => isStopped || publish(parts, findings),
-  );
+  const onFindings = ({ machines, proxies }: Findings): void => {
+    if (isStopped) return;
+    const before = foreign;
+    const reports = machines.map((machine) => reportOf(parts, machine));
+    foreign = { machines, reports, warnings: foreignWarnings(reports, proxies) };
+    publish(parts, before, foreign, proxies);
+  };
+  const survey = surveyOf(parts, foreign.machines, () => links, onFindings);
   const look = inSequence(async (isFull) => {
     if (!isStopped)
       noteBlind(parts, 'neighbours', await survey.look(isFull).then(() => undefined, String));
   });
   const gate = createBlockGate();
+  const timer = every(lookEveryMs, () => look(false));
+  const isNeeded = (): boolean =>
+    !isStopped && links.length + foreign.machines.length + foreign.warnings.length > 0;
   const refresh = (): void => {
-    links = linksOf(parts.pools, parts.near);
-    const { machines, warnings } = parts.foreign;
-    const isNeeded = !isStopped && links.length + machines.length + warnings.length > 0;
-    if (isNeeded) timer ??= setInterval(() => look(false), lookEveryMs).unref();
-    else {
-      clearInterval(timer);
-      timer = undefined;
-      parts.blind.delete('neighbours');
-    }
+    links = linksOf(parts.pools, parts.tasks.host.near());
+    if (isNeeded()) return timer.start();
+    timer.stop();
+    parts.blind.delete('neighbours');
   };
-  parts.lan = { refresh, forget: (text) => survey.forget(text) };
-  parts.events.on('pools', refresh);
-  refresh();
-  if (timer !== undefined) void look(true);
   return {
+    foreign: () => foreign,
+    refresh,
+    forget: (text) => survey.forget(text),
     block(effect, run) {
       const { type, pool, prefix } = effect;
       const isOpen = (): boolean =>
@@ -81,8 +78,16 @@ export function watchLan(parts: Parts): LanWatch {
         return gate.close(`${pool} ${prefix}`, run, isOpen);
       const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
       if (waits && parts.options.probeAddresses === 'on') survey.probe(pool, prefixOf(prefix));
-      const looks = Promise.all([parts.kernel.look(true), waits && inTime(parts, look(true))]);
+      const looks = Promise.all([
+        parts.tasks.kernel.look(true),
+        waits && inTime(parts, look(true)),
+      ]);
       gate.open(`${pool} ${prefix}`, run, looks);
+    },
+    start() {
+      parts.events.on('pools', refresh);
+      refresh();
+      if (isNeeded()) void look(true);
     },
     stop() {
       isStopped = true;
@@ -102,6 +107,7 @@ async function inTime(parts: Parts, look: Promise<void>): Promise<void> {
 
 function surveyOf(
   parts: Parts,
+  remembered: readonly Machine[],
   links: () => readonly Link[],
   onFindings: (findings: Findings) => void,
 ): Survey {
@@ -121,7 +127,7 @@ function surveyOf(
       sleep,
       onFindings,
     },
-    parts.foreign.machines,
+    remembered,
     isUnused && links().length > 0,
   );
 }
@@ -135,7 +141,7 @@ function standings(parts: Parts): (pool: string, address: Address) => Standing {
   let pools: readonly Pool[] | undefined;
   return (name, address) => {
     if (!owned.some((prefix) => contains(prefix, address))) return 'other';
-    pools ??= withoutHostsHere(parts, [], []);
+    pools ??= withoutHostsHere(parts, parts.pools);
     const pool = pools.find((each) => each.name === name);
     if (pool === undefined || !isGiven(pool, address) || isMigrating(parts.env, name, address))
       return 'other';
@@ -153,13 +159,11 @@ function holderOf(parts: Parts, name: string, address: Address): AddressHolder |
 }
 
 /** Tells plugins first, then the database and the log. */
-function publish(parts: Parts, { machines, proxies }: Findings): void {
-  const { foreign: before, log } = parts;
-  const reports = machines.map((machine) => reportOf(parts, machine));
-  const warnings = foreignWarnings(reports, proxies);
-  parts.foreign = { machines, reports, warnings };
+function publish(parts: Parts, before: Foreign, now: Foreign, proxies: Findings['proxies']): void {
+  const { log } = parts;
+  const { machines, reports } = now;
   if (!isDeepStrictEqual(machines, before.machines)) {
-    tellPools(parts);
+    parts.poolFiles.write();
     storeForeign(parts.state, log, machines);
   }
   const known = new Set(before.reports.map(({ address }) => address));

@@ -1,3 +1,17 @@
+/** Watches the containers of this host during and after a migration. */
+
+import { formatAddress, type Prefix } from '@hedgerow/core/address';
+import { stageOf } from '@hedgerow/core/internal/fence';
+import { addressesHere, addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
+import { holdLastStrays, holdStrays, oldRangeOf, tickMs } from '../operations/strays.ts';
+import { placeOf, restMsOf } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Task, Tasks } from '../runtime/tasks.ts';
+import { every, unlessRunning } from './schedule.ts';
+
+/** Between two looks at the interfaces. Milliseconds. */
+const lookEveryMs = 5_000;
+
 /**
  * Releases this node's held addresses once their containers have ended.
  *
@@ -5,23 +19,13 @@
  * looks at least. Where some namespace cannot be seen, nothing is released. An address that an import found on no interface stays
  * until its sandbox has ended. All stay while the import is unfinished, because the old allocator may still list them.
  */
-import { formatAddress, type Prefix } from '@hedgerow/core/address';
-import { stageOf } from '@hedgerow/core/internal/fence';
-import { addressesHere, addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
-import { placeOf, restMsOf } from '../runtime/assemble.ts';
-import type { Parts } from '../runtime/parts.ts';
-
-/** Between two looks, while this node holds addresses. Milliseconds. */
-const lookEveryMs = 5_000;
-
-/** Returns what stops it. */
-export function watchHeld(parts: Parts): () => void {
+export function watchHeld(parts: Parts): Tasks['migrationHolds'] {
   let absentSinceMs = new Map<string, number>();
-  let isLooking = false;
+  let problem: string | undefined;
   async function check(): Promise<void> {
     const holding = parts.pools.filter(({ name }) => heldIn(parts, name).length > 0);
     const seen = holding.length === 0 ? undefined : await addressesHere();
-    parts.heldProblem = seen?.ok === false ? seen.error.message : undefined;
+    problem = seen?.ok === false ? seen.error.message : undefined;
     const [before, nowMs] = [absentSinceMs, parts.env.nowMs];
     absentSinceMs = new Map();
     if (seen?.ok !== true) return;
@@ -42,14 +46,8 @@ export function watchHeld(parts: Parts): () => void {
     }
   }
   // The operator has said that a container which cannot be seen from here may still run.
-  if (parts.options.leakCollection === 'off') return () => undefined;
-  const timer = setInterval(async () => {
-    if (isLooking) return;
-    isLooking = true;
-    await check();
-    isLooking = false;
-  }, lookEveryMs).unref();
-  return () => clearInterval(timer);
+  if (parts.options.leakCollection === 'off') return { problem: () => undefined };
+  return { ...every(lookEveryMs, unlessRunning(check)), problem: () => problem };
 }
 
 function isImporting({ shell: { state } }: Parts, pool: string): boolean {
@@ -59,4 +57,26 @@ function isImporting({ shell: { state } }: Parts, pool: string): boolean {
 
 function heldIn({ shell: { state } }: Parts, pool: string): readonly Prefix[] {
   return state.fences?.get(pool)?.held.get(state.member) ?? [];
+}
+
+/** Looks for stray addresses while this node has imported and the migration is open, and once more when it ends. */
+export function watchStrays(parts: Parts): Task {
+  const watched = new Map<string, readonly Prefix[]>();
+  let lookedMs = performance.now();
+  async function check(): Promise<void> {
+    const isDue = performance.now() - lookedMs >= lookEveryMs;
+    if (isDue) lookedMs = performance.now();
+    for (const [pool, fence] of [...(parts.shell.state.fences ?? [])]) {
+      const range = oldRangeOf(parts, pool);
+      if (range.length > 0) watched.set(pool, range);
+      if (fence.state !== 'ended') {
+        if (isDue) await holdStrays(parts, pool);
+        continue;
+      }
+      const last = watched.get(pool) ?? [];
+      watched.delete(pool);
+      await holdLastStrays(parts, pool, last);
+    }
+  }
+  return every(tickMs, unlessRunning(check));
 }

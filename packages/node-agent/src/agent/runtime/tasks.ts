@@ -1,0 +1,72 @@
+/** The shape of background work, and what each task offers to the rest of the agent. Only a task changes its own state. */
+import type { Effect } from '@hedgerow/core/cluster';
+import type { PeerStatus } from '../../contract/status.ts';
+import type { Neighbourhood } from '../../host/routes/index.ts';
+import type { Foreign, Held } from './findings.ts';
+
+/** Creating a task starts no timer and writes nothing. `createAgent` starts and stops all tasks in a fixed order. */
+export interface Task {
+  start?(): void;
+  stop?(): void;
+}
+
+/** The tasks that other code reads or calls. */
+export interface Tasks {
+  readonly kernel: Task & {
+    held(): readonly Held[];
+    /** Looks for live addresses without a claim. `mayReuse`: a very recent reading is enough. */
+    look(mayReuse?: boolean): Promise<void>;
+    /** Releases a held address on an operator's confirmation. */
+    release(address: string): void;
+  };
+  /** `soon` batches the changes of the next moment. */
+  readonly telling: Task & { now(): void; soon(): void };
+  /** Call `changed` when the map or a name has changed, and `look` after each step of the reducer. */
+  readonly hints: Task & { changed(): void; look(): void };
+  /** The handlers for requests that bypass the reducer. Undefined before the task starts. */
+  readonly requests: Task & { handlers(): RequestHandlers | undefined };
+  readonly lan: Task & {
+    foreign(): Foreign;
+    /** Runs an effect on a block. A block opens after a look at this host's containers, and at its network if that is shared. */
+    block(effect: Extract<Effect, { pool: string }>, run: () => void): void;
+    /** Call when the networks of this host may have changed. */
+    refresh(): void;
+    forget(address: string): void;
+  };
+  readonly names: Task & {
+    /** Tells the reducer what changed in the run directory, then tells plugins what is kept. Do not call it within a step. */
+    look(): void;
+    /** Call when the reducer's table has changed. */
+    changed(): void;
+  };
+  readonly effects: Task & { registerWrites(): number };
+  readonly host: Task & {
+    near(): Neighbourhood;
+    /** Conflicts between the pools and networks or hosts. */
+    warnings(): readonly string[];
+    /** Looks at the networks now, if the task is running. */
+    look(): void;
+  };
+  /** `problem`: why this node cannot see whether the addresses that a migration holds are still in use. */
+  readonly migrationHolds: Task & { problem(): string | undefined };
+  readonly unreachable: Task & {
+    /** Why `forgetAfterMs` has no effect at present. */
+    warning?(): string | undefined;
+    /** The countdown of `forgetAfterMs` for a member, if one runs. */
+    forgetInMs?(peer: PeerStatus): number | undefined;
+  };
+  readonly isolation: Task & {
+    /** With `forgetAfterMs`: how long this node may allocate if it gets no further quorum. Undefined if there is no limit. */
+    readonly allocationLeftMs?: (() => number | undefined) | undefined;
+  };
+}
+
+/** Requests and answers are encoded for the wire. */
+export interface RequestHandlers {
+  about(): Uint8Array;
+  alarms(): Uint8Array;
+  /** Looks at this host's containers again. */
+  look(): Promise<Uint8Array>;
+  /** Takes a revocation or an order to leave. */
+  obey(order: Uint8Array): void;
+}

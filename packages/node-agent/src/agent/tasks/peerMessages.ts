@@ -1,0 +1,36 @@
+/** The exchanges with other members that bypass the reducer. */
+import { obeyLeave } from '../operations/departures.ts';
+import { hearRevocation } from '../operations/members.ts';
+import { answerLook } from '../operations/migratingMembers.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
+import { aboutOf } from '../status/about.ts';
+import { alarmsToTell } from '../status/nodes.ts';
+import { every } from './schedule.ts';
+
+/** Answers from its start until the transport stops. */
+export function answerRequests(parts: Parts): Tasks['requests'] {
+  let handlers: RequestHandlers | undefined;
+  return {
+    handlers: () => handlers,
+    start() {
+      handlers = {
+        about: () => aboutOf(parts),
+        alarms: () => alarmsToTell(parts),
+        look: () => answerLook(parts),
+        obey: (order) => void (hearRevocation(parts, order) || obeyLeave(parts, order)),
+      };
+    },
+  };
+}
+
+/**
+ * While a rotation is open, tells the connected members this node's keys at each heartbeat. That repeats both the new key and its
+ * confirmation, which a short partition can lose without ending a connection.
+ */
+export function repeatKeys({ preSharedKeys, transport, shell }: Parts): Task {
+  return every(shell.state.tuning.heartbeatMs, () => {
+    const { told, keys } = preSharedKeys;
+    if (told !== undefined && keys.length > 1) transport.tellKeys(told);
+  });
+}
