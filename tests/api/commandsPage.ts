@@ -6,8 +6,7 @@ import {
   variableOf,
 } from '../../packages/node-agent/src/cli/config/index.ts';
 import { exitCodes } from '../../packages/node-agent/src/cli/exitCodes.ts';
-import { createProgram } from '../../packages/node-agent/src/cli/program.ts';
-import { nameOf } from '../../packages/node-agent/src/cli/wrongUsage.ts';
+import { createProgram, nameOf } from '../../packages/node-agent/src/cli/program.ts';
 
 /** As the parser has them. */
 export type Command = ReturnType<typeof createProgram>;

@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { runbookPath } from '../../packages/node-agent/src/cli/runbookPaths.ts';
+import { runbookPath } from '../../packages/node-agent/src/cli/surroundings.ts';
 import { layDocs } from '../../scripts/package/contents/docs.ts';
 import { layNpmPayload } from '../../scripts/package/contents/npmPayload.ts';
 import { documents } from '../../scripts/package/contents/payload.ts';

@@ -12,7 +12,7 @@ import { testAgent } from '../../../packages/node-agent/src/api/testAgent.ts';
 import { allOptions, variableOf } from '../../../packages/node-agent/src/cli/config/index.ts';
 import { fileSchema } from '../../../packages/node-agent/src/cli/config/schema.ts';
 import { exitCodeOf, exitCodes } from '../../../packages/node-agent/src/cli/exitCodes.ts';
-import { nameOf } from '../../../packages/node-agent/src/cli/wrongUsage.ts';
+import { nameOf } from '../../../packages/node-agent/src/cli/program.ts';
 import { type Command, program } from '../../api/commandsPage.ts';
 import { root } from '../../api/entries.ts';
 import { type JsonSchema, type NamedItem, type Shape, shapeOfSchema, unionOf } from './shapes.ts';

@@ -1,16 +1,18 @@
 /**
  * What commands sign for an authority. Its key is read here and nowhere else: the agent, which talks to others, never has it.
  */
-import { existsSync, lstatSync, realpathSync } from 'node:fs';
-import { type Result, refuse } from '@hedgerow/core';
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Signer } from '@hedgerow/core/crypto';
-import type { SignedEntry } from '@hedgerow/core/entries';
+import type { AdmissionBody, Order, SignedAdmission, SignedEntry } from '@hedgerow/core/entries';
 import type { Command } from 'commander';
-import { callAgent } from '../api/index.ts';
+import { callAgent, type Encoded } from '../api/index.ts';
+import type { AgentKey } from '../identity/keys/index.ts';
+import { fileErrorText } from '../support/fileErrorText.ts';
+import { decodeInput, readInputBytes } from '../support/inputFile.ts';
 import type { CommandContext } from './commands/types.ts';
 import type { Config } from './config/index.ts';
-import { passphraseOf, passphraseOption } from './passphrase.ts';
-import { keySource, streamedKey } from './streamedKey.ts';
+import type { Io } from './io.ts';
 
 /** Adds the flags that name the key of an authority, and what opens it. */
 export function withAuthorityKey(
@@ -98,4 +100,167 @@ export async function publish(
     portion = [];
   }
   return { ok: true, value: undefined };
+}
+
+// Passphrases of keys: out of a file, or typed without being shown. Never a word of a command, which others can read.
+
+type Asking = Pick<CommandContext, 'command' | 'io'>;
+
+/** Adds the flag that names a file with the passphrase. */
+export function passphraseOption(command: Command): void {
+  command.option(
+    '--passphrase-file <file>',
+    'read the passphrase of an encrypted authority key from the first line of this file',
+  );
+}
+
+/** What opens this key of an authority; undefined for one that needs none, or where nobody says. `open` reads a key that is in no file. Codes: `passphrase-file`. */
+export async function passphraseOf(
+  { command, io }: Asking,
+  path: string,
+  open?: (passphrase?: string) => Result<unknown>,
+): Promise<Result<string | undefined>> {
+  const { loadAuthorityKey } = await import('../identity/keys/index.ts');
+  const load = open ?? ((passphrase?: string) => loadAuthorityKey(path, passphrase));
+  const key = load();
+  if (key.ok || key.error.code !== 'key-sealed') return ok(undefined);
+  const { passphraseFile } = command.opts<{ passphraseFile?: string }>();
+  if (passphraseFile !== undefined) return passphraseIn(passphraseFile, (each) => load(each).ok);
+  return ok(await io.askSecret?.(`Passphrase of ${path}: `));
+}
+
+/** A passphrase for a key that gets one. Codes: `passphrase-file`, `passphrase`, and `usage` where nobody can be asked. */
+export async function newPassphrase({ command, io }: Asking): Promise<Result<string>> {
+  const { newPassphraseFile } = command.opts<{ newPassphraseFile?: string }>();
+  if (newPassphraseFile !== undefined) return passphraseIn(newPassphraseFile);
+  if (io.askSecret === undefined) {
+    return refuse(
+      'usage',
+      'Cannot ask for a passphrase: standard input is not a terminal. Pass --new-passphrase-file. Nothing was changed.',
+    );
+  }
+  const typed = await io.askSecret('New passphrase: ');
+  if (typed === '')
+    return refuse('passphrase', 'The passphrase cannot be empty. Nothing was changed.');
+  if (typed === (await io.askSecret('Repeat the passphrase: '))) return ok(typed);
+  return refuse('passphrase', 'The passphrases do not match. Nothing was changed.');
+}
+
+/** Earlier versions took a byte order mark as part of the passphrase. `opens` recognizes a key that was sealed that way. */
+function passphraseIn(file: string, opens?: (passphrase: string) => boolean): Result<string> {
+  try {
+    const bytes = readInputBytes(file, 'passphrase file');
+    const [passphrase = ''] = decodeInput(bytes).split(/\r?\n/, 1);
+    const [undecoded = ''] = bytes.toString().split(/\r?\n/, 1);
+    if (undecoded !== passphrase && opens?.(undecoded)) return ok(undecoded);
+    if (passphrase !== '') return ok(passphrase);
+    return refuse('passphrase-file', `The first line of ${file} is empty. Nothing was changed.`);
+  } catch (error) {
+    return refuse(
+      'passphrase-file',
+      `Cannot read the passphrase in ${file}: ${fileErrorText(error)}. Nothing was changed.`,
+    );
+  }
+}
+
+// An authority key from standard input or a pipe, so that it need not be stored on a member.
+
+/** A stream can be read only once, and a command may sign several times. */
+const keys = new WeakMap<Command, Promise<Result<AgentKey>>>();
+
+const isStandardInput = (path: string): boolean => path === '-' || path === '/dev/stdin';
+
+/** The key that `--authority-key` names, if that is `-` or a pipe; otherwise undefined. Codes: `key-file`, and those of a key and a passphrase. */
+export function streamedKey(context: CommandContext): Promise<Result<AgentKey>> | undefined {
+  const { command } = context;
+  const { authorityKey: path } = command.opts<{ authorityKey?: string }>();
+  if (path === undefined || !(isStandardInput(path) || isPipe(path))) return undefined;
+  const key = keys.get(command) ?? readKey(context, path);
+  keys.set(command, key);
+  return key;
+}
+
+/** What a message calls the place that `--authority-key` names. */
+function keySource(path: string): string {
+  return isStandardInput(path) ? 'standard input' : path;
+}
+
+function isPipe(path: string): boolean {
+  try {
+    return statSync(path).isFIFO();
+  } catch {
+    return false;
+  }
+}
+
+async function readKey(context: CommandContext, path: string): Promise<Result<AgentKey>> {
+  const source = keySource(path);
+  const bytes = await bytesOf(context.io, path);
+  if (!bytes.ok) {
+    const why = bytes.error.message;
+    return refuse('key-file', `Cannot read the key in ${source}: ${why}. Nothing was changed.`);
+  }
+  const { parseAuthorityKey } = await import('../identity/keys/index.ts');
+  const open = (passphrase?: string) => parseAuthorityKey(bytes.value, source, passphrase);
+  const passphrase = await passphraseOf(context, source, open);
+  return passphrase.ok ? open(passphrase.value) : passphrase;
+}
+
+async function bytesOf({ pipedKey, askSecret }: Io, path: string): Promise<Result<Buffer>> {
+  try {
+    const bytes = isStandardInput(path)
+      ? ((await pipedKey?.()) ??
+        Buffer.from((await askSecret?.('Authority key (base64 -w0): ')) ?? ''))
+      : readInputBytes(path, 'authority key');
+    return bytes.length > 0 ? ok(bytes) : refuse('key-file', 'it is empty');
+  } catch (error) {
+    return refuse('key-file', fileErrorText(error));
+  }
+}
+
+/** Signs the admission of a member, or its new role. It overrides this authority's earlier admissions of that member. */
+export async function admission(
+  signer: Signer,
+  body: Pick<AdmissionBody, 'network' | 'member' | 'role'>,
+): Promise<SignedAdmission> {
+  const { signAdmission } = await import('@hedgerow/core/entries');
+  const { randomBytes } = await import('node:crypto');
+  const sequence = Math.floor(Date.now() / 1000);
+  return signAdmission(signer, { ...body, sequence, salt: randomBytes(16).toString('hex') });
+}
+
+// Orders about other members: an operator's node needs none, elsewhere an authority signs them.
+
+/** An order as the API takes it, or nothing. */
+type Said = Result<{ readonly order?: Encoded<Order> }>;
+
+/** The order of the authority whose key the flag names; nothing where it names none. */
+export async function orderOf(
+  context: CommandContext,
+  member: string,
+  what: 'forget' | 'leave',
+): Promise<Said> {
+  const { config, command } = context;
+  if (command.opts<{ authorityKey?: string }>().authorityKey === undefined) return ok({});
+  const signer = await authorityOf(context);
+  return signer.ok ? orderBy(signer.value, config.run, member, what) : signer;
+}
+
+/** The order of this authority, for the cluster of the agent that runs here. */
+export async function orderBy(
+  signer: Signer,
+  runDir: string,
+  member: string,
+  what: 'forget' | 'leave',
+): Promise<Said> {
+  const status = await callAgent(runDir, 'GET /v1/status');
+  if (!status.ok) return status;
+  const { signLeaveOrder, signOrder } = await import('@hedgerow/core/entries');
+  const sign = what === 'leave' ? signLeaveOrder : signOrder;
+  return ok({ order: inText(sign(status.value.network, signer, member)) });
+}
+
+/** As the API takes it. */
+export function inText<T extends Order>(order: T): Encoded<T> {
+  return { ...order, signature: Buffer.from(order.signature).toString('base64') };
 }

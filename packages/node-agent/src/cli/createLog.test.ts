@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { lineText } from './createLog.ts';
-import { sayOn } from './sayOn.ts';
+import { sayOn } from './io.ts';
 
 const line = (fields: object): string =>
   lineText(JSON.stringify({ level: 40, time: 1_767_225_600_000, ...fields }));

@@ -7,8 +7,8 @@ import pino from 'pino';
 import type { Log } from '../agent/index.ts';
 import { printableText } from '../support/text.ts';
 import type { LogLevel } from './config/index.ts';
-import { sayOn } from './sayOn.ts';
-import { entryText } from './text/entryText.ts';
+import { sayOn } from './io.ts';
+import { entryText } from './text/terminal.ts';
 
 const stderr = 2;
 

@@ -5,9 +5,8 @@
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { defaultEngine, defaultLookMs, runDriver } from '../integrations/docker/index.ts';
 import { defaultStateDir } from './config/places.ts';
-import { processIo } from './io.ts';
+import { processIo, sayOn } from './io.ts';
 import { isPlainStart } from './plainStart.ts';
-import { sayOn } from './sayOn.ts';
 
 const stderr = 2;
 

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { tokenFrom } from './givenToken.ts';
 import type { Io } from './io.ts';
+import { tokenFrom } from './joining.ts';
 
 let home: string;
 let warnings: string[];

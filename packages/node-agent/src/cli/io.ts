@@ -1,4 +1,6 @@
 /** What a command may touch of the process, so that tests run commands without one. */
+
+import { writeSync } from 'node:fs';
 import { createInterface, type ReadLineOptions } from 'node:readline/promises';
 import { Writable } from 'node:stream';
 import { readInputStream, readStreamBytes } from '../support/inputFile.ts';
@@ -84,4 +86,13 @@ export function processIo(): Io {
         }
       }),
   };
+}
+
+/** A line for whoever reads there. The disk may be full or the terminal closed: nobody loses addresses by that. */
+export function sayOn(descriptor: number, line: string): void {
+  try {
+    writeSync(descriptor, `${line}\n`);
+  } catch {
+    // There is nobody to tell.
+  }
 }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { agreedNetwork } from './networkVersions.ts';
+import { agreedNetwork } from './cniPlugins.ts';
 
 const old = ['0.3.1', '0.4.0'];
 const middle = [...old, '1.0.0'];

@@ -1,11 +1,13 @@
 /** The command line as the parser has it, made out of the table of commands. */
-import { Command } from 'commander';
+
+import type { Refusal } from '@hedgerow/core';
+import { Command, type CommanderError } from 'commander';
 import { version } from '../support/version.ts';
 import { commands, sections } from './commands/all.ts';
 import type { CommandSpec } from './commands/types.ts';
+import { suggest } from './config/index.ts';
 import type { Io } from './io.ts';
 import { addCommonOptions, addOptions } from './options.ts';
-import { explain, nameOf, unknownCommand, unknownOption, WrongUsage } from './wrongUsage.ts';
 
 const groups: Readonly<Record<string, string>> = {
   token: 'manage join tokens',
@@ -55,7 +57,7 @@ export function createProgram(
     for (const spec of specs.filter((each) => needed.includes(each))) {
       const parent = spec.group === undefined ? program : groupOf(program, spec.group);
       const command = speaking(parent.command(spec.usage)).description(spec.help);
-      addOptions(command, spec.options);
+      addOptions(command, spec.options ?? []);
       spec.setUp?.(command);
       addCommonOptions(command);
       command.action(() => run(spec, command));
@@ -123,4 +125,86 @@ function helpOf(program: Command, words: readonly string[]): never {
     found = found.commands.find((command) => command.name() === word) ?? found;
   }
   return found.help();
+}
+
+// What is wrong with a command line, in our words and with what may have been meant. The parser's own stay unsaid.
+
+/** Thrown out of the parser, which knows no other way. */
+export class WrongUsage extends Error {
+  readonly refusal: Refusal;
+
+  constructor(command: Command, problem: string) {
+    const message = `${problem} See: ${nameOf(command)} --help`;
+    super(message);
+    this.refusal = { code: 'usage', message };
+  }
+}
+
+/** `hedgerow token create` */
+export function nameOf(command: Command): string {
+  const { parent } = command;
+  return parent === null ? command.name() : `${nameOf(parent)} ${command.name()}`;
+}
+
+/** The words for an error of the parser about this command. */
+function explain(command: Command, { code, message }: CommanderError): string {
+  const [, named = ''] = /'([^']*)'/.exec(message) ?? [];
+  switch (code) {
+    case 'commander.unknownOption':
+      return unknownOption(command, named);
+    case 'commander.missingArgument':
+      return `${nameOf(command)} needs ${argumentsOf(command)}.`.replace(/\.{4}$/, '...');
+    case 'commander.optionMissingArgument':
+      return `${named.split(' ')[0]} needs a value: ${named}.`;
+    case 'commander.excessArguments':
+      return excess(command);
+    default:
+      return `${message.replace(/^error: /, '')}.`;
+  }
+}
+
+/** An option that the command does not have. */
+function unknownOption(command: Command, typed: string): string {
+  const [flag = typed] = typed.split('=');
+  const flags = command.options.flatMap(({ long }) => long ?? []);
+  if (flags.includes(flag)) return `${flag} takes no value.`;
+  const owners = subcommands(command).filter(({ options }) => options.some((o) => o.long === flag));
+  const [owner] = owners;
+  if (owner !== undefined) {
+    return `${flag} is not an option of ${nameOf(command)}: write it after the command, as in ${nameOf(owner)} ${flag}.`;
+  }
+  return `There is no option ${flag}.${didYouMean(flag.replace(/^-+/, ''), flags, '--')}`;
+}
+
+/** A command that is not there. */
+function unknownCommand(group: Command, typed: string): string {
+  const names = group.commands.map((command) => command.name());
+  const guess = didYouMean(typed, names);
+  const all = guess === '' ? ` Available commands: ${names.join(', ')}.` : guess;
+  return `There is no command "${nameOf(group)} ${typed}".${all}`;
+}
+
+function didYouMean(typed: string, known: readonly string[], mark = ''): string {
+  if (known.length === 0) return '';
+  const plain = known.map((each) => each.slice(mark.length));
+  const guess = suggest(typed, plain);
+  return guess === undefined ? '' : ` Did you mean ${mark}${guess}?`;
+}
+
+function excess(command: Command): string {
+  const expected = command.registeredArguments.length;
+  const extra = command.args.slice(expected).join(' ');
+  if (command.commands.length > 0) return unknownCommand(command, extra);
+  const takes = expected === 0 ? 'no arguments' : `only ${argumentsOf(command)}`;
+  return `${nameOf(command)} takes ${takes}, but also got "${extra}".`;
+}
+
+function argumentsOf({ registeredArguments }: Command): string {
+  return registeredArguments
+    .map((each) => `<${each.name()}>${each.variadic ? '...' : ''}`)
+    .join(' ');
+}
+
+function subcommands(command: Command): readonly Command[] {
+  return command.commands.flatMap((each) => [each, ...subcommands(each)]);
 }

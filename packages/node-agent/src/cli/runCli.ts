@@ -2,15 +2,13 @@
 import { type Command, CommanderError } from 'commander';
 import { checkAgentVersion } from '../api/index.ts';
 import { printableText } from '../support/text.ts';
-import { complain, wantsJson } from './answer.ts';
+import { complain, wantsJson, withoutTokens, withWholeTokens } from './answer.ts';
 import type { CommandSpec } from './commands/types.ts';
 import { exitCodes } from './exitCodes.ts';
 import { inFlags } from './inFlags.ts';
 import type { Io } from './io.ts';
 import { configOf } from './options.ts';
-import { createProgram } from './program.ts';
-import { withoutTokens, withWholeTokens } from './tokenWords.ts';
-import { WrongUsage } from './wrongUsage.ts';
+import { createProgram, WrongUsage } from './program.ts';
 
 /** Runs the command line `args` (without node and script) and resolves to the exit code. */
 export async function runCli(args: readonly string[], process: Io): Promise<number> {
@@ -38,7 +36,7 @@ async function runCommand(
   io: Io,
   isJson: boolean,
 ): Promise<number> {
-  const config = configOf(command, spec.options, io);
+  const config = configOf(command, spec.options ?? [], io);
   if (!config.ok) return complain(config.error, io, isJson);
   const result = await spec.run({ config: config.value, command, io }).catch(async (error) => {
     // Answers of an agent are not checked field by field, and one of another version may lack some. Anything else is our bug.

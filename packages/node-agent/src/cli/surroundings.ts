@@ -1,8 +1,14 @@
-/** What kind of system a command runs in. Advice and host checks depend on it. */
+/** What kind of system a command runs in, and the advice that depends on it: how to start the agent, and where the runbooks are. */
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Command } from 'commander';
+import type { Status } from '../contract/status.ts';
+import { shellWord } from '../support/text.ts';
+import { commonOptions, nodeOptions } from './config/index.ts';
+import { camelCase, valuesOf } from './options.ts';
 
 /** `pod` and `container` see their own file system, not the host's. `host` has an init system other than systemd. */
-export type Surroundings = 'systemd' | 'pod' | 'container' | 'host';
+type Surroundings = 'systemd' | 'pod' | 'container' | 'host';
 
 /** Uses the test of sd_booted(3), a variable of the kubelet, and the variable `container`, which our image and Podman set. */
 export function surroundingsOf(
@@ -17,4 +23,64 @@ export function surroundingsOf(
 /** True where the host's files are visible only if they are mounted. */
 export function isContained(surroundings: Surroundings): boolean {
   return surroundings === 'pod' || surroundings === 'container';
+}
+
+// The command that starts the node which `init` or `join` just made: with the flags that they were given,
+// since the agent keeps none of them and others dial what these said.
+
+/** Where the packages put the unit of the agent. */
+const units = ['/usr/lib/systemd/system', '/lib/systemd/system'];
+
+/** How to start the agent here, and how to make it install routes. */
+export function startAdvice(
+  command: Command,
+  surroundings: Surroundings,
+  exists: (path: string) => boolean = existsSync,
+): { readonly start: string; readonly routes: string } {
+  const hint = (how: string): string =>
+    `(add ${how} to install routes to containers on other nodes)`;
+  if (surroundings === 'pod') {
+    const start = "Kubernetes starts the agent, in the DaemonSet's pod on this node";
+    return { start, routes: '(it takes its options, such as routes, from its ConfigMap)' };
+  }
+  const words = agentWords(command);
+  const hasUnit = units.some((folder) => exists(`${folder}/hedgerow.service`));
+  if (surroundings === 'systemd' && hasUnit && words.length === 2) {
+    const routes = hint('routes: host-gw in /etc/hedgerow/config.yaml');
+    return { start: 'systemctl start hedgerow', routes };
+  }
+  return { start: words.map(shellWord).join(' '), routes: hint('--routes host-gw') };
+}
+
+/** `hedgerow agent` with the flags of `command` that it takes too. */
+function agentWords(command: Command): readonly string[] {
+  const words = ['hedgerow', 'agent'];
+  const values = valuesOf(command);
+  const file = values['config'];
+  if (file !== undefined) words.push('--config', `${file}`);
+  for (const { key, kind } of [...nodeOptions, ...commonOptions]) {
+    if (kind === 'switch') continue;
+    const value = values[camelCase(key)];
+    if (value === undefined) continue;
+    for (const each of [value].flat()) words.push(`--${key}`, `${each}`);
+  }
+  return words;
+}
+
+// Finds the installed copy of a runbook, so that `hedgerow status` prints a path that opens on this machine.
+
+/** Where `docs/` is, relative to the program's bundle: in the Debian package, archive and image, and in the npm package. */
+const places = ['../../share/doc/hedgerow', '..'];
+
+/** The full path of a runbook such as `docs/runbooks/clone.md#steps`. Unchanged if the page is not installed. */
+export function runbookPath(runbook: string, bundleDir: string = import.meta.dirname): string {
+  const paths = places.map((place) => join(bundleDir, place, runbook));
+  return paths.find((path) => existsSync(path.replace(/#[\w-]*$/, ''))) ?? runbook;
+}
+
+/** The status with full paths of runbooks, for display. JSON output keeps the relative ones. */
+export function withRunbookPaths<T extends Pick<Status, 'alarms' | 'waiting'>>(status: T): T {
+  const locate = <Entry extends { readonly runbook?: string }>(entry: Entry): Entry =>
+    entry.runbook === undefined ? entry : { ...entry, runbook: runbookPath(entry.runbook) };
+  return { ...status, alarms: status.alarms.map(locate), waiting: status.waiting.map(locate) };
 }

@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
-import { eachInTurns, jsonInTurns, stepsPerTurn } from './turns.ts';
+import { expect, test, vi } from 'vitest';
+import { eachInTurns, jsonInTurns, oncePerTurn, stepsPerTurn } from './turns.ts';
 
 const items = Array.from({ length: 5 * stepsPerTurn }, (_, at) => at);
 
@@ -37,4 +37,15 @@ test('the first turn serializes only a part of a long report', async () => {
   expect(count).toBeLessThan(2_000);
   await done;
   expect(count).toBe(10_000);
+});
+
+test('oncePerTurn runs its action once for several calls, and again in a later turn', async () => {
+  const action = vi.fn();
+  const soon = oncePerTurn(action);
+  for (const turn of [1, 2]) {
+    soon();
+    soon();
+    await new Promise((next) => setImmediate(next));
+    expect(action).toHaveBeenCalledTimes(turn);
+  }
 });

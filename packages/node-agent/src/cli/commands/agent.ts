@@ -4,7 +4,7 @@ import type { Agent, Log } from '../../agent/index.ts';
 import { apiSocketPath } from '../../api/index.ts';
 import { agentOptions } from '../agentOptions.ts';
 import { daemonOptions, nodeOptions } from '../config/index.ts';
-import { forgottenEnd, joinAgain, untilFree } from '../joinAgain.ts';
+import { forgottenEnd, joinAgain, untilFree } from '../joining.ts';
 import { serve } from '../serve.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 

@@ -1,31 +1,23 @@
-import { addrCommands } from './addr.ts';
+import { addressCommands } from './addresses.ts';
 import { agent } from './agent.ts';
-import { authorityCommands } from './authority.ts';
-import { checkpointTake } from './checkpoint.ts';
+import { checkpointCommands } from './checkpoints.ts';
 import { controller } from './controller.ts';
-import { disputeCommands } from './dispute.ts';
+import { departureCommands } from './departures.ts';
+import { disputeCommands } from './disputes.ts';
 import { docker } from './docker.ts';
 import { doctor } from './doctor.ts';
-import { events } from './events.ts';
-import { forget } from './forget.ts';
 import { importCommands } from './import.ts';
 import { import623671a } from './import623671a.ts';
 import { init } from './init.ts';
 import { installCommands } from './install.ts';
-import { join } from './join.ts';
-import { keyCommands } from './key.ts';
+import { join, rejoin } from './join.ts';
 import { kubernetesCommands } from './kubernetes.ts';
-import { leave } from './leave.ts';
-import { map } from './map.ts';
-import { memberCommands } from './member.ts';
-import { migrationCommands } from './migration.ts';
-import { poolCommands } from './pool.ts';
-import { poolAdd } from './poolAdd.ts';
-import { poolGrow } from './poolGrow.ts';
-import { rejoin } from './rejoin.ts';
-import { acceptLoss } from './runDir.ts';
-import { status } from './status.ts';
-import { tokenCommands } from './token.ts';
+import { authorityCommands, keyCommands, memberCommands } from './members.ts';
+import { migrationCommands } from './migrations.ts';
+import { poolAdd, poolGrow } from './poolSpace.ts';
+import { poolCommands } from './pools.ts';
+import { events, map, status } from './status.ts';
+import { tokenCommands } from './tokens.ts';
 import type { CommandSpec } from './types.ts';
 
 /** The commands under each heading of `hedgerow --help`, in order. */
@@ -36,16 +28,14 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     map,
     doctor,
     events,
-    ...addrCommands,
-    acceptLoss,
-    checkpointTake,
+    ...addressCommands,
+    ...checkpointCommands,
   ],
   'Manage pools': [...poolCommands, poolAdd, poolGrow, ...disputeCommands],
   'Manage members and keys': [
     ...memberCommands,
     ...tokenCommands,
-    leave,
-    forget,
+    ...departureCommands,
     rejoin,
     ...keyCommands,
     ...authorityCommands,

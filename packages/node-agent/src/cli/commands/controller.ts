@@ -2,9 +2,9 @@
 import { ok, refuse } from '@hedgerow/core';
 import { endpointOf } from '../../api/index.ts';
 import { openKubernetes } from '../../integrations/kubernetes/index.ts';
+import { orderBy } from '../authority.ts';
 import { parseDuration } from '../config/index.ts';
-import { withKey } from '../keySecret.ts';
-import { orderBy } from '../order.ts';
+import { withKey } from './kubernetes/secrets.ts';
 import type { CommandSpec } from './types.ts';
 
 interface Flags {
@@ -20,7 +20,6 @@ interface Flags {
 export const controller: CommandSpec = {
   usage: 'controller',
   help: 'forget members whose Kubernetes Nodes were deleted, and report alarms as Events; runs in a pod',
-  options: [],
   setUp: (command) => {
     command
       .option(

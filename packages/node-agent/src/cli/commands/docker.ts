@@ -14,7 +14,6 @@ interface Flags {
 export const docker: CommandSpec = {
   usage: 'docker',
   help: 'run the Docker IPAM driver in the foreground; it keeps working while the agent is down',
-  options: [],
   setUp: (command) => {
     command
       .option(

@@ -19,7 +19,6 @@ function mounted(dirs: readonly string[]): readonly string[] {
 export const doctor: CommandSpec = {
   usage: 'doctor',
   help: 'check this host: agent, directories, ports, clocks, forwarding, firewall, routes, CNI plugin and networks',
-  options: [],
   setUp: (command) => {
     const collect = (text: string, before: readonly string[] = []): readonly string[] => [
       ...before,

@@ -15,7 +15,7 @@ import type {
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
 import { placeFile } from '../placeFile.ts';
-import { changePool } from './pool.ts';
+import { changePool } from './pools.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const group = 'import';
@@ -41,7 +41,6 @@ const importHostLocal: CommandSpec = {
   group,
   usage: 'host-local',
   help: 'take over a CNI network from host-local on this node; running containers keep their addresses',
-  options: [],
   setUp: (command) => {
     cniOptions(command).option(
       '--subnet <cidr>',
@@ -57,7 +56,6 @@ const importWhereabouts: CommandSpec = {
   group,
   usage: 'whereabouts',
   help: 'take over a CNI network from whereabouts on this node; running pods keep their addresses',
-  options: [],
   setUp: (command) => {
     const what = 'the output of `kubectl get ippools.whereabouts.cni.cncf.io -A -o json`';
     cniOptions(command).option('--ippools <file>', what);
@@ -70,7 +68,6 @@ const importDocker: CommandSpec = {
   group,
   usage: 'docker',
   help: "keep Hedgerow out of a Docker network's addresses until that network is removed; run it again afterwards",
-  options: [],
   setUp: (command) => {
     commonOptions(command)
       .option('--network <name>', 'the Docker network')

@@ -12,9 +12,8 @@ import type {
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { say } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
-import { givenToken, tokenOptions } from '../givenToken.ts';
+import { givenToken, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
 import { placeFile } from '../placeFile.ts';
-import { untilJoined, waitMsOf, waitOption } from '../untilJoined.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 interface Flags {

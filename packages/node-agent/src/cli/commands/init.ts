@@ -9,15 +9,11 @@ import { parse as parseYaml, YAMLParseError } from 'yaml';
 import type { Founded } from '../../agent/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
-import { startAdvice } from '../agentCommand.ts';
 import { say } from '../answer.ts';
-import { withAuthorityKey } from '../authority.ts';
+import { passphraseOf, streamedKey, withAuthorityKey } from '../authority.ts';
 import { initOptions, nodeOptions } from '../config/index.ts';
-import { crowdWarnings, strandingNotes } from '../crowdWarnings.ts';
-import { hostWarnings } from '../hostWarnings.ts';
-import { passphraseOf } from '../passphrase.ts';
-import { streamedKey } from '../streamedKey.ts';
-import { surroundingsOf } from '../surroundings.ts';
+import { crowdWarnings, hostWarnings, strandingNotes } from '../poolWarnings.ts';
+import { startAdvice, surroundingsOf } from '../surroundings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 /** Prints what was made, and a join token as the last line. */

@@ -7,10 +7,8 @@ import type { Command } from 'commander';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { say } from '../answer.ts';
-import { networksNeeding } from '../networksNeeding.ts';
-import { agreedNetwork, pluginsOf } from '../networkVersions.ts';
+import { agreedNetwork, networksNeeding, placeStandard, pluginsOf } from '../cniPlugins.ts';
 import { checkDirectory, placeFile } from '../placeFile.ts';
-import { placeStandard } from '../pluginsBeside.ts';
 import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -41,7 +39,6 @@ interface Place {
 const install: CommandSpec = {
   usage: 'install',
   help: 'install the CNI plugin, the Podman driver and a network configuration for a container runtime',
-  options: [],
   setUp: (command) => {
     flags(command, 'network configuration to install; see docs/how-to/cni-runtimes.md');
     command.option(
@@ -87,7 +84,6 @@ const install: CommandSpec = {
 const uninstall: CommandSpec = {
   usage: 'uninstall',
   help: 'remove the files that `install` wrote; running containers keep their addresses',
-  options: [],
   setUp: (command) => flags(command, 'network configuration to remove; its file name is enough'),
   async run(context) {
     const places = placesOf(context, false);

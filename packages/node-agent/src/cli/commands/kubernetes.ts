@@ -3,11 +3,10 @@ import type { Result } from '@hedgerow/core';
 import { readSecret, writeValue } from '../../integrations/kubernetes/index.ts';
 import { say } from '../answer.ts';
 import { initOptions, nodeOptions } from '../config/index.ts';
-import { withKey } from '../keySecret.ts';
-import { renewedToken } from '../renewedToken.ts';
 import { ignoreLiveOption } from './init.ts';
 import { ensureCluster } from './kubernetes/founding.ts';
-import { checkKeyOffline } from './kubernetes/missingKey.ts';
+import { renewedToken } from './kubernetes/renewal.ts';
+import { checkKeyOffline, withKey } from './kubernetes/secrets.ts';
 import { type Setting, secretOptions, settingOf, tokenKey } from './kubernetes/setting.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
@@ -71,7 +70,6 @@ const kubernetesRenew: CommandSpec = {
   group,
   usage: 'renew',
   help: 'store a new join token in the Secret, and make every member an operator; runs in a pod',
-  options: [],
   setUp: secretOptions,
   async run(context) {
     const setting = settingOf(context);

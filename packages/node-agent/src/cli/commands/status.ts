@@ -1,15 +1,17 @@
-/** `hedgerow status`: how this node is, once, again and again, or as soon as it is ready. */
+/** `hedgerow status`, `map` and `events`: reports on this node and the cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { callAgent } from '../../api/index.ts';
+import { callAgent, followEvents } from '../../api/index.ts';
+import type { JournalEntry } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
 import { printable } from '../../support/text.ts';
 import { say } from '../answer.ts';
+import { askWithNodes, badTimeout, waitFor } from '../ask.ts';
 import { parseDuration } from '../config/index.ts';
-import { withRunbookPaths } from '../runbookPaths.ts';
+import { withRunbookPaths } from '../surroundings.ts';
+import { mapText } from '../text/mapText.ts';
 import { statusText } from '../text/statusText.ts';
-import { badTimeout, waitFor } from '../waitFor.ts';
-import { askWithNodes } from './ask.ts';
+import { entryText } from '../text/terminal.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
 
 const watchPauseMs = 2000;
@@ -27,7 +29,6 @@ const mostReasons = 3;
 export const status: CommandSpec = {
   usage: 'status',
   help: 'show the state of this node, its alarms, pools and blocks, and all known members',
-  options: [],
   setUp: (command) => {
     command
       .option('-w, --watch', 'refresh every 2 s')
@@ -97,4 +98,48 @@ async function watchStatus({ config, io }: CommandContext): Promise<Result<unkno
     const ended = await Promise.race([ending, sleep(watchPauseMs)]);
     if (ended !== undefined) return ok(undefined);
   }
+}
+
+/** Drawn as wide as the terminal. */
+export const map: CommandSpec = {
+  usage: 'map',
+  help: 'draw the address space: which member owns each part, and how full it is',
+  setUp: (command) => {
+    command.option('--pool <name>', 'show only this pool');
+  },
+  async run(context) {
+    const { config, command, io } = context;
+    const { pool } = command.opts<{ pool?: string }>();
+    const report = await askWithNodes(config.run, 'GET /v1/map', { pool });
+    return report.ok ? say(context, report.value, (drawn) => mapText(drawn, io)) : report;
+  },
+};
+
+/** So many old entries stand before the new ones. */
+const before = 10;
+
+export const events: CommandSpec = {
+  usage: 'events',
+  help: 'list the events on this node since its agent started, oldest first',
+  setUp: (command) => {
+    command.option('-f, --follow', `print the last ${before} events, then follow new ones`);
+  },
+  run: async (context) => {
+    const { config, command } = context;
+    const known = await callAgent(config.run, 'GET /v1/events');
+    if (!known.ok) return known;
+    if (command.opts<{ follow?: boolean }>().follow === true) return follow(context, known.value);
+    for (const entry of known.value) print(context, entry);
+    return ok(undefined);
+  },
+};
+
+function follow(context: CommandContext, known: readonly JournalEntry[]): Promise<Result<never>> {
+  const first = Math.max(0, (known.at(-1)?.number ?? 0) - before);
+  return followEvents(context.config.run, first, (entry) => print(context, entry));
+}
+
+/** With --json one object a line, so that a pipe can read them one by one. */
+function print({ config, io }: CommandContext, entry: JournalEntry): void {
+  io.out(config.json ? JSON.stringify(entry) : entryText(entry));
 }

@@ -20,7 +20,7 @@ export interface CommandSpec {
   readonly usage: string;
   readonly help: string;
   /** Options from the table, beside the common ones. */
-  readonly options: readonly OptionSpec[];
+  readonly options?: readonly OptionSpec[];
   /** Options that only this command has. */
   readonly setUp?: (command: Command) => void;
   run(context: CommandContext): Promise<Result<unknown>>;

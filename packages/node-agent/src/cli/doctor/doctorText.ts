@@ -1,7 +1,7 @@
 /** A diagnosis for people. */
 
 import { plural } from '../../support/text.ts';
-import { recoveryLines } from '../text/recoveryText.ts';
+import { recoveryLines } from '../text/statusText.ts';
 import { type Screen, type Tone, tint } from '../text/terminal.ts';
 import type { Diagnosis } from './diagnose.ts';
 import type { Diagnosed } from './findings.ts';

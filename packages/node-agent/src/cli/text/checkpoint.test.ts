@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { checkpointText, takenText } from './checkpoint.ts';
+import { takenText } from '../commands/checkpoints.ts';
+import { checkpointText } from './statusText.ts';
 
 const waitsFor = [
   { member: '12D3c', name: 'cedar' },

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { NodeReport, Status } from '../../contract/status.ts';
-import { addressesText, addressText } from './addressText.ts';
+import { addressesText, addressText } from '../commands/addresses.ts';
 import { statusText } from './statusText.ts';
 
 const plain = { colour: false };

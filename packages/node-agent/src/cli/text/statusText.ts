@@ -1,18 +1,18 @@
 /** The status of a node for people: what is wrong first, then what it has and whom it hears. */
 
+import type { CheckpointReport } from '../../contract/checkpoints.ts';
 import type {
   HoldingStatus,
   NodeReport,
+  OfflineStatus,
   PoolStatus,
+  RecoveryStatus,
   Status,
   StatusAdvice,
 } from '../../contract/status.ts';
 import { addressCount, amount, plural, shortId, timeText } from '../../support/text.ts';
-import { checkpointText } from './checkpoint.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
-import { offlineText } from './offlineText.ts';
-import { recoveryLines } from './recoveryText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
 import { type Screen, type Tone, table, tint } from './terminal.ts';
 
@@ -188,4 +188,65 @@ function holdDownEnd(leftMs: number, isExtended = false): string {
   if (isExtended) return 'it is extended for as long as containers of that member may still run';
   if (leftMs === 0) return 'the first wait for a probe, which needs a quorum';
   return `the first are usable in ${timeText(leftMs)} at the earliest`;
+}
+
+/** Prefixes of one pool that are listed. */
+const maxListed = 4;
+
+/** One paragraph, or none on a node without the option. */
+function offlineText({ offline, pools }: Status): readonly string[] {
+  if (offline === undefined) return [];
+  const rows = pools.map(({ name }) => {
+    const prefixes = offline.blocks.filter(({ pool }) => pool === name).map(({ prefix }) => prefix);
+    const more = prefixes.length > maxListed ? [`and ${prefixes.length - maxListed} more`] : [];
+    const list = [...prefixes.slice(0, maxListed), ...more].join(', ');
+    return [name, `${prefixes.length} of ${offline.wanted}`, list];
+  });
+  return [`offline blocks  ${termText(offline)}\n${table(rows)}`];
+}
+
+function termText({ state, until }: OfflineStatus): string {
+  switch (state) {
+    case 'standby':
+      return `usable after a reboot until ${until}`;
+    case 'in-use':
+      return `in use without a quorum until ${until}`;
+    case 'expired':
+      return `expired at ${until}`;
+    case 'clock-behind':
+      return 'not usable: the clock is unset or was set back';
+    case 'unconfirmed':
+      return 'not usable until this node has reached its guardians and opened them';
+  }
+}
+
+const maxNamed = 20;
+
+/** The paragraph of `status`. There is none before the first checkpoint, unless that is offered, or is due and waits for members. */
+export function checkpointText(report: CheckpointReport | undefined): readonly string[] {
+  if (report === undefined) return [];
+  const { generation, id, entries, dueAt, waitsFor, offered } = report;
+  const own = id === undefined ? 'none' : `generation ${generation}, id ${id}`;
+  if (offered !== undefined)
+    return [
+      `checkpoint  ${own}\n  Other members offer generation ${offered.generation}. Until this node takes it, its members, guardians and address counts may be out of date.`,
+    ];
+  if (id !== undefined) return [`checkpoint  ${own}`];
+  if (entries < dueAt || waitsFor.length === 0) return [];
+  const names = waitsFor.map(({ member, name }) => name || shortId(member)).sort();
+  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
+  return [
+    `checkpoint  the first one waits for ${plural(names.length, 'member')} to be upgraded: ${names.slice(0, maxNamed).join(', ')}${more}`,
+  ];
+}
+
+// A recovery plan for people. A command never appears without its condition and its risk.
+
+/** The numbered steps, indented for a place below a title. */
+export function recoveryLines(steps: readonly RecoveryStatus[]): readonly string[] {
+  return steps.flatMap(({ summary, commands, risk }, at) => [
+    `  ${at + 1}. ${summary}`,
+    ...(risk === undefined ? [] : [`     Risk: ${risk}`]),
+    ...commands.map((command) => `       ${command}`),
+  ]);
 }

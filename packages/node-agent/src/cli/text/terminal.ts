@@ -1,3 +1,4 @@
+import type { JournalEntry } from '../../contract/journal.ts';
 /** Small helpers for text on a terminal. */
 
 /** What a text is made for. */
@@ -54,4 +55,21 @@ function pad(cell: string, width: number): string {
 function visibleLength(text: string): number {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character
   return text.replaceAll(/\u001b\[[\d;]*m/g, '').length;
+}
+
+// One line for people: when, how bad, what.
+
+/** `12:00:01  warn   birch is not heard`, in the time zone of whoever reads it. */
+export function entryText({
+  time,
+  level,
+  message,
+}: Pick<JournalEntry, 'time' | 'message'> & {
+  readonly level: string;
+}): string {
+  const at = new Date(time);
+  const clock = [at.getHours(), at.getMinutes(), at.getSeconds()]
+    .map((part) => `${part}`.padStart(2, '0'))
+    .join(':');
+  return `${clock}  ${level.padEnd(5)}  ${message}`;
 }

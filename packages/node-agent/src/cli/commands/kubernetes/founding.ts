@@ -13,11 +13,10 @@ import {
   valueIn,
   writeValue,
 } from '../../../integrations/kubernetes/index.ts';
-import { ensureKey, withKey } from '../../keySecret.ts';
 import { parsePools } from '../init.ts';
 import { memberHere } from '../join.ts';
 import type { CommandContext } from '../types.ts';
-import { syncSecrets } from './backup.ts';
+import { ensureKey, syncSecrets, withKey } from './secrets.ts';
 import { type Setting, tokenKey } from './setting.ts';
 
 /** The cluster that the Secret's token belongs to. */

@@ -1,0 +1,52 @@
+/** Calls to the running agent: printing an answer, and polling until a condition holds. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Result, refuse } from '@hedgerow/core';
+import { type Call, callAgent, type OutputOf } from '../api/index.ts';
+import type { NodeReport } from '../contract/status.ts';
+import { say } from './answer.ts';
+import type { CommandContext } from './commands/types.ts';
+
+/** Prints the result of `callAgent`: as text, or as JSON with `--json`. */
+export async function show<T>(
+  context: CommandContext,
+  call: Promise<Result<T>>,
+  text: (answer: T) => string,
+): Promise<Result<unknown>> {
+  const answer = await call;
+  return answer.ok ? say(context, answer.value, text) : answer;
+}
+
+/** Calls a route and adds the list of all members, unless the agent is too old to report it. */
+export async function askWithNodes<Name extends 'GET /v1/status' | 'GET /v1/map'>(
+  run: string,
+  route: Name,
+  ...input: Call<Name>
+): Promise<Result<OutputOf<Name> & { readonly nodes?: readonly NodeReport[] }>> {
+  const [answer, nodes] = await Promise.all([
+    callAgent(run, route, ...input),
+    callAgent(run, 'GET /v1/nodes'),
+  ]);
+  if (!answer.ok || !nodes.ok) return answer;
+  return { ok: true, value: { ...answer.value, nodes: nodes.value } };
+}
+
+const pauseMs = 250;
+
+/** The first answer for which `isEnd` holds, or the last one when time is up. A refusal ends it too. */
+export async function waitFor<T>(
+  ask: () => Promise<Result<T>>,
+  isEnd: (answer: T) => boolean,
+  timeoutMs: number,
+): Promise<Result<T>> {
+  const deadlineMs = performance.now() + timeoutMs;
+  for (;;) {
+    const answer = await ask();
+    if (!answer.ok || isEnd(answer.value) || performance.now() >= deadlineMs) return answer;
+    await sleep(pauseMs);
+  }
+}
+
+/** The refusal of a time to wait that is none. */
+export function badTimeout(text: string): Result<never> {
+  return refuse('usage', `--timeout must be a duration, such as 5m, not "${text}".`);
+}

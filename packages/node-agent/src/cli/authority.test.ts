@@ -1,0 +1,73 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { must } from '@hedgerow/core';
+import { Command } from 'commander';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { createKey, sealKey, writeKey } from '../identity/keys/index.ts';
+import { newPassphrase, passphraseOf, passphraseOption } from './authority.ts';
+import type { Io } from './io.ts';
+
+let home: string;
+beforeEach(() => {
+  home = mkdtempSync(join(tmpdir(), 'hedgerow-passphrase-'));
+});
+afterEach(() => rmSync(home, { recursive: true }));
+
+/** Somebody who types these lines, or nobody. */
+function asking(words: readonly string[], typed?: readonly string[]) {
+  const command = new Command().exitOverride().option('--new-passphrase-file <file>');
+  passphraseOption(command);
+  command.parse([...words], { from: 'user' });
+  const lines = [...(typed ?? [])];
+  const io: Io = {
+    env: {},
+    colour: false,
+    out: () => {},
+    err: () => {},
+    input: async () => '',
+    untilStopped: async () => '',
+    ...(typed === undefined ? {} : { askSecret: async () => lines.shift() ?? '' }),
+  };
+  return { command, io };
+}
+
+test('a passphrase is asked for only where the key is closed', async () => {
+  const path = join(home, 'authority.key');
+  const key = createKey();
+  must(writeKey(path, key));
+  expect(await passphraseOf(asking([], ['green']), path)).toEqual({ ok: true, value: undefined });
+  must(sealKey(path, key, 'green'));
+  expect(await passphraseOf(asking([], ['green']), path)).toEqual({ ok: true, value: 'green' });
+  expect(await passphraseOf(asking([]), path)).toEqual({ ok: true, value: undefined });
+  const file = join(home, 'words');
+  writeFileSync(file, 'green\nand more\n');
+  const named = asking(['--passphrase-file', file], ['blue']);
+  expect(await passphraseOf(named, path)).toEqual({ ok: true, value: 'green' });
+});
+
+test.each<[string, readonly string[], readonly string[] | undefined, string]>([
+  ['nobody can be asked', [], undefined, 'usage'],
+  ['it is empty', [], [''], 'passphrase'],
+  ['it is typed in two ways', [], ['green', 'gren'], 'passphrase'],
+  ['its file is missing', ['--new-passphrase-file', '/nowhere/words'], ['x'], 'passphrase-file'],
+])('no new passphrase where %s', async (_, words, typed, code) => {
+  expect(await newPassphrase(asking(words, typed))).toMatchObject({ ok: false, error: { code } });
+});
+
+test('a new passphrase is typed twice', async () => {
+  expect(await newPassphrase(asking([], ['green', 'green']))).toEqual({ ok: true, value: 'green' });
+});
+
+test.each(['green', '\uFEFFgreen'])(
+  'a file with a byte order mark opens a key sealed with %j',
+  async (value) => {
+    const [path, file] = [join(home, 'authority.key'), join(home, 'words')];
+    must(sealKey(path, createKey(), value));
+    writeFileSync(file, '\uFEFFgreen\r\n');
+    expect(await passphraseOf(asking(['--passphrase-file', file]), path)).toEqual({
+      ok: true,
+      value,
+    });
+  },
+);

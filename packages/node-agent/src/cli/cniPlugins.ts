@@ -1,0 +1,242 @@
+/** The host's CNI plugins and networks, for `install` and `uninstall`. Bundled plugins are installed only if they can run on the host. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { readInputText } from '../support/inputFile.ts';
+import { placeFile } from './placeFile.ts';
+
+/** Where the plugins go. */
+interface Host {
+  readonly binDir: string;
+  /** The host's root directory; undefined if this process cannot see it. */
+  readonly root: string | undefined;
+  /** The plugins that the network names. */
+  readonly needed: readonly string[];
+}
+
+/** The paths that were written, and the warnings. */
+interface Placed {
+  readonly files: readonly string[];
+  readonly warnings: readonly string[];
+}
+
+const triplet = `${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`;
+const libraryDirs = [`lib/${triplet}`, 'lib64', 'lib'].flatMap((dir) => [`usr/${dir}`, dir]);
+
+/**
+ * Copies the plugins beside `own` that the directory lacks. Leaves out those that need a newer glibc than the host has, and
+ * refuses, before any change, if the network needs one of them. Code: `install`.
+ */
+export function placeStandard(own: string, { binDir, root, needed }: Host): Result<Placed> {
+  const bundled = readdirSync(dirname(own)).filter((name) => !name.startsWith('hedgerow'));
+  const lacking = bundled
+    .filter((name) => !hasPlugin(binDir, name))
+    .map((name) => {
+      const contents = readFileSync(join(dirname(own), name));
+      return { name, contents, glibc: newestGlibc(contents) };
+    });
+  const most = Math.max(0, ...lacking.map(({ glibc }) => glibc));
+  const has = most === 0 || root === undefined ? undefined : glibcIn(root);
+  const unfit = lacking.filter(({ glibc }) => glibc > (has ?? most)).map(({ name }) => name);
+  const warnings = bundled.flatMap((name) => brokenLink(join(binDir, name), root) ?? []);
+  if (unfit.length > 0) {
+    const why = `the bundled plugins ${unfit.join(', ')} need glibc 2.${most}, and this host has ${has ? `2.${has}` : 'no glibc'}`;
+    const todo =
+      "Install the standard CNI plugins of your distribution, or the static ones of the containernetworking/plugins project, in the host's plugin directory";
+    if (unfit.some((name) => needed.includes(name)))
+      return refuse('install', `The network cannot work: ${why}. ${todo}. Nothing was changed.`);
+    warnings.push(`${why}, so they were not installed. ${todo} if a runtime or network needs them`);
+  } else if (most > 0 && has === undefined) {
+    warnings.push(
+      `the bundled plugins need glibc 2.${most} on the host, whose files are not visible here. Pass a readable --host-root to check this`,
+    );
+  }
+  const files: string[] = [];
+  for (const { name, contents } of lacking.filter(({ name }) => !unfit.includes(name))) {
+    const target = join(binDir, name);
+    const done = placeFile(target, contents, 0o755);
+    if (!done.ok) return done;
+    files.push(target);
+  }
+  return ok({ files, warnings });
+}
+
+/** A link counts wherever it leads: k3s links its plugins to a directory that a container does not see. */
+function hasPlugin(binDir: string, name: string): boolean {
+  return lstatSync(join(binDir, name), { throwIfNoEntry: false }) !== undefined;
+}
+
+/** The warning about a link whose target the host lacks. A relative link cannot be checked: its directory has another path there. */
+function brokenLink(path: string, root: string | undefined): string | undefined {
+  const target = linkAt(path);
+  if (root === undefined || !target?.startsWith('/') || existsSync(hostPath(root, target)))
+    return undefined;
+  return `${path} links to ${target}, which was not found on the host. To get the bundled plugin, remove the link and install again`;
+}
+
+/** The minor version of the glibc under `root`: 0 if there is none, undefined if `root` shows no system. */
+function glibcIn(root: string): number | undefined {
+  if (!libraryDirs.some((dir) => existsSync(hostPath(root, dir)))) return undefined;
+  const found = libraryDirs.map((dir) => hostPath(root, `${dir}/libc.so.6`)).find(existsSync);
+  return found === undefined ? 0 : newestGlibc(readFileSync(found));
+}
+
+/** The highest N among the symbol versions `GLIBC_2.N`, which a program requires and the library defines; 0 for a static program. */
+function newestGlibc(file: Buffer): number {
+  const versions = file.toString('latin1').matchAll(/\0GLIBC_2\.(\d+)(?=[.\0])/g);
+  return Math.max(0, ...Array.from(versions, ([, minor]) => Number(minor)));
+}
+
+// Paths of the host, for a process in a container that sees the host's root directory elsewhere.
+
+/** As many as Linux follows. */
+const mostLinks = 40;
+
+/** Where `path` leads below `root`. The kernel would follow an absolute link into this container's own files. */
+function hostPath(root: string, path: string): string {
+  const names = path.split('/');
+  let [at, links] = ['/', 0];
+  for (let name = names.shift(); name !== undefined; name = names.shift()) {
+    const next = resolve(at, name);
+    const target = next !== '/' && links < mostLinks ? linkAt(join(root, next)) : undefined;
+    if (target === undefined) at = next;
+    else {
+      links += 1;
+      if (target.startsWith('/')) at = '/';
+      names.unshift(...target.split('/'));
+    }
+  }
+  return join(root, at);
+}
+
+/** The target of a symbolic link; undefined for any other path. */
+function linkAt(path: string): string | undefined {
+  try {
+    return readlinkSync(path);
+  } catch {
+    return undefined;
+  }
+}
+
+// Chooses the CNI versions of a network, so that all of its plugins and every runtime can use it.
+
+/** libcni 1.1 (containerd 1.6 and 1.7) rejects newer results, and ignores `cniVersions`. Later versions use the newest one listed there. */
+const newestForAllRuntimes = '1.0.0';
+
+interface Plugin {
+  readonly type?: unknown;
+  readonly ipam?: { readonly type?: unknown };
+}
+
+interface Network extends Plugin {
+  readonly cniVersion?: unknown;
+  readonly cniVersions?: unknown;
+  readonly plugins?: readonly (Plugin | null)[];
+}
+
+/** The file to install, and the warnings about it. */
+interface Agreed {
+  readonly contents: Uint8Array;
+  readonly warnings: readonly string[];
+}
+
+/** The programs that a network file names. The file must hold a JSON object. */
+export function pluginsOf(contents: Uint8Array): readonly string[] {
+  const network = parse(contents);
+  const plugins = Array.isArray(network.plugins) ? network.plugins : [network];
+  const types = plugins.flatMap((plugin) => [plugin?.type, plugin?.ipam?.type]);
+  return [...new Set(types.filter((type) => typeof type === 'string'))];
+}
+
+/** The same network with only versions that its plugins in `binDir` support: a plugin fails every container of a newer network. */
+export function agreedNetwork(contents: Uint8Array, binDir: string): Agreed {
+  const network = parse(contents);
+  const types = pluginsOf(contents);
+  const warnings = types
+    .filter((type) => !hasPlugin(binDir, type))
+    .map((type) => `there is no plugin ${type} in ${binDir}, and the network needs it`);
+  const { cniVersion: asked, cniVersions } = network;
+  if (typeof asked !== 'string') return { contents, warnings };
+  const listed = Array.isArray(cniVersions) ? cniVersions.map(String) : [];
+  const supported = types.map((type) => versionsOf(join(binDir, type)));
+  // A plugin that does not answer is trusted with `cniVersion`, but with nothing newer.
+  const works = (version: string): boolean =>
+    supported.every((known) => known?.includes(version) ?? byAge(version, asked) <= 0);
+  // Only a plugin list can have `cniVersions`.
+  const isTooNew = Array.isArray(network.plugins) && byAge(asked, newestForAllRuntimes) > 0;
+  const most = isTooNew ? newestForAllRuntimes : asked;
+  const older = supported.flatMap((known) => known ?? []).filter((each) => byAge(each, most) < 0);
+  const version = newest([most, ...older].filter(works)) ?? asked;
+  const offered = [...new Set([version, asked, ...listed])].filter(works).sort(byAge);
+  if (version === asked && listed.every(works)) return { contents, warnings };
+  const [wanted = asked, best = version] = [newest([asked, ...listed]), newest(offered)];
+  warnings.push(
+    best === wanted
+      ? `the network was installed with "cniVersion": "${version}" and "cniVersions": ${JSON.stringify(offered)}, which older runtimes and plugins accept too`
+      : `a plugin in ${binDir} does not report support for CNI ${wanted}, so the network was installed with version ${best}; runtimes call STATUS and GC only from 1.1.0`,
+  );
+  const list = offered.length > 1 || listed.length > 0 ? { cniVersions: offered } : {};
+  const text = JSON.stringify({ ...network, cniVersion: version, ...list }, undefined, 2);
+  return { contents: Buffer.from(`${text}\n`), warnings };
+}
+
+function parse(contents: Uint8Array): Network {
+  return JSON.parse(Buffer.from(contents).toString());
+}
+
+/** Undefined if the plugin does not answer: it may be missing, or need another C library than this process has. */
+function versionsOf(path: string): readonly string[] | undefined {
+  const env = { CNI_COMMAND: 'VERSION' };
+  try {
+    const { stdout } = spawnSync(path, { input: '{"cniVersion":"0.4.0"}', env, timeout: 10_000 });
+    const { supportedVersions } = JSON.parse(`${stdout}`);
+    return Array.isArray(supportedVersions) ? supportedVersions.map(String) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function newest(versions: readonly string[]): string | undefined {
+  return versions.toSorted(byAge).at(-1);
+}
+
+function byAge(one: string, other: string): number {
+  return one.localeCompare(other, 'en', { numeric: true });
+}
+
+// Which networks of this host need a program of ours: without it their containers could not even end.
+
+type Program = 'hedgerow-ipam' | 'hedgerow';
+
+/** How a network names a program of ours, and where runtimes look for networks unless somebody says otherwise. */
+const users: Readonly<Record<Program, { readonly names: RegExp; readonly folder: string }>> = {
+  'hedgerow-ipam': { names: /"type"\s*:\s*"hedgerow-ipam"/, folder: '/etc/cni/net.d' },
+  hedgerow: { names: /"driver"\s*:\s*"hedgerow"/, folder: '/etc/containers/networks' },
+};
+
+/** Files that name it, without `but`, which goes away. What cannot be read counts as one that does not. */
+export function networksNeeding(
+  program: Program,
+  { folder = users[program].folder, but }: { folder?: string | undefined; but?: string },
+): readonly string[] {
+  return listed(folder)
+    .map((file) => join(folder, file))
+    .filter((path) => path !== but && users[program].names.test(textOf(path)));
+}
+
+function listed(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder).sort();
+  } catch {
+    return [];
+  }
+}
+
+function textOf(path: string): string {
+  try {
+    return readInputText(path, 'network file');
+  } catch {
+    return '';
+  }
+}

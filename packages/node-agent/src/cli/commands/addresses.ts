@@ -1,0 +1,322 @@
+/** `hedgerow addr` and `hedgerow run-dir`: inspect, release and recover this node's addresses. */
+import { ok, type Result } from '@hedgerow/core';
+import { callAgent } from '../../api/index.ts';
+import type {
+  AddressDetail,
+  AddressHolder,
+  AddressReport,
+  DroppedName,
+  GcReport,
+  LeakReport,
+  LossReport,
+  ReleaseReport,
+} from '../../contract/addresses.ts';
+import { plural, shortId, timeText } from '../../support/text.ts';
+import { confirm, say } from '../answer.ts';
+import { show } from '../ask.ts';
+import { table, titled } from '../text/terminal.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
+
+const group = 'addr';
+
+/** `hedgerow addr ls` */
+const addrLs: CommandSpec = {
+  group,
+  usage: 'ls',
+  help: 'list the addresses allocated on this node',
+  run: (context) =>
+    show(context, callAgent(context.config.run, 'GET /v1/addresses'), addressesText),
+};
+
+/** `hedgerow addr show` */
+const addrShow: CommandSpec = {
+  group,
+  usage: 'show <address>',
+  help: 'show an address: its container, its allocation time and the node that owns it',
+  run: (context) => {
+    const address = context.command.args[0] ?? '';
+    return show(
+      context,
+      callAgent(context.config.run, 'GET /v1/address', { address }),
+      addressText,
+    );
+  },
+};
+
+/** `hedgerow addr release` */
+const addrRelease: CommandSpec = {
+  group,
+  usage: 'release <address>',
+  help: 'release an address whose container is gone',
+  setUp: (command) => {
+    command.option(
+      '--force',
+      'release it even if its container may still use it; this can duplicate the address',
+    );
+  },
+  run: (context) => {
+    const { force = false } = context.command.opts<{ force?: boolean }>();
+    const body = { address: context.command.args[0] ?? '', force };
+    return show(
+      context,
+      callAgent(context.config.run, 'POST /v1/address/release', body),
+      releaseText,
+    );
+  },
+};
+
+/** `hedgerow addr drop-name` */
+const addrDropName: CommandSpec = {
+  group,
+  usage: 'drop-name <address>',
+  help: "stop keeping an address for the sticky name that it follows; the name's next container gets another one",
+  run: (context) => {
+    const body = { address: context.command.args[0] ?? '' };
+    return show(
+      context,
+      callAgent(context.config.run, 'POST /v1/address/drop-name', body),
+      droppedNameText,
+    );
+  },
+};
+
+/** `hedgerow addr gc` */
+const addrGc: CommandSpec = {
+  group,
+  usage: 'gc',
+  help: 'find and release the addresses of containers that are gone',
+  setUp: (command) => {
+    command.option(
+      '--dry-run',
+      'only show what would be released, and why other addresses would be kept',
+    );
+  },
+  run: (context) => {
+    const { dryRun = false } = context.command.opts<{ dryRun?: boolean }>();
+    return show(context, callAgent(context.config.run, 'POST /v1/gc', { dryRun }), gcText);
+  },
+};
+
+/** Who has an address, for messages: `lab/web-1 (pods/8f1c:eth0)`, or the latter alone. */
+export function containerText(
+  each: Pick<AddressReport, 'network' | 'container' | 'interface' | 'pod'>,
+): string {
+  const text = `${each.network}/${each.container}:${each.interface}`;
+  return each.pod === undefined ? text : `${each.pod} (${text})`;
+}
+
+/** Text of `addr ls`. */
+export function addressesText(addresses: readonly AddressReport[]): string {
+  if (addresses.length === 0) return 'no addresses are allocated on this node';
+  const titles = ['ADDRESS', 'POD', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
+  const rows = addresses.map((row) => [
+    row.address,
+    row.pod ?? '',
+    // Of a container with a name the start of its id is enough to find it.
+    row.pod === undefined ? row.container : row.container.slice(0, 12),
+    row.interface,
+    row.network,
+    row.pool,
+    row.block,
+  ]);
+  return titled(titles, rows);
+}
+
+/** Text of `addr show`. */
+export function addressText(detail: AddressDetail): string {
+  const { address, pool, block, blockState } = detail;
+  if (pool === undefined) return `${address}\n${table([['pool', 'none: no pool contains it']])}`;
+  const absent = detail.owner?.isSelf === true ? 'not open' : 'not on this node';
+  const here = { open: 'open here', draining: 'leaving this node', absent };
+  const rows: (readonly [string, string])[] = [
+    ['pool', pool],
+    ['block', `${block}  ${blockState === undefined ? '' : here[blockState]}`],
+    ['owner', ownerText(detail)],
+    ['held by', holdText(detail)],
+    ...(detail.holder === undefined ? [] : holderRows(detail.holder)),
+  ];
+  return `${address}\n${table(rows)}`;
+}
+
+function ownerText({ owner }: AddressDetail): string {
+  if (owner === undefined) return 'unknown to this node';
+  const { member, name, isSelf, prefix, version, disputed } = owner;
+  const who = isSelf ? 'this node' : `${name || '?'} ${shortId(member)}`;
+  return `${who}, as part of ${prefix} version ${version}${disputed ? ', DISPUTED' : ''}`;
+}
+
+function holdText(detail: AddressDetail): string {
+  const { holder, reserved, restLeftMs, keptLeftMs, holdDownLeftMs, owner } = detail;
+  if (holder !== undefined) {
+    return `${holder.network}/${holder.container}, interface ${holder.interface}`;
+  }
+  const also = reserved === undefined ? '' : `; also, ${reserved}`;
+  if (detail.holdDownExtended)
+    return `no container on this node; in an extended hold-down, because containers of its forgotten owner may still run (see hedgerow status)${also}`;
+  if (holdDownLeftMs !== undefined) {
+    return `no container on this node; in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten${also}`;
+  }
+  if (reserved !== undefined) return `no container: ${reserved}`;
+  if (keptLeftMs !== undefined) {
+    return `no container; reserved for its previous holder for another ${timeText(keptLeftMs)}`;
+  }
+  if (restLeftMs !== undefined) {
+    return `no container; released and in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
+  }
+  return owner === undefined || owner.isSelf
+    ? 'no container'
+    : 'no container on this node; run this command on the owner';
+}
+
+function holderRows(holder: AddressHolder): readonly (readonly [string, string])[] {
+  return [
+    ...(holder.pod === undefined ? [] : [['pod', holder.pod] as const]),
+    ['since', holder.since ?? 'unknown: its record is gone'],
+    ['namespace', `${holder.netns ?? 'unknown'}  ${holder.netnsState}`],
+    ['claim', holder.claim],
+  ];
+}
+
+/** Text of `addr release`: one line. */
+function releaseText({ address, pool, holder, foreignMac, probeExempt }: ReleaseReport): string {
+  if (probeExempt)
+    return `${address} no longer extends the hold-down of its block; keep it excluded from pool ${pool}`;
+  if (foreignMac !== undefined)
+    return `released ${address} of pool ${pool}; it is withheld again if ${foreignMac} answers for it`;
+  return `released ${address} of pool ${pool}, which ${containerText(holder)} held`;
+}
+
+/** Text of `addr drop-name`. */
+function droppedNameText({ address, pool, wasInUse }: DroppedName): string {
+  const dropped = `${address} of pool ${pool} no longer follows its name`;
+  return wasInUse ? `${dropped}; a container that still runs with it keeps it` : dropped;
+}
+
+/** Text of `addr gc`. */
+function gcText({ dryRun, leaks, swept }: GcReport): string {
+  const freed = leaks.filter(({ state }) => state === (dryRun ? 'due' : 'freed')).length;
+  const words = `${freed} ${freed === 1 ? 'address' : 'addresses'} of containers that are gone`;
+  const head = dryRun ? `would release ${words}` : `released ${words}`;
+  const rest = dryRun
+    ? ''
+    : `, and ${swept.entries + swept.leftovers} files left by interrupted plugin calls`;
+  return leaks.length === 0 ? head + rest : `${head}${rest}\n${table(leaks.map(row))}`;
+}
+
+function row(leak: LeakReport): readonly string[] {
+  const { address = '-', state, reason } = leak;
+  return [state === 'freed' ? 'released' : state, address, containerText(leak), reason];
+}
+
+// `hedgerow run-dir accept-loss`: the operator's word that no container lives which had an address before.
+
+const word = 'accept-loss';
+
+/** Who answers: the agent, or its state directory while it is stopped. */
+interface Source {
+  report(): Promise<Result<LossReport>>;
+  accept(ignoreBlind: boolean): Promise<Result<LossReport>>;
+  close(): void;
+}
+
+/** Says what was lost, asks, and has it used again. */
+const acceptLoss: CommandSpec = {
+  group: 'run-dir',
+  usage: 'accept-loss',
+  help: 'reuse blocks whose allocation records were lost; confirms that no container still uses them',
+  setUp: (command) => {
+    command.option('--yes', 'do not ask for confirmation');
+    command.option(
+      '--ignore-blind',
+      'proceed even if some network namespaces cannot be checked for such containers',
+    );
+  },
+  async run(context) {
+    const source = await sourceOf(context);
+    if (!source.ok) return source;
+    try {
+      return await accept(context, source.value);
+    } finally {
+      source.value.close();
+    }
+  },
+};
+
+async function accept(context: CommandContext, source: Source): Promise<Result<unknown>> {
+  const { command, io } = context;
+  const plan = await source.report();
+  if (!plan.ok) return plan;
+  const { yes = false, ignoreBlind = false } = command.opts<{
+    yes?: boolean;
+    ignoreBlind?: boolean;
+  }>();
+  const { lost, inUse, unseen } = plan.value;
+  if (lost.length > 0 && inUse === undefined && (unseen === undefined || ignoreBlind)) {
+    io.err(lossPlanText(plan.value));
+    const meant = yes ? ok(undefined) : await confirm(io, word);
+    if (!meant.ok) return meant;
+  }
+  const accepted = await source.accept(ignoreBlind);
+  return accepted.ok ? say(context, accepted.value, acceptedLossText) : accepted;
+}
+
+async function sourceOf({ config }: CommandContext): Promise<Result<Source>> {
+  const first = await callAgent(config.run, 'GET /v1/run-dir/loss');
+  if (first.ok || first.error.code !== 'agent-down') {
+    return ok({
+      report: async () => first,
+      accept: (ignoreBlind) =>
+        callAgent(config.run, 'POST /v1/run-dir/loss', ignoreBlind ? { ignoreBlind } : {}),
+      close: () => undefined,
+    });
+  }
+  const { openLoss } = await import('../../agent/index.ts');
+  const opened = openLoss({ stateDir: config.state, runDir: config.run });
+  if (!opened.ok) return opened;
+  const { loss, close } = opened.value;
+  return ok({ report: async () => ok(await loss.report()), accept: loss.accept, close });
+}
+
+/** Blocks that are listed one by one. */
+const maxRows = 8;
+
+/** What the operator vouches for. */
+function lossPlanText({ lost }: LossReport): string {
+  const rows = lost.slice(0, maxRows).map(({ pool, prefix, lost: what }) => {
+    return `  ${pool}  ${prefix}${what === 'record' ? '  allocated to an unknown container' : ''}`;
+  });
+  const more = lost.length - rows.length;
+  return [
+    'The run directory has lost the allocation records of these blocks:',
+    ...rows,
+    ...(more > 0 ? [`  and ${plural(more, 'more block')}`] : []),
+    'To use them again, you confirm that no container on this node still has an address from before the loss. This is true',
+    'after you stop all containers, or after a restart of a node that is itself a container. Stop any such container',
+    'first, or its address can be allocated twice.',
+  ].join('\n');
+}
+
+/** What came of it. */
+function acceptedLossText({ lost }: LossReport): string {
+  if (lost.length === 0) return 'The run directory has lost nothing; nothing was changed.';
+  const addresses = lost.filter(({ lost: what }) => what === 'record');
+  const blocks = lost.filter(({ lost: what }) => what !== 'record');
+  return [...againText(blocks, 'block'), ...againText(addresses, 'address')].join('\n');
+}
+
+function againText(lost: LossReport['lost'], noun: string): readonly string[] {
+  if (lost.length === 0) return [];
+  const names = lost.slice(0, maxRows).map(({ prefix }) => prefix);
+  const more = lost.length > maxRows ? ', ...' : '';
+  return [`${plural(lost.length, noun)} may be used again: ${names.join(', ')}${more}.`];
+}
+
+/** The commands of this file, in the order of the help. */
+export const addressCommands: readonly CommandSpec[] = [
+  addrLs,
+  addrShow,
+  addrRelease,
+  addrDropName,
+  addrGc,
+  acceptLoss,
+];

@@ -1,0 +1,32 @@
+/** `hedgerow checkpoint`: the operator's part in checkpoints. */
+import { refuse } from '@hedgerow/core';
+import { callAgent } from '../../api/index.ts';
+import type { CheckpointReport } from '../../contract/checkpoints.ts';
+import { show } from '../ask.ts';
+import type { CommandSpec } from './types.ts';
+
+/** `hedgerow checkpoint take` */
+const checkpointTake: CommandSpec = {
+  group: 'checkpoint',
+  usage: 'take <id>',
+  help: 'take a checkpoint that this node cannot confirm; read the id from "hedgerow status" on a member that you trust',
+  run: async (context) => {
+    const body = { id: context.command.args[0] ?? '' };
+    const call = callAgent(context.config.run, 'POST /v1/checkpoint/take', body);
+    const shown = await show(context, call, takenText);
+    // A malformed id is a wrong command line, which has its own exit code.
+    return !shown.ok && shown.error.code === 'bad-option'
+      ? refuse('usage', shown.error.message)
+      : shown;
+  },
+};
+
+/** Text of `checkpoint take`. */
+export function takenText({ generation, id, offered }: CheckpointReport): string {
+  const own = `This node has the checkpoint ${id} (generation ${generation}).`;
+  if (offered === undefined) return own;
+  return `${own} Other members still offer generation ${offered.generation}. To take that, read its id from "hedgerow status" on a member that you trust.`;
+}
+
+/** The commands of this file, in the order of the help. */
+export const checkpointCommands: readonly CommandSpec[] = [checkpointTake];

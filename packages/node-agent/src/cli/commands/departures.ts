@@ -1,0 +1,418 @@
+/** `hedgerow forget` and `hedgerow leave`: remove a member from the cluster permanently. */
+import { existsSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { GiveUpOrder } from '@hedgerow/core/entries';
+import { identityOf, notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
+import { callAgent, type Encoded } from '../../api/index.ts';
+import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
+import { addressCount, plural, shortId, timeText } from '../../support/text.ts';
+import { confirm, say } from '../answer.ts';
+import { badTimeout, waitFor } from '../ask.ts';
+import { authorityOf, inText, orderOf, withAuthorityKey } from '../authority.ts';
+import { type Config, parseDuration } from '../config/index.ts';
+import { leaveWarning } from '../sponsors.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
+
+/** Pieces that are listed one by one. */
+const maxRows = 8;
+
+const offlineRisk =
+  'A node with --offline-blocks also allocates after a reboot, without reaching any member: make sure that it cannot boot again.';
+
+/** What will happen when this member is forgotten. */
+export function forgetPlanText(report: ForgetReport, now: boolean): string {
+  const { owned } = report;
+  const heard = heardText(report);
+  const rows = owned.slice(0, maxRows).map((each) => {
+    return `  ${each.pool}  ${each.prefix}  ${addressCount(each.size)}`;
+  });
+  const more = owned.length - rows.length;
+  return [
+    `Forget ${whoText(report)}: you confirm that it is permanently off. ${heard}`,
+    owned.length === 0 ? 'This node knows of no address space that it owns.' : 'It owns:',
+    ...rows,
+    ...(more > 0 ? [`  and ${plural(more, 'more prefix')}`] : []),
+    `All its space passes permanently to this node or to one of its guardians. ${restText(report, now)}`,
+    'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
+    offlineRisk,
+    'It can return only as a new member, with an empty state directory.',
+  ].join('\n');
+}
+
+/** How sure it is that it is off. */
+function heardText({ lastHeardMs, triedMs, isRevoked, answers }: ForgetReport): string {
+  if (triedMs !== undefined)
+    return `IT IS STILL RUNNING: it tried to connect ${timeText(triedMs)} ago, and was rejected because it is revoked.`;
+  if (answers !== undefined) return `IT SEEMS TO BE RUNNING: ${answers}`;
+  if (isRevoked === true)
+    return 'It is revoked, so members ignore it: the lack of contact does not prove that it is off.';
+  if (lastHeardMs === null) return 'This node has no record of contact with it.';
+  return `Its last contact with this node was ${timeText(lastHeardMs)} ago.`;
+}
+
+/** What will happen when these members are given up by a census. */
+export function unsafePlanText(reports: readonly ForgetReport[], now: boolean): string {
+  const [first] = reports;
+  const who = reports.map(whoText).join(', ');
+  const rows = reports.map((each) => {
+    const size = each.owned.reduce((sum, { size: more }) => sum + more, 0);
+    return `  ${whoText(each)}: ${addressCount(size)} in ${plural(each.owned.length, 'prefix')}`;
+  });
+  return [
+    `Force-forget ${who} without a quorum of guardians: you confirm that each is permanently off.`,
+    ...reports.flatMap((each) =>
+      each.answers === undefined ? [] : `${whoText(each)} SEEMS TO BE RUNNING: ${each.answers}`,
+    ),
+    'According to this node, they own:',
+    ...rows,
+    'This node polls every remaining member, and takes over the part of that space that no other member owns.',
+    'A member that answers rejects their grants and stops guarding their registers. This cannot be undone after the',
+    `first answer. ${first === undefined ? '' : restText(first, now)}`,
+    'Addresses can be duplicated if one of them still runs, or if a running member is unknown to this node.',
+    'This node may be the one that is cut off: check on those machines that they are off.',
+    offlineRisk,
+  ].join('\n');
+}
+
+function restText({ restMs }: ForgetReport, now: boolean): string {
+  if (now) return 'The addresses can be allocated again immediately (--now).';
+  return `Addresses that may have been in use are allocated again only after a hold-down of ${timeText(restMs)}.`;
+}
+
+/** The warning for `--now` on a member whose space has already passed to an heir; undefined for any other member. */
+export function lateNowText(report: ForgetReport): string | undefined {
+  if (!report.isGone || report.owned.length > 0) return undefined;
+  return `warning: --now has no effect on ${whoText(report)}, which was already removed. A hold-down that has begun continues: "hedgerow status" on the heir shows when it ends, and docs/runbooks/full-pool.md says how to shorten it.`;
+}
+
+/** How a `forget` ended that was carried out. */
+export function forgottenText(report: ForgetReport): string {
+  const { heir, message } = report;
+  const who = heir === undefined ? '' : ` Heir: ${whoText(heir)}.`;
+  return `${whoText(report)} is forgotten: ${message ?? 'done'}.${who}`;
+}
+
+function whoText({ name, member }: { readonly name: string; readonly member: string }): string {
+  return name === '' ? shortId(member) : `${name} (${shortId(member)})`;
+}
+
+interface Flags {
+  readonly now?: boolean;
+  readonly yes?: boolean;
+  readonly unsafe?: boolean;
+  readonly timeout: string;
+}
+
+type Reports = readonly [ForgetReport, ...(readonly ForgetReport[])];
+
+/** Says what will happen, asks, and waits for the end. */
+const forget: CommandSpec = {
+  usage: 'forget <member...>',
+  help: 'remove a permanently stopped member (name, id or id prefix) and reclaim its address space',
+  setUp: (command) => {
+    command
+      .option('--now', 'skip the hold-down; safe only if none of its containers still runs')
+      .option('--yes', 'do not ask for confirmation')
+      .option(
+        '--unsafe',
+        'force-forget members whose guardians have lost their quorum, by polling all remaining members',
+      )
+      .option('--timeout <time>', 'how long to wait for the result, such as 30s or 5m', '1m');
+    withAuthorityKey(command, 'authority key; on an operator node, only --unsafe needs it');
+  },
+  async run(context) {
+    const { config, command, io } = context;
+    const { now = false, yes = false, unsafe = false, timeout } = command.opts<Flags>();
+    const timeoutMs = parseDuration(timeout);
+    if (timeoutMs === undefined) return badTimeout(timeout);
+    if (command.args.length > 1 && !unsafe) {
+      return refuse(
+        'usage',
+        'Only --unsafe accepts several members. Run "hedgerow forget" once for each member.',
+      );
+    }
+    const plans = await plansOf(context, command.args);
+    if (!plans.ok) return plans;
+    const [first] = plans.value;
+    const runs = plans.value.find(({ isConnected, isGone }) => isConnected && !(unsafe && isGone));
+    if (runs !== undefined)
+      return refusal('connected', 'forget', { member: runs.name || shortId(runs.member) });
+    const { member } = first;
+    // Before anybody is asked, since a key that is not there ends it.
+    const orders = unsafe
+      ? await ordersOf(context, plans.value)
+      : await orderOf(context, member, 'forget');
+    if (!orders.ok) return orders;
+    const allowed =
+      first.isGone || Object.keys(orders.value).length > 0
+        ? ok(undefined)
+        : await checkOperator(context, member);
+    if (!allowed.ok) return allowed;
+    const late = now ? plans.value.flatMap((plan) => lateNowText(plan) ?? []) : [];
+    for (const warning of late) io.err(warning);
+    if (unsafe || !first.isGone) {
+      const isNow = now && late.length < plans.value.length;
+      io.err(unsafe ? unsafePlanText(plans.value, isNow) : forgetPlanText(first, isNow));
+      const meant = yes ? ok(undefined) : await confirm(io, wordOf(plans.value));
+      if (!meant.ok) return meant;
+    }
+    const asked = { member, now, ...orders.value };
+    const begun = await callAgent(config.run, 'POST /v1/forget', asked);
+    if (!begun.ok) return begun;
+    const ended: ForgetReport[] = [];
+    for (const each of plans.value) {
+      const done = await untilDone(context, each.member, timeoutMs, timeout, unsafe);
+      if (!done.ok) return done;
+      ended.push(done.value);
+      if (!config.json) say(context, done.value, forgottenText);
+    }
+    // One document, also for several members.
+    return config.json ? say(context, unsafe ? ended : ended[0], () => '') : ok(undefined);
+  },
+};
+
+/** Refuses early what the agent would refuse after the confirmation. If the agent does not say who may order, it decides later. */
+async function checkOperator({ config }: CommandContext, lost: string): Promise<Result<void>> {
+  const status = await callAgent(config.run, 'GET /v1/status');
+  const members = await callAgent(config.run, 'GET /v1/members');
+  const keys = await callAgent(config.run, 'GET /v1/authorities');
+  if (!status.ok || !members.ok || !keys.ok) return ok(undefined);
+  const self = status.value.member;
+  const able = members.value.filter(({ role, isGone }) => role === 'operator' && !isGone);
+  if (
+    able.some(({ member }) => member === self) ||
+    keys.value.authorities.some(({ key }) => key === self)
+  )
+    return ok(undefined);
+  const operators = able
+    .filter(({ member }) => member !== lost)
+    .map(({ name, member }) => name || shortId(member));
+  const why = notForgotten('not-operator', { operators });
+  return refuse('refused', `The member was not forgotten: ${why}. Nothing was changed.`);
+}
+
+/** An authority's orders to give these up, with this node as the heir. */
+async function ordersOf(
+  context: CommandContext,
+  lost: Reports,
+): Promise<Result<{ readonly unsafe: { readonly orders: readonly Encoded<GiveUpOrder>[] } }>> {
+  const signer = await authorityOf(context);
+  if (!signer.ok) return signer;
+  const status = await callAgent(context.config.run, 'GET /v1/status');
+  if (!status.ok) return status;
+  const { network, member: heir } = status.value;
+  const { signGiveUp } = await import('@hedgerow/core/entries');
+  const orders = lost.map(({ member }) => signGiveUp(network, signer.value, { member, heir }));
+  return ok({ unsafe: { orders: orders.map(inText) } });
+}
+
+async function plansOf(
+  { config }: CommandContext,
+  members: readonly string[],
+): Promise<Result<Reports>> {
+  const plans: ForgetReport[] = [];
+  for (const text of members) {
+    const plan = await callAgent(config.run, 'GET /v1/forget', { member: text });
+    if (!plan.ok) return plan;
+    plans.push(plan.value);
+  }
+  const [first, ...others] = plans;
+  return first === undefined
+    ? refuse('usage', 'Name a member: "hedgerow member ls" lists them.')
+    : ok([first, ...others]);
+}
+
+function wordOf(reports: Reports): string {
+  return reports.map(({ name, member }) => name || shortId(member)).join(' ');
+}
+
+async function untilDone(
+  context: CommandContext,
+  member: string,
+  timeoutMs: number,
+  timeout: string,
+  unsafe: boolean,
+): Promise<Result<ForgetReport>> {
+  const last = await waitFor(
+    () => callAgent(context.config.run, 'GET /v1/forget', { member }),
+    ({ state }) => state !== 'running',
+    timeoutMs,
+  );
+  if (!last.ok) return last;
+  const report = last.value;
+  if (report.state === 'refused') {
+    const after = unsafe ? '' : ' Nothing was changed.';
+    return refuse('refused', `The member was not forgotten: ${report.message}.${after}`);
+  }
+  if (report.state === 'running') {
+    const detail = report.message ?? 'its guardians have not answered yet';
+    return refusal('timeout', 'forget', { timeout, detail });
+  }
+  return ok(report);
+}
+
+/** How long an agent may take to stop once its node has left. */
+const endingMs = 15_000;
+
+const leftText =
+  'This node has left: other members own its address space, and its agent has stopped. You can remove its state directory';
+
+/** The key of an authority, where one lies in the state directory: whoever leaves removes that next. */
+async function keyLeftIn({ config }: CommandContext): Promise<string | undefined> {
+  const { authorityKeyPath } = await import('../../agent/index.ts');
+  const path = authorityKeyPath(config.state);
+  return existsSync(path) ? path : undefined;
+}
+
+const withoutKey =
+  'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
+
+/** Starts it, tells what it waits for, and ends when the node has left and its agent has ended. */
+const leave: CommandSpec = {
+  usage: 'leave [member]',
+  help: 'hand over all address space of this node and stop its agent, or order another member to do so',
+  setUp: (command) => {
+    command.option(
+      '--timeout <time>',
+      'how long to wait until this node has left, such as 30s or 5m',
+      '10m',
+    );
+    command.option('--yes', 'do not ask for confirmation on a terminal while containers run');
+    withAuthorityKey(
+      command,
+      'authority key that signs the order for another member; an operator node needs none',
+    );
+  },
+  async run(context) {
+    const { config, command, io } = context;
+    const { timeout } = command.opts<{ timeout: string }>();
+    const timeoutMs = parseDuration(timeout);
+    if (timeoutMs === undefined) return badTimeout(timeout);
+    const [other] = command.args;
+    if (other !== undefined) return leaveThere(context, other);
+    const lost = await rightsLost(context);
+    const meant = await confirmLeave(context, lost);
+    if (!meant.ok) return meant;
+    const begun = await callAgent(config.run, 'POST /v1/leave');
+    if (!begun.ok) return begun;
+    if (lost !== undefined) io.err(`warning: ${lost}`);
+    const key = await keyLeftIn(context);
+    if (key !== undefined) {
+      io.err(`warning: ${key} is an authority key. Copy it to a safe place. ${withoutKey}.`);
+    }
+    const last = await waitFor(progress(context), hasEnded, timeoutMs);
+    if (!last.ok) return last;
+    if (last.value.message !== undefined) return refuse('quarantined', last.value.message);
+    if (last.value.state !== 'left') {
+      return refusal('timeout', 'leave', { timeout });
+    }
+    if (!(await untilEnded(config, endingMs))) {
+      io.err(
+        'warning: the agent of this node is still running. Stop it before you start another one.',
+      );
+    }
+    return say(context, last.value, () =>
+      key === undefined
+        ? `${leftText}.`
+        : `${leftText}, but first copy the authority key ${key} to a safe place. ${withoutKey}.`,
+    );
+  },
+};
+
+/** Passes the word on, and does not wait: that node may go on for hours, until its containers have ended. */
+async function leaveThere(context: CommandContext, text: string): Promise<Result<unknown>> {
+  const { run } = context.config;
+  const found = await callAgent(run, 'GET /v1/forget', { member: text });
+  if (!found.ok) return found;
+  const { member } = found.value;
+  const order = await orderOf(context, member, 'leave');
+  if (!order.ok) return order;
+  const lost = await rightsLost(context, member);
+  const meant = await confirmLeave(context, lost, member);
+  if (!meant.ok) return meant;
+  const asked = await callAgent(run, 'POST /v1/members/leave', { member, ...order.value });
+  if (!asked.ok) return asked;
+  if (lost !== undefined) context.io.err(`warning: ${lost}`);
+  return say(context, asked.value, ({ name }) => {
+    const who = name || shortId(member);
+    return `${who} was ordered to leave. It allocates no new addresses, hands over its blocks as its containers end, and then stops.`;
+  });
+}
+
+/** Asks on a terminal if containers run on the member, by default this node. Scripts are never asked. `lost`: see `rightsLost`. */
+async function confirmLeave(
+  { config, command, io }: CommandContext,
+  lost: string | undefined,
+  member?: string,
+): Promise<Result<void>> {
+  if (io.ask === undefined || config.json || command.opts<{ yes?: boolean }>().yes === true)
+    return ok(undefined);
+  const status = await callAgent(config.run, 'GET /v1/status');
+  if (!status.ok) return status;
+  // The command then only waits, or is refused.
+  const isSettled = ['leaving', 'quarantined'].includes(status.value.state);
+  if (member === undefined && (isSettled || status.value.peers.length === 0)) return ok(undefined);
+  const nodes = await callAgent(config.run, 'GET /v1/nodes');
+  if (!nodes.ok) return nodes;
+  const node = nodes.value.find((each) => each.member === (member ?? status.value.member));
+  const used = node?.told?.pools.reduce((sum, pool) => sum + pool.used, 0) ?? 0;
+  if (node === undefined || used === 0) return ok(undefined);
+  const who = node.name || shortId(node.member);
+  io.err(
+    `Containers on ${who} use ${plural(used, 'address')}. Once it leaves, no container can start there, and it finishes only when ` +
+      `these have stopped. This cannot be undone: the machine can return only as a new member.${lost === undefined ? '' : ` Also, ${lost}`}`,
+  );
+  return confirm(io, who);
+}
+
+/** A warning if the member, by default this node, is the last that may admit or forget. A failure here does not stop the leave. */
+async function rightsLost(
+  { config }: CommandContext,
+  member?: string,
+): Promise<string | undefined> {
+  const status = await callAgent(config.run, 'GET /v1/status');
+  const members = await callAgent(config.run, 'GET /v1/members');
+  if (!status.ok || !members.ok) return undefined;
+  return leaveWarning(members.value, member ?? status.value.member);
+}
+
+function hasEnded({ state }: LeaveReport): boolean {
+  return state === 'left' || state === 'quarantined';
+}
+
+/** Asks how far it is, and tells each thing that is waited for once, however its counts change. */
+function progress({ config, io }: CommandContext): () => Promise<Result<LeaveReport>> {
+  const told = new Set<string>();
+  return async () => {
+    const answer = await callAgent(config.run, 'GET /v1/leave');
+    for (const each of answer.ok ? answer.value.waiting : []) {
+      const about = identityOf(each);
+      if (!told.has(about)) io.err(`waiting: ${each.message}`);
+      told.add(about);
+    }
+    return answer;
+  };
+}
+
+// Waits for an agent that is about to end: whoever starts another one right after must not find it.
+
+/** True once nothing answers in the run directory and nobody has the state directory open; false when time is up. */
+async function untilEnded(
+  { run, state }: Pick<Config, 'run' | 'state'>,
+  timeoutMs: number,
+): Promise<boolean> {
+  const { openState } = await import('../../store/index.ts');
+  const hasEnded = async (): Promise<Result<boolean>> => {
+    const answer = await callAgent(run, 'GET /v1/leave');
+    if (answer.ok || answer.error.code !== 'agent-down') return ok(false);
+    // The last thing that an agent lets go of.
+    const opened = openState(state);
+    if (opened.ok) opened.value.store.close();
+    return ok(opened.ok || opened.error.code !== 'storage-busy');
+  };
+  const last = await waitFor(hasEnded, (ended) => ended, timeoutMs);
+  return last.ok && last.value;
+}
+
+/** The commands of this file, in the order of the help. */
+export const departureCommands: readonly CommandSpec[] = [leave, forget];

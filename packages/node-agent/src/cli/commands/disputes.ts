@@ -1,0 +1,93 @@
+/** `hedgerow dispute`: addresses that a member gave away more than once. */
+import { callAgent } from '../../api/index.ts';
+import type { DisputesReport, RulingPlan } from '../../contract/disputes.ts';
+import type { NamedMember } from '../../contract/members.ts';
+import { plural, shortId } from '../../support/text.ts';
+import { say } from '../answer.ts';
+import { show } from '../ask.ts';
+import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { titled } from '../text/terminal.ts';
+import type { CommandSpec } from './types.ts';
+
+/** Members that one line names. */
+const maxNamed = 4;
+
+/** Text of `dispute ls`. */
+export function disputesText({ disputes, total, waitsFor }: DisputesReport): string {
+  if (total === 0) return 'no addresses are disputed';
+  const rows = disputes.map(({ pool, prefix, signer, taken, alsoGiven, since = '' }) => [
+    prefix,
+    pool,
+    nameOf(signer),
+    since.slice(0, 'yyyy-mm-ddThh:mm'.length).replace('T', ' '),
+    namesOf(taken) || 'none',
+    namesOf(alsoGiven),
+  ]);
+  const titles = ['ADDRESSES', 'POOL', 'GRANTED TWICE BY', 'KNOWN SINCE (UTC)', 'ACCEPTED BY'];
+  const more = total > disputes.length ? [`and ${total - disputes.length} more`] : [];
+  const waits = waitsFor.length === 0 ? [] : [waitsText(waitsFor)];
+  return [titled([...titles, 'ALSO GRANTED TO'], rows), ...more, ...waits].join('\n');
+}
+
+/** What `dispute end` says in the end. */
+export function ruledText({ disputes, waitsFor }: RulingPlan): string {
+  const what = `${plural(disputes, 'dispute')} resolved: the members that accepted the addresses keep them, and the donor cannot grant them again.`;
+  return waitsFor.length === 0 ? what : `${what}\n${waitsText(waitsFor)}`;
+}
+
+function waitsText(members: readonly NamedMember[]): string {
+  return `Some addresses stay closed until these members confirm that they use none of them: ${namesOf(members)}. A member confirms once its containers with those addresses have ended. If one is permanently off or compromised, revoke or forget it, then run "hedgerow dispute end" again.`;
+}
+
+function namesOf(members: readonly NamedMember[]): string {
+  const names = members.slice(0, maxNamed).map(nameOf);
+  const more = members.length > maxNamed ? [`${members.length - maxNamed} more`] : [];
+  return [...names, ...more].join(', ');
+}
+
+function nameOf({ member, name }: NamedMember): string {
+  return name || shortId(member);
+}
+
+const group = 'dispute';
+
+/** `hedgerow dispute ls` */
+const disputeLs: CommandSpec = {
+  group,
+  usage: 'ls',
+  help: 'list addresses that a member granted more than once, with the donor and the recipients',
+  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/disputes'), disputesText),
+};
+
+/** `hedgerow dispute end` */
+const disputeEnd: CommandSpec = {
+  group,
+  usage: 'end',
+  help: 'resolve all disputes permanently: the members that accepted the addresses keep them',
+  setUp: (command) => {
+    command.option(
+      '--against <member...>',
+      'members that yield where two members accepted the same addresses (name, id or id prefix)',
+    );
+    withAuthorityKey(command);
+  },
+  async run(context) {
+    const { config, command } = context;
+    const signer = await authorityOf(context);
+    if (!signer.ok) return signer;
+    const { against = [] } = command.opts<{ against?: readonly string[] }>();
+    const query = {
+      against: against.join('\n'),
+      writer: signer.value.member,
+    };
+    const plan = await callAgent(config.run, 'GET /v1/disputes/ruling', query);
+    if (!plan.ok) return plan;
+    const { signRuling } = await import('@hedgerow/core/entries');
+    const rulings = plan.value.rulings.map((body) => signRuling(signer.value, body));
+    const published = await publish(config, rulings);
+    return published.ok ? say(context, plan.value, ruledText) : published;
+  },
+};
+
+/** The commands of this file, in the order of the help. */
+export const disputeCommands: readonly CommandSpec[] = [disputeLs, disputeEnd];

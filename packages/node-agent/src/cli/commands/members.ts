@@ -1,0 +1,312 @@
+/** `hedgerow member`, `key` and `authority`: the members, and the keys that control membership. */
+import { existsSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { callAgent } from '../../api/index.ts';
+import { twoKeysWarning } from '../../contract/advice.ts';
+import type {
+  AuthoritiesPlan,
+  AuthoritiesReport,
+  KeyChangeReport,
+  MemberReport,
+  RevocationPlan,
+} from '../../contract/members.ts';
+import { shortId } from '../../support/text.ts';
+import { confirm, orUnchanged, say } from '../answer.ts';
+import { show } from '../ask.ts';
+import {
+  authorityOf,
+  countingAuthority,
+  newPassphrase,
+  passphraseOf,
+  passphraseOption,
+  publish,
+  withAuthorityKey,
+} from '../authority.ts';
+import { givenToken, tokenOptions } from '../joining.ts';
+import { table, titled } from '../text/terminal.ts';
+import type { CommandSpec } from './types.ts';
+
+/** `hedgerow member ls` */
+const memberLs: CommandSpec = {
+  group: 'member',
+  usage: 'ls',
+  help: 'list all members with their roles and sponsors',
+  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/members'), membersText),
+};
+
+/** `hedgerow member revoke` */
+const memberRevoke: CommandSpec = {
+  group: 'member',
+  usage: 'revoke <member>',
+  help: 'permanently bar a member (name, id or id prefix) from the cluster',
+  setUp: (command) => {
+    command.option('--yes', 'do not ask for confirmation');
+    withAuthorityKey(command);
+  },
+  async run(context) {
+    const { config, command, io } = context;
+    const signer = await countingAuthority(context);
+    if (!signer.ok) return signer;
+    const query = { member: command.args[0] ?? '' };
+    const plan = await callAgent(config.run, 'GET /v1/members/revocation', query);
+    if (!plan.ok) return plan;
+    io.err(revocationPlanText(plan.value));
+    const { yes = false } = command.opts<{ yes?: boolean }>();
+    const meant = yes
+      ? ok(undefined)
+      : await confirm(io, plan.value.name || shortId(plan.value.member));
+    if (!meant.ok) return meant;
+    const { signAdmission, signRevocation } = await import('@hedgerow/core/entries');
+    const { admissions, revocation } = plan.value;
+    const published = await publish(config, [
+      ...admissions.map((body) => signAdmission(signer.value, body)),
+      signRevocation(signer.value, revocation),
+    ]);
+    return published.ok ? say(context, plan.value, revokedText) : published;
+  },
+};
+
+/** The `member` commands, in the order of the help. */
+export const memberCommands: readonly CommandSpec[] = [memberLs, memberRevoke];
+
+/** Prints the member id that this node has, or will have. */
+const key: CommandSpec = {
+  usage: 'key',
+  help: 'print the member id of this node, and create its key if it has not joined yet; the subcommands manage the pre-shared key',
+  async run(context) {
+    const { config, io } = context;
+    const { keyPath, prepareKey } = await import('../../store/index.ts');
+    const { loadKey } = await import('../../identity/keys/index.ts');
+    const hasJoined = existsSync(keyPath(config.state));
+    const found = hasJoined ? loadKey(keyPath(config.state)) : prepareKey(config.state);
+    if (!found.ok) return found;
+    if (hasJoined)
+      io.err(
+        'This node has already joined with this id. "hedgerow rejoin" would create a new one.',
+      );
+    return say(context, { member: found.value.member }, ({ member }) => member);
+  },
+};
+
+interface RotateFlags {
+  readonly end?: boolean;
+  readonly force?: boolean;
+}
+
+/** `hedgerow key rotate` */
+const keyRotate: CommandSpec = {
+  group: 'key',
+  usage: 'rotate',
+  help: 'distribute a new pre-shared key; members accept the previous key until --end',
+  setUp: (command) => {
+    command
+      .option(
+        '--end',
+        'retire the previous key; this invalidates older tokens and stolen copies of the key',
+      )
+      .option('--force', 'with --end: proceed even if some members lack the new key');
+  },
+  run: (context) => {
+    const { end = false, force = false } = context.command.opts<RotateFlags>();
+    return show(
+      context,
+      callAgent(context.config.run, 'POST /v1/key', { end, force }),
+      keyChangeText,
+    );
+  },
+};
+
+/** `hedgerow key renew` */
+const keyRenew: CommandSpec = {
+  group: 'key',
+  usage: 'renew [token]',
+  help: 'install the current pre-shared key from a new token, on a member that missed a rotation',
+  setUp: tokenOptions,
+  async run(context) {
+    const { config, command, io } = context;
+    const token = await givenToken(command, io);
+    if (!token.ok) return token;
+    const { renewMember } = await import('../../agent/index.ts');
+    const renewed = renewMember(config.state, token.value);
+    if (!renewed.ok) return renewed;
+    const text = renewed.value
+      ? 'Added the pre-shared key of the token to this node. Start the agent: it learns from other members which key is current.'
+      : 'This node already has the pre-shared key of the token. Nothing was changed.';
+    return say(context, { state: config.state, changed: renewed.value }, () => text);
+  },
+};
+
+/** The `key` commands, in the order of the help. */
+export const keyCommands: readonly CommandSpec[] = [key, keyRotate, keyRenew];
+
+/** Text of `member ls`. */
+export function membersText(members: readonly MemberReport[]): string {
+  const living = (member: MemberReport): string => `${member.isGone ? 1 : 0} ${member.name || '~'}`;
+  const sorted = [...members].sort((a, b) => (living(a) < living(b) ? -1 : 1));
+  return titled(
+    ['NAME', 'ROLE', 'STATE', 'ADMITTED BY', 'ID'],
+    sorted.map(({ member, name, role, connected, isGone, by, byName }) => [
+      name || '(not started yet)',
+      role,
+      isGone ? 'gone' : connected ? 'connected' : 'not connected',
+      by === undefined ? 'founder' : byName || shortId(by),
+      shortId(member),
+    ]),
+  );
+}
+
+/** What `member revoke` says before it asks. */
+export function revocationPlanText({ member, name, admitted }: RevocationPlan): string {
+  const others = admitted.map((each) => each.name || shortId(each.member)).join(', ');
+  return [
+    `Revoke ${name || '?'} (${shortId(member)}): all members will refuse its connections, and its key can never join again.`,
+    'Its containers keep their addresses, and it keeps its address space. To reclaim the space, power it off, then run "hedgerow forget".',
+    ...(others === ''
+      ? []
+      : [`It admitted ${others}. They remain members: also revoke any that you do not recognize.`]),
+  ].join('\n');
+}
+
+/** What `member revoke` says in the end. */
+export function revokedText({ member, name }: RevocationPlan): string {
+  if (name === '') return `${shortId(member)} is revoked. It never started, so it owned nothing.`;
+  return `${name} is revoked. Power it off, then reclaim its address space with: hedgerow forget ${memberWord(name, member)}`;
+}
+
+/** Text of `authority ls`. */
+export function authoritiesText({ authorities }: AuthoritiesReport): string {
+  return table(
+    authorities.map(({ key, admitted }) => [
+      key,
+      admitted === 0 ? '' : `${admitted} admitted by this key only`,
+    ]),
+  );
+}
+
+/** What `authority set` says once this voter has voted. */
+export function votedText({ vote, voted, needed }: AuthoritiesPlan, voter: string): string {
+  const missing = needed - new Set([...voted, voter]).size;
+  const { authorities } = vote;
+  if (missing <= 0) return `The authorities are now: ${authorities.join(', ')}`;
+  return (
+    `Your vote is recorded. The change takes effect when ${missing} more of the current authorities run:\n` +
+    `  hedgerow authority set ${authorities.join(' ')} --authority-key FILE`
+  );
+}
+
+/** What `key rotate` says. */
+export function keyChangeText({ keys, lacking }: KeyChangeReport): string {
+  const names = lacking.map(({ name, member }) => name || shortId(member)).join(', ');
+  if (keys === 1) {
+    const out =
+      names === ''
+        ? ''
+        : ` These members cannot connect until you run "hedgerow key renew" on them with a new token: ${names}.`;
+    return `Only the current pre-shared key is accepted now. Tokens with an earlier key are invalid.${out}`;
+  }
+  const first = names === '' ? '' : `\nFirst wait until these members have the new key: ${names}`;
+  return `A new pre-shared key is being distributed, and new tokens contain it. Retire the previous key with: hedgerow key rotate --end${first}`;
+}
+
+const needsFile = refuse(
+  'usage',
+  'This command writes a key file, so it needs a path instead of -. It needs no agent: run it where the key is kept.',
+);
+
+/** `hedgerow authority ls` */
+const authorityLs: CommandSpec = {
+  group: 'authority',
+  usage: 'ls',
+  help: 'list the authority keys, and how many members depend on each for their admission',
+  run: (context) =>
+    show(context, callAgent(context.config.run, 'GET /v1/authorities'), authoritiesText),
+};
+
+/** `hedgerow authority create` */
+const authorityCreate: CommandSpec = {
+  group: 'authority',
+  usage: 'create <file>',
+  help: 'create an authority key and print its public key; `authority set` activates it',
+  async run(context) {
+    if (context.command.args[0] === '-') return needsFile;
+    const { createKey, writeKey } = await import('../../identity/keys/index.ts');
+    const key = createKey();
+    const written = writeKey(context.command.args[0] ?? '', key);
+    return written.ok ? say(context, { key: key.member }, (made) => made.key) : written;
+  },
+};
+
+/** `hedgerow authority seal` */
+const authoritySeal: CommandSpec = {
+  group: 'authority',
+  usage: 'seal <file>',
+  help: 'encrypt an authority key with a passphrase, or change its passphrase',
+  setUp: (command) => {
+    passphraseOption(command);
+    command.option(
+      '--new-passphrase-file <file>',
+      'read the new passphrase from the first line of this file',
+    );
+  },
+  async run(context) {
+    const path = context.command.args[0] ?? '';
+    if (path === '-') return needsFile;
+    const { loadAuthorityKey, sealKey } = await import('../../identity/keys/index.ts');
+    const former = await passphraseOf(context, path);
+    if (!former.ok) return former;
+    const key = loadAuthorityKey(path, former.value);
+    if (!key.ok) return key;
+    const passphrase = await newPassphrase(context);
+    if (!passphrase.ok) return passphrase;
+    const sealed = sealKey(path, key.value, passphrase.value);
+    if (!sealed.ok) return sealed;
+    return say(
+      context,
+      { key: key.value.member, file: path },
+      ({ file }) => `${file} is now encrypted. The key cannot be recovered without the passphrase.`,
+    );
+  },
+};
+
+/** `hedgerow authority set` */
+const authoritySet: CommandSpec = {
+  group: 'authority',
+  usage: 'set <key...>',
+  help: 'vote to replace the authorities with these keys; a majority of the current authorities must vote',
+  setUp: (command) =>
+    withAuthorityKey(
+      command,
+      'key of the authority that votes (default: authority.key in the state directory)',
+    ),
+  async run(context): Promise<Result<unknown>> {
+    const { config, command } = context;
+    const signer = await authorityOf(context);
+    if (!signer.ok) return signer;
+    const voter = signer.value.member;
+    const query = { keys: command.args.join(','), voter };
+    const plan = await callAgent(config.run, 'GET /v1/authorities/vote', query);
+    if (!plan.ok) return orUnchanged(context, plan);
+    const { signAdmission, signAuthorities, signProperties, signRevocation, signRuling } =
+      await import('@hedgerow/core/entries');
+    const { vote, admissions, revocations, properties, rulings } = plan.value;
+    const published = await publish(config, [
+      ...admissions.map((body) => signAdmission(signer.value, body)),
+      ...revocations.map((body) => signRevocation(signer.value, body)),
+      ...properties.map((body) => signProperties(signer.value, body)),
+      ...rulings.map((body) => signRuling(signer.value, body)),
+      signAuthorities(signer.value, vote),
+    ]);
+    if (!published.ok) return published;
+    if (vote.authorities.length === 2) context.io.err(`warning: ${twoKeysWarning}.`);
+    return say(context, plan.value, (told) => votedText(told, voter));
+  },
+};
+
+/** The `authority` commands, in the order of the help. */
+export const authorityCommands: readonly CommandSpec[] = [
+  authorityLs,
+  authorityCreate,
+  authoritySeal,
+  authoritySet,
+];

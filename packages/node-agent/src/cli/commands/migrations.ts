@@ -1,0 +1,133 @@
+/** `hedgerow migration`: the fence that keeps Hedgerow away from addresses of another allocator. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatAddress, parseAddress } from '@hedgerow/core/address';
+import { callAgent } from '../../api/index.ts';
+import type { MigrationReport, MigrationStep } from '../../contract/migrations.ts';
+import { say } from '../answer.ts';
+import { show } from '../ask.ts';
+import { migrationsText, migrationText } from '../text/migrationText.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
+
+const group = 'migration';
+
+/** `hedgerow migration status` */
+const migrationStatus: CommandSpec = {
+  group,
+  usage: 'status',
+  help: 'show what is fenced in each pool, why, and what is left to do',
+  run: (context) =>
+    show(context, callAgent(context.config.run, 'GET /v1/migrations'), migrationsText),
+};
+
+/** `hedgerow migration begin` */
+const migrationBegin: CommandSpec = {
+  group,
+  usage: 'begin <pool>',
+  help: 'fence a pool on all nodes before the first import; a pool that is in use needs an operator',
+  setUp: (command) => {
+    command.option(
+      '--range <cidr...>',
+      'what the old allocator may allocate (default: the whole pool)',
+    );
+  },
+  run(context) {
+    const { range } = context.command.opts<{ range?: readonly string[] }>();
+    const pool = context.command.args[0] ?? '';
+    return take(context, { pool, step: 'begin', ...(range === undefined ? {} : { range }) });
+  },
+};
+
+/** `hedgerow migration end` */
+const migrationEnd: CommandSpec = {
+  group,
+  usage: 'end [pool]',
+  help: 'lift the fence on all nodes, once no machine uses the old allocator; run it on an operator',
+  setUp: (command) => {
+    command
+      .option(
+        '--force',
+        'proceed even if some members have not imported, because they never used the old allocator',
+      )
+      .option(
+        '--abandon',
+        'proceed even if an import is unfinished or undone: duplicates addresses if the old allocator still runs',
+      )
+      .option(
+        '--ignore-blind',
+        'proceed even if some members cannot inspect all their containers, or do not answer',
+      );
+  },
+  async run(context) {
+    const {
+      force = false,
+      abandon = false,
+      ...more
+    } = context.command.opts<{
+      force?: boolean;
+      abandon?: boolean;
+      ignoreBlind?: boolean;
+    }>();
+    const [named] = context.command.args;
+    const pool = named === undefined ? await onlyPool(context) : ok(named);
+    const flags = { force, abandon, ...(more.ignoreBlind && { ignoreBlind: true }) };
+    return pool.ok ? take(context, { pool: pool.value, step: 'end', ...flags }) : pool;
+  },
+};
+
+/** `hedgerow migration release` */
+const migrationRelease: CommandSpec = {
+  group,
+  usage: 'release <address...>',
+  help: 'stop fencing addresses that old containers of this node held; the containers must have ended',
+  async run(context) {
+    const all = await callAgent(context.config.run, 'GET /v1/migrations');
+    if (!all.ok) return all;
+    const byPool = new Map<string, string[]>();
+    for (const text of context.command.args) {
+      const parsed = parseAddress(text);
+      if (!parsed.ok) return refuse('address', parsed.error.message);
+      const address = formatAddress(parsed.value);
+      const holder = all.value.find(({ members }) => members[0]?.held.includes(address));
+      if (holder === undefined) return notHeld(address);
+      byPool.set(holder.pool, [...(byPool.get(holder.pool) ?? []), address]);
+    }
+    const reports: MigrationReport[] = [];
+    for (const [pool, held] of byPool) {
+      const step: MigrationStep = { pool, step: 'release', held };
+      const released = await callAgent(context.config.run, 'POST /v1/migrations', step);
+      if (!released.ok) return released;
+      reports.push(released.value);
+    }
+    return say(context, reports, migrationsText);
+  },
+};
+
+function notHeld(address: string): Result<never> {
+  return refuse(
+    'address',
+    `This node does not hold ${address}. "hedgerow migration status" shows which node does. Nothing was changed.`,
+  );
+}
+
+function take(context: CommandContext, step: MigrationStep): Promise<Result<unknown>> {
+  return show(context, callAgent(context.config.run, 'POST /v1/migrations', step), migrationText);
+}
+
+/** The pool that `end` means where none is named: the only one with anything fenced, or the only one that had a migration. */
+async function onlyPool({ config }: CommandContext): Promise<Result<string>> {
+  const all = await callAgent(config.run, 'GET /v1/migrations');
+  if (!all.ok) return all;
+  const fencing = all.value.filter((each) => each.state === 'open' || each.fencedAddresses > 0);
+  const [first, ...others] = (fencing.length > 0 ? fencing : all.value).map(({ pool }) => pool);
+  if (first === undefined) return refuse('not-migrating', 'No pool has a migration.');
+  if (others.length === 0) return ok(first);
+  return refuse('usage', `Name the pool: ${[first, ...others].join(' or ')}.`);
+}
+
+/** The commands of this file, in the order of the help. */
+export const migrationCommands: readonly CommandSpec[] = [
+  migrationStatus,
+  migrationBegin,
+  migrationEnd,
+  migrationRelease,
+];

@@ -1,0 +1,195 @@
+/** `hedgerow pool add` and `pool grow`: add address space on all nodes while they run. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { formatPrefix } from '@hedgerow/core/address';
+import type { Signer } from '@hedgerow/core/crypto';
+import {
+  addedPrefixes,
+  checkLengths,
+  rangeWarnings,
+  splitSettings,
+} from '@hedgerow/core/internal/pool';
+import { type Pool, poolWarnings } from '@hedgerow/core/pool';
+import { callAgent } from '../../api/index.ts';
+import type { MigrationStep } from '../../contract/migrations.ts';
+import type { GrowthPlan } from '../../contract/pools.ts';
+import { confirm, orUnchanged, say } from '../answer.ts';
+import { badTimeout, waitFor } from '../ask.ts';
+import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { type Config, parseDuration } from '../config/index.ts';
+import { hostWarnings, strandingNotes } from '../poolWarnings.ts';
+import { poolsText } from './pools.ts';
+import type { CommandSpec } from './types.ts';
+
+interface Flags {
+  readonly timeout: string;
+  readonly yes?: boolean;
+  readonly migrating?: boolean;
+}
+
+/** Publishes the wish of the authority, and waits until the pool is there. */
+export const poolAdd: CommandSpec = {
+  group: 'pool',
+  usage: 'add <pool>',
+  help: 'permanently add a pool on all nodes: NAME=CIDR[,KEY=VALUE...], as for init',
+  setUp: (command) => {
+    command
+      .option('--yes', 'do not ask for confirmation, even after warnings')
+      .option('--migrating', 'another allocator still uses it: fence it until `migration end`')
+      .option(
+        '--timeout <time>',
+        'how long to wait until the pool exists, such as 30s or 5m',
+        '30s',
+      );
+    withAuthorityKey(command);
+  },
+  async run(context) {
+    const { config, command, io } = context;
+    const { timeout, yes = false, migrating = false } = command.opts<Flags>();
+    const timeoutMs = parseDuration(timeout);
+    if (timeoutMs === undefined) return badTimeout(timeout);
+    const short = checkLengths(splitSettings(command.args));
+    if (!short.ok) return short;
+    const signer = await authorityOf(context);
+    if (!signer.ok) return signer;
+    const query = {
+      pool: command.args[0] ?? '',
+      writer: signer.value.member,
+    };
+    const ask = () => callAgent(config.run, 'GET /v1/pools/addition', query);
+    const plan = await ask();
+    if (!plan.ok) return orUnchanged(context, plan);
+    const { addition, isAsked } = plan.value;
+    const { pool } = addition;
+    const warnings = [...poolWarnings([pool]), ...(await hostWarnings([pool], migrating))];
+    const { liveWarnings } = await import('../earlierCluster.ts');
+    // These ask for no confirmation, which would stop scripts.
+    const live = migrating ? [] : await liveWarnings([pool]);
+    for (const note of strandingNotes([pool])) io.err(`note: ${note}`);
+    for (const warning of [...rangeWarnings(pool), ...warnings, ...live])
+      io.err(`warning: ${warning}`);
+    if (!isAsked) {
+      if (warnings.length > 0 && !yes) {
+        io.err('A pool cannot be removed later, and its prefix can only grow.');
+        const meant = await confirm(io, pool.name);
+        if (!meant.ok) return meant;
+      }
+      const fenced = migrating ? await fence(config.run, pool) : ok(undefined);
+      if (!fenced.ok) return fenced;
+      const { signAddition } = await import('@hedgerow/core/entries');
+      const published = await publish(config, [signAddition(signer.value, addition)]);
+      if (!published.ok) return published;
+    }
+    const last = await waitFor(ask, () => false, timeoutMs);
+    if (last.ok) {
+      return refuse(
+        'timeout',
+        `Pool ${pool.name} was requested, but was not added within ${timeout}: it waits ${last.value.waits}. ` +
+          'The request stays active. Run the same command again to keep waiting.',
+      );
+    }
+    // It is there, or another pool has its name or addresses.
+    if (last.error.code !== 'same') return last;
+    const pools = await callAgent(config.run, 'GET /v1/pools');
+    if (!pools.ok) return pools;
+    const added = pools.value.filter(({ name }) => name === pool.name);
+    say(
+      context,
+      added[0],
+      () => `Added the pool. Other nodes learn of it by gossip:\n${poolsText(added)}`,
+    );
+    return ok(undefined);
+  },
+};
+
+/** All members confirm the fence before the pool exists, so none ever allocates there without it. */
+function fence(run: string, { name, prefix }: Pool): Promise<Result<unknown>> {
+  const step: MigrationStep = { pool: name, step: 'begin', range: [prefix], isNewPool: true };
+  return callAgent(run, 'POST /v1/migrations', step);
+}
+
+/** Publishes the request of the authority, and waits until the pool has grown. */
+export const poolGrow: CommandSpec = {
+  group: 'pool',
+  usage: 'grow <pool> <cidr>',
+  help: 'permanently widen a pool on all nodes to a prefix that contains it',
+  setUp: (command) => {
+    command
+      .option('--yes', 'do not ask for confirmation if the new addresses seem to be in use')
+      .option('--timeout <time>', 'how long to wait until it has grown, such as 30s or 5m', '30s');
+    withAuthorityKey(command);
+  },
+  async run(context) {
+    const { config, command, io } = context;
+    const { timeout, yes = false } = command.opts<{ timeout: string; yes?: boolean }>();
+    const timeoutMs = parseDuration(timeout);
+    if (timeoutMs === undefined) return badTimeout(timeout);
+    const signer = await authorityOf(context);
+    if (!signer.ok) return signer;
+    const [pool = '', prefix = ''] = command.args;
+    const query = { pool, prefix, writer: signer.value.member };
+    const plan = await callAgent(config.run, 'GET /v1/pools/growth', query);
+    if (!plan.ok) return orUnchanged(context, plan);
+    const { liveWarnings } = await import('../earlierCluster.ts');
+    const added = newParts(plan.value);
+    const conflicts = [...(await hostWarnings(added)), ...(await liveWarnings(added))];
+    for (const warning of [...conflicts, ...plan.value.warnings]) io.err(`warning: ${warning}`);
+    if (conflicts.length > 0 && !yes && !plan.value.isAsked) {
+      io.err('A pool cannot shrink later.');
+      const meant = await confirm(io, pool);
+      if (!meant.ok) return meant;
+    }
+    const grown = await grow(config, signer.value, plan.value, timeoutMs);
+    if (!grown.ok) return grown;
+    const pools = await callAgent(config.run, 'GET /v1/pools');
+    if (!pools.ok) return pools;
+    const now = pools.value.filter(({ name }) => name === pool);
+    say(
+      context,
+      now[0],
+      () => `The pool has grown. Other nodes learn of it by gossip:\n${poolsText(now)}`,
+    );
+    return ok(undefined);
+  },
+};
+
+/** The addresses that the pool gains, each prefix as if it were a pool: for the checks of a new pool. */
+export function newParts({ addition, after }: GrowthPlan): readonly Pool[] {
+  const routes = after.routes === 'none' ? ({ routes: 'none' } as const) : {};
+  return addedPrefixes(addition).map((prefix) => ({
+    ...addition.pool,
+    ...routes,
+    prefix: formatPrefix(prefix),
+  }));
+}
+
+/** Signs and publishes the plan, unless that was done, and waits for the result. Codes: `timeout`, `superseded`, and those of the agent. */
+export async function grow(
+  config: Config,
+  signer: Signer,
+  { addition, isAsked }: GrowthPlan,
+  timeoutMs: number,
+): Promise<Result<void>> {
+  if (!isAsked) {
+    const { signAddition } = await import('@hedgerow/core/entries');
+    const published = await publish(config, [signAddition(signer, addition)]);
+    if (!published.ok) return published;
+  }
+  const { name, prefix } = addition.pool;
+  const query = { pool: name, prefix, writer: signer.member };
+  const ask = () => callAgent(config.run, 'GET /v1/pools/growth', query);
+  const isReplaced = (plan: GrowthPlan): boolean =>
+    !plan.isAsked &&
+    (plan.before.prefix !== addition.grows || plan.addition.sequence > addition.sequence);
+  const last = await waitFor(ask, isReplaced, timeoutMs);
+  if (!last.ok) return last.error.code === 'same' ? ok(undefined) : last;
+  if (isReplaced(last.value)) {
+    return refuse(
+      'superseded',
+      `Another request for pool ${name} replaced this one, and the pool is ${last.value.before.prefix} now. Run the same command again to grow it to ${prefix}.`,
+    );
+  }
+  return refuse(
+    'timeout',
+    `Pool ${name} has not grown to ${prefix} yet: it waits ${last.value.waits}. The request stays active. Run the same command again to keep waiting.`,
+  );
+}

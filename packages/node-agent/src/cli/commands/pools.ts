@@ -1,0 +1,217 @@
+/** `hedgerow pool`: what pools are like, and how that changes while containers run. */
+
+import { ok, type Result } from '@hedgerow/core';
+import {
+  checkLengths,
+  type PoolProperty,
+  poolProperties,
+  settingsHelp,
+  splitSettings,
+} from '@hedgerow/core/internal/pool';
+import { callAgent } from '../../api/index.ts';
+import type { PoolPlan, PoolRemainder, PoolReport } from '../../contract/pools.ts';
+import type { NodeReport } from '../../contract/status.ts';
+import { plural, shortId } from '../../support/text.ts';
+import { orUnchanged, say } from '../answer.ts';
+import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
+import { table } from '../text/terminal.ts';
+import { containerText } from './addresses.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
+
+const group = 'pool';
+
+/** `hedgerow pool ls` */
+const poolLs: CommandSpec = {
+  group,
+  usage: 'ls',
+  help: 'list the pools with their properties, local allocations that they no longer allow, and what is left in disabled pools',
+  async run(context) {
+    const { run } = context.config;
+    const pools = await callAgent(run, 'GET /v1/pools');
+    if (!pools.ok) return pools;
+    const isDraining = pools.value.some(({ disabled }) => disabled);
+    const nodes = isDraining ? await callAgent(run, 'GET /v1/nodes') : ok([]);
+    if (!nodes.ok) return nodes;
+    return say(
+      context,
+      pools.value.map((pool) => withRemainder(pool, nodes.value)),
+      poolsText,
+    );
+  },
+};
+
+/** `hedgerow pool set` */
+const poolSet: CommandSpec = {
+  group,
+  usage: 'set <pool> <key=value...>',
+  help: 'change the properties of a pool on all nodes',
+  setUp(command) {
+    withAuthorityKey(command);
+    command
+      .summary(command.description())
+      .description(
+        `${command.description()}: ${settingsHelp(poolProperties)}. KEY=default unsets a property. ` +
+          'exclude=CIDR replaces all exclusions; exclude+=CIDR and exclude-=CIDR add and remove one. The same holds for range and static.',
+      );
+  },
+  run: (context) => setAndSay(context, context.command.args.slice(1)),
+};
+
+/** `hedgerow pool disable` */
+const poolDisable: CommandSpec = {
+  group,
+  usage: 'disable <pool>',
+  help: 'stop allocating from a pool on all nodes; running containers keep their addresses',
+  setUp: withAuthorityKey,
+  run: (context) => setAndSay(context, ['disabled=true']),
+};
+
+/** `hedgerow pool enable` */
+const poolEnable: CommandSpec = {
+  group,
+  usage: 'enable <pool>',
+  help: 'allocate from a disabled pool again',
+  setUp: withAuthorityKey,
+  run: (context) => setAndSay(context, ['disabled=false']),
+};
+
+async function setAndSay(
+  context: CommandContext,
+  changes: readonly string[],
+): Promise<Result<unknown>> {
+  const changed = await changePool(context, context.command.args[0] ?? '', changes);
+  return changed.ok ? say(context, changed.value, changedPoolText) : orUnchanged(context, changed);
+}
+
+/** Signs and publishes `KEY=VALUE` changes of a pool. Codes: those of `authorityOf` and of the agent. */
+export async function changePool(
+  context: CommandContext,
+  pool: string,
+  changes: readonly string[],
+): Promise<Result<PoolPlan>> {
+  const { config } = context;
+  // Such a list would not even fit into a request.
+  const short = checkLengths(splitSettings(changes));
+  if (!short.ok) return short;
+  const signer = await authorityOf(context);
+  if (!signer.ok) return signer;
+  const writer = signer.value.member;
+  const query = { pool, set: changes.join('\n'), writer };
+  const plan = await callAgent(config.run, 'GET /v1/pools/change', query);
+  if (!plan.ok) return plan;
+  const { signProperties } = await import('@hedgerow/core/entries');
+  const published = await publish(config, [signProperties(signer.value, plan.value.change)]);
+  return published.ok ? plan : published;
+}
+
+/** The commands of this file, in the order of the help. */
+export const poolCommands: readonly CommandSpec[] = [poolLs, poolSet, poolDisable, poolEnable];
+
+/** Text of `pool ls`. */
+export function poolsText(pools: readonly ListedPool[]): string {
+  const lines = table(
+    pools.map((pool) => [
+      pool.name,
+      pool.prefix,
+      `block=${pool.blockLength}`,
+      `subnet=${pool.subnet}`,
+      ...settingsOf(pool, ({ listed }) => listed === 'column'),
+    ]),
+  ).split('\n');
+  return pools
+    .flatMap((pool, at) => [
+      lines[at] ?? '',
+      ...settingsOf(pool, ({ listed }) => listed === 'lines').map((text) => `    ${text}`),
+      ...seldomLine(pool),
+      ...(pool.grownFrom === undefined ? [] : [`    grown from ${pool.grownFrom.join(', ')}`]),
+      ...remainderLines(pool).map((line) => `    ${line}`),
+      ...keptLines(pool).map((line) => `    ${line}`),
+    ])
+    .join('\n');
+}
+
+/** What `pool set` says in the end. */
+export function changedPoolText({ before, after, warnings }: PoolPlan): string {
+  const changes = poolProperties.flatMap((property) => {
+    const [was, is] = [before, after].map(
+      (pool) =>
+        valuesOf(pool, property).join(' ') || (property.field === 'range' ? 'default' : 'nothing'),
+    );
+    return was === is ? [] : [`  ${property.key}=${is}, was ${was}`];
+  });
+  return [`Changed pool ${after.name}:`, ...changes, ...keptLines(after), ...warnings].join('\n');
+}
+
+/** The value as it is typed on a command line; a list yields one string per item. */
+function valuesOf(pool: PoolReport, { field, format, listed }: PoolProperty): readonly string[] {
+  const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
+  if (field === 'quota' && pool.isQuotaWaived === true) return ['default'];
+  if (values[field] !== undefined) return format(values[field]);
+  if (field === 'disabled') return ['false'];
+  return listed === 'lines' ? [] : ['default'];
+}
+
+function settingsOf(
+  pool: PoolReport,
+  isWanted: (property: PoolProperty) => boolean,
+): readonly string[] {
+  return poolProperties
+    .filter(isWanted)
+    .flatMap((property) => valuesOf(pool, property).map((text) => `${property.key}=${text}`));
+}
+
+/** One line with the groups of properties in which at least one differs from its default. */
+function seldomLine(pool: PoolReport): readonly string[] {
+  const values: Partial<Record<PoolProperty['field'], unknown>> = pool;
+  const groups = poolProperties.flatMap(({ field, unset, listed }) =>
+    typeof listed === 'object' && (values[field] ?? unset) !== unset ? [listed.group] : [],
+  );
+  const shown = settingsOf(
+    pool,
+    ({ listed }) => typeof listed === 'object' && groups.includes(listed.group),
+  );
+  return shown.length === 0 ? [] : [`    ${shown.join('  ')}`];
+}
+
+function remainderLines({ remaining }: ListedPool): readonly string[] {
+  if (remaining === undefined) return [];
+  const { used, nodes, uncounted } = remaining;
+  const nameOf = ({ member, name }: (typeof uncounted)[number]): string => name || shortId(member);
+  const where = nodes.map((node) => `${node.used} on ${nameOf(node)}`).join(', ');
+  const left = `${plural(used, 'address')} still in use${where && `: ${where}`}`;
+  if (uncounted.length === 0) return [left];
+  return [
+    left,
+    `not counted, because this node has no reply from them: ${uncounted.map(nameOf).join(', ')}`,
+  ];
+}
+
+function keptLines({ kept }: PoolReport): readonly string[] {
+  if (kept.length === 0) return [];
+  return [
+    'The pool no longer allows these addresses. Containers on this node keep them until they end:',
+    ...kept.map((each) => `  ${each.address}  ${containerText(each)}`),
+  ];
+}
+
+/** Adds `remaining` to a disabled pool. A member that owns nothing of the pool has no address of it, whether or not it replied. */
+function withRemainder(pool: PoolReport, nodes: readonly NodeReport[]): ListedPool {
+  if (pool.disabled !== true) return pool;
+  const users = nodes.flatMap(({ member, name, told }) => {
+    const used = told?.pools.find((each) => each.pool === pool.name)?.used ?? 0;
+    return used === 0 ? [] : [{ member, name, used }];
+  });
+  const uncounted = nodes
+    .filter(
+      ({ told, owned }) => told === undefined && owned.some((each) => each.pool === pool.name),
+    )
+    .map(({ member, name }) => ({ member, name }));
+  const used = users.reduce((sum, each) => sum + each.used, 0);
+  return { ...pool, remaining: { used, nodes: users, uncounted } };
+}
+
+/** A pool in the output of `pool ls`. */
+interface ListedPool extends PoolReport {
+  /** Present for a disabled pool. */
+  readonly remaining?: PoolRemainder;
+}

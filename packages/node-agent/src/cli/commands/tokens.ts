@@ -1,0 +1,278 @@
+/** `hedgerow token`: the tokens by which nodes join. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import type { Signer } from '@hedgerow/core/crypto';
+import type { Role, SignedEntry } from '@hedgerow/core/entries';
+import { callAgent, type TokenRequest } from '../../api/index.ts';
+import type { MemberReport } from '../../contract/members.ts';
+import type { TokenReport } from '../../contract/tokens.ts';
+import type { TokenWish } from '../../identity/token/index.ts';
+import { shortId } from '../../support/text.ts';
+import { say } from '../answer.ts';
+import { show, waitFor } from '../ask.ts';
+import { admission, countingAuthority, publish, withAuthorityKey } from '../authority.ts';
+import { type Config, parseDuration } from '../config/index.ts';
+import { checkSponsorAnswers } from '../sponsors.ts';
+import { table } from '../text/terminal.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
+
+/** How long the agent may take to store an admission. */
+const storeMs = 10_000;
+
+/** Undefined for a node that has not joined, or that is gone. */
+async function existingMember(
+  { run }: Config,
+  id: string | undefined,
+): Promise<Result<MemberReport | undefined>> {
+  if (id === undefined) return ok(undefined);
+  const members = await callAgent(run, 'GET /v1/members');
+  if (!members.ok) return members;
+  return ok(members.value.find(({ member, isGone }) => member === id && !isGone));
+}
+
+/** One line on the member's role, as the agent reports it after the command. Only an authority changes a role. */
+async function roleOutcome(
+  config: Config,
+  before: MemberReport,
+  role: Role,
+  isByAuthority: boolean,
+): Promise<string> {
+  const who = before.name || shortId(before.member);
+  if (before.role === role) return `${who} already has the role ${role}.`;
+  if (!isByAuthority)
+    return `warning: ${who} keeps the role ${before.role}. To make it ${role}, repeat the command with --authority-key FILE.`;
+  const after = await waitFor(
+    () => existingMember(config, before.member),
+    (member) => member?.role === role,
+    storeMs,
+  );
+  if (!after.ok || after.value?.role !== role)
+    return `warning: ${who} does not have the role ${role} yet. Check "hedgerow member ls", and repeat the command if it does not change.`;
+  const unneeded = before.name === '' ? '' : ' It does not need the token.';
+  return `${who} now has the role ${role} (was ${before.role}).${unneeded}`;
+}
+
+const group = 'token';
+/** A peer id of libp2p with an Ed25519 key. */
+const memberShape = /^12D3KooW[1-9A-HJ-NP-Za-km-z]{44}$/;
+const roles: readonly string[] = ['member', 'sponsor', 'operator'] satisfies readonly Role[];
+
+interface Flags {
+  readonly ttl: string;
+  readonly uses?: string;
+  readonly for?: string;
+  readonly role: string;
+  readonly authorityKey?: string;
+}
+
+/** `hedgerow token create` */
+const tokenCreate: CommandSpec = {
+  group,
+  usage: 'create',
+  help: 'create a join token and print it',
+  setUp: (command) => {
+    command
+      .option('--ttl <time>', 'how long the token is valid, such as 30m or 7d', '24h')
+      .option('--uses <n>', 'how many nodes may join with the token (default: 1,024)')
+      .option(
+        '--for <member>',
+        'admit only the node with this member id, which "hedgerow key" prints on that node',
+      )
+      .option(
+        '--role <role>',
+        'role of the joining nodes: member, sponsor (may admit nodes) or operator (may also forget members)',
+        'member',
+      );
+    withAuthorityKey(
+      command,
+      'sign the token with this authority key; required if this node is not a sponsor',
+    );
+  },
+  async run(context) {
+    const { maxTokenTtlMs, tokenWarnings } = await import('../../identity/token/index.ts');
+    const wish = wishOf(context.command.opts<Flags>(), maxTokenTtlMs);
+    if (!wish.ok) return wish;
+    const { config, io, command } = context;
+    const isByAuthority = command.opts<Flags>().authorityKey !== undefined;
+    const asked = isByAuthority ? await prepared(context, wish.value) : ok(asking(wish.value));
+    if (!asked.ok) return asked;
+    const made = await callAgent(config.run, 'POST /v1/tokens', asked.value.body);
+    if (!made.ok) return made;
+    const before = await existingMember(config, wish.value.member);
+    if (!before.ok) return before;
+    const admitted = await publish(config, asked.value.admissions);
+    if (!admitted.ok) return admitted;
+    if (before.value !== undefined)
+      io.err(await roleOutcome(config, before.value, wish.value.role ?? 'member', isByAuthority));
+    for (const warning of tokenWarnings(made.value.token)) io.err(`warning: ${warning}`);
+    return say(context, made.value, ({ token }) => token);
+  },
+};
+
+/** `hedgerow token ls` */
+const tokenLs: CommandSpec = {
+  group,
+  usage: 'ls',
+  help: 'list the tokens created or used on this node, and how many nodes joined with each',
+  run: (context) => show(context, callAgent(context.config.run, 'GET /v1/tokens'), tokensText),
+};
+
+/** `hedgerow token revoke` */
+const tokenRevoke: CommandSpec = {
+  group,
+  usage: 'revoke <id>',
+  help: 'revoke a token by its id or id prefix, as "token ls" prints it',
+  setUp: (command) =>
+    withAuthorityKey(command, 'authority key; with it, all sponsors reject the token'),
+  async run(context) {
+    const { config, command } = context;
+    const id = (command.args[0] ?? '').replace(/\.+$/, '');
+    if (id === '')
+      return refuse('usage', 'Name a token by its id: "hedgerow token ls" lists them.');
+    // First: with a key that cannot be read, or counts no more, half of it would be done.
+    const signer = await countingAuthority(context);
+    if (!signer.ok && signer.error.code !== 'key-missing') return signer;
+    const revoked = await callAgent(config.run, 'POST /v1/tokens/revoke', { id });
+    if (signer.ok) return revokeEverywhere(context, signer.value, revoked, id);
+    if (!revoked.ok) return revoked;
+    const others = await othersOf(config, revoked.value);
+    if (!others.ok) return others;
+    const where = others.value.length === 0 ? '' : hereOnly(others.value);
+    return say(context, revoked.value, (token) => `Revoked token ${token.id}${where}`);
+  },
+};
+
+/** Names of the other members that let somebody in by it. */
+async function othersOf(
+  { run }: Config,
+  { acceptedBy }: TokenReport,
+): Promise<Result<readonly string[]>> {
+  const status = await callAgent(run, 'GET /v1/status');
+  if (!status.ok) return status;
+  const { member: self, peers } = status.value;
+  const nameOf = (id: string): string =>
+    peers.find(({ member }) => member === id)?.name || shortId(id);
+  return ok(acceptedBy.filter((member) => member !== self).map(nameOf));
+}
+
+function hereOnly(sponsors: readonly string[]): string {
+  return (
+    ' on this node only. Other sponsors still accept it: pass --authority-key, or repeat the command on ' +
+    `each of ${sponsors.join(', ')}`
+  );
+}
+
+/** Tells all sponsors, also of a token that was made elsewhere, where its whole id is known. */
+async function revokeEverywhere(
+  context: CommandContext,
+  signer: Signer,
+  revoked: Result<TokenReport>,
+  id: string,
+): Promise<Result<unknown>> {
+  if (!revoked.ok && !memberShape.test(id)) return revoked;
+  const { config } = context;
+  const members = await callAgent(config.run, 'GET /v1/members');
+  if (!members.ok) return members;
+  if (members.value.some(({ member }) => member === id)) {
+    return refuse(
+      'unknown-token',
+      `${id} is a member, not a token. To revoke a member, run "hedgerow member revoke". Nothing was changed.`,
+    );
+  }
+  const token = revoked.ok ? revoked.value : { id, state: 'revoked' };
+  const status = await callAgent(config.run, 'GET /v1/status');
+  if (!status.ok) return status;
+  const { signRevocation } = await import('@hedgerow/core/entries');
+  // A token is named by a key, as a member is: one list of what was revoked does for both.
+  const body = { network: status.value.network, member: token.id, sequence: 1 };
+  const published = await publish(config, [signRevocation(signer, body)]);
+  if (!published.ok) return published;
+  const member = revoked.ok ? revoked.value.member : undefined;
+  const stays =
+    member !== undefined && members.value.some((each) => each.member === member)
+      ? `. It was for ${shortId(member)}, which remains a member until you run "hedgerow member revoke".`
+      : '';
+  return say(context, token, () => `Revoked token ${token.id}${stays}`);
+}
+
+function wishOf({ ttl, uses, for: member, role }: Flags, maxTtlMs: number): Result<TokenWish> {
+  const ttlMs = parseDuration(ttl);
+  if (ttlMs === undefined || ttlMs < 1000 || ttlMs > maxTtlMs) {
+    return refuse('usage', '--ttl must be a duration from 1s to 365d, such as 24h or 1h30m.');
+  }
+  if (uses !== undefined && !/^[1-9]\d{0,4}$/.test(uses)) {
+    return refuse('usage', `--uses must be a whole number from 1 to 99999, not "${uses}".`);
+  }
+  if (member !== undefined && !memberShape.test(member)) {
+    return refuse(
+      'usage',
+      `--for must be the full member id that "hedgerow key" prints on the joining node, not "${member}".`,
+    );
+  }
+  if (!roles.includes(role)) {
+    return refuse('usage', `--role must be one of ${roles.join(', ')}, not "${role}".`);
+  }
+  return ok({
+    ttlMs,
+    role: role as Role,
+    ...(uses === undefined ? {} : { uses: Number(uses) }),
+    ...(member === undefined ? {} : { member }),
+  });
+}
+
+function bodyOf({ ttlMs = 0, ...wish }: TokenWish): TokenRequest {
+  return { ...wish, ttlSeconds: Math.floor(ttlMs / 1000) };
+}
+
+/** What the agent is asked for, and what is published once it has said yes. */
+interface Asked {
+  readonly body: TokenRequest;
+  readonly admissions: readonly SignedEntry[];
+}
+
+function asking(wish: TokenWish): Asked {
+  return { body: bodyOf(wish), admissions: [] };
+}
+
+/** The invitation, signed here. What an authority says of one member needs no sponsor, who might not be there any more. */
+async function prepared(context: CommandContext, wish: TokenWish): Promise<Result<Asked>> {
+  const { config } = context;
+  const signer = await countingAuthority(context);
+  if (!signer.ok) return signer;
+  const status = await callAgent(config.run, 'GET /v1/status');
+  if (!status.ok) return status;
+  const { network, member: counter } = status.value;
+  const { member, role = 'member' } = wish;
+  const { createKey, seedOf } = await import('../../identity/keys/index.ts');
+  const { invite } = await import('../../identity/token/index.ts');
+  const key = createKey();
+  const issuer = { network, signer: signer.value, counter, nowMs: Date.now() };
+  const signed = Buffer.from(invite(issuer, key.member, wish)).toString('base64');
+  if (member === undefined) {
+    // No member answers a revoked node. Its agent refuses the token, and says why.
+    const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
+    const usable = isRevoked ? ok(undefined) : await checkSponsorAnswers(config.run, counter, role);
+    if (!usable.ok) return usable;
+    const bearer = Buffer.from(seedOf(key)).toString('base64');
+    return ok({ body: { prepared: { signed, bearer } }, admissions: [] });
+  }
+  const admitted = await admission(signer.value, { network, member, role });
+  return ok({ body: { prepared: { signed } }, admissions: [admitted] });
+}
+
+/** The commands of this file, in the order of the help. */
+export const tokenCommands: readonly CommandSpec[] = [tokenCreate, tokenLs, tokenRevoke];
+
+/** Text of `token ls`. */
+export function tokensText(tokens: readonly TokenReport[]): string {
+  if (tokens.length === 0) return 'no join tokens were created or used on this node';
+  return table(
+    tokens.map(({ id, role, state, expiresAt, uses, member, joined }) => [
+      shortId(id),
+      state,
+      `as ${role}`,
+      `${joined.length}${uses === undefined ? '' : ` of ${uses}`} joined`,
+      `until ${expiresAt}`,
+      member === undefined ? '' : `for ${shortId(member)}`,
+    ]),
+  );
+}

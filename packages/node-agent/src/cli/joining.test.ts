@@ -1,0 +1,62 @@
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { expect, test } from 'vitest';
+import { untilJoined } from './joining.ts';
+
+/** Tries with these tokens, of which `good` is let in once `refusals` are used up. */
+async function tried(
+  tokens: readonly Result<string>[],
+  refusals: readonly string[],
+  isFile = true,
+) {
+  const [given, told, left] = [[...tokens], [] as string[], [...refusals]];
+  const result = await untilJoined({
+    token: async () => (given.length > 1 ? given.shift() : given[0]) as Result<string>,
+    isFile,
+    join: async (token) => {
+      const code = left.shift();
+      return code === undefined ? ok(token) : refuse(code, `${code} of ${token}`);
+    },
+    tell: (why) => told.push(why),
+    waitMs: 10_000,
+    pauseMs: 1,
+  });
+  return { result, told, left };
+}
+
+test('waits until the file is there and a member answers, and says once for what', async () => {
+  const missing = refuse('token-file', 'no file');
+  const { result, told } = await tried([missing, missing, ok('good')], ['refused', 'no-answer']);
+  expect(result).toEqual(ok('good'));
+  expect(told).toEqual(['no file']);
+});
+
+test('takes the token that a file has by then, and no second one that was given as a word', async () => {
+  const tokens = [ok('old'), ok('new')];
+  expect(await tried(tokens, ['token-expired'])).toMatchObject({ result: ok('new') });
+  const refused = await tried(tokens, ['token-expired'], false);
+  expect(refused.result).toMatchObject({ error: { code: 'token-expired' } });
+});
+
+test('does not wait for what stays as it is', async () => {
+  const { result, told, left } = await tried([ok('good')], ['state-used', 'refused']);
+  expect(result).toMatchObject({ error: { code: 'state-used' } });
+  expect([told, left]).toEqual([[], ['refused']]);
+});
+
+test('asks a member again that is too busy to answer, also where nobody said to wait', async () => {
+  const answers = ['no-answer', 'not-hedgerow', 'failed'];
+  const join = async () => {
+    const code = answers.shift();
+    return code === undefined ? ok('joined') : refuse(code, code);
+  };
+  const rest = { isFile: false, join, tell: () => undefined, waitMs: 0, pauseMs: 1 };
+  expect(await untilJoined({ token: async () => ok('good'), ...rest })).toEqual(ok('joined'));
+});
+
+test('gives the last answer when time is up', async () => {
+  const join = async () => refuse('refused', 'nobody listens');
+  const rest = { isFile: false, join, tell: () => undefined, waitMs: 20, pauseMs: 5 };
+  expect(await untilJoined({ token: async () => ok('good'), ...rest })).toMatchObject({
+    error: { code: 'refused' },
+  });
+});

@@ -1,0 +1,37 @@
+import { must } from '@hedgerow/core';
+import { parsePoolSpec } from '@hedgerow/core/pool';
+import { expect, test } from 'vitest';
+import { crowdWarnings, strandingNotes } from './poolWarnings.ts';
+
+test.each([
+  ['a=10.0.0.0/16', 40, undefined],
+  ['a=10.0.0.0/16', 250, undefined],
+  ['a=10.0.0.0/16', 400, /stranded .*block=30/],
+  ['a=fd00::/64', 400, undefined],
+  ['a=10.0.0.0/25', undefined, undefined],
+  ['a=10.0.0.0/25,block=26', 3, /2 blocks of \/26 for 3 nodes, .*no addresses .*block=32/],
+  ['a=10.0.0.0/25,block=28', 3, /8 blocks of \/28 .* stranded .*block=32/],
+  ['a=10.0.0.0/24,block=26', 3, /up to 126 free .*block=31.*larger prefix/],
+  ['a=10.0.0.0/24', 12, undefined],
+  ['a=10.0.0.200-10.0.0.250/24', 12, undefined],
+  ['a=10.0.0.200-10.0.0.250/24,block=26', 4, /1 blocks .* no addresses .*block=32.*wider range/],
+  ['a=10.0.0.0/25,block=32', 3, undefined],
+  ['a=10.0.0.0/30,block=32', 9, /1 blocks of \/32 .* Use a larger prefix/],
+])('%s for %s nodes', (spec, members, warning) => {
+  const [text = '', ...more] = crowdWarnings([must(parsePoolSpec(spec))], members);
+  expect(more).toEqual([]);
+  if (warning === undefined) expect(text).toBe('');
+  else expect(text).toMatch(warning);
+});
+
+test.each([
+  ['a=10.0.0.0/20', /^$/],
+  ['a=10.0.0.0/24', /^$/],
+  ['a=10.0.0.0/22', /1020 usable addresses lie in 64 blocks of \/28.* up to 15 free/],
+  [
+    'a=10.0.0.200-10.0.0.250/24,block=26',
+    /51 usable addresses lie in one block.* one node.* up to 50 free/,
+  ],
+])('what %s can strand', (spec, note) => {
+  expect(strandingNotes([must(parsePoolSpec(spec))]).join()).toMatch(note);
+});

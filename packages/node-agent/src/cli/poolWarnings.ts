@@ -1,0 +1,86 @@
+/** Warnings about new pools: too small for the cluster, with blocks that are too large, or overlapping a network of this host. */
+import { bitsOf, sizeNumber } from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
+import { automaticIn, countSpans, usableBlocks } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
+import { smallPool } from './text/scattered.ts';
+
+/** So many addresses are more than the containers of most nodes: what lies about in open blocks is not missed. */
+const plenty = 256;
+/** With so many blocks for each node little is left over in those that are half full. */
+const fineBlocks = 32;
+const coarseBlocks = 16;
+
+/** What a pool allocates automatically once it is enabled: the addresses, the blocks that have some, and the size of a block. */
+function measure({ disabled: _, ...pool }: Pool): Record<'addresses' | 'blocks' | 'size', number> {
+  const book = bookPool(pool);
+  return {
+    addresses: Number(countSpans(automaticIn(book, book.prefix))),
+    blocks: usableBlocks(book).reduce(
+      (sum, { length }) => sum + 2 ** (pool.blockLength - length),
+      0,
+    ),
+    size: sizeNumber({ ...book.prefix, length: pool.blockLength }),
+  };
+}
+
+/** At most one warning for each pool; none when `members` is unknown. */
+export function crowdWarnings(
+  pools: readonly Pool[],
+  members: number | undefined,
+): readonly string[] {
+  if (members === undefined) return [];
+  return pools.flatMap((pool) => {
+    const { blocks, size } = measure(pool);
+    const isScarce =
+      size > 1 && blocks * size < plenty * members && blocks < coarseBlocks * members;
+    if (blocks === 0 || (blocks >= members && !isScarce)) return [];
+    const has = `pool ${pool.name}: ${pool.prefix} has ${blocks} blocks of /${pool.blockLength} for ${members} nodes, so`;
+    const why =
+      blocks < members
+        ? 'some nodes will have no addresses to allocate'
+        : `once it is nearly full, up to ${(size - 1) * (members - 1)} free addresses can be stranded in open blocks of nodes that do not need them`;
+    const bits = bitsOf(bookPool(pool).prefix.family);
+    const finer = Math.min(
+      bits,
+      pool.blockLength + Math.ceil(Math.log2((fineBlocks * members) / blocks)),
+    );
+    const wider = pool.range === undefined ? 'a larger prefix' : 'a wider range';
+    const advice =
+      finer > pool.blockLength
+        ? `Create it with block=${finer}, or use ${wider}.`
+        : `Use ${wider}.`;
+    return [`${has} ${why}. ${advice} The block size cannot be changed later.`];
+  });
+}
+
+/** How many addresses the blocks of a small pool can strand. Nothing for a large pool, or for single-address blocks. */
+export function strandingNotes(pools: readonly Pool[]): readonly string[] {
+  return pools.flatMap((pool) => {
+    const { addresses, blocks, size } = measure(pool);
+    const most = Math.min(size, addresses) - 1;
+    if (most < 1 || addresses >= smallPool || pool.subnet === 'block') return [];
+    const lie = `its ${addresses} usable addresses lie in ${blocks === 1 ? 'one block' : `${blocks} blocks`} of /${pool.blockLength}`;
+    const nodes = blocks === 1 ? 'one node' : `${blocks} nodes`;
+    const bits = bitsOf(bookPool(pool).prefix.family);
+    return [
+      `pool ${pool.name}: ${lie}. At most ${nodes} can use it at a time, and each block in use can strand up to ${most} free addresses on its node. With block=${bits}, none is stranded`,
+    ];
+  });
+}
+
+/** Warns where pools overlap networks of this host. A check that cannot run is a warning too. */
+export async function hostWarnings(
+  pools: readonly Pool[],
+  areMigrating = false,
+): Promise<readonly string[]> {
+  const { hostRoutes, neighbourhood, overlapWarnings } = await import('../host/routes/index.ts');
+  try {
+    const migrating = areMigrating ? pools.map(({ name }) => name) : [];
+    return overlapWarnings(pools, await neighbourhood(), await hostRoutes(), migrating);
+  } catch (error) {
+    return [
+      `cannot check whether the pools overlap networks of this host: ${(error as Error).message}`,
+    ];
+  }
+}

@@ -1,0 +1,40 @@
+import { getHeapStatistics } from 'node:v8';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { tidyMemory } from './serve.ts';
+
+beforeEach(() => {
+  vi.useFakeTimers();
+});
+afterEach(() => {
+  vi.useRealTimers();
+});
+
+const usedMb = (): number => getHeapStatistics().used_heap_size / 1e6;
+
+/** Leaves some 70 MB of garbage, and returns what is used with it. */
+function litter(): number {
+  expect(Array.from({ length: 2_000_000 }, (_, at) => ({ at })).length).toBe(2_000_000);
+  return usedMb();
+}
+
+it('what a busy time left behind is gone a minute later', async () => {
+  const tidying = tidyMemory(() => 0);
+  const before = litter();
+  vi.advanceTimersByTime(60_000);
+  expect(usedMb()).toBeLessThan(before - 30);
+  await tidying.close();
+});
+
+it('an agent that stays busy is left alone for nine minutes, and not for eleven', async () => {
+  let share = 0;
+  const tidying = tidyMemory(() => performance.now() * share);
+  // However long it was quiet before.
+  vi.advanceTimersByTime(15 * 60_000);
+  share = 0.1;
+  const before = litter();
+  vi.advanceTimersByTime(9 * 60_000);
+  expect(usedMb()).toBeGreaterThan(before - 30);
+  vi.advanceTimersByTime(2 * 60_000);
+  expect(usedMb()).toBeLessThan(before - 30);
+  await tidying.close();
+});
