@@ -2,7 +2,7 @@
 import type { Checker, Cluster, SimNode } from '@hedgerow/core/testing';
 import { claimsRunDir } from '../../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { start } from './following.ts';
-import { at, forget, minute, separate, type Testing, wait } from './stage.ts';
+import { at, forget, minute, privateState, separate, type Testing, wait } from './stage.ts';
 
 const vm = 'virt-launcher-db';
 const lan = {
@@ -332,10 +332,11 @@ function staleRelease(all: Testing): string | undefined {
 
 /** The steps of a handover that succeeds, then those of one that is cancelled. */
 const steps = {
-  requested: ({ target }) => target.state?.handovers?.requests.size === 1,
+  requested: ({ target }) => privateState(target)?.handovers?.requests.size === 1,
   closing: ({ holder, prefix }) => phaseOn(holder, prefix) === 'lent',
   writing: ({ holder }) =>
-    holder.state?.handovers?.lendings.size === 1 && holder.state.register.writing !== undefined,
+    privateState(holder)?.handovers?.lendings.size === 1 &&
+    holder.state?.register.writing !== undefined,
   promised: ({ holder, prefix }) => holdingOn(holder, prefix)?.promisedTo !== undefined,
   borrowed: ({ target, prefix }) => phaseOn(target, prefix) === 'borrowed',
   bothRun: ({ target }) => runs(target),

@@ -1,4 +1,6 @@
 // What situations for mutants are made of.
+
+import { stateOf } from '@hedgerow/core/internal/state';
 import type * as testing from '@hedgerow/core/testing';
 import type { Cluster, ClusterOptions, SimNode, World } from '@hedgerow/core/testing';
 
@@ -31,6 +33,11 @@ export function clusterOf(
 /** A node by its number. */
 export function at({ nodes }: Cluster, index: number): SimNode {
   return nodes[index] as SimNode;
+}
+
+/** The state of a running node, with its private fields. */
+export function privateState({ state }: SimNode): ReturnType<typeof stateOf> | undefined {
+  return state && stateOf(state);
 }
 
 /** Lets time pass. */

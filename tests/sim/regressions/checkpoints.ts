@@ -19,7 +19,7 @@ export const checkpoints: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/checkpoints/compute.ts',
-        search: 'writable(turn).voters.get(proposal.id) ?? ',
+        search: 'checkpointsOf(turn).voters.get(proposal.id) ?? ',
         replace: '',
       },
     ],

@@ -215,7 +215,7 @@ export const grants: readonly Regression[] = [
     patches: [
       {
         file: 'cluster/supply/wishes.ts',
-        search: " && state.fences?.get(pool)?.state !== 'open'",
+        search: " && state.fences.get(pool)?.state !== 'open'",
         replace: '',
       },
     ],

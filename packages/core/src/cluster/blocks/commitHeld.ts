@@ -12,7 +12,7 @@ const mostPieces = mostHoldings / 2;
 /** Queues one commit at a time, so that the estate is measured after each. */
 export function heldDue(turn: Turn): void {
   const { state, env } = turn;
-  if (state.held === undefined || state.held.size === 0) return;
+  if (state.held.size === 0) return;
   const estate = estateOf(state);
   if (!mayOpen(state) || state.isLeaving || estate.sealed || estate.holdings.length > mostPieces)
     return;

@@ -4,7 +4,7 @@ import type { Prefix } from '../../address/types.ts';
 import { containing, type Estate, without } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import type { Env } from '../contract/index.ts';
-import { estateOf, type NodeState } from '../state/index.ts';
+import { estateOf, type NodeState, stateOf } from '../state/index.ts';
 import { isContradicted } from './contradicted.ts';
 import { capacityOf } from './usable.ts';
 
@@ -15,8 +15,8 @@ type Filter = (holdings: Holdings, state: NodeState, view: OwnershipView) => Hol
 
 /** Blocks with an address that is live on this host without a claim. */
 const held = removing(
-  (state) => state.held,
-  (state) => [...(state.held?.values() ?? [])].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
+  (state) => stateOf(state).held,
+  (state) => [...stateOf(state).held.values()].map(({ pool, prefix }) => [pool, prefixOf(prefix)]),
 );
 
 /**

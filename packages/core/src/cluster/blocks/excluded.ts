@@ -2,10 +2,9 @@
 import { prefixOf } from '../../address/index.ts';
 import { bookPool, usableCount } from '../../book/index.ts';
 import type { Input } from '../contract/index.ts';
-import { type Turn, unusableIn } from '../state/index.ts';
+import { sliceOf, type Turn, unusableIn } from '../state/index.ts';
 import { noteHeld } from './held.ts';
 import { shut } from './shut.ts';
-import { writable } from './writable.ts';
 
 /** Records which addresses of a pool other machines use, so that they no longer count as free. */
 export function onWithheld(
@@ -15,7 +14,7 @@ export function onWithheld(
   const withheld = new Map(turn.state.withheld);
   if (prefixes.length === 0) withheld.delete(pool);
   else withheld.set(pool, prefixes.map(prefixOf));
-  writable(turn.state).withheld = withheld;
+  sliceOf(turn.state, 'blocks').withheld = withheld;
   noteHeld(turn, pool, held);
   recount(turn);
 }
@@ -26,7 +25,7 @@ export function onWithheld(
  */
 export function recount(turn: Turn): void {
   const { state } = turn;
-  for (const block of writable(state).blocks.values()) {
+  for (const block of sliceOf(state, 'blocks').blocks.values()) {
     const pool = state.pools.get(block.pool);
     // One that was found is not judged yet, and offers nothing.
     if (block.phase === 'found') continue;

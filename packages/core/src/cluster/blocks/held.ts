@@ -7,21 +7,20 @@
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
-import { blockKey, type NodeState, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { blockKey, type State, sliceOf, type Turn } from '../state/index.ts';
 
 /** Replaces the held addresses of one pool. */
 export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr[]): void {
-  const held = new Map([...(state.held ?? [])].filter(([, { pool }]) => pool !== name));
+  const held = new Map([...state.held].filter(([, { pool }]) => pool !== name));
   const pool = state.pools.get(name);
   for (const address of addresses) {
     const prefix = pool && formatPrefix(blockOf(bookPool(pool), prefixOf(address)));
     if (prefix !== undefined) held.set(blockKey(name, prefix), { pool: name, prefix });
   }
-  if (held.size > 0 || state.held !== undefined) writable(state).held = held;
+  sliceOf(state, 'blocks').held = held;
 }
 
 /** True for a block with a held address. */
-export function isHeld({ held }: NodeState, pool: string, prefix: Cidr): boolean {
-  return held?.has(blockKey(pool, prefix)) === true;
+export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
+  return held.has(blockKey(pool, prefix));
 }

@@ -9,15 +9,22 @@
 import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { BlockUsage } from '../contract/index.ts';
-import { blockKey, estateOf, lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import {
+  blockKey,
+  estateOf,
+  lower,
+  type NodeState,
+  raise,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { quarantine } from './quarantine.ts';
 import { shut } from './shut.ts';
-import { writable } from './writable.ts';
 
 /** Notes what lay in the run directory when the agent started. */
 export function noteFound({ state, env }: Turn, found: readonly BlockUsage[]): void {
   for (const { pool, prefix, used, isBorrowed } of found) {
-    writable(state).blocks.set(blockKey(pool, prefix), {
+    sliceOf(state, 'blocks').blocks.set(blockKey(pool, prefix), {
       pool,
       prefix,
       phase: isBorrowed ? 'borrowed' : 'found',

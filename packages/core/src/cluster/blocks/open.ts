@@ -6,11 +6,10 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
 import type { Durable, Turn } from '../state/index.ts';
-import { blockKey, estateOf, isKept, type NodeState, unusableIn } from '../state/index.ts';
+import { blockKey, estateOf, isKept, type NodeState, sliceOf, unusableIn } from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
 import { watchDisputes } from './disputes.ts';
 import { isPromised, lend, reopenShared } from './shared.ts';
-import { writable } from './writable.ts';
 
 /**
  * A block that is not open after this time is not counted on. An earlier life of this agent may have been draining it,
@@ -59,7 +58,7 @@ export function openUnconfirmed(
 ): void {
   const pool = state.pools.get(name);
   if (pool === undefined) return;
-  const { blocks } = writable(state);
+  const { blocks } = sliceOf(state, 'blocks');
   const key = blockKey(name, prefix);
   const usable = usableCount(bookPool(pool), prefixOf(prefix), unusableIn(state, name));
   const found = blocks.get(key);
@@ -77,7 +76,7 @@ function open(turn: Turn, pool: Pool, prefix: Cidr, isNew: boolean): void {
   const { state, env } = turn;
   if (state.isInDoubt || isYielding(state, pool.name, prefix)) return;
   const key = blockKey(pool.name, prefix);
-  const { blocks } = writable(state);
+  const { blocks } = sliceOf(state, 'blocks');
   const found = blocks.get(key);
   // It is being withdrawn, from a time when it was not this node's: that ends first, then it goes back to reserve.
   if (found?.phase === 'lost') {
@@ -131,7 +130,7 @@ export function openMissing(turn: Turn, durable: Durable): void {
 /** Stops counting on blocks that should be open by now. */
 export function openingDue(turn: Turn): void {
   const { state, env } = turn;
-  for (const block of writable(state).blocks.values()) {
+  for (const block of sliceOf(state, 'blocks').blocks.values()) {
     const isLate = env.nowMs - block.openedAtMs >= openingMs;
     if (block.phase === 'opening' && isLate) block.phase = 'late';
   }

@@ -12,10 +12,9 @@ import {
 } from '../../address/index.ts';
 import type { Holding } from '../../estate/index.ts';
 import type { Input } from '../contract/index.ts';
-import { blockKey, estateOf, type NodeState, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { needsProbe } from './rests.ts';
-import { writable } from './writable.ts';
 
 /** A prefix whose silent parts are more than this stays in hold-down as a whole, so that the register stays small. */
 const mostParts = 64;
@@ -40,9 +39,8 @@ export function onProbed(turn: Turn, result: Extract<Input, { type: 'probed' }>)
   // The hold-down may have been extended during the probe.
   const isOver = (state.rests.get(key) ?? Number.POSITIVE_INFINITY) <= env.nowMs;
   if (!isOver || blockLength === undefined || state.quarantined) return;
-  const own = writable(state);
+  const own = sliceOf(state, 'blocks');
   own.rests.set(key, env.nowMs + state.tuning.heartbeatMs);
-  own.extended ??= new Map();
   if (answered.length > 0) own.extended.set(key, { cause: 'answers', addresses: answered });
   else if (failure !== undefined) own.extended.set(key, { cause: 'probe-failed', detail: failure });
   else own.extended.delete(key);

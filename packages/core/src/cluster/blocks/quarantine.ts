@@ -6,9 +6,8 @@
  */
 
 import type { Alarm } from '../contract/index.ts';
-import { alarmOf, lower, lowerAll, raise, type Turn } from '../state/index.ts';
+import { alarmOf, lower, lowerAll, raise, sliceOf, type Turn } from '../state/index.ts';
 import { shutAll } from './shut.ts';
-import { writable } from './writable.ts';
 
 /**
  * Closes blocks, stops everything that needs the estate, and says why. All blocks close, as each may be somebody
@@ -19,7 +18,7 @@ import { writable } from './writable.ts';
 export function quarantine(turn: Turn, subject: string, alarm: Alarm): void {
   const closes = alarm.code !== 'wiped';
   if (closes) shutAll(turn, 'doubt');
-  const slice = writable(turn.state);
+  const slice = sliceOf(turn.state, 'blocks');
   slice.quarantined = true;
   slice.isInDoubt ||= closes;
   // A warning of the same kind may stand already: that another process is heard, say.
@@ -34,5 +33,5 @@ export function quarantine(turn: Turn, subject: string, alarm: Alarm): void {
  */
 export function endWiped(turn: Turn): void {
   lowerAll(turn, 'wiped');
-  if (!turn.state.isInDoubt) writable(turn.state).quarantined = false;
+  if (!turn.state.isInDoubt) sliceOf(turn.state, 'blocks').quarantined = false;
 }

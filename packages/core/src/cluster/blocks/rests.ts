@@ -7,23 +7,30 @@ import type { Cidr, Prefix } from '../../address/types.ts';
 import type { Holding } from '../../estate/index.ts';
 import type { Piece } from '../contract/index.ts';
 import type { Turn } from '../state/index.ts';
-import { blockKey, estateOf, type NodeState } from '../state/index.ts';
+import {
+  blockKey,
+  estateOf,
+  type NodeState,
+  type State,
+  sliceOf,
+  stateOf,
+} from '../state/index.ts';
 import { intend } from '../writes/index.ts';
-import { writable } from './writable.ts';
 
 /** A rest lasts at least so many heartbeats, from its beginning and from each time that the former owner is heard. */
 const leastRest = 2;
 
 /** Takes from the start whether the shell probes. */
 export function startHoldDowns({ state }: Turn, probes: boolean | undefined): void {
-  if (probes === true) writable(state).probesHoldDowns = true;
+  if (probes === true) sliceOf(state, 'blocks').probesHoldDowns = true;
 }
 
 /** False for an address that is promised to a living member: the VM there would answer, and no other workload can get the address. */
 export function needsProbe(state: NodeState, { pool, prefix, promisedTo }: Holding): boolean {
-  if (!state.probesHoldDowns) return false;
+  const { probesHoldDowns, handovers } = stateOf(state);
+  if (!probesHoldDowns) return false;
   if (promisedTo === undefined) return true;
-  return state.handovers?.promises.get(blockKey(pool, prefix))?.goneSinceMs !== undefined;
+  return handovers?.promises.get(blockKey(pool, prefix))?.goneSinceMs !== undefined;
 }
 
 /** Blocks of forgotten members whose rest is over may be used, unless they wait for a probe (see probed.ts). */
@@ -36,7 +43,7 @@ export function restsDue(turn: Turn): void {
     const key = blockKey(pool, prefix);
     const atMs = state.rests.get(key);
     if (atMs === undefined || env.nowMs < atMs) continue;
-    writable(state).rests.set(key, env.nowMs + state.tuning.persistRetryMs);
+    sliceOf(state, 'blocks').rests.set(key, env.nowMs + state.tuning.persistRetryMs);
     intend(turn, { kind: 'change', change: { kind: 'rested', pool, prefix } });
   }
 }
@@ -47,11 +54,10 @@ export function restsDue(turn: Turn): void {
  */
 export function postpone({ state, env }: Turn, only?: Piece): void {
   const atMs = env.nowMs + leastRestMs(state);
-  const own = writable(state);
+  const own = sliceOf(state, 'blocks');
   for (const [key, untilMs] of own.rests) {
     if (untilMs >= atMs || (only !== undefined && !isAbout(state, key, only))) continue;
     own.rests.set(key, atMs);
-    own.extended ??= new Map();
     own.extended.set(key, { cause: 'contact' });
   }
 }
@@ -81,7 +87,7 @@ export function isHoldDownExtended(
   area?: readonly Prefix[],
 ): boolean {
   const keys = holdDownsIn(state, name, area);
-  return keys.length > 0 && keys.every((key) => state.extended?.has(key));
+  return keys.length > 0 && keys.every((key) => stateOf(state).extended.has(key));
 }
 
 /** Milliseconds until the first of them can end. Extended ones count only if there is no other. Undefined if there is none. */
@@ -93,7 +99,7 @@ export function holdDownLeftMs(
 ): number | undefined {
   let first: number | undefined;
   const keys = holdDownsIn(state, name, area);
-  const timed = keys.filter((key) => !state.extended?.has(key));
+  const timed = keys.filter((key) => !stateOf(state).extended.has(key));
   for (const key of timed.length > 0 ? timed : keys) {
     const untilMs = state.rests.get(key);
     if (untilMs !== undefined) first = Math.min(first ?? untilMs, untilMs);
@@ -102,8 +108,8 @@ export function holdDownLeftMs(
 }
 
 /** When the hold-down of a record would have ended at the previous heir; infinite if that is not known. */
-function inheritedEndMs({ holdDowns }: NodeState, record: string): number {
-  for (const { inherited } of holdDowns?.values() ?? []) {
+function inheritedEndMs({ holdDowns }: State, record: string): number {
+  for (const { inherited } of holdDowns.values()) {
     const untilMs = inherited?.get(record);
     if (untilMs !== undefined) return untilMs;
   }
@@ -120,7 +126,7 @@ export function leastRestMs({ tuning }: NodeState): number {
  * already in hold-down at a forgotten heir waits only for the remainder (see guarding/holdDowns.ts).
  */
 export function valueChanged({ state, env }: Turn): void {
-  const { rests, extended } = writable(state);
+  const { rests, extended } = sliceOf(state, 'blocks');
   const keys = new Set<string>();
   for (const { pool, prefix, use, record } of state.register.value.estate.holdings) {
     if (use !== 'resting') continue;
@@ -131,19 +137,19 @@ export function valueChanged({ state, env }: Turn): void {
     rests.set(key, env.nowMs + Math.max(restMs, leastRestMs(state)));
   }
   for (const key of rests.keys()) if (!keys.has(key)) rests.delete(key);
-  for (const key of extended?.keys() ?? []) if (!keys.has(key)) extended?.delete(key);
+  for (const key of extended.keys()) if (!keys.has(key)) extended.delete(key);
 }
 
 /** What remains of a holding after a probe has released parts of it keeps the holding's time and cause. */
 function continuesExtended(state: NodeState, pool: string, prefix: Cidr): boolean {
-  const { rests, extended } = writable(state);
-  for (const [key, extension] of extended ?? []) {
+  const { rests, extended } = sliceOf(state, 'blocks');
+  for (const [key, extension] of extended) {
     const [name, whole = ''] = key.split(' ');
     const untilMs = rests.get(key);
     if (name !== pool || untilMs === undefined || !covers(prefixOf(whole), prefixOf(prefix)))
       continue;
     rests.set(blockKey(pool, prefix), untilMs);
-    extended?.set(blockKey(pool, prefix), extension);
+    extended.set(blockKey(pool, prefix), extension);
     return true;
   }
   return false;

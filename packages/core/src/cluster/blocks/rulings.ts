@@ -9,12 +9,11 @@ import { signRuling } from '../../entries/index.ts';
 import { recordId } from '../../entries/names.ts';
 import type { RulingBody } from '../../entries/types.ts';
 import type { Piece } from '../contract/index.ts';
-import { blockKey, estateOf, markedOffline, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, markedOffline, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isChangeOnItsWay, isOnItsWay, isYielding } from '../writes/index.ts';
 import { estateFor } from './estateFor.ts';
 import { watchStrays } from './letGo.ts';
 import { shut } from './shut.ts';
-import { writable } from './writable.ts';
 
 /** Lets go of what is others', and opens what is this node's again. Called in every step: most clusters have no ruling. */
 export function rulingsDue(turn: Turn): void {
@@ -93,7 +92,7 @@ function reopen(turn: Turn): void {
   const usable = estateFor(turn, 'own');
   for (const { pool, prefix, use, promisedTo } of usable.holdings) {
     if (!state.pools.has(pool)) continue;
-    const block = writable(state).blocks.get(blockKey(pool, prefix));
+    const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
     if (use !== 'committed' || (block?.phase !== 'closed' && block?.phase !== 'late')) continue;
     block.phase = promisedTo === undefined ? 'opening' : 'lent';
     if (promisedTo !== undefined) continue;

@@ -1,8 +1,14 @@
 /** Blocks whose one address is in a handover. On both nodes they are closed, so that no other container can claim it. */
 import type { HandoverRole } from '../../claims/allocation/handover.ts';
 import type { Piece } from '../contract/index.ts';
-import { type BlockPhase, blockKey, estateOf, type NodeState, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import {
+  type BlockPhase,
+  blockKey,
+  estateOf,
+  type NodeState,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 
 /** True if the register promises this block to another node. */
 export function isPromised(state: NodeState, { pool, prefix }: Piece): boolean {
@@ -14,14 +20,14 @@ export function isPromised(state: NodeState, { pool, prefix }: Piece): boolean {
 function enter({ state, env }: Turn, { pool, prefix }: Piece, phase: BlockPhase): void {
   const counts = { usable: 1, used: 0, isCounted: true, emptySinceMs: env.nowMs };
   const block = { pool, prefix, phase, openedAtMs: env.nowMs, isAwaited: false, ...counts };
-  writable(state).blocks.set(blockKey(pool, prefix), block);
+  sliceOf(state, 'blocks').blocks.set(blockKey(pool, prefix), block);
 }
 
 const lendable: readonly BlockPhase[] = ['found', 'opening', 'late', 'open', 'borrowed'];
 
 /** Closes a block of this node for a handover. With `vm`, the run directory answers whether that VM has the address. */
 export function lend(turn: Turn, { pool, prefix }: Piece, vm?: string): void {
-  const block = writable(turn.state).blocks.get(blockKey(pool, prefix));
+  const block = sliceOf(turn.state, 'blocks').blocks.get(blockKey(pool, prefix));
   const closes = block !== undefined && lendable.includes(block.phase);
   if (block === undefined) enter(turn, { pool, prefix }, 'lent');
   else if (closes) block.phase = 'lent';
@@ -31,7 +37,7 @@ export function lend(turn: Turn, { pool, prefix }: Piece, vm?: string): void {
 
 /** Opens a lent or borrowed block of this node again, with the address that it has. */
 export function reopenShared({ state, env, effects }: Turn, { pool, prefix }: Piece): void {
-  const block = writable(state).blocks.get(blockKey(pool, prefix));
+  const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
   if (block?.phase !== 'lent' && block?.phase !== 'borrowed') return;
   block.phase = 'opening';
   block.openedAtMs = env.nowMs;
@@ -46,7 +52,7 @@ export function borrow(turn: Turn, { pool, prefix }: Piece, vm: string): void {
 
 /** A borrowed block was not withdrawn, because a pod has its address. It may have become this node's in the meantime. */
 export function keepBorrowed(turn: Turn, at: Piece): void {
-  const block = writable(turn.state).blocks.get(blockKey(at.pool, at.prefix));
+  const block = sliceOf(turn.state, 'blocks').blocks.get(blockKey(at.pool, at.prefix));
   if (block === undefined) return;
   const isOwn = block.phase === 'open';
   block.phase = 'borrowed';

@@ -18,10 +18,10 @@ import {
   isKept,
   isMarkedOffline,
   type NodeState,
+  sliceOf,
   type Turn,
 } from '../state/index.ts';
 import { isHeld } from './held.ts';
-import { writable } from './writable.ts';
 
 /** Why a block is shut. */
 export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
@@ -54,7 +54,7 @@ const ways: Readonly<Record<Cause, Way>> = {
 
 /** Shuts one block. */
 export function shut(turn: Turn, cause: Cause, pool: string, prefix: Cidr): void {
-  const block = writable(turn.state).blocks.get(blockKey(pool, prefix));
+  const block = sliceOf(turn.state, 'blocks').blocks.get(blockKey(pool, prefix));
   const { from, to, effects } = ways[cause];
   if (block === undefined || !from.includes(block.phase)) return;
   if (to === 'withdrawing' && cause !== 'leaving' && isHeld(turn.state, pool, prefix)) return;

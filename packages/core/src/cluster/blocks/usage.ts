@@ -1,9 +1,8 @@
 /** What the run directory says of this node's blocks. */
 import type { Cidr } from '../../address/types.ts';
 import type { BlockUsage } from '../contract/index.ts';
-import { type BlockPhase, blockKey, type Turn } from '../state/index.ts';
+import { type BlockPhase, blockKey, sliceOf, type Turn } from '../state/index.ts';
 import { watchStrays } from './letGo.ts';
-import { writable } from './writable.ts';
 
 /**
  * Notes how many addresses are in use; a block that is not listed is empty. Returns how many were taken since the count
@@ -13,7 +12,7 @@ export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<
   const { state, env } = turn;
   const used = new Map(usages.map((each) => [blockKey(each.pool, each.prefix), each.used]));
   const taken = new Map<string, number>();
-  for (const [key, block] of writable(state).blocks) {
+  for (const [key, block] of sliceOf(state, 'blocks').blocks) {
     const before = block.used;
     block.used = used.get(key) ?? 0;
     const more = block.isCounted ? Math.max(0, block.used - before) : 0;
@@ -28,7 +27,7 @@ export function noteUse(turn: Turn, usages: readonly BlockUsage[]): ReadonlyMap<
 
 /** A block is open in the run directory. True the first time; false when it came into use again and stays open. */
 export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): boolean {
-  const block = writable(state).blocks.get(blockKey(pool, prefix));
+  const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
   if (block?.isPublishing) block.isPublishing = false;
   if (block?.phase === 'withdrawing') block.phase = 'open';
   if (block?.phase !== 'opening' && block?.phase !== 'late') return false;
@@ -42,7 +41,7 @@ export function noteOpened({ state, env }: Turn, pool: string, prefix: Cidr): bo
  * an operator vouches for its containers.
  */
 export function noteWiped({ state }: Turn, pool: string, prefix: Cidr): void {
-  const block = writable(state).blocks.get(blockKey(pool, prefix));
+  const block = sliceOf(state, 'blocks').blocks.get(blockKey(pool, prefix));
   if (block?.isPublishing) block.isPublishing = false;
   if (block !== undefined && offering.has(block.phase)) block.phase = 'withdrawing';
 }
@@ -51,7 +50,7 @@ const offering: ReadonlySet<BlockPhase> = new Set(['opening', 'late', 'open']);
 
 /** A withdrawn block is gone from the run directory. True when it is this node's, and may go back to reserve. */
 export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
-  const { blocks } = writable(turn.state);
+  const { blocks } = sliceOf(turn.state, 'blocks');
   const key = blockKey(pool, prefix);
   const block = blocks.get(key);
   if (block === undefined) return false;
@@ -69,5 +68,5 @@ export function noteWithdrawn(turn: Turn, pool: string, prefix: Cidr): boolean {
 
 /** The register has a withdrawn block in reserve again: it is no block of the run directory any more. */
 export function noteReleased({ state }: Turn, pool: string, prefix: Cidr): void {
-  writable(state).blocks.delete(blockKey(pool, prefix));
+  sliceOf(state, 'blocks').blocks.delete(blockKey(pool, prefix));
 }

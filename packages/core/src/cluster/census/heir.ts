@@ -23,7 +23,14 @@ import { reportEnd } from '../recovery/index.ts';
 import { trustAlone } from '../register/index.ts';
 import { askForDiff } from '../replication/index.ts';
 import type { Census } from '../state/index.ts';
-import { estateOf, isLargeCluster, type NodeState, send, type Turn } from '../state/index.ts';
+import {
+  estateOf,
+  isLargeCluster,
+  type NodeState,
+  send,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
 import { publishAdditions } from './additions.ts';
 import { contradiction } from './contradiction.ts';
@@ -32,7 +39,6 @@ import { countedMembers, hasLeftovers, isLast, unsafeProblem } from './mayTake.t
 import { orderFor } from './orders.ts';
 import { patienceMs } from './patience.ts';
 import { onCensus, ownedHash } from './witness.ts';
-import { writable } from './writable.ts';
 
 type GiveUp = Extract<Input, { type: 'giveUp' }>;
 
@@ -66,7 +72,7 @@ export function startCensus(
   begun: Pick<Census, 'named' | 'owners' | 'orders' | 'now'>,
 ): void {
   const { state, env } = turn;
-  writable(state).censuses.taken = {
+  sliceOf(state, 'census').censuses.taken = {
     ...begun,
     deadlineMs: env.nowMs + patienceMs(turn),
     nextAtMs: env.nowMs,
@@ -79,7 +85,7 @@ export function startCensus(
 
 /** A living member answers. */
 export function onCensusAnswer(turn: Turn, from: MemberId, answer: CensusAnswer): void {
-  const census = writable(turn.state).censuses.taken;
+  const census = sliceOf(turn.state, 'census').censuses.taken;
   if (census === undefined || census.inherits !== undefined) return;
   if (!isAbout(answer, census)) return;
   if (answer.problem !== undefined) return fail(turn, census, answer.problem);
@@ -90,7 +96,7 @@ export function onCensusAnswer(turn: Turn, from: MemberId, answer: CensusAnswer)
 export function answerOwn(turn: Turn, answer: CensusAnswer | undefined): void {
   if (answer === undefined) return;
   onCensusAnswer(turn, turn.state.member, answer);
-  const census = writable(turn.state).censuses.taken;
+  const census = sliceOf(turn.state, 'census').censuses.taken;
   if (census === undefined) return;
   const isWhole = countedMembers(turn, census.owners).every((each) => census.answers.has(each));
   if (isWhole) census.nextAtMs = turn.env.nowMs;
@@ -105,7 +111,7 @@ function isAbout(answer: CensusOf, { owners, stuck }: Census): boolean {
 /** Asks again, goes on when all have answered, gives up when it takes too long. Called in every step. */
 export function censusDue(turn: Turn): void {
   const { state, env } = turn;
-  const census = writable(state).censuses.taken;
+  const census = sliceOf(state, 'census').censuses.taken;
   if (census === undefined) return;
   if (census.inherits !== undefined) return finish(turn, census, census.inherits);
   // Each round ends in a write, and the disk refuses these until then.
@@ -185,7 +191,7 @@ function giveBack(turn: Turn, census: Census): void {
   // One that has moved to other guardians meanwhile is stuck no more, and consents to nothing: what it decides there would be lost.
   if (overrides.length < missing.length) return startRound(census, []);
   const found = contradiction(census.stuck, census.answers);
-  writable(state).censuses.contradicted = found?.member;
+  sliceOf(state, 'census').censuses.contradicted = found?.member;
   if (found !== undefined) return fail(turn, census, found.problem);
   for (const override of overrides) {
     if (isPublishing(state, override.owner)) continue;
@@ -212,7 +218,7 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
   const estate = estateOf(state);
   if (isComing || estate.unpublished !== undefined) return;
   const { registers } = env.replica;
-  writable(state).censuses.taken = undefined;
+  sliceOf(state, 'census').censuses.taken = undefined;
   for (const member of census.named) {
     const count = inherits.get(member);
     // The set ignores proofs about a retired member. Its records carry the override themselves.
@@ -232,7 +238,7 @@ function finish(turn: Turn, census: Census, inherits: ReadonlyMap<MemberId, numb
 }
 
 function fail(turn: Turn, census: Census, problem: string): void {
-  writable(turn.state).censuses.taken = undefined;
+  sliceOf(turn.state, 'census').censuses.taken = undefined;
   for (const owner of census.named) {
     const message = `${problem}; its addresses have not been reclaimed yet. Members that answered now reject it, so it cannot return: fix the cause and repeat the command`;
     reportEnd(turn, owner, 'refused', message);

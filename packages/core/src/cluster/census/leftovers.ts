@@ -6,10 +6,9 @@
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
 import { isInReach, isOwnSealed } from '../members/index.ts';
-import type { Turn } from '../state/index.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 import { startCensus } from './heir.ts';
 import { countedMembers } from './mayTake.ts';
-import { writable } from './writable.ts';
 
 /** Looks for what is left of members that this node is the heir of. Tried once for each state of the view. */
 export function takeLeftovers(turn: Turn): void {
@@ -29,6 +28,6 @@ export function takeLeftovers(turn: Turn): void {
   if (orders.length === 0 || hash === state.censuses.leftovers) return;
   const owners = orders.map(({ member }) => member).sort();
   if (!countedMembers(turn, owners).every((member) => isInReach(turn, member))) return;
-  writable(state).censuses.leftovers = hash;
+  sliceOf(state, 'census').censuses.leftovers = hash;
   startCensus(turn, { named: [], owners, orders, now: false });
 }

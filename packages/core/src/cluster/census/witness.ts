@@ -21,12 +21,18 @@ import { feed, latestKept } from '../guarding/index.ts';
 import { isReachable, knownMembers } from '../members/index.ts';
 import { dropRecovery } from '../recovery/index.ts';
 import { isStuck, ownStuck } from '../register/index.ts';
-import { type Counting, estateOf, type NodeState, send, type Turn } from '../state/index.ts';
+import {
+  type Counting,
+  estateOf,
+  type NodeState,
+  send,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { keptAdditions } from './additions.ts';
 import { areOrdered } from './orders.ts';
 import { apartMs } from './patience.ts';
-import { writable } from './writable.ts';
 
 type Question = Extract<Message, { type: 'census' }>;
 
@@ -65,7 +71,7 @@ export function onCensus(
       problem: `${counting.from} is also running a census`,
     });
   }
-  writable(state).censuses.answered = {
+  sliceOf(state, 'census').censuses.answered = {
     from,
     of,
     sinceMs: env.nowMs,
@@ -91,7 +97,7 @@ export function countDue(turn: Turn): CensusAnswer | undefined {
   if (isOnItsWay(state, ({ kind }) => kind === 'publish' || kind === 'republish')) return undefined;
   const isLost = isStuck(turn, owners);
   if (!isLost && (!state.booted || !shutOut(turn, owners))) return undefined;
-  writable(state).censuses.answered = { ...counting, isAnswered: true };
+  sliceOf(state, 'census').censuses.answered = { ...counting, isAnswered: true };
   const counted = count(turn, counting.of, !isLost);
   return answer(turn, counting.from, isLost ? { ...counted, ...ownWord(turn, stuck) } : counted);
 }
@@ -121,7 +127,7 @@ function fenceAll(turn: Turn, counting: Counting): boolean {
     areAll = false;
     if (!isDue || flight?.record.abstains !== undefined) continue;
     const fencesAtMs = env.nowMs + state.tuning.persistRetryMs;
-    writable(state).censuses.answered = { ...counting, fencesAtMs };
+    sliceOf(state, 'census').censuses.answered = { ...counting, fencesAtMs };
     feed(turn, key, { type: 'suspect', reason });
   }
   return areAll;

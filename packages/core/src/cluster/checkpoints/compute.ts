@@ -5,7 +5,7 @@ import type { MemberId } from '../../crypto/index.ts';
 import { baseAt, hasCut } from '../../replica/checkpoints.ts';
 import { decodeVector } from '../../replica/wire.ts';
 import type { Computed, Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { checkpointsOf } from './state.ts';
 
 /** Computed bases that are kept. */
 const maxComputed = 4;
@@ -13,7 +13,7 @@ const maxComputed = 4;
 /** The base of a proposal, if this node has the entries before its cut and computes the same id. */
 export function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | undefined {
   const { state, env } = turn;
-  const { computed, wrongCuts, computeAtMs } = writable(turn);
+  const { computed, wrongCuts, computeAtMs } = checkpointsOf(turn);
   const known = computed.get(id);
   if (known !== undefined) return known;
   for (const [proposer, bytes] of cuts) {
@@ -36,12 +36,12 @@ export function computedFor(turn: Turn, { id, cuts }: Proposal): Computed | unde
  * recompute a faulty member's proposals in turn, and displace the base that a quorum supports.
  */
 export function votersOf(turn: Turn, proposal: Proposal): readonly MemberId[] | undefined {
-  return writable(turn).voters.get(proposal.id) ?? computedFor(turn, proposal)?.base.voters;
+  return checkpointsOf(turn).voters.get(proposal.id) ?? computedFor(turn, proposal)?.base.voters;
 }
 
 /** Keeps a base that this node has computed, and drops the oldest if there are too many. */
 export function remember(turn: Turn, id: string, base: Base): Computed {
-  const { computed, voters } = writable(turn);
+  const { computed, voters } = checkpointsOf(turn);
   voters.set(id, base.voters);
   const entry = { base };
   const [oldest] = computed.set(id, entry).keys();

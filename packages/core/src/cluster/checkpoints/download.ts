@@ -5,8 +5,8 @@ import { concat, type MemberId } from '../../crypto/index.ts';
 import type { Message } from '../contract/index.ts';
 import { type Download, type Report, send, type Turn } from '../state/index.ts';
 import { isConnected, mayBeTold } from './notices.ts';
+import { checkpointsOf } from './state.ts';
 import { consider } from './trust.ts';
-import { writable } from './writable.ts';
 
 /** Every part but the last has this size, so a faulty peer cannot stretch a download. Bytes. */
 const partBytes = 256 * 1024;
@@ -20,7 +20,7 @@ function patienceOf({ state }: Turn): number {
 
 /** Starts a download if a peer reports a checkpoint that this node lacks. Returns when to look again. */
 export function downloadDue(turn: Turn): number {
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   const { nowMs } = turn.env;
   if (slice.download !== undefined) {
     const { untilMs, peer } = slice.download;
@@ -39,7 +39,7 @@ export function downloadDue(turn: Turn): number {
 
 function isSource(turn: Turn, peer: MemberId, { id, generation = 0 }: Report): boolean {
   const own = turn.env.replica.checkpoint;
-  const offered = writable(turn).offered?.checkpoint;
+  const offered = checkpointsOf(turn).offered?.checkpoint;
   if (id === own?.id || id === offered?.id || !isConnected(turn.state, peer)) return false;
   return generation >= (own?.generation ?? 1);
 }
@@ -52,7 +52,7 @@ function askForPart(turn: Turn, download: Download): number {
 }
 
 function endDownload(turn: Turn, { peer }: Download): void {
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   const report = slice.reports.get(peer);
   if (report !== undefined) report.askAtMs = turn.env.nowMs + patienceOf(turn);
   slice.download = undefined;
@@ -78,7 +78,7 @@ export function onCheckpointPart(
   { id, offset, total, bytes }: Extract<Message, { type: 'checkpointPart' }>,
 ): void {
   if (turn.state.checkpoints?.download?.peer !== from) return;
-  const { download } = writable(turn);
+  const { download } = checkpointsOf(turn);
   if (download === undefined || download.id !== id || download.offset !== offset) return;
   if (total > maxCheckpointBytes || bytes.length !== Math.min(partBytes, total - offset))
     return endDownload(turn, download);

@@ -9,11 +9,11 @@ import { livingMembers, seemsAlive } from '../members/index.ts';
 import { alarmOf, isSetOutdated, lower, type NodeState, raise, type Turn } from '../state/index.ts';
 import { downloadDue } from './download.ts';
 import { tellPeers } from './notices.ts';
+import { checkpointsOf } from './state.ts';
 import { checkpointStatus, isDue } from './status.ts';
 import { switchDue } from './take.ts';
 import { offeredDue } from './trust.ts';
 import { votingDue } from './vote.ts';
-import { writable } from './writable.ts';
 
 /** A checkpoint is overdue once it has been due for this many times `checkpointMs`: a day by default. */
 const overdueIntervals = 4;
@@ -28,7 +28,7 @@ export function checkpointsDue(turn: Turn): void {
   const { state, env } = turn;
   if (!takesPart(state)) return;
   switchDue(turn);
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   const { proposals, size } = env.replica;
   if (slice.taking !== undefined || proposals === undefined) return;
   if (slice.lookedAtSize === size && env.nowMs < slice.lookAtMs) return;
@@ -53,7 +53,7 @@ export function checkpointsWakeMs(state: NodeState): number {
 /** Called once per heartbeat. */
 export function checkpointsBeat(turn: Turn): void {
   if (!takesPart(turn.state)) return;
-  writable(turn).lookAtMs = 0;
+  checkpointsOf(turn).lookAtMs = 0;
   tellPeers(turn);
   closeContradicted(turn);
   watchOverdue(turn);
@@ -61,7 +61,7 @@ export function checkpointsBeat(turn: Turn): void {
 
 function watchOverdue(turn: Turn): void {
   const { state, env } = turn;
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   // A node that was removed, or may have been, has an alarm that says what to do.
   const isWaiting = isDue(turn) && !isSetOutdated(state) && !state.isInDoubt;
   slice.dueSinceMs = isWaiting ? (slice.dueSinceMs ?? env.nowMs) : undefined;

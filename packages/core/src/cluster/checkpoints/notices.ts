@@ -10,7 +10,7 @@ import { isRetired } from '../../replica/checkpoints.ts';
 import type { Message } from '../contract/index.ts';
 import { requireConfirmation } from '../register/index.ts';
 import { carriesCheckpointId, type NodeState, send, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { checkpointsOf } from './state.ts';
 
 type Notice = Extract<Message, { type: 'checkpoint' }>;
 
@@ -36,7 +36,7 @@ export function hasOtherCheckpoint(turn: Turn, from: MemberId, message: Message)
   const [id, own] = [message.checkpoint ?? '', turn.env.replica.checkpoint?.id ?? ''];
   if (id === '' && own === '') return false;
   if (!mayBeTold(turn, from)) return id !== own;
-  const { reports } = writable(turn);
+  const { reports } = checkpointsOf(turn);
   const known = reports.get(from);
   if (known?.id !== id) reports.set(from, { id, askAtMs: known?.askAtMs ?? 0 });
   if (id !== own) tell(turn, from);
@@ -52,9 +52,9 @@ export function onCheckpointNotice(turn: Turn, from: MemberId, notice: Notice): 
   // A retired node does not tell by itself, so it confirms that it has the checkpoint. Otherwise it would be told at every heartbeat.
   const isConfirming = isSame && isRetired(replica, turn.state.member) && !isRetired(replica, from);
   if (isConfirming || (generation < own && mayBeTold(turn, from))) tell(turn, from);
-  if (isSame && isRetired(replica, from)) writable(turn).reports.set(from, { id, askAtMs: 0 });
+  if (isSame && isRetired(replica, from)) checkpointsOf(turn).reports.set(from, { id, askAtMs: 0 });
   if (!replica.admissions.isAdmitted(from) && !provesMembership(turn, from, notice)) return;
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   const known = slice.reports.get(from);
   const isProposed = replica.proposals?.all().some((each) => each.id === id) === true;
   const firstMs = isProposed ? nowMs + Math.min(votesMs, turn.state.tuning.heartbeatMs) : nowMs;
@@ -84,7 +84,7 @@ function tell(turn: Turn, peer: MemberId): void {
 /** Tells every connected peer that is not known to have this node's checkpoint, and drops the reports of peers that are gone. */
 export function tellPeers(turn: Turn): void {
   const { state, env } = turn;
-  const { reports } = writable(turn);
+  const { reports } = checkpointsOf(turn);
   for (const peer of reports.keys()) if (!isConnected(state, peer)) reports.delete(peer);
   const id = env.replica.checkpoint?.id;
   if (id === undefined || isRetired(env.replica, state.member)) return;

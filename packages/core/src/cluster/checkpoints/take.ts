@@ -6,21 +6,21 @@ import { checkpointTuning, type Input } from '../contract/index.ts';
 import { lower, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { tellPeers } from './notices.ts';
-import { writable } from './writable.ts';
+import { checkpointsOf } from './state.ts';
 
 /** A retired member that keeps publishing delays a checkpoint by at most this many writes. */
 const maxRescues = 4;
 
 /** Stores a checkpoint, unless another is being taken. `isChecked`: this node has computed its base. */
 export function take(turn: Turn, checkpoint: Checkpoint, isChecked: boolean): void {
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   if (slice.taking !== undefined || turn.env.nowMs < slice.retryAtMs) return;
   slice.taking = { checkpoint, isChecked, isStored: false, isDeferred: true };
   storeDue(turn);
 }
 
 function storeDue(turn: Turn): void {
-  const { taking } = writable(turn);
+  const { taking } = checkpointsOf(turn);
   if (taking?.isDeferred !== true || rescueStranded(turn)) return;
   taking.isDeferred = false;
   turn.effects.push({ type: 'persistCheckpoint', bytes: taking.checkpoint.bytes });
@@ -32,7 +32,7 @@ function storeDue(turn: Turn): void {
  */
 function rescueStranded(turn: Turn): boolean {
   const { state, env } = turn;
-  const { taking } = writable(turn);
+  const { taking } = checkpointsOf(turn);
   if (taking === undefined || taking.checkpoint.base.tombstones.has(state.member)) return false;
   const { checkpoint, rescues = 0 } = taking;
   const intents = [...state.queue, ...(state.inFlight?.applied.map(({ intent }) => intent) ?? [])];
@@ -49,7 +49,7 @@ export function onCheckpointStored(
   turn: Turn,
   { failure }: Extract<Input, { type: 'checkpointStored' }>,
 ): void {
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   if (slice.taking === undefined) return;
   slice.taking.isStored = true;
   if (failure === undefined) return;
@@ -61,7 +61,7 @@ export function onCheckpointStored(
 /** Cuts the logs once the checkpoint is stored. It waits for the write in flight, whose positions could fall before the cut. */
 export function switchDue(turn: Turn): void {
   const { state, env, effects } = turn;
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   storeDue(turn);
   if (slice.taking?.isStored !== true || state.inFlight !== undefined) return;
   if (rescueStranded(turn)) return;

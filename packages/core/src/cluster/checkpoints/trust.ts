@@ -21,9 +21,9 @@ import { livingMembers } from '../members/index.ts';
 import { guardiansOf } from '../register/index.ts';
 import { alarmOf, lower, type Offered, raise, type Turn } from '../state/index.ts';
 import { isConnected } from './notices.ts';
+import { checkpointsOf } from './state.ts';
 import { witnessesOf } from './status.ts';
 import { take } from './take.ts';
-import { writable } from './writable.ts';
 
 /** Guardians that run have connected and reported within this time. Milliseconds. */
 const guardiansMs = 30_000;
@@ -40,7 +40,7 @@ type Verdict = 'confirmed' | 'witnessed' | 'unconfirmed';
 /** Verifies a downloaded checkpoint. Takes it if this node computes the same base, and otherwise keeps it until it has witnesses. */
 export function consider(turn: Turn, checkpoint: Checkpoint): void {
   const { replica, verify, nowMs } = turn.env;
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   const { generation = 0, id = '' } = replica.checkpoint ?? {};
   if (checkpoint.generation < generation || checkpoint.id === id) return;
   const verified = verifiedVoters(replica, checkpoint, verify);
@@ -53,7 +53,7 @@ export function consider(turn: Turn, checkpoint: Checkpoint): void {
 }
 
 function isComputable(turn: Turn, { id, base }: Checkpoint): boolean {
-  if (writable(turn).computed.has(id)) return true;
+  if (checkpointsOf(turn).computed.has(id)) return true;
   const own = baseAt(turn.env.replica, cutOf(base));
   return own !== undefined && baseId(own) === id;
 }
@@ -62,7 +62,7 @@ function isComputable(turn: Turn, { id, base }: Checkpoint): boolean {
 function isBetter(turn: Turn, one: Offered, other: Offered): boolean {
   const rank = (offered: Offered): number =>
     ['unconfirmed', 'witnessed', 'confirmed'].indexOf(verdictOn(turn, offered));
-  const reports = [...writable(turn).reports.values()];
+  const reports = [...checkpointsOf(turn).reports.values()];
   const peers = ({ checkpoint }: Offered): number =>
     reports.filter(({ id }) => id === checkpoint.id).length;
   const later = one.checkpoint.generation - other.checkpoint.generation;
@@ -104,20 +104,22 @@ function isWitnessed(turn: Turn, offered: Offered): boolean {
 
 /** True if an honest member has a checkpoint that this node has not taken yet. */
 export function isBehind(turn: Turn): boolean {
-  const { offered } = writable(turn);
+  const { offered } = checkpointsOf(turn);
   return offered !== undefined && isWitnessed(turn, offered);
 }
 
 /** A connected peer that has reported no checkpoint has none. */
 function hasAnother(turn: Turn, peer: MemberId, { checkpoint }: Offered): boolean {
-  return isConnected(turn.state, peer) && writable(turn).reports.get(peer)?.id !== checkpoint.id;
+  return (
+    isConnected(turn.state, peer) && checkpointsOf(turn).reports.get(peer)?.id !== checkpoint.id
+  );
 }
 
 /** Takes the offered checkpoint once it is confirmed, or asks an operator. Returns when to look again. */
 export function offeredDue(turn: Turn): number {
   const { state, env } = turn;
   dropWithdrawn(turn);
-  const { offered } = writable(turn);
+  const { offered } = checkpointsOf(turn);
   if (offered === undefined) return Number.POSITIVE_INFINITY;
   const verdict = verdictOn(turn, offered);
   offered.unopposedSinceMs =
@@ -135,7 +137,7 @@ export function offeredDue(turn: Turn): number {
 
 /** An offer ends when every peer has this node's checkpoint or an earlier one, as after the member that made it was revoked. */
 function dropWithdrawn(turn: Turn): void {
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   if (slice.offered === undefined) return;
   const own = turn.env.replica.checkpoint;
   const least = own?.generation ?? 1;
@@ -157,6 +159,6 @@ export function onTakeCheckpoint(
   turn: Turn,
   { id }: Extract<Input, { type: 'takeCheckpoint' }>,
 ): void {
-  const { offered } = writable(turn);
+  const { offered } = checkpointsOf(turn);
   if (offered?.checkpoint.id === id) take(turn, offered.checkpoint, false);
 }

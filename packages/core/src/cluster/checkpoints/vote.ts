@@ -40,10 +40,10 @@ import { canTake } from '../register/index.ts';
 import type { Computed, Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { computedFor, remember, votersOf } from './compute.ts';
+import { checkpointsOf } from './state.ts';
 import { isDue, lackingLevel } from './status.ts';
 import { take } from './take.ts';
 import { isBehind } from './trust.ts';
-import { writable } from './writable.ts';
 
 /** Each member's turn to propose comes this long after the previous member's. Milliseconds. */
 const turnMs = 5_000;
@@ -58,7 +58,7 @@ export function votingDue(turn: Turn, proposals: Proposals): number {
   const { state, env } = turn;
   const all = proposals.all();
   if (all.some((proposal) => takeIfDecided(turn, proposal))) return never;
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   if (all.length === 0 && !isDue(turn)) return never;
   if (env.nowMs < slice.notBeforeMs) return slice.notBeforeMs;
   if (!mayVote(turn)) return giveUpTurn(turn);
@@ -78,7 +78,7 @@ export function votingDue(turn: Turn, proposals: Proposals): number {
 }
 
 function giveUpTurn(turn: Turn): number {
-  writable(turn).turn = undefined;
+  checkpointsOf(turn).turn = undefined;
   return never;
 }
 
@@ -174,7 +174,7 @@ function stepMsOf({ state }: Turn): number {
 /** Each round is given twice the time of the one before, so a faulty member cannot make the others fill their logs. */
 function support(turn: Turn, choice: Choice, cut: readonly SignedEntry[]): number {
   const { state, env } = turn;
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   const rounds = slice.supported?.rounds ?? 0;
   const { checkpointMs } = checkpointTuning(state.tuning);
   const waitMs = Math.min(patienceTurns * stepMsOf(turn) * 2 ** rounds, checkpointMs);
@@ -190,7 +190,7 @@ function proposeDue(
   locked: Proposal | undefined,
 ): number {
   const { state, env } = turn;
-  const slice = writable(turn);
+  const slice = checkpointsOf(turn);
   if (locked !== undefined && !isVoter(turn, locked)) return giveUpTurn(turn);
   const voters = (locked && votersOf(turn, locked)) ?? livingMembers(turn).toSorted();
   const hasAnswered = (member: MemberId): boolean => proposals.roundOf(member) >= round;

@@ -30,13 +30,12 @@ import {
 } from '../register/index.ts';
 import { absorb, isInSet, tellAll } from '../replication/index.ts';
 import type { InFlight, Intent } from '../state/index.ts';
-import { estateOf, lower, raise, type Turn } from '../state/index.ts';
+import { estateOf, lower, raise, sliceOf, type Turn } from '../state/index.ts';
 import { intend, putBack, takeOut } from '../writes/index.ts';
 import { carryOut } from './carryOut.ts';
 import { durable } from './durable.ts';
 import { fold } from './fold.ts';
 import { checkChange } from './invariants.ts';
-import { writable } from './writable.ts';
 
 /** Starts what can be started now: a proposal to the guardians, a persist. */
 export function flush(turn: Turn): void {
@@ -47,7 +46,7 @@ export function flush(turn: Turn): void {
     const isIdle =
       register.decided.length === 0 && !(queue.length > 0 && queue.some(isStorable(state)));
     if (isIdle || (state.retryAtMs !== undefined && env.nowMs < state.retryAtMs)) return;
-    writable(state).retryAtMs = undefined;
+    sliceOf(state, 'commit').retryAtMs = undefined;
     const { self } = state.register;
     if (self !== undefined && !awaitsConfirmation(state)) storeBoth(turn, self);
     else storeDecided(turn);
@@ -133,7 +132,7 @@ function storeBoth(turn: Turn, self: SelfState): void {
 
 /** Notes the write that is about to be in flight; returns its number. */
 function launch({ state }: Turn, flight: Omit<InFlight, 'write'>): number {
-  const own = writable(state);
+  const own = sliceOf(state, 'commit');
   const write = own.nextWrite++;
   own.inFlight = { write, ...flight };
   return write;
@@ -189,7 +188,7 @@ export function persisted(turn: Turn, input: Extract<Input, { type: 'persisted' 
   const { state } = turn;
   const flight = state.inFlight;
   if (flight === undefined || flight.write !== input.write) return;
-  writable(state).inFlight = undefined;
+  sliceOf(state, 'commit').inFlight = undefined;
   lower(turn, 'storage', '');
   stored(turn, flight);
   if (flight.update !== undefined) {
@@ -216,7 +215,7 @@ function publishAgain(turn: Turn, { entries }: InFlight): void {
 /** The disk refused a write. Nothing followed from it yet; what it was for is tried again after a pause. */
 export function persistFailed(turn: Turn, input: Extract<Input, { type: 'persistFailed' }>): void {
   const { state, env } = turn;
-  const own = writable(state);
+  const own = sliceOf(state, 'commit');
   const flight = state.inFlight;
   if (flight === undefined || flight.write !== input.write) return;
   own.inFlight = undefined;

@@ -14,12 +14,11 @@ import type { Message } from '../contract/index.ts';
 import { answerMs, isInReach, livingMembers, ownersOf } from '../members/index.ts';
 import { firstLookEndsMs } from '../replication/index.ts';
 import type { Demand, NodeState, Round, Turn } from '../state/index.ts';
-import { backlogOf, estateOf, isLargeCluster, newDemand, send } from '../state/index.ts';
+import { backlogOf, estateOf, isLargeCluster, newDemand, send, sliceOf } from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
 import { answerDoubt } from './doubt.ts';
 import { floorField } from './generations.ts';
 import { foundNothing, isLeftOut, noteScarce, oneAddress } from './scarce.ts';
-import { writable } from './writable.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
 
@@ -40,7 +39,7 @@ const mostInVain = 16;
 
 /** The demand of a pool: one that was added later has none until it is asked for. */
 function demandOf(state: NodeState, pool: string): Demand {
-  const { demands } = writable(state);
+  const { demands } = sliceOf(state, 'exchange');
   const demand = demands.get(pool) ?? newDemand();
   demands.set(pool, demand);
   return demand;
@@ -215,7 +214,7 @@ export function roundSucceeded(turn: Turn, pool: string): void {
 /** Asks the next donor where one did not answer in time. */
 export function roundsDue(turn: Turn): void {
   const { state, env } = turn;
-  for (const [name, demand] of writable(state).demands) {
+  for (const [name, demand] of sliceOf(state, 'exchange').demands) {
     const { round } = demand;
     if (round?.asked === undefined || env.nowMs < round.deadlineMs) continue;
     demand.answers.set(round.asked, { left: undefined, message: 'no answer', isDry: false });
@@ -234,7 +233,7 @@ export function forgetAnswers({ state }: Turn, pool: string): void {
  * pool.
  */
 export function endPause({ state, env }: Turn, pool?: string): void {
-  for (const [name, demand] of writable(state).demands) {
+  for (const [name, demand] of sliceOf(state, 'exchange').demands) {
     if (pool !== undefined && name !== pool) continue;
     demand.pausedUntilMs = Math.min(demand.pausedUntilMs, env.nowMs);
     if (pool !== undefined) demand.inVain = 0;
@@ -250,7 +249,7 @@ export function resetPause(turn: Turn, pool: string): void {
 
 /** The connection to a member is gone: its answer is not waited for. */
 export function donorGone({ state, env }: Turn, member: MemberId): void {
-  for (const { round } of writable(state).demands.values()) {
+  for (const { round } of sliceOf(state, 'exchange').demands.values()) {
     if (round?.asked === member) round.deadlineMs = env.nowMs;
   }
 }

@@ -30,7 +30,15 @@ import type { BlockStock, Message, Piece, RefusalReason } from '../contract/inde
 import { isGivenUp } from '../guarding/index.ts';
 import { readOwn } from '../register/index.ts';
 import type { Intent } from '../state/index.ts';
-import { blockKey, estateOf, raise, send, type Turn, watermarksOf } from '../state/index.ts';
+import {
+  blockKey,
+  estateOf,
+  raise,
+  send,
+  sliceOf,
+  type Turn,
+  watermarksOf,
+} from '../state/index.ts';
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 import { judgeRequested, whyNotThis } from './certain.ts';
 import { ownStamp } from './generations.ts';
@@ -39,7 +47,6 @@ import { onAck, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
 import { mayHaveRequested, withinQuota } from './quota.ts';
 import { isHungry, isScarce, makeRoom, noteScarce } from './scarce.ts';
-import { writable } from './writable.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
 type Why = Diagnostic<RefusalReason>;
@@ -126,7 +133,7 @@ function grantRequested(
   if (!mayHaveRequested(turn, to, pool, block)) return grantRefusal('quota', 'pool', {});
   const { why, closes } = judgeRequested(turn, pool, block, seen);
   if (why !== undefined && !closes) return why;
-  const isRenewal = closes && state.promised?.get(blockKey(pool.name, block))?.to === to;
+  const isRenewal = closes && state.promised.get(blockKey(pool.name, block))?.to === to;
   if (!isRenewal && !takeToken(turn, to, waitingCost))
     return grantRefusal('too-fast', 'rate-limit', {});
   const grant = { kind: 'grant' as const, to, pool: pool.name, length: pool.blockLength };
@@ -177,7 +184,7 @@ function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): Why | un
   if (!isReady || state.retryAtMs !== undefined) return grantRefusal('not-ready', 'donor', {});
   if (env.replica.registers.isGone(to) || isGivenUp(state, to))
     return grantRefusal('not-ready', 'requester-removed', {});
-  if (mayReceive(state.fences?.get(pool), to)) return undefined;
+  if (mayReceive(state.fences.get(pool), to)) return undefined;
   return grantRefusal('not-ready', 'fence-unconfirmed', {});
 }
 
@@ -186,7 +193,7 @@ const promiseMs = 5_000;
 
 /** Closes an open block for a container that waits on another node. The run directory keeps it open if it is in use. */
 function promise(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
-  writable(turn.state).promised?.set(blockKey(name, block), { to, atMs: turn.env.nowMs });
+  sliceOf(turn.state, 'exchange').promised.set(blockKey(name, block), { to, atMs: turn.env.nowMs });
   shut(turn, 'spare', name, block);
 }
 
@@ -195,9 +202,9 @@ function promise(turn: Turn, to: MemberId, { name }: Pool, block: Cidr): void {
  * release, so that this node cannot open it again in between.
  */
 export function keepPromise(turn: Turn, { pool, prefix }: Piece, isReleased: boolean): void {
-  const { promised } = writable(turn.state);
-  const { to, atMs = 0 } = promised?.get(blockKey(pool, prefix)) ?? {};
-  promised?.delete(blockKey(pool, prefix));
+  const { promised } = sliceOf(turn.state, 'exchange');
+  const { to, atMs = 0 } = promised.get(blockKey(pool, prefix)) ?? {};
+  promised.delete(blockKey(pool, prefix));
   if (to === undefined || turn.env.nowMs - atMs >= promiseMs) return;
   const why = isReleased ? whyNotReady(turn, to, pool) : grantRefusal('no-reserve', 'in-use', {});
   if (why !== undefined) return refuseRequest(turn, to, { pool, block: prefix }, why);

@@ -3,13 +3,12 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { meet } from '../members/index.ts';
-import { estateOf, type Partner, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { estateOf, type Partner, sliceOf, type Turn } from '../state/index.ts';
 
 /** The partner of this name; a new one has all its tokens. */
 export function partnerOf(turn: Turn, member: MemberId): Partner {
   const { state, env } = turn;
-  const { partners } = writable(state);
+  const { partners } = sliceOf(state, 'exchange');
   const known = partners.get(member);
   if (known !== undefined) return known;
   meet(turn, member);
@@ -29,11 +28,11 @@ export function partnerOf(turn: Turn, member: MemberId): Partner {
 /** Drops partners that are retired, or have departed and have no grant in flight with this node. */
 export function dropPastPartners({ state, env }: Turn): void {
   for (const member of state.waitingFrom)
-    if (isRetired(env.replica, member)) writable(state).waitingFrom.delete(member);
+    if (isRetired(env.replica, member)) sliceOf(state, 'exchange').waitingFrom.delete(member);
   for (const [member, { waitingGrants }] of state.partners) {
-    if (isRetired(env.replica, member)) writable(state).partners.delete(member);
+    if (isRetired(env.replica, member)) sliceOf(state, 'exchange').partners.delete(member);
     if (state.peers.has(member) || !env.replica.registers.isGone(member)) continue;
     const isOwed = estateOf(state).outbox.some(({ to }) => to === member);
-    if (!isOwed && waitingGrants.size === 0) writable(state).partners.delete(member);
+    if (!isOwed && waitingGrants.size === 0) sliceOf(state, 'exchange').partners.delete(member);
   }
 }

@@ -11,8 +11,7 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { hasOpen, shutEmptiest } from '../blocks/index.ts';
-import type { Demand, NodeState, ReadOnly, Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { type Demand, type NodeState, type ReadOnly, sliceOf, type Turn } from '../state/index.ts';
 
 /**
  * Asked for in place of a block's length: a container waits for one address, and the round before found none. A member that knows
@@ -49,7 +48,7 @@ export function isScarce(state: NodeState, pool: string, nowMs: number): boolean
 /** Somebody is hungry: here, or at whoever asks. */
 export function noteScarce({ state, env }: Turn, pool: string): void {
   const untilMs = env.nowMs + 2 * state.tuning.roundPauseMaxMs;
-  writable(state).scarceUntilMs.set(pool, untilMs);
+  sliceOf(state, 'exchange').scarceUntilMs.set(pool, untilMs);
 }
 
 /**

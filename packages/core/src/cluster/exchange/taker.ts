@@ -23,11 +23,10 @@ import { leaves } from '../members/index.ts';
 import { mayAccept } from '../register/index.ts';
 import { askForDiff, isPublished, isSigned } from '../replication/index.ts';
 import type { Durable } from '../state/index.ts';
-import { estateOf, raise, send, type Turn } from '../state/index.ts';
+import { estateOf, raise, send, sliceOf, type Turn } from '../state/index.ts';
 import { acceptedFrom, intend, isAcknowledging, lastAccepting } from '../writes/index.ts';
 import { isPremature, refuseTooOld } from './generations.ts';
 import { partnerOf } from './partners.ts';
-import { writable } from './writable.ts';
 
 type Grant = Extract<Message, { type: 'grant' }>;
 
@@ -192,7 +191,7 @@ export function acknowledge(
 function letWait(turn: Turn, from: MemberId, message: Grant): void {
   const { waitingGrants } = partnerOf(turn, from);
   if (waitingGrants.size < maxWaiting) waitingGrants.set(message.counter, message);
-  writable(turn.state).waitingFrom.add(from);
+  sliceOf(turn.state, 'exchange').waitingFrom.add(from);
 }
 
 /** Looks again at the grants that wait: records, members or guardians are new. */
@@ -202,6 +201,6 @@ export function retryWaiting(turn: Turn): void {
     const { waitingGrants } = partnerOf(turn, from);
     const inOrder = [...waitingGrants.values()].sort((a, b) => a.counter - b.counter);
     for (const message of inOrder) onGrant(turn, from, message);
-    if (waitingGrants.size === 0) writable(state).waitingFrom.delete(from);
+    if (waitingGrants.size === 0) sliceOf(state, 'exchange').waitingFrom.delete(from);
   }
 }

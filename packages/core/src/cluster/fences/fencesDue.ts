@@ -11,14 +11,13 @@ import {
 } from '../../fence/index.ts';
 import type { Statement } from '../../fence/statement.ts';
 import type { Env, Input } from '../contract/index.ts';
-import { estateOf, type NodeState, type Turn } from '../state/index.ts';
+import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
-import { writable } from './writable.ts';
 
 /** Takes the fences as the set has them, and confirms those that this node has not confirmed yet. Called in every step. */
 export function fencesDue(turn: Turn): void {
   const { state, env } = turn;
-  const slice = writable(state);
+  const slice = sliceOf(state, 'fences');
   const fences = env.replica.fences?.of(state.member) ?? noFences;
   if (fences !== state.fences) {
     slice.fences = fences;

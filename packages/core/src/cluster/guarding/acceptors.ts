@@ -23,14 +23,13 @@ import {
   seedBallot,
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { deliver, estateOf, type NodeState, type Turn } from '../state/index.ts';
+import { deliver, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { takeAllowance } from './allowance.ts';
 import { letWait, takeEarly } from './early.ts';
 import { endsHeard, withHeard } from './endsHeard.ts';
 import { isOutOfPlace } from './othersChanges.ts';
 import { watchSeed } from './proofs.ts';
 import { rulesOf } from './rules.ts';
-import { writable } from './writable.ts';
 
 type Kept = AcceptorState<Estate, Change>;
 
@@ -43,7 +42,7 @@ export function keptKey(owner: MemberId, epoch: number): string {
 export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Kept {
   const { owner, set } = record;
   const kept = openAcceptor<Estate, Change>(record);
-  const own = writable(state);
+  const own = sliceOf(state, 'guarding');
   own.acceptors.set(keptKey(owner, set.epoch), kept);
   const epochs = new Set([...(state.keptEpochs.get(owner) ?? []), set.epoch]);
   own.keptEpochs.set(
@@ -58,7 +57,7 @@ export function takeUp(state: NodeState, record: AcceptorRecord<Estate>): Kept {
  * it yet. True when it was dropped: the store goes on alone.
  */
 export function dropUntouched(state: NodeState): boolean {
-  const { acceptors, keptEpochs } = writable(state);
+  const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
   const key = keptKey(state.member, 1);
   const born = acceptors.get(key);
   if (born?.record.promised.counter !== 0 || born.flight !== undefined) return false;
@@ -118,7 +117,7 @@ export function feed(turn: Turn, key: string, input: AcceptorInput<Estate, Chang
   const kept = state.acceptors.get(key);
   if (kept === undefined) return;
   const step = acceptorStep(rulesOf(turn), kept, input);
-  writable(state).acceptors.set(key, step.state);
+  sliceOf(state, 'guarding').acceptors.set(key, step.state);
   for (const effect of step.effects) {
     if (effect.type === 'persist') {
       turn.effects.push({ type: 'persistAcceptor', record: effect.record });

@@ -3,8 +3,7 @@
  * an owner that lies changes its guardians as often as it likes.
  */
 import type { MemberId } from '../../crypto/types.ts';
-import type { Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 
 /** Changes of guardians that may come at once; after that one in each reclaim delay. */
 export const mostBegun = 32;
@@ -14,7 +13,7 @@ export function takeAllowance(
   { state, env }: Pick<Turn, 'state' | 'env'>,
   owner: MemberId,
 ): boolean {
-  const { begun } = writable(state);
+  const { begun } = sliceOf(state, 'guarding');
   const { left = mostBegun, atMs = env.nowMs } = begun.get(owner) ?? {};
   const now = Math.min(mostBegun, left + (env.nowMs - atMs) / state.tuning.reclaimMs);
   if (now < 1) return false;
@@ -27,7 +26,7 @@ const refund = 7 / 8;
 
 /** The row of an epoch was deleted. Without the refund, an owner in a cluster with much churn could not replace its guardians. */
 export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
-  const { begun } = writable(state);
+  const { begun } = sliceOf(state, 'guarding');
   const count = begun.get(owner);
   if (count !== undefined) begun.set(owner, { ...count, left: count.left + refund });
 }
@@ -36,6 +35,6 @@ export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId)
 export function dropRefilled({ state, env }: Pick<Turn, 'state' | 'env'>): void {
   for (const [owner, { left, atMs }] of state.begun) {
     const isWhole = env.nowMs - atMs >= (mostBegun - left) * state.tuning.reclaimMs;
-    if (isWhole) writable(state).begun.delete(owner);
+    if (isWhole) sliceOf(state, 'guarding').begun.delete(owner);
   }
 }

@@ -10,8 +10,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import type { Ask } from '../../register/index.ts';
 import { askForDiff } from '../replication/index.ts';
-import type { Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 
 /** Owners whose questions wait, and for how long. Milliseconds. */
 const mostEarly = 64;
@@ -22,7 +21,7 @@ type EarlyAsk = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
 /** Keeps the last question of an owner. */
 export function letWait(turn: Turn, ask: EarlyAsk): void {
   const { state, env } = turn;
-  const { early } = writable(state);
+  const { early } = sliceOf(state, 'guarding');
   const before = early.get(ask.owner);
   const isWaiting = before !== undefined && env.nowMs < before.untilMs;
   // Once: an owner that asks again and again would have this node ask as often.
@@ -38,6 +37,6 @@ export function letWait(turn: Turn, ask: EarlyAsk): void {
 export function takeEarly({ state, env }: Turn, owner: MemberId): EarlyAsk | undefined {
   const waiting = state.early.get(owner);
   if (waiting === undefined) return undefined;
-  writable(state).early.delete(owner);
+  sliceOf(state, 'guarding').early.delete(owner);
   return env.nowMs < waiting.untilMs ? waiting.ask : undefined;
 }

@@ -11,7 +11,7 @@ import {
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { connected, disconnected } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode } from '../state/index.ts';
+import { createNode, stateOf } from '../state/index.ts';
 import { endsHeard, saysHeard, withHeard } from './endsHeard.ts';
 
 const [owner, guardian, heir] = ['x', 'g', 'h'];
@@ -74,7 +74,7 @@ beforeEach(() => {
     replica,
   };
   const tuning = { heartbeatMs };
-  const state = createNode({ member: guardian, genesis, register, store: 's', tuning });
+  const state = stateOf(createNode({ member: guardian, genesis, register, store: 's', tuning }));
   turn = { state, env, effects: [], local: [], happens: () => {} };
   connected(turn, owner);
 });

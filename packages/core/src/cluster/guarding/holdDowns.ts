@@ -12,9 +12,8 @@ import type { RecordBody, RecordId } from '../../entries/types.ts';
 import type { Estate } from '../../estate/index.ts';
 import { leastRestMs } from '../blocks/index.ts';
 import { type Message, maxHoldDowns } from '../contract/index.ts';
-import { blockKey, estateOf, send, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { keptNow } from './acceptors.ts';
-import { writable } from './writable.ts';
 
 type Report = Extract<Message, { type: 'holdDown' }>;
 
@@ -46,21 +45,19 @@ export function onHoldDown(turn: Turn, from: MemberId, { owner, blocks }: Report
   const { state, env } = turn;
   const set = keptNow(turn, owner)?.record.set;
   if (set === undefined) return;
-  const isFirst = state.holdDowns?.has(owner) !== true;
+  const isFirst = !state.holdDowns.has(owner);
   if (from !== owner && !(isFirst && set.members.some(({ member }) => member === from))) return;
   const untilMs = new Map(blocks.map(({ record, leftMs }) => [record, env.nowMs + leftMs]));
-  const own = writable(state);
-  own.holdDowns ??= new Map();
-  own.holdDowns.set(owner, { epoch: set.epoch, untilMs });
+  sliceOf(state, 'guarding').holdDowns.set(owner, { epoch: set.epoch, untilMs });
 }
 
 /** Passes the report of a silent owner on after its guardians have changed: a new guardian may become the heir. */
 export function passOnHoldDown(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
-  const known = state.holdDowns?.get(owner);
+  const known = state.holdDowns.get(owner);
   const set = keptNow(turn, owner)?.record.set;
   if (known === undefined || set === undefined || set.epoch === known.epoch) return;
-  writable(state).holdDowns?.set(owner, { ...known, epoch: set.epoch });
+  sliceOf(state, 'guarding').holdDowns.set(owner, { ...known, epoch: set.epoch });
   const blocks = [...known.untilMs].map(([record, untilMs]) => ({
     record,
     leftMs: Math.max(0, Math.ceil(untilMs - env.nowMs)),
@@ -76,19 +73,19 @@ export function inheritHoldDown(
   { member, holdings }: Estate,
   bodies: readonly RecordBody[],
 ): void {
-  const known = state.holdDowns?.get(member);
+  const known = state.holdDowns.get(member);
   if (known === undefined) return;
   const inherited = new Map<RecordId, number>();
   for (const [at, { use, record }] of holdings.entries()) {
     const untilMs = use === 'resting' ? known.untilMs.get(keyOf(record)) : undefined;
     if (untilMs !== undefined) inherited.set(recordId(bodies[at] as RecordBody), untilMs);
   }
-  writable(state).holdDowns?.set(member, { ...known, inherited });
+  sliceOf(state, 'guarding').holdDowns.set(member, { ...known, inherited });
 }
 
 /** Drops the reports about registers that this node no longer stores. */
 export function dropHoldDowns({ state }: Turn): void {
-  for (const owner of state.holdDowns?.keys() ?? []) {
-    if (!state.keptEpochs.has(owner)) writable(state).holdDowns?.delete(owner);
+  for (const owner of state.holdDowns.keys()) {
+    if (!state.keptEpochs.has(owner)) sliceOf(state, 'guarding').holdDowns.delete(owner);
   }
 }

@@ -9,10 +9,9 @@
 import type { MemberId } from '../../crypto/types.ts';
 import type { RegisterBook } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import type { Turn } from '../state/index.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 import { keptNow } from './acceptors.ts';
 import { dropRefilled, refundAllowance } from './allowance.ts';
-import { writable } from './writable.ts';
 
 /** So many go at a time, as each is a write of its own. */
 const atOnce = 16;
@@ -26,7 +25,7 @@ export function dropOver(turn: Turn): void {
   const { state, env, effects } = turn;
   const past = pastOwners(turn);
   dropRefilled(turn);
-  const { acceptors, keptEpochs } = writable(state);
+  const { acceptors, keptEpochs } = sliceOf(state, 'guarding');
   let left = atOnce;
   for (const [key, { record, flight }] of acceptors) {
     const { owner, set } = record;
@@ -61,7 +60,7 @@ function isOver(registers: RegisterBook, owner: MemberId, epoch: number): boolea
  */
 function pastOwners(turn: Turn): ReadonlySet<MemberId> {
   const { state, env } = turn;
-  const { endedAtMs } = writable(state);
+  const { endedAtMs } = sliceOf(state, 'guarding');
   for (const owner of endedAtMs.keys()) if (!state.keptEpochs.has(owner)) endedAtMs.delete(owner);
   for (const owner of state.keptEpochs.keys()) {
     if (!hasEnded(turn, owner)) endedAtMs.delete(owner);

@@ -10,10 +10,9 @@ import {
   isSeedValid,
   type Seed,
 } from '../../register/index.ts';
-import type { NodeState, Turn } from '../state/index.ts';
+import { type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { rulesOf } from './rules.ts';
-import { writable } from './writable.ts';
 
 /** The first of the next guardians waits so long for the proof from whoever moved the register. No start is as quick as that. */
 const firstMs = 100;
@@ -49,7 +48,11 @@ export function watchSeed(
   const key = `${owner} ${next.epoch}`;
   // Whoever sends it may have made it up, and this node would sign that.
   if (state.seeds.has(key) || !isSeedValid(rulesOf(turn), owner, seed, previous)) return;
-  writable(state).seeds.set(key, { owner, seed, dueMs: env.nowMs + firstMs + patienceMs * place });
+  sliceOf(state, 'guarding').seeds.set(key, {
+    owner,
+    seed,
+    dueMs: env.nowMs + firstMs + patienceMs * place,
+  });
 }
 
 /** Publishes the proofs that nobody else has published in time. */
@@ -57,7 +60,7 @@ export function seedsDue(turn: Turn): void {
   const { state, env } = turn;
   for (const [key, { owner, seed, dueMs }] of state.seeds) {
     if (dueMs > env.nowMs) continue;
-    writable(state).seeds.delete(key);
+    sliceOf(state, 'guarding').seeds.delete(key);
     publishSeed(turn, owner, seed);
   }
 }

@@ -6,7 +6,7 @@ import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { leastRestMs } from '../blocks/index.ts';
 import { connected, disconnected, estranged } from '../members/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, sliceOf } from '../state/index.ts';
+import { createNode, sliceOf, stateOf } from '../state/index.ts';
 import { onStillHeard, onStillUsed, tellStillHeard, tellStillUsed } from './stillHeard.ts';
 
 const [owner, here, other, early, late] = ['x', 'h', 'z', 'early', 'late'];
@@ -29,7 +29,7 @@ beforeEach(() => {
   kept = new Set([early, late, other]);
   vi.spyOn(registers, 'hasKept').mockImplementation((by, of) => of === owner && kept.has(by));
   const env = { nowMs, random: () => 0.5, signer: fakeSigner(here), verify, replica };
-  const state = createNode({ member: here, genesis, register, store: 's' });
+  const state = stateOf(createNode({ member: here, genesis, register, store: 's' }));
   sliceOf(state, 'blocks').rests.set(key, nowMs + 1);
   turn = { state, env, effects: [], local: [], happens: () => {} };
 });

@@ -10,9 +10,9 @@ import {
   mayOpen,
   type NodeState,
   send,
+  sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { writable } from './writable.ts';
 
 export type HandoverMessage = Extract<Message, { type: 'handover' }>;
 
@@ -25,7 +25,7 @@ export function keyOf({ pool, prefix }: Piece): string {
 
 /** Creates the state at its first use. */
 export function handoversOf(state: NodeState): Handovers {
-  const slice = writable(state);
+  const slice = sliceOf(state, 'handover');
   slice.handovers ??= {
     lendings: new Map(),
     promises: new Map(),

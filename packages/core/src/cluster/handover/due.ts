@@ -1,7 +1,7 @@
 /** The inputs, messages and timers of handovers. A node that has never taken part in one has no state for them. */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Input } from '../contract/index.ts';
-import { estateOf, type NodeState, type Turn } from '../state/index.ts';
+import { estateOf, type State, type Turn } from '../state/index.ts';
 import { type HandoverMessage, handoversOf, isSound, keyOf, patienceMs } from './common.ts';
 import { holderDue, onLent, onReleased, onRequest, promisedIn, settle } from './holder.ts';
 import {
@@ -43,7 +43,7 @@ export function handoversDue(turn: Turn, input: Input): void {
 }
 
 /** The earliest time at which `handoversDue` has work. */
-export function handoversWakeMs(state: NodeState): number {
+export function handoversWakeMs(state: State): number {
   if (state.handovers === undefined) return Number.POSITIVE_INFINITY;
   const { requests, loans, lendings, promises } = state.handovers;
   const times = [...requests.values()].map(({ untilMs }) => untilMs);

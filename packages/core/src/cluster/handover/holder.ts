@@ -88,7 +88,7 @@ function whyNot(turn: Turn, at: Piece, target: HandoverTarget): HandoverRefusal 
   const isUsed = used > 0 && ['open', 'late', 'lent', 'withdrawing'].includes(phase);
   if (holding?.use !== 'committed' || length !== bitsOf(family) || !isUsed) return 'not-ready';
   if (isGone(turn, target.member)) return 'not-ready';
-  if (!mayReceive(state.fences?.get(at.pool), target.member)) return 'not-ready';
+  if (!mayReceive(state.fences.get(at.pool), target.member)) return 'not-ready';
   if (isMarkedOffline(state, at.pool, at.prefix)) return 'offline';
   const { promisedTo: other = target } = holding;
   // A VM whose last migration ended with the loss of its target may migrate again.

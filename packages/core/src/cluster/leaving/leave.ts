@@ -16,9 +16,8 @@ import { isReachable, livingMembers, seemsAlive } from '../members/index.ts';
 import { isBusy } from '../proposing/index.ts';
 import { guardedFrom, openBorn, readOwn } from '../register/index.ts';
 import type { Turn } from '../state/index.ts';
-import { estateOf, isLargeCluster, send } from '../state/index.ts';
+import { estateOf, isLargeCluster, send, sliceOf } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
-import { writable } from './writable.ts';
 
 /**
  * How long the reserve waits for blocks that were open. Example: of 10.0.0.0/16 a node had opened the first /26, and its containers have
@@ -28,7 +27,7 @@ const gatherMs = 60_000;
 
 /** An operator wants this node to leave, now or before this start. */
 export function beginLeaving({ state, env }: Turn): void {
-  const slice = writable(state);
+  const slice = sliceOf(state, 'leaving');
   if (!slice.isLeaving) slice.gathersUntilMs = env.nowMs + gatherMs;
   slice.isLeaving = true;
 }
@@ -86,7 +85,7 @@ function handOver(turn: Turn): boolean {
   for (const { pool, prefix } of given) {
     const beside = env.replica.view.lookup(pool, besideOf(prefixOf(prefix)))?.owner;
     if (beside !== undefined && isComing(turn, beside)) continue;
-    const able = heirs.filter((heir) => mayReceive(state.fences?.get(pool), heir));
+    const able = heirs.filter((heir) => mayReceive(state.fences.get(pool), heir));
     if (able.length === 0) continue;
     const to = able.find((heir) => heir === beside) ?? poorer(turn, pool, able);
     const { length } = prefixOf(prefix);
@@ -184,7 +183,7 @@ function farewell(turn: Turn): void {
 
 /** Nobody needs this node any more: its agent may stop. */
 function endLeaving({ state, effects }: Turn): void {
-  writable(state).hasLeft = true;
+  sliceOf(state, 'leaving').hasLeft = true;
   effects.push({ type: 'event', event: { type: 'left' } });
 }
 

@@ -4,14 +4,13 @@ import { signMember } from '../../entries/names.ts';
 import type { MemberBody, SignedEntry } from '../../entries/types.ts';
 import { signLevel } from '../../membership/levels.ts';
 import type { Input } from '../contract/index.ts';
-import type { Turn } from '../state/index.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
-import { writable } from './writable.ts';
 
 /** What this node wants the others to know of it. */
 export function onAnnounce(turn: Turn, input: Extract<Input, { type: 'announce' }>): void {
-  writable(turn.state).announcement = input.body;
-  if (input.level !== undefined) writable(turn.state).level = input.level;
+  sliceOf(turn.state, 'members').announcement = input.body;
+  if (input.level !== undefined) sliceOf(turn.state, 'members').level = input.level;
   announce(turn);
 }
 
@@ -53,7 +52,7 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
     member: state.member,
     sequence: (known?.sequence ?? 0) + 1,
   };
-  if (!state.booted) writable(state).toldEarlyMs = env.nowMs;
+  if (!state.booted) sliceOf(state, 'members').toldEarlyMs = env.nowMs;
   const entries: SignedEntry[] = isLevelKnown ? [] : [signLevel(env.signer, state.network, level)];
   if (!isAnnounced) entries.push(signMember(env.signer, body));
   intend(turn, { kind: 'publish', entries });

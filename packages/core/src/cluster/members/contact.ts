@@ -1,7 +1,6 @@
 /** Whether a member answers right now. A machine that lost power stays connected for many seconds, and a quiet member says nothing for a minute. */
 import type { MemberId } from '../../crypto/types.ts';
-import { send, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { send, sliceOf, type Turn } from '../state/index.ts';
 
 /** A member that has sent something this recently is not probed. Milliseconds, as is the next. */
 const recentMs = 1_000;
@@ -11,7 +10,7 @@ const probeMs = 2_000;
 /** Sends a probe if that is needed to tell. The caller asks again while the result is `probing`. */
 export function contactWith(turn: Turn, member: MemberId): 'present' | 'probing' | 'absent' {
   const { nowMs } = turn.env;
-  const peer = writable(turn.state).peers.get(member);
+  const peer = sliceOf(turn.state, 'members').peers.get(member);
   if (peer?.connected !== true) return 'absent';
   const { lastHeardMs = Number.NEGATIVE_INFINITY, probedAtMs } = peer;
   if (nowMs - lastHeardMs < recentMs) return 'present';

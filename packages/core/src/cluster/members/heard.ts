@@ -12,7 +12,7 @@ export interface Knowledge {
 }
 
 /** What is read of a step, or between two. */
-export type Moment = Pick<Turn, 'state'> & { readonly env: Pick<Env, 'nowMs'> };
+export type Moment = { readonly state: NodeState; readonly env: Pick<Env, 'nowMs'> };
 
 /** Milliseconds since a member was heard; at most since this node started, as it could not hear anybody before. */
 export function silentMs({ state, env }: Moment, member: MemberId): number {
@@ -139,7 +139,7 @@ function hearsMost({ state, env }: Turn, but: MemberId): boolean {
 }
 
 /** True when this node's own register is sealed: it takes nothing any more, and only keeps registers of others. */
-export function isOwnSealed({ state }: Pick<Turn, 'state'>): boolean {
+export function isOwnSealed({ state }: Pick<Knowledge, 'state'>): boolean {
   return estateOf(state).sealed === true;
 }
 

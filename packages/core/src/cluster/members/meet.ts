@@ -2,9 +2,8 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import { endCall, longestPause, type NodeState, type Turn } from '../state/index.ts';
+import { endCall, longestPause, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { type Moment, redialMs } from './heard.ts';
-import { writable } from './writable.ts';
 
 /** Notes a member when this node first has to do with it. */
 export function meet(turn: Turn, member: MemberId): void {
@@ -18,7 +17,7 @@ export function heard(turn: Turn, member: MemberId): void {
 
 /** Somebody is connected who is no member, as far as this node knows. */
 export function estranged({ state, env }: Turn, member: MemberId): void {
-  const { strangers, knocks } = writable(state);
+  const { strangers, knocks } = sliceOf(state, 'members');
   strangers.add(member);
   // A retired member that still runs may have containers in blocks that are in hold-down.
   const isOut = env.replica.admissions.isRevoked(member) || isRetired(env.replica, member);
@@ -47,7 +46,7 @@ export function turnedAway({ state, env }: Moment): readonly MemberId[] {
 
 /** A connection to a member is up. */
 export function connected(turn: Turn, member: MemberId, roundTripMs?: number): void {
-  writable(turn.state).strangers.delete(member);
+  sliceOf(turn.state, 'members').strangers.delete(member);
   const peer = peerOf(turn, member);
   peer.connected = true;
   peer.connectedAtMs = turn.env.nowMs;
@@ -59,7 +58,7 @@ export function connected(turn: Turn, member: MemberId, roundTripMs?: number): v
 
 /** The last connection to a member is gone. */
 export function disconnected(turn: Turn, member: MemberId, isSilent = false): void {
-  const { strangers, peers } = writable(turn.state);
+  const { strangers, peers } = sliceOf(turn.state, 'members');
   strangers.delete(member);
   // Of a stranger nothing is kept.
   const peer = peers.get(member);
@@ -76,7 +75,7 @@ export function leaves(turn: Turn, member: MemberId): void {
 
 /** New ones come last, and the order stays: rounds of questions begin with whom this node met first. */
 function peerOf({ state }: Turn, member: MemberId) {
-  const { peers } = writable(state);
+  const { peers } = sliceOf(state, 'members');
   let peer = peers.get(member);
   if (peer === undefined) {
     peer = {
@@ -104,12 +103,12 @@ export function dropPastPeers(turn: Turn): void {
   const running = new Set(turnedAway(turn));
   for (const member of state.knocks.keys())
     if (isRetired(env.replica, member) && !running.has(member))
-      writable(state).knocks.delete(member);
+      sliceOf(state, 'members').knocks.delete(member);
   if (state.peers.size <= state.tuning.meshUpTo) return;
   for (const [member, { connected: isUp, lastHeardMs, lostAtMs }] of state.peers) {
     if (isUp || Math.max(lastHeardMs ?? 0, lostAtMs ?? 0) >= sinceMs) continue;
     const isWanted = state.stayConnectedTo?.has(member) ?? !env.replica.registers.isGone(member);
     if (isWanted || state.keptEpochs.has(member) || state.called.has(member)) continue;
-    writable(state).peers.delete(member);
+    sliceOf(state, 'members').peers.delete(member);
   }
 }

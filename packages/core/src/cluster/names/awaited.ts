@@ -11,10 +11,9 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Input, NameBinding, Piece } from '../contract/index.ts';
 import { seemsAlive } from '../members/index.ts';
-import { backlogOf, type Names, type Turn, unusableIn } from '../state/index.ts';
+import { backlogOf, type Names, sliceOf, type Turn, unusableIn } from '../state/index.ts';
 import { hasOnlyKept, isOfferPending, seek } from '../supply/index.ts';
 import { isFollowing, keyOf, refresh } from './table.ts';
-import { writable } from './writable.ts';
 
 /** A waiting ADD repeats its request at least once a second. Milliseconds, as are the next two. */
 const awaitedMs = 1_500;
@@ -26,7 +25,7 @@ const fetchMs = 1_200;
 /** A container waits for a certain address, or for any. */
 export function onNameWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
   const { state, env } = turn;
-  const { names } = writable(state);
+  const { names } = sliceOf(state, 'names');
   const pool = state.pools.get(input.pool);
   if (names === undefined || pool === undefined || !isFollowing(pool)) return;
   if (input.requested !== undefined) {
@@ -66,7 +65,7 @@ function fetching({ state, env }: Turn, names: Names, { name }: Pool): number {
 
 /** True if the last survey found a free address that is only in its cooldown. */
 function isCoolingDown({ state }: Turn, { name }: Pool): boolean {
-  const searches = [...(state.searches?.values() ?? [])];
+  const searches = [...state.searches.values()];
   return searches.some(({ pool, shortage }) => pool === name && shortage?.kind === 'cooldown');
 }
 
@@ -107,7 +106,7 @@ function releasedFirst(
 
 /** A block has opened. If it is ordinary free space, the pool is not full. If it serves the only waiting ADD, the next one starts its own wait. */
 export function onSpaceArrived({ state, env }: Turn, block: Piece): void {
-  const { names } = writable(state);
+  const { names } = sliceOf(state, 'names');
   const shortage = names?.shortages.get(block.pool);
   const awaited = names?.awaited.get(keyOf(block));
   const isServed = awaited?.isLastResort && backlogOf(state, block.pool, env.nowMs) <= 1;

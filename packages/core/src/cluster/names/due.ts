@@ -1,16 +1,15 @@
 /** The inputs and timers of the table. A node without a pool that follows names has no table, and sends nothing. */
 import type { Input, NameBinding } from '../contract/index.ts';
-import type { Names, NodeState, Turn } from '../state/index.ts';
+import { type Names, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { awaitedDue, onNameWanted, onSpaceArrived } from './awaited.ts';
 import { corrections, rebound, unnamed } from './own.ts';
 import { compareNames, publish } from './spread.ts';
 import { isFollowing, keyOf, merge, refresh } from './table.ts';
-import { writable } from './writable.ts';
 
 /** Creates, prunes or removes the table after the pools have changed. */
 function followPools(turn: Turn): void {
   const { state, env } = turn;
-  const slice = writable(state);
+  const slice = sliceOf(state, 'names');
   if (slice.names?.pools === state.pools) return;
   if (![...state.pools.values()].some(isFollowing)) {
     if (slice.names === undefined) return;
@@ -49,12 +48,12 @@ function startNames(turn: Turn, stored: readonly NameBinding[] = []): void {
   if (stored.length === 0) return;
   const names = noNames();
   merge(names, stored);
-  writable(turn.state).names = names;
+  sliceOf(turn.state, 'names').names = names;
 }
 
 /** The run directory has changed. */
 function onNamesSeen(turn: Turn, input: Extract<Input, { type: 'namesSeen' }>): void {
-  const { names } = writable(turn.state);
+  const { names } = sliceOf(turn.state, 'names');
   if (names === undefined) return;
   const addresses = input.addresses.filter(({ pool }) => isFollowing(turn.state.pools.get(pool)));
   names.seen = { addresses, atMs: input.atMs };
@@ -63,7 +62,7 @@ function onNamesSeen(turn: Turn, input: Extract<Input, { type: 'namesSeen' }>): 
 
 /** An operator frees an address of its name. If a container still uses it, its node binds it again. */
 function onDropName(turn: Turn, input: Extract<Input, { type: 'dropName' }>): void {
-  const { names } = writable(turn.state);
+  const { names } = sliceOf(turn.state, 'names');
   if (!names?.bindings.has(keyOf(input))) return;
   names.dueAtMs = turn.env.nowMs;
   publish(turn, names, [rebound(names, input, unnamed(turn))]);
@@ -74,7 +73,7 @@ export function namesDue(turn: Turn, input: Input): void {
   const { state, env } = turn;
   if (input.type === 'start') startNames(turn, input.names);
   followPools(turn);
-  const { names } = writable(state);
+  const { names } = sliceOf(state, 'names');
   if (names === undefined) return;
   if (input.type === 'namesSeen') onNamesSeen(turn, input);
   if (input.type === 'dropName') onDropName(turn, input);

@@ -5,7 +5,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { memberWord } from '../../diagnostics/index.ts';
 import type { Env, NameBinding } from '../contract/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
-import type { NodeState } from '../state/index.ts';
+import { type NodeState, stateOf } from '../state/index.ts';
 import { isFollowing, keyOf, untilOf } from './table.ts';
 
 interface Moment {
@@ -42,7 +42,7 @@ function lineOf(moment: Moment, binding: NameBinding): NameLine {
   const plain = isUsed ? 'used' : 'released';
   const isHeldDown = binding.isHeldDown === true || registers.isGone(owner);
   const silent = isUnreachable(moment, owner, binding) ? 'unreachable' : plain;
-  const { refusal } = moment.state.handovers?.requests.get(keyOf(binding)) ?? {};
+  const { refusal } = stateOf(moment.state).handovers?.requests.get(keyOf(binding)) ?? {};
   return {
     address: { family, value },
     key: binding.key,

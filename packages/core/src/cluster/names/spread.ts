@@ -5,9 +5,8 @@
 import { bitsOf, covers, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Message, NameBinding } from '../contract/index.ts';
-import { isLargeCluster, type Names, send, type Turn } from '../state/index.ts';
+import { isLargeCluster, type Names, send, sliceOf, type Turn } from '../state/index.ts';
 import { hashOf, isFollowing, merge, refresh, wallOf } from './table.ts';
-import { writable } from './writable.ts';
 
 /** A peer gets the whole table at most this often, and an owner corrects bindings this long after receiving them. Milliseconds. */
 const pauseMs = 1_000;
@@ -26,7 +25,7 @@ export function publish(turn: Turn, names: Names, bindings: readonly NameBinding
 
 /** Asks one peer, or all, for their table if it differs. */
 export function compareNames(turn: Turn, member?: MemberId): void {
-  const { names } = writable(turn.state);
+  const { names } = sliceOf(turn.state, 'names');
   if (names === undefined) return;
   const message: Message = { type: 'names', bindings: [], hash: hashOf(names) };
   if (member === undefined) sendAll(turn, message);
@@ -52,7 +51,7 @@ export function onNames(
   { bindings, hash }: Extract<Message, { type: 'names' }>,
 ): void {
   const { state, env } = turn;
-  const { names } = writable(state);
+  const { names } = sliceOf(state, 'names');
   if (names === undefined) return;
   const acceptable = bindings.filter((binding) => isAcceptable(turn, binding));
   const added = merge(names, acceptable);

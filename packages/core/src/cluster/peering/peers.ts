@@ -16,8 +16,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { isGuardian } from '../../register/index.ts';
 import { keptNow } from '../guarding/index.ts';
 import { livingMembers, missedMs } from '../members/index.ts';
-import { estateOf, isLargeCluster, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { estateOf, isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 
 /** A neighbour that was not reached within this time makes way for another one. Milliseconds. */
 const patienceMs = 30_000;
@@ -30,13 +29,13 @@ const mostRested = 8;
 
 /** Members, guardians or connections changed: this node looks again whom it needs. */
 export function peersChanged({ state }: Turn): void {
-  if (!state.arePeersStale) writable(state).arePeersStale = true;
+  if (!state.arePeersStale) sliceOf(state, 'peering').arePeersStale = true;
 }
 
 /** Works out whom to stay connected to, and tells it where that changed. */
 export function peersDue(turn: Turn): void {
   const { state, env } = turn;
-  const own = writable(state);
+  const own = sliceOf(state, 'peering');
   own.arePeersStale = false;
   const { meshUpTo } = state.tuning;
   const wasLarge = isLargeCluster(state);
@@ -60,7 +59,7 @@ export function peersDue(turn: Turn): void {
 
 function stayConnectedToAll({ state, effects }: Turn): void {
   if (!isLargeCluster(state)) return;
-  const own = writable(state);
+  const own = sliceOf(state, 'peering');
   own.stayConnectedTo = undefined;
   own.neighbours = [];
   effects.push({ type: 'peers', stayConnectedTo: undefined });
@@ -105,7 +104,7 @@ function drawNeighbours(
   const drawn = [...staying];
   const isRenewed = env.nowMs >= state.renewAtMs && drawn.length === count;
   if (env.nowMs >= state.renewAtMs) {
-    writable(state).renewAtMs = env.nowMs + renewal * heartbeatMs * (0.5 + env.random());
+    sliceOf(state, 'peering').renewAtMs = env.nowMs + renewal * heartbeatMs * (0.5 + env.random());
   }
   const wanted = isRenewed ? count + 1 : count;
   for (let tries = 8 * count; drawn.length < wanted && tries > 0; tries -= 1) {

@@ -1,6 +1,5 @@
 /** Pools change by the word of an authority, which comes with the set: here a node begins to act on it. */
-import type { Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 
 /**
  * Takes the pools as the set has them. Called in every step: the word comes from others, from this very node, or lay on the
@@ -13,7 +12,7 @@ export function poolsDue(turn: Turn): void {
   const changed = [...current.values()].filter(
     (pool) => JSON.stringify(pool) !== JSON.stringify(state.pools.get(pool.name)),
   );
-  writable(state).pools = current;
+  sliceOf(state, 'pools').pools = current;
   if (changed.length === 0) return;
   turn.effects.push({ type: 'event', event: { type: 'pools', pools: changed } });
   turn.happens(turn, { type: 'pools' });

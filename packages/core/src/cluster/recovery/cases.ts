@@ -5,11 +5,17 @@ import type { Order } from '../../entries/order.ts';
 import type { Change, Guardian, GuardianSet } from '../../estate/index.ts';
 import { isGuardian, quorumOf } from '../../register/index.ts';
 import { isGivenUp, keptNow } from '../guarding/index.ts';
-import { isReachable } from '../members/index.ts';
+import { isReachable, type Knowledge } from '../members/index.ts';
 import { openProposing } from '../proposing/index.ts';
-import type { NodeState, Proposing, RecoveryCase, RecoveryKind, Turn } from '../state/index.ts';
+import {
+  type NodeState,
+  type Proposing,
+  type RecoveryCase,
+  type RecoveryKind,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { whyNoHeir } from './forgetProblems.ts';
-import { writable } from './writable.ts';
 
 /** Opens a case for a register, to be worked on after `delayMs`. False when nobody but its owner ever kept it. */
 export function startRecovery(
@@ -25,7 +31,7 @@ export function startRecovery(
   } = {},
 ): boolean {
   const { state, env } = turn;
-  const own = writable(state);
+  const own = sliceOf(state, 'recovery');
   const known = own.recoveries.get(owner);
   // An operator who forgets it again without --now has thought better of that.
   if (kind === 'forget' && known?.kind === 'forget') {
@@ -70,7 +76,7 @@ function isOtherHeirWanted(turn: Turn, owner: MemberId, set: GuardianSet): boole
 
 /** A new proposer among these guardians. */
 function openAmong(turn: Turn, owner: MemberId, set: GuardianSet): Proposing {
-  const nonce = `${turn.state.bootNonce}.${writable(turn.state).nextRecovery++}`;
+  const nonce = `${turn.state.bootNonce}.${sliceOf(turn.state, 'recovery').nextRecovery++}`;
   const known = turn.state.seen.get(owner);
   const seen = known?.epoch === set.epoch ? known.seen : undefined;
   return openProposing(turn, owner, nonce, set, 0, seen);
@@ -100,7 +106,7 @@ function startErrand(
   { now = false, order }: { readonly now?: boolean; readonly order?: Order | undefined },
 ): boolean {
   const { state, env } = turn;
-  const { errands } = writable(state);
+  const { errands } = sliceOf(state, 'recovery');
   if (kind === 'reclaim' || kind === 'settle') return false;
   const known = errands.get(owner);
   if (kind === 'forget' && known?.kind === 'forget') known.now &&= now;
@@ -124,7 +130,7 @@ function startErrand(
 
 /** Closes the case of an owner that is given up; nobody is told. Default: closes all. */
 export function dropRecovery({ state }: Turn, owner?: MemberId): void {
-  for (const cases of [writable(state).recoveries, writable(state).errands]) {
+  for (const cases of [sliceOf(state, 'recovery').recoveries, sliceOf(state, 'recovery').errands]) {
     if (owner === undefined) cases.clear();
     else cases.delete(owner);
   }
@@ -161,6 +167,6 @@ const longestPause = 8;
 /**
  * What a case waits for may never come, and each read costs a round of all guardians: so the pauses grow up to this.
  */
-export function longestPauseMs({ state: { tuning } }: Pick<Turn, 'state'>): number {
+export function longestPauseMs({ state: { tuning } }: Pick<Knowledge, 'state'>): number {
   return Math.max(tuning.registerMaxMs, longestPause * tuning.heartbeatMs);
 }

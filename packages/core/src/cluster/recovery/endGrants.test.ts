@@ -8,9 +8,8 @@ import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { hear } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode, sliceOf } from '../state/index.ts';
+import { createNode, sliceOf, stateOf } from '../state/index.ts';
 import { canEndGrant, endGrantToGone } from './endGrants.ts';
-import { writable } from './writable.ts';
 
 const giver = 'giver';
 const gone = 'gone';
@@ -44,8 +43,8 @@ function turnWith(told: readonly OutboxEntry[], accepted: number): Turn {
     ids.includes(id) ? 'active' : undefined,
   );
   const register = { ballot: seedBallot, estate };
-  const state = createNode({ member: giver, genesis, register, store: 's' });
-  writable(state).endedRegisters.set(gone, {
+  const state = stateOf(createNode({ member: giver, genesis, register, store: 's' }));
+  sliceOf(state, 'recovery').endedRegisters.set(gone, {
     in: { [giver]: accepted },
     certificate: Uint8Array.of(1),
   });
@@ -76,7 +75,7 @@ it('takes back what it had not accepted', () => {
 it("takes back nothing below the floor of the recipient's register", () => {
   const below = (told: readonly OutboxEntry[]): Turn => {
     const turn = turnWith(told, 0);
-    writable(turn.state).endedRegisters.set(gone, {
+    sliceOf(turn.state, 'recovery').endedRegisters.set(gone, {
       in: {},
       floor: 1,
       certificate: Uint8Array.of(1),
@@ -118,7 +117,7 @@ describe('a guardian that has left itself', () => {
     expect(endGrantToGone(own, sealed, entries[2], as)).toBe(undefined);
     expect(own.state.queue).toEqual([]);
     const turn = left();
-    writable(turn.state).accepted.set(gone, { [giver]: 2 });
+    sliceOf(turn.state, 'recovery').accepted.set(gone, { [giver]: 2 });
     expect(canEndGrant(turn, sealed, entries[1])).toBe(true);
   });
 });

@@ -12,11 +12,10 @@ import { type DecidedCell, isDecided, silentHeartbeats } from '../../register/in
 import type { ErrandResult, Message } from '../contract/index.ts';
 import { rulesOf } from '../guarding/index.ts';
 import { isInReach } from '../members/index.ts';
-import { type ErrandCase, estateOf, send, type Turn } from '../state/index.ts';
+import { type ErrandCase, estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { guardiansKnown, isKeptHere, longestPauseMs, startRecovery } from './cases.ts';
 import { fetchOurs, noteAccepted, noteEnd, type Read } from './ours.ts';
 import { tellForgotten } from './serving.ts';
-import { writable } from './writable.ts';
 
 /** Rounds of all guardians in reach after which nothing is expected any more. */
 const maxFailures = 5;
@@ -25,7 +24,7 @@ const maxFailures = 5;
 export function errandsDue(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
-  for (const errand of [...writable(state).errands.values()]) {
+  for (const errand of [...sliceOf(state, 'recovery').errands.values()]) {
     if (env.nowMs >= errand.nextAtMs) ask(turn, errand);
   }
 }
@@ -65,8 +64,8 @@ function doesItself(turn: Turn, { owner, now, order }: ErrandCase): boolean {
   const set = guardiansKnown(turn, owner);
   if (set === undefined || !isKeptHere(turn.state, set)) return false;
   if (!startRecovery(turn, owner, 'forget', { now, order, anyway: true })) return false;
-  writable(turn.state).errands.delete(owner);
-  writable(turn.state).recoveries.get(owner)?.operators.add(turn.state.member);
+  sliceOf(turn.state, 'recovery').errands.delete(owner);
+  sliceOf(turn.state, 'recovery').recoveries.get(owner)?.operators.add(turn.state.member);
   return true;
 }
 
@@ -101,7 +100,7 @@ export function onErrandDone(
   from: MemberId,
   { owner, result }: Extract<Message, { type: 'errandDone' }>,
 ): void {
-  const errand = writable(turn.state).errands.get(owner);
+  const errand = sliceOf(turn.state, 'recovery').errands.get(owner);
   if (errand === undefined || errand.asked !== from) return;
   switch (result.outcome) {
     case 'failed':
@@ -159,7 +158,7 @@ function close(
   problem: string | undefined,
   heir?: MemberId,
 ): void {
-  const { errands, failedForgets } = writable(turn.state);
+  const { errands, failedForgets } = sliceOf(turn.state, 'recovery');
   errands.delete(owner);
   if (kind !== 'forget') return;
   if (problem === undefined) failedForgets.delete(owner);

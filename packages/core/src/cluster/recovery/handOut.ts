@@ -18,9 +18,8 @@ import { ownStamp, refuseRequest, whyNoHandOut } from '../exchange/index.ts';
 import { isGivenUp, keptNow, maxPartialReclaim, readsPartialReclaims } from '../guarding/index.ts';
 import { contactWith, isOwnSealed, seemsAlive } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
-import { blockKey, estateOf, type RecoveryCase, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, type RecoveryCase, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
-import { writable } from './writable.ts';
 
 /** A request that was not repeated for this long is over. Milliseconds, as is the next. */
 const liveMs = 2_000;
@@ -96,8 +95,7 @@ function want(
   block: Cidr,
 ): Why | undefined {
   const { state, env } = turn;
-  const own = writable(state);
-  own.handOuts ??= new Map();
+  const own = sliceOf(state, 'recovery');
   const { handOuts } = own;
   for (const [key, { atMs }] of handOuts) if (env.nowMs - atMs >= liveMs) handOuts.delete(key);
   const key = blockKey(pool.name, block);
@@ -126,7 +124,7 @@ export function reclaimRequested(
   estate: Estate,
 ): NextStep | undefined {
   const { state, env } = turn;
-  const bodies = [...(state.handOuts?.values() ?? [])]
+  const bodies = [...state.handOuts.values()]
     .filter(({ dueMs, atMs }) => dueMs <= atMs && env.nowMs - atMs < liveMs)
     .flatMap((block) => partialReclaimBody(estate, state.network, state.member, block) ?? [])
     .slice(0, maxPartialReclaim);

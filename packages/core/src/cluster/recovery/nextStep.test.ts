@@ -5,10 +5,9 @@ import { setOf } from '../../register/fixtures.ts';
 import { silentHeartbeats } from '../../register/index.ts';
 import { announced, ended, granted, guarded, pieceOf, root } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
-import type { RecoveryCase } from '../state/index.ts';
+import { type RecoveryCase, sliceOf } from '../state/index.ts';
 import { nextStep } from './nextStep.ts';
 import { nextFor, opened, owner, told } from './testCase.ts';
-import { writable } from './writable.ts';
 
 const reclaimMs = 10_000;
 const heartbeatMs = 1_000;
@@ -232,7 +231,7 @@ it('a recipient collects the grant of a forgotten owner that is still connected'
 it('a guardian publishes a grant that a dead recipient had accepted', () => {
   const node = heir();
   const entry = onItsWay('z');
-  writable(node.turn().state).accepted.set('z', { [owner]: 1 });
+  sliceOf(node.turn().state, 'recovery').accepted.set('z', { [owner]: 1 });
   nextFor(node.turn(), 'settle', told({ outbox: [entry] }));
   expect(node.queue).toEqual([{ kind: 'publish', entries: [entry.record] }]);
 });
@@ -241,7 +240,7 @@ it('a guardian settles other grants while its own has to wait', () => {
   const node = heir();
   const other = onItsWay('z');
   node.learns(other.record);
-  writable(node.turn().state).accepted.set('z', { [owner]: 1 });
+  sliceOf(node.turn().state, 'recovery').accepted.set('z', { [owner]: 1 });
   const early = { to: 'a', counter: 2, record: granted('10.0.130.0/26', 'a', before.body) };
   expect(nextFor(node.turn(), 'settle', told({ outbox: [early, other] }))).toBe(
     'write acknowledged',

@@ -16,11 +16,10 @@ import {
 import { isPublishing, publishProof } from '../guarding/index.ts';
 import { isOwnSealed, silentMs } from '../members/index.ts';
 import { isInSet } from '../replication/index.ts';
-import { estateOf, type Turn } from '../state/index.ts';
+import { estateOf, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isAcknowledging } from '../writes/index.ts';
 import type { NextStep } from './cases.ts';
 import { collect, ensureInSet } from './takeIn.ts';
-import { writable } from './writable.ts';
 
 /** A register as a quorum of its guardians decided it. */
 export interface Read {
@@ -47,7 +46,7 @@ export function noteAccepted(turn: Turn, { owner, decided }: Read): void {
   const { member } = turn.state;
   const { value } = decided.cell;
   // Of a sealed register this is known for good: it is kept with the proof, in `endedRegisters`.
-  if (!value.sealed) writable(turn.state).accepted.set(owner, value.in);
+  if (!value.sealed) sliceOf(turn.state, 'recovery').accepted.set(owner, value.in);
   const accepted = value.in[member] ?? 0;
   const entries = estateOf(turn.state).outbox.filter(
     (entry) => entry.to === owner && entry.counter <= accepted,
@@ -101,7 +100,7 @@ export function noteEnd(turn: Turn, { owner, epoch, decided }: Read): void {
   const bytes = encodeCertificate(certificate);
   if (!state.endedRegisters.has(owner)) {
     const { in: counters, generations = {}, floor = 0 } = cell.value;
-    writable(state).endedRegisters.set(owner, {
+    sliceOf(state, 'recovery').endedRegisters.set(owner, {
       in: counters,
       generations,
       floor,

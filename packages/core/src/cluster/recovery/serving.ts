@@ -9,12 +9,11 @@ import { isObjection } from '../../diagnostics/index.ts';
 import type { ErrandResult, Message } from '../contract/index.ts';
 import { isGivenUp, keptNow } from '../guarding/index.ts';
 import { isOwnSealed, isReachable, seemsAlive } from '../members/index.ts';
-import { type RecoveryCase, send, type Turn } from '../state/index.ts';
+import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptHere, type NextStep, startRecovery } from './cases.ts';
 import { acknowledged } from './endGrants.ts';
 import { forgetProblem, hasValidOrder, heardReason, whyNoHeir } from './forgetProblems.ts';
 import { certified, type Read } from './ours.ts';
-import { writable } from './writable.ts';
 
 /** A member wants something of a register that is kept here. */
 export function onErrand(
@@ -50,14 +49,14 @@ export function onErrand(
   // A word that nobody believes must not stand in the way of one that counts.
   const order = hasValidOrder(turn, { owner, order: errand.order }) ? errand.order : undefined;
   if (startRecovery(turn, owner, 'forget', { now, order, anyway }))
-    writable(state).recoveries.get(owner)?.operators.add(from);
+    sliceOf(state, 'recovery').recoveries.get(owner)?.operators.add(from);
 }
 
 /** Reads a register for somebody, soon: a guardian that is asked again and again is in no hurry. */
 function readFor(turn: Turn, from: MemberId, owner: MemberId, accepted: number): void {
   const { state, env } = turn;
   startRecovery(turn, owner, 'lookUp');
-  const recovery = writable(state).recoveries.get(owner);
+  const recovery = sliceOf(state, 'recovery').recoveries.get(owner);
   if (recovery === undefined) return;
   recovery.askers.set(from, accepted);
   const soonMs = env.nowMs + state.tuning.registerMs;
@@ -124,7 +123,7 @@ export function tellOperators(
 
 /** Call before a member counts as connected. If it was missed, it may be the guardian that a failed forget lacked. */
 export function forgetsMayWork(turn: Turn, member: MemberId): void {
-  if (!seemsAlive(turn, member)) writable(turn.state).failedForgets.clear();
+  if (!seemsAlive(turn, member)) sliceOf(turn.state, 'recovery').failedForgets.clear();
 }
 
 /** Tells the operator of this node how a forget ended. */
@@ -135,7 +134,7 @@ export function tellForgotten(
   heir?: MemberId,
 ): void {
   if (problem !== undefined && isObjection(problem, member))
-    writable(turn.state).failedForgets.delete(member);
+    sliceOf(turn.state, 'recovery').failedForgets.delete(member);
   const outcome = problem === undefined ? 'done' : 'refused';
   const who = heir === turn.state.member ? 'this node' : heir;
   const done = who === undefined ? 'it was already forgotten' : `${who} now owns its addresses`;

@@ -8,7 +8,7 @@ import { seedBallot } from '../../register/index.ts';
 import { createLedger, createPlainReplica } from '../../replica/index.ts';
 import { hear } from '../reducer/index.ts';
 import type { Turn } from '../state/index.ts';
-import { createNode } from '../state/index.ts';
+import { createNode, stateOf } from '../state/index.ts';
 import { ensureInSet } from './takeIn.ts';
 
 const heir = 'heir';
@@ -50,7 +50,7 @@ beforeEach(() => {
   );
   const env = { nowMs: 0, random: () => 0.5, signer: fakeSigner(heir), verify, replica };
   turn = {
-    state: createNode({ member: heir, genesis, register, store: 's' }),
+    state: stateOf(createNode({ member: heir, genesis, register, store: 's' })),
     env,
     effects: [],
     local: [],

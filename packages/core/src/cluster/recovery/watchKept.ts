@@ -24,13 +24,12 @@ import {
 } from '../members/index.ts';
 import { readOwn, replacement, substitution } from '../register/index.ts';
 import { isWhole } from '../replication/index.ts';
-import { estateOf, isLargeCluster, send, type Turn } from '../state/index.ts';
+import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { startRecovery } from './cases.ts';
 import { canEndGrant, endGrantToGone } from './endGrants.ts';
 import { forgetProblem } from './forgetProblems.ts';
 import { tellForgotten } from './serving.ts';
-import { writable } from './writable.ts';
 
 /** The longest time between two looks, in heartbeats. */
 const slack = 1.2;
@@ -111,7 +110,7 @@ function substituteSoon(turn: Turn, owner: MemberId): void {
   if (setsKept(turn, owner).every((set) => substitution(turn, owner, set) === undefined)) return;
   const delayMs = env.random() * state.tuning.heartbeatMs;
   startRecovery(turn, owner, 'settle', { delayMs });
-  const recovery = writable(state).recoveries.get(owner);
+  const recovery = sliceOf(state, 'recovery').recoveries.get(owner);
   if (recovery?.nextAtMs !== undefined)
     recovery.nextAtMs = Math.min(recovery.nextAtMs, env.nowMs + delayMs);
 }
@@ -209,7 +208,7 @@ export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>):
   const problem = forgetProblem(turn, member);
   const order = input.order ?? ownOrder(turn, member);
   if (problem === undefined && startRecovery(turn, member, 'forget', { now, order })) {
-    writable(turn.state).recoveries.get(member)?.operators.add(turn.state.member);
+    sliceOf(turn.state, 'recovery').recoveries.get(member)?.operators.add(turn.state.member);
     return;
   }
   tellForgotten(turn, member, problem ?? unguardedReason(turn, member));

@@ -20,13 +20,12 @@ import {
   timeoutDue,
   wereReplaced,
 } from '../proposing/index.ts';
-import { type RecoveryCase, send, type Turn } from '../state/index.ts';
+import { type RecoveryCase, send, sliceOf, type Turn } from '../state/index.ts';
 import { beginAnew, isKeptHere, longestPauseMs, startRecovery } from './cases.ts';
 import { heardReason, hearers } from './forgetProblems.ts';
 import { heirOf, nextStep } from './nextStep.ts';
 import { noteEnd } from './ours.ts';
 import { serve, tellAskers, tellOperators } from './serving.ts';
-import { writable } from './writable.ts';
 
 /** Rounds without success after which a case is closed. When a guardian looks again, it opens a new one. */
 const maxFailures = 5;
@@ -42,7 +41,7 @@ const mostSeen = 1000;
 
 /** A guardian answers about the register of somebody else. */
 export function onRecoveryAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
-  const recovery = writable(turn.state).recoveries.get(answer.owner);
+  const recovery = sliceOf(turn.state, 'recovery').recoveries.get(answer.owner);
   if (recovery === undefined) return;
   noteHearing(turn, recovery, from, answer);
   onOutcome(turn, recovery, answered(turn, recovery.proposing, from, answer));
@@ -66,7 +65,7 @@ function noteHearing(
 export function recoveriesDue(turn: Turn): void {
   const { state, env } = turn;
   if (!state.booted || state.quarantined) return;
-  for (const recovery of [...writable(state).recoveries.values()]) {
+  for (const recovery of [...sliceOf(state, 'recovery').recoveries.values()]) {
     if (recovery.nextAtMs !== undefined && env.nowMs >= recovery.nextAtMs) {
       if (!isKeptHere(state, recovery.proposing.proposer.set)) {
         handOn(turn, recovery);
@@ -93,7 +92,7 @@ function handOn(turn: Turn, recovery: RecoveryCase): void {
   const { owner, kind, now, order, operators } = recovery;
   const { member } = turn.state;
   const message = `${member} is no longer a guardian of its register`;
-  writable(turn.state).recoveries.delete(owner);
+  sliceOf(turn.state, 'recovery').recoveries.delete(owner);
   tellAskers(turn, recovery, message);
   for (const to of operators) {
     if (to === member) startRecovery(turn, owner, kind, { now, order });
@@ -108,7 +107,7 @@ function remember(
   owner: MemberId,
   last: { epoch: number; seen: Seen<Estate> },
 ): void {
-  const { seen } = writable(state);
+  const { seen } = sliceOf(state, 'recovery');
   seen.delete(owner);
   seen.set(owner, last);
   const [oldest] = seen.keys();
@@ -135,7 +134,7 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
         return tryLater(turn, recovery, 'its guardians have no record of being replaced');
       }
       recovery.failures = 0;
-      writable(turn.state).failedForgets.delete(recovery.owner);
+      sliceOf(turn.state, 'recovery').failedForgets.delete(recovery.owner);
       return goOn(turn, recovery, outcome.value);
     case 'conflict':
     case 'uncertain':
@@ -148,7 +147,7 @@ function onOutcome(turn: Turn, recovery: RecoveryCase, outcome: Ended): void {
         : tryLater(turn, recovery, outcome.reason);
     }
     case 'frozen':
-      writable(turn.state).failedForgets.add(recovery.owner);
+      sliceOf(turn.state, 'recovery').failedForgets.add(recovery.owner);
       return closeCase(turn, recovery, notForgotten('frozen', { member: recovery.owner }));
   }
 }
@@ -195,7 +194,7 @@ function tryLater(turn: Turn, recovery: RecoveryCase, reason: string, pauseMs?: 
   if (pauseMs === undefined) {
     recovery.failures += 1;
     recovery.waitsSinceMs = undefined;
-    if (recovery.kind === 'forget') writable(state).failedForgets.add(recovery.owner);
+    if (recovery.kind === 'forget') sliceOf(state, 'recovery').failedForgets.add(recovery.owner);
   }
   const most = recovery.kind === 'lookUp' ? maxFailedLooks : maxFailures;
   if (recovery.failures > most) return closeCase(turn, recovery, reason);
@@ -211,7 +210,7 @@ function closeCase(
   heir?: MemberId,
 ): void {
   const { owner, kind } = recovery;
-  writable(turn.state).recoveries.delete(owner);
+  sliceOf(turn.state, 'recovery').recoveries.delete(owner);
   tellAskers(turn, recovery, problem ?? 'its register was not read');
   if (kind === 'forget') tellOperators(turn, recovery, problem, heir);
 }

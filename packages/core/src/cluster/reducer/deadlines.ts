@@ -7,12 +7,12 @@ import { handoversWakeMs } from '../handover/index.ts';
 import { namesWakeMs } from '../names/index.ts';
 import { firstLookEndsMs, tellAllMs } from '../replication/index.ts';
 import { requestsWakeMs } from '../requests/index.ts';
-import { estateOf, type NodeState } from '../state/index.ts';
+import { estateOf, type State } from '../state/index.ts';
 import { searchesWakeMs } from '../supply/index.ts';
 import { registersWakeMs } from './timetable.ts';
 
 /** The earliest deadline, monotonic milliseconds; never in the past by more than the step itself. */
-export function nextWakeMs(state: NodeState, env: Env): number {
+export function nextWakeMs(state: State, env: Env): number {
   if (state.retryAtMs !== undefined) return state.retryAtMs;
   const least = env.nowMs + 1;
   const registersMs = registersWakeMs(state, env.nowMs);
@@ -41,7 +41,7 @@ export function nextWakeMs(state: NodeState, env: Env): number {
 }
 
 /** When a block has been empty, or on its way to be open, for long enough. */
-function blocksWakeMs(state: NodeState, env: Env): number {
+function blocksWakeMs(state: State, env: Env): number {
   let atMs = state.offline?.retryAtMs ?? Number.POSITIVE_INFINITY;
   const { withdrawAfterMs } = state.tuning;
   for (const { phase, emptySinceMs, openedAtMs } of state.blocks.values()) {

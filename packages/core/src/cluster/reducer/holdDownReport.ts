@@ -4,7 +4,7 @@ import type { Holding } from '../../estate/index.ts';
 import { overdueHoldDowns } from '../blocks/index.ts';
 import type { Waiting } from '../contract/index.ts';
 import { canTake } from '../register/index.ts';
-import type { NodeState } from '../state/index.ts';
+import { type NodeState, stateOf } from '../state/index.ts';
 
 /** An entry names at most so many addresses. */
 const mostNamed = 16;
@@ -15,8 +15,9 @@ export function dueForProbe(state: NodeState, nowMs: number): readonly Holding[]
 }
 
 /** Why hold-downs last longer than their time: one entry for each pool and cause. */
-export function waitingForHoldDowns({ extended, pools }: NodeState): readonly Waiting[] {
-  if (extended === undefined || extended.size === 0) return [];
+export function waitingForHoldDowns(state: NodeState): readonly Waiting[] {
+  const { extended, pools } = stateOf(state);
+  if (extended.size === 0) return [];
   return [...pools.keys()].flatMap((pool) => {
     const all = [...extended].flatMap(([key, each]) => (key.startsWith(`${pool} `) ? [each] : []));
     const live = [...new Set(all.flatMap((each) => ('addresses' in each ? each.addresses : [])))];

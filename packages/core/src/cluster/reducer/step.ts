@@ -33,13 +33,12 @@ import {
   takeBackGiven,
 } from '../register/index.ts';
 import { requestsDue } from '../requests/index.ts';
-import type { NodeState, Turn } from '../state/index.ts';
+import { type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
 import { ensureAll, offlineMarksDue, offlineUseDue, smallPoolsDue } from '../supply/index.ts';
 import { nextWakeMs } from './deadlines.ts';
 import { hear } from './happenings.ts';
 import { revokedDue } from './revoked.ts';
 import { route, workOff } from './routes.ts';
-import { writable } from './writable.ts';
 
 /** What a step leads to. */
 export interface StepResult {
@@ -49,7 +48,7 @@ export interface StepResult {
 
 /** Carries one input through the node. Never throws for bad input; throws when our own code is wrong. */
 export function step(state: NodeState, input: Input, env: Env): StepResult {
-  const turn: Turn = { state, env, effects: [], local: [], happens: hear };
+  const turn: Turn = { state: stateOf(state), env, effects: [], local: [], happens: hear };
   route(turn, input);
   workOff(turn);
   for (const { isDue = always, does } of stages) if (isDue(turn, input)) does(turn, input);
@@ -176,7 +175,7 @@ function setTimer(turn: Turn, input: Input): void {
   const { state, env } = turn;
   const atMs = nextWakeMs(state, env);
   if (atMs === state.wakeAtMs && input.type !== 'tick') return;
-  writable(state).wakeAtMs = atMs;
+  sliceOf(state, 'reducer').wakeAtMs = atMs;
   turn.effects.push({ type: 'wake', atMs });
 }
 

@@ -14,7 +14,14 @@ import type { PlainReplica } from '../../replica/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Effect, Env, Input, Message, Tuning, Waiting } from '../contract/index.ts';
 import { latestKept } from '../guarding/index.ts';
-import { createNode, estateOf, type Intent, type NodeState, type Turn } from '../state/index.ts';
+import {
+  createNode,
+  estateOf,
+  type Intent,
+  type NodeState,
+  stateOf,
+  type Turn,
+} from '../state/index.ts';
 import { hear } from './happenings.ts';
 import { alarmsOf, waitingOf } from './report.ts';
 import { step } from './step.ts';
@@ -142,7 +149,7 @@ export class TestNode {
 
   /** One step in the making, for what a room offers to others. */
   turn(): Turn {
-    return { state: this.#state, env: this.#env(), effects: [], local: [], happens: hear };
+    return { state: stateOf(this.#state), env: this.#env(), effects: [], local: [], happens: hear };
   }
 
   get register(): Versioned {

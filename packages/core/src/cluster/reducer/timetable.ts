@@ -24,7 +24,7 @@ import {
   seedAll,
 } from '../register/index.ts';
 import { dropPastDiffs } from '../replication/index.ts';
-import type { NodeState, Turn } from '../state/index.ts';
+import type { State, Turn } from '../state/index.ts';
 import { askForGreetings } from './connections.ts';
 
 /** Everything about registers that is due. */
@@ -60,7 +60,7 @@ export function registersDue(turn: Turn): void {
 }
 
 /** The earliest time at which a register needs another look. What cannot go on by itself waits for an input instead. */
-export function registersWakeMs(state: NodeState, nowMs: number): number {
+export function registersWakeMs(state: State, nowMs: number): number {
   const { proposing, isSetStale, moveAtMs, lookAtMs } = state.register;
   let atMs = Math.min(state.heartbeatAtMs, proposing?.timeoutAtMs ?? Number.POSITIVE_INFINITY);
   atMs = Math.min(atMs, censusWakeMs(state), checkpointsWakeMs(state));

@@ -7,8 +7,7 @@
 import type { Estate, Guardian, GuardianSet } from '../../estate/index.ts';
 import { type Answer, guardianKey, isGuardian, silentHeartbeats } from '../../register/index.ts';
 import type { Ended } from '../proposing/index.ts';
-import type { NodeState, Proposing, Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { type NodeState, type Proposing, sliceOf, type Turn } from '../state/index.ts';
 
 /** Notes whether the guardian that answers still keeps the register. It speaks for itself alone: the caller has seen to that. */
 export function noteAbstaining(
@@ -16,7 +15,7 @@ export function noteAbstaining(
   set: GuardianSet,
   answer: Answer<Estate>,
 ): void {
-  const { abstaining, declined } = writable(state).register;
+  const { abstaining, declined } = sliceOf(state, 'register').register;
   const { guardian, epoch } = answer;
   const key = guardianKey(guardian);
   const isNext =
@@ -40,7 +39,7 @@ export function noteUnready(
   outcome: Ended,
 ): Ended {
   if (phase.kind !== 'enlisting' || outcome?.kind !== 'unreachable') return outcome;
-  const { declined } = writable(state).register;
+  const { declined } = sliceOf(state, 'register').register;
   const untilMs = env.nowMs + state.tuning.reclaimMs;
   for (const key of phase.next.members.map(guardianKey)) {
     if (!phase.ready.includes(key)) declined.set(key, Math.max(untilMs, declined.get(key) ?? 0));

@@ -8,15 +8,14 @@ import type { Estate } from '../../estate/index.ts';
 import { type DecidedCell, sameBallot, seedBallot, type Versioned } from '../../register/index.ts';
 import { letGo, quarantine, valueChanged } from '../blocks/index.ts';
 import { feedAll } from '../guarding/index.ts';
-import { raise, type Turn } from '../state/index.ts';
+import { raise, sliceOf, type Turn } from '../state/index.ts';
 import { isKeptAlone } from './inReach.ts';
-import { writable } from './writable.ts';
 
 /** Takes the decided value as what this node owns: blocks that it does not have close at once. */
 function adopt(turn: Turn, decided: DecidedCell<Estate>): void {
   const { ballot, cell } = decided;
   const { state } = turn;
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   const { epoch } = register.proposing?.proposer.set ?? {};
   if (epoch !== undefined && decided.votes !== undefined) register.proven = { epoch, decided };
   const known = register.value;
@@ -70,7 +69,7 @@ function checkNonce(turn: Turn, { bootNonce }: Estate): void {
 
 /** What this node proposed is decided. It is stored next, and what follows from it comes after that. */
 export function adoptDecided(turn: Turn, decided: DecidedCell<Estate>): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   const applied = register.writing;
   register.writing = undefined;
   if (applied === undefined) return adoptRead(turn, decided);
@@ -83,7 +82,7 @@ export function adoptDecided(turn: Turn, decided: DecidedCell<Estate>): void {
 
 /** This was read as decided: this node wrote it, or an heir, a guardian, another start of this node. */
 export function adoptRead(turn: Turn, decided: DecidedCell<Estate>): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   const isFirst = !register.isRead;
   register.isRead = true;
   // What the own store says is what is in doubt.

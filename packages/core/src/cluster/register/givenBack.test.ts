@@ -13,8 +13,8 @@ import {
   pool,
 } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
+import { sliceOf } from '../state/index.ts';
 import { isStuck, ownStuck } from './givenBack.ts';
-import { writable } from './writable.ts';
 
 const four = setOf(2, 'b', 'c', 'd', 'e');
 
@@ -36,7 +36,10 @@ describe('a node is stuck', () => {
     node.knows(ended('b'));
     const turn = node.turn();
     expect([isStuck(turn, []), isStuck(turn, ['c'])]).toEqual([false, true]);
-    writable(turn.state).register.abstaining.set(guardianKey({ member: 'c', store: 'sc' }), 0);
+    sliceOf(turn.state, 'register').register.abstaining.set(
+      guardianKey({ member: 'c', store: 'sc' }),
+      0,
+    );
     expect(isStuck(turn, [])).toBe(true);
   });
 

@@ -20,10 +20,9 @@ import { bornRecord, guardianKey, quorumOf, type Stuck, signStuck } from '../../
 import { keptKey, rulesOf, takeUp } from '../guarding/index.ts';
 import { openProposing } from '../proposing/index.ts';
 import type { Turn } from '../state/index.ts';
-import { estateOf } from '../state/index.ts';
+import { estateOf, sliceOf } from '../state/index.ts';
 import { putBack } from '../writes/index.ts';
 import { readOwn } from './own.ts';
-import { writable } from './writable.ts';
 
 /**
  * A register that is given back goes on with a version above all that can have been decided before: how far the lost
@@ -75,7 +74,7 @@ export function takeBackGiven(turn: Turn): void {
 function takeBack(turn: Turn, set: GuardianSet): void {
   const { state, env } = turn;
   const { member, store } = state;
-  const own = writable(state);
+  const own = sliceOf(state, 'register');
   const { register } = own;
   const value: Estate = { ...ours(env.replica.view, estateOf(state)), guardians: set };
   const version = set.epoch * versionsOfEpoch;

@@ -11,29 +11,28 @@ import { manyZones, sameSet } from '../../register/index.ts';
 import { isPublishing } from '../guarding/index.ts';
 import { isReachable, type Knowledge, livingMembers } from '../members/index.ts';
 import { hurry, isBusy } from '../proposing/index.ts';
-import { isLargeCluster, type Turn } from '../state/index.ts';
+import { isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 import { hasAbstaining } from './abstaining.ts';
 import { isLongLost, noteReplaced, unreachableGuardians } from './lost.ts';
 import { moveOwn } from './own.ts';
 import { areConnected, comeMs, guardedFrom, isUnguarded, wantedGuardians } from './wanted.ts';
-import { writable } from './writable.ts';
 
 /** Members came, went or moved: who should keep this node's register is worked out anew. */
 export function membersChanged({ state }: Turn): void {
-  writable(state).register.isSetStale = true;
+  sliceOf(state, 'register').register.isSetStale = true;
 }
 
 /** A member is connected again. It may be a guardian that did not answer: it is asked soon. */
 export function memberBack(turn: Turn): void {
   membersChanged(turn);
-  const { proposing } = writable(turn.state).register;
+  const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing !== undefined) hurry(turn, proposing);
 }
 
 /** Hands this node's register on when others should keep it. Called when no write is under way. */
 export function ensureGuardians(turn: Turn): void {
   const { state, env } = turn;
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   const isQuiet = register.writing === undefined && state.inFlight === undefined;
   if (!state.booted || state.quarantined || state.hasLeft || !isQuiet) return;
   if (register.proposing !== undefined && (isBusy(register.proposing) || !register.isRead)) return;
@@ -130,7 +129,7 @@ function mayImprove({ state, env }: Turn, { members }: GuardianSet): boolean {
 
 /** Guardians that were drawn from all members are waited for. One that does not come makes way for another. */
 function lookSoon({ state, env }: Turn, members: readonly Guardian[], isUrgent: boolean): void {
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   const isLarge = isLargeCluster(state);
   register.drawn = isLarge ? members : [];
   if (isLarge || isUrgent) register.lookAtMs = env.nowMs + comeMs;

@@ -6,8 +6,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { isServing } from '../blocks/index.ts';
 import { feedAll, ownHoldDown } from '../guarding/index.ts';
-import { raise, send, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { raise, send, sliceOf, type Turn } from '../state/index.ts';
 
 /**
  * Sends the sign of life when it is due, and counts an interval of silence for every owner whose register is kept
@@ -16,7 +15,8 @@ import { writable } from './writable.ts';
 export function beatWhenDue(turn: Turn): boolean {
   const { state, env } = turn;
   if (env.nowMs < state.heartbeatAtMs) return false;
-  writable(state).heartbeatAtMs = env.nowMs + state.tuning.heartbeatMs * (0.9 + env.random() / 5);
+  sliceOf(state, 'register').heartbeatAtMs =
+    env.nowMs + state.tuning.heartbeatMs * (0.9 + env.random() / 5);
   feedAll(turn, { type: 'heartbeat' });
   // Where only the run directory was wiped it serves on: then nobody may take it for dead.
   if (state.booted && (!state.isInDoubt || isServing(state))) beat(turn, false);

@@ -8,8 +8,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { quorumOf, silentHeartbeats } from '../../register/index.ts';
 import { isMissedFor, missedMs, redialMs } from '../members/index.ts';
-import type { Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 
 /** True for a member that this node has failed to reach for three heartbeats. */
 export function isUnreachable(turn: Turn, member: MemberId): boolean {
@@ -46,7 +45,7 @@ export function noteReplaced(
   lost: readonly MemberId[],
   next: readonly Guardian[],
 ): void {
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   register.replaced ??= new Map();
   const { replaced } = register;
   for (const [member, { atMs }] of replaced) {

@@ -26,11 +26,10 @@ import {
 } from '../proposing/index.ts';
 import { isInSet, isWhole } from '../replication/index.ts';
 import type { Applied, Proposing, Turn } from '../state/index.ts';
-import { estateOf, type NodeState } from '../state/index.ts';
+import { estateOf, type NodeState, sliceOf } from '../state/index.ts';
 import { putBack } from '../writes/index.ts';
 import { noteAbstaining, noteUnready } from './abstaining.ts';
 import { adoptDecided, adoptRead } from './adopt.ts';
-import { writable } from './writable.ts';
 
 /** A change of guardians that did not come about is tried again after this long. Milliseconds. */
 const movePauseMs = 5_000;
@@ -42,7 +41,7 @@ const movePauseMs = 5_000;
 export function openOwn(turn: Turn): void {
   const { state, env } = turn;
   const { member } = state;
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   const stored = estateOf(state).guardians;
   const proven = env.replica.registers.latest(member);
   const born = state.acceptors.get(keptKey(member, 1))?.record.set;
@@ -61,7 +60,7 @@ export function openOwn(turn: Turn): void {
 
 /** Reads again what is decided. While a write is under way the read waits for its end: `wantsRead` remembers it. */
 export function readOwn(turn: Turn): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   const { proposing, writing } = register;
   register.wantsRead = true;
   if (proposing === undefined || isBusy(proposing) || writing !== undefined) return;
@@ -97,7 +96,7 @@ export function proposeOwn(
   applied: readonly Applied[],
   changes: readonly Change[],
 ): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   const { proposing } = register;
   register.writing = applied;
   const base = proposing?.proposer.current?.digest;
@@ -112,7 +111,7 @@ export function proposeOwn(
  * first, which can accept the Stop and vote for it: so epoch 1 ends like every other.
  */
 export function moveOwn(turn: Turn, members: GuardianSet['members']): void {
-  const proposing = writable(turn.state).register.proposing ?? openBorn(turn);
+  const proposing = sliceOf(turn.state, 'register').register.proposing ?? openBorn(turn);
   const next = { epoch: proposing.proposer.set.epoch + 1, members };
   onOutcome(turn, proposing, begin(turn, proposing, { kind: 'move', next }));
 }
@@ -124,7 +123,7 @@ export function moveOwn(turn: Turn, members: GuardianSet['members']): void {
 export function openBorn(turn: Turn): Proposing {
   const { state } = turn;
   const { member, store } = state;
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   const cell = bornCell(register.value);
   const guardian = { member, store };
   takeUp(state, bornRecord(rulesOf(turn), member, guardian, cell));
@@ -137,7 +136,7 @@ export function openBorn(turn: Turn): Proposing {
 
 /** A guardian answers about this node's own register. */
 export function onOwnAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>): void {
-  const { proposing } = writable(turn.state).register;
+  const { proposing } = sliceOf(turn.state, 'register').register;
   if (proposing === undefined || answer.guardian.member !== from) return;
   noteAbstaining(turn, proposing.proposer.set, answer);
   onOutcome(turn, proposing, answered(turn, proposing, from, answer));
@@ -145,7 +144,7 @@ export function onOwnAnswer(turn: Turn, from: MemberId, answer: Answer<Estate>):
 
 /** Asks guardians again that have not answered. Where other guardians have taken over, turns to those. */
 export function ownDue(turn: Turn): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   const { proposing } = register;
   if (proposing === undefined) return;
   catchUp(turn, proposing);
@@ -170,7 +169,7 @@ function catchUp(turn: Turn, proposing: Proposing): void {
   if (proven === undefined || proven.epoch <= proposing.proposer.set.epoch) return;
   if (proven.epoch <= proposing.unseeded.epoch && proposing.proposer.tries < backTries) return;
   goTo(turn, proposing, proven);
-  writable(state).register.wantsRead = true;
+  sliceOf(state, 'register').register.wantsRead = true;
 }
 
 /**
@@ -178,7 +177,7 @@ function catchUp(turn: Turn, proposing: Proposing): void {
  * for nothing.
  */
 export function seedAll(turn: Turn): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   const { proposing } = register;
   if (proposing === undefined || isBusy(proposing) || register.writing !== undefined) return;
   const { epoch, guardians } = proposing.unseeded;
@@ -190,7 +189,7 @@ export function seedAll(turn: Turn): void {
 /** A goal of the proposer has ended: this node's own write, a read, or a change of guardians. */
 function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
   if (outcome === undefined) return;
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   const { seed } = proposing.proposer;
   if (seed !== undefined) publishSeed(turn, turn.state.member, seed);
   switch (outcome.kind) {
@@ -224,7 +223,7 @@ function onOutcome(turn: Turn, proposing: Proposing, outcome: Ended): void {
  */
 function askSuccessors(turn: Turn, proposing: Proposing): void {
   goToLatest(turn, proposing);
-  writable(turn.state).register.wantsRead = true;
+  sliceOf(turn.state, 'register').register.wantsRead = true;
 }
 
 /**
@@ -237,7 +236,7 @@ export function endHandOver({ state }: Turn): void {
 
 /** The own store goes on as the register, where it was about to hand that on and nothing came of it yet. */
 function keepAlone(state: NodeState): void {
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   if (register.proposing?.proposer.set.epoch !== 1 || !dropUntouched(state)) return;
   register.proposing = undefined;
   register.self = openSelf(register.value);
@@ -245,7 +244,7 @@ function keepAlone(state: NodeState): void {
 
 /** Not all of the next guardians answered: the register stays with the present ones, and is moved later. */
 function stayWithGuardians({ state, env }: Turn): void {
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   register.moveAtMs = env.nowMs + movePauseMs * (1 + env.random());
   register.isSetStale = true;
   keepAlone(state);

@@ -7,8 +7,7 @@
  */
 import type { Guardian } from '../../estate/index.ts';
 import type { Candidate } from '../../register/index.ts';
-import { isLargeCluster, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { isLargeCluster, sliceOf, type Turn } from '../state/index.ts';
 
 /** Four times the average of six registers per member. */
 const mostKept = 24;
@@ -22,7 +21,9 @@ export function relieve(turn: Turn): void {
     const isTooMany = kept > mostKept && each.member !== state.member;
     return isTooMany && env.random() < (kept - mostKept) / kept;
   });
-  writable(state).register.relieved = isLargeCluster(state) ? tooMany?.member : undefined;
+  sliceOf(state, 'register').register.relieved = isLargeCluster(state)
+    ? tooMany?.member
+    : undefined;
 }
 
 /** True for somebody who keeps as many registers as one should. In a small cluster there may be nobody else. */

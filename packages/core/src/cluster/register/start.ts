@@ -23,12 +23,11 @@ import { feedAll, onSign, takeUp } from '../guarding/index.ts';
 import { livingMembers } from '../members/index.ts';
 import { planSync } from '../replication/index.ts';
 import type { Durable, Turn } from '../state/index.ts';
-import { estateOf, type NodeState } from '../state/index.ts';
+import { estateOf, type NodeState, sliceOf } from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { contradicts, learnGivenBefore, learnPublished } from './doubts.ts';
 import { isKeptAlone } from './inReach.ts';
 import { endHandOver, openOwn, readOwn } from './own.ts';
-import { writable } from './writable.ts';
 
 type Start = Extract<Input, { type: 'start' }>;
 type Hello = Extract<Message, { type: 'hello' }>;
@@ -37,7 +36,7 @@ type Hello = Extract<Message, { type: 'hello' }>;
 export function start(turn: Turn, input: Start): void {
   const { state, env } = turn;
   const { nowMs } = env;
-  const own = writable(state);
+  const own = sliceOf(state, 'register');
   planSync(turn, input.isAlone === true);
   own.startedAtMs = nowMs;
   own.heartbeatAtMs = nowMs + state.tuning.heartbeatMs * env.random();
@@ -102,7 +101,7 @@ export function bootWhenReady(turn: Turn): void {
 /** The boot nonce of this start is in the register: its blocks may be opened. */
 export function boot(turn: Turn, durable: Durable): void {
   if (isKeptByOthers(turn)) return;
-  writable(turn.state).booted = true;
+  sliceOf(turn.state, 'register').booted = true;
   openAll(turn, durable);
 }
 
@@ -120,7 +119,7 @@ function isKeptByOthers({ state, env }: Turn): boolean {
 export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, hash }: Hello): void {
   const { state, env } = turn;
   onSign(turn, from, { type: 'heard', bootNonce });
-  const own = writable(state);
+  const own = sliceOf(state, 'register');
   const { register } = own;
   if (!register.isRead) return;
   // With two members there are no guardians that this peer may not have heard of yet.
@@ -149,12 +148,12 @@ export function learnCounters(turn: Turn, from: MemberId, { about, bootNonce, ha
 
 /** A member has a later checkpoint, so others exist that this disk may not know of: an unbooted start waits for one of them to confirm it. */
 export function requireConfirmation({ state }: Turn): void {
-  if (!state.booted && isKeptAlone(state)) writable(state).needsConfirmation = true;
+  if (!state.booted && isKeptAlone(state)) sliceOf(state, 'register').needsConfirmation = true;
 }
 
 /** This node gives all other members up: nobody is left who could confirm its register. */
 export function trustAlone({ state }: Turn): void {
-  writable(state).needsConfirmation = false;
+  sliceOf(state, 'register').needsConfirmation = false;
 }
 
 /**
@@ -162,7 +161,7 @@ export function trustAlone({ state }: Turn): void {
  */
 export function learnProof(turn: Turn, owner: MemberId): void {
   const { state, env } = turn;
-  const own = writable(state);
+  const own = sliceOf(state, 'register');
   const { register } = own;
   if (owner !== state.member) return;
   learnSeal(turn);

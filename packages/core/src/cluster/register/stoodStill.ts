@@ -5,13 +5,12 @@
  * Guarantee: until its register was read anew nobody says that open blocks are this node's, and plugins, which go by that, give nothing new.
  */
 import { livingMembers } from '../members/index.ts';
-import type { Turn } from '../state/index.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 import { readOwn } from './own.ts';
-import { writable } from './writable.ts';
 
 /** See the module. */
 export function stoodStill(turn: Turn): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   register.doubt = 'new';
   doubtDue(turn);
   if (register.doubt !== undefined && register.proposing !== undefined) readOwn(turn);
@@ -19,7 +18,7 @@ export function stoodStill(turn: Turn): void {
 
 /** Who is alone, or is the last one by now, has nobody who could have forgotten it. */
 export function doubtDue(turn: Turn): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   if (register.doubt === undefined) return;
   const hasOthers = livingMembers(turn).some((member) => member !== turn.state.member);
   if (!hasOthers) register.doubt = undefined;

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { SimNode } from '../../testing/machine/node.ts';
 import { bury } from '../../testing/machine/response.ts';
 import { grown } from '../../testing/run/lossFixtures.ts';
-import { writable } from './writable.ts';
+import { sliceOf } from '../state/index.ts';
 
 /** A newcomer that hands its register from its own store to four others at once, and these. */
 function handedOver(seed: number): { readonly owner: SimNode; readonly guardians: SimNode[] } {
@@ -10,7 +10,7 @@ function handedOver(seed: number): { readonly owner: SimNode; readonly guardians
   const owner = cluster.addNode();
   owner.start();
   // Not to the first two that it meets and itself.
-  if (owner.state) writable(owner.state).register.moveAtMs = cluster.nowMs + 20_000;
+  if (owner.state) sliceOf(owner.state, 'register').register.moveAtMs = cluster.nowMs + 20_000;
   const untilMs = cluster.nowMs + 60_000;
   const guardians = (): SimNode[] =>
     cluster.registers

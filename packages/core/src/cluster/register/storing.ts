@@ -11,12 +11,11 @@ import {
   type Versioned,
 } from '../../register/index.ts';
 import { openMissing, valueChanged } from '../blocks/index.ts';
-import type { Decided, Durable, InFlight, Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { type Decided, type Durable, type InFlight, sliceOf, type Turn } from '../state/index.ts';
 
 /** Takes what guardians decided and this node has not stored yet: it goes into a write now. */
 export function takeDecided({ state }: Turn): readonly Decided[] {
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   const { decided } = register;
   register.decided = [];
   return decided;
@@ -25,14 +24,14 @@ export function takeDecided({ state }: Turn): readonly Decided[] {
 /** Proposes an estate to the own store. What is returned is to be stored. */
 export function proposeToSelf({ state }: Turn, self: SelfState, estate: Estate): Versioned {
   const next = proposeSelf(self, estate);
-  writable(state).register.self = next;
+  sliceOf(state, 'register').register.self = next;
   return next.proposed;
 }
 
 /** A write is durable: where the own store is the register, that decides it. */
 export function stored(turn: Turn, { isSelf }: InFlight): void {
   if (!isSelf) return;
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   register.self = decideSelf(register.self as SelfState);
   register.value = register.self.value;
   valueChanged(turn);
@@ -40,7 +39,7 @@ export function stored(turn: Turn, { isSelf }: InFlight): void {
 
 /** The disk refused a write. What guardians decided stays decided, and is stored with the next one. */
 export function notStored({ state }: Turn, { isSelf, decided }: InFlight): void {
-  const { register } = writable(state);
+  const { register } = sliceOf(state, 'register');
   if (isSelf) register.self = dropSelf(register.self as SelfState);
   register.decided = [...decided, ...register.decided];
 }
@@ -50,7 +49,7 @@ export function notStored({ state }: Turn, { isSelf, decided }: InFlight): void 
  * hold a write that was taken for lost. Only once that value is stored here.
  */
 export function openUnknown(turn: Turn, durable: Durable): void {
-  const { register } = writable(turn.state);
+  const { register } = sliceOf(turn.state, 'register');
   if (!register.mayHoldUnknownCommits || register.decided.length > 0) return;
   register.mayHoldUnknownCommits = false;
   openMissing(turn, durable);

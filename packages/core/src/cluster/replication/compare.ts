@@ -5,9 +5,8 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import { inCompanySinceMs, isReachable } from '../members/index.ts';
-import { isLargeCluster, type NodeState, send, type Turn } from '../state/index.ts';
+import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
 import { askForDiff, sendVector } from './askForDiff.ts';
-import { writable } from './writable.ts';
 
 /** Who does not go on answering within this time is not waited for. In a large cluster the next one is asked no sooner. Milliseconds. */
 const answerMs = 1_000;
@@ -18,13 +17,13 @@ const turnMs = 10_000;
 export function compareWith(turn: Turn, peer: MemberId, hash: string): void {
   if (hash === turn.env.replica.mark()) return;
   if (isFree(turn, peer)) ask(turn, peer);
-  else writable(turn.state).differing.set(peer, hash);
+  else sliceOf(turn.state, 'replication').differing.set(peer, hash);
 }
 
 /** A peer lacks something, and has something that this node lacks. It is asked, unless it is answering already. */
 export function compareBack(turn: Turn, peer: MemberId, hash: string): void {
   const { diffFrom } = turn.state;
-  if (!isFree(turn, peer)) return void writable(turn.state).differing.set(peer, hash);
+  if (!isFree(turn, peer)) return void sliceOf(turn.state, 'replication').differing.set(peer, hash);
   const isAsked = diffFrom?.peer === peer && !diffFrom.isWhole;
   if (isAsked && turn.env.nowMs < diffFrom.untilMs) return;
   waitFor(turn, peer);
@@ -39,14 +38,14 @@ export function answeredDiff(turn: Turn, peer: MemberId, isWhole: boolean): void
   if (isWhole) endNew(turn);
   if (turn.state.diffFrom?.peer !== peer) return;
   if (!isWhole || isLargeCluster(turn.state)) return waitFor(turn, peer, isWhole);
-  writable(turn.state).diffFrom = undefined;
+  sliceOf(turn.state, 'replication').diffFrom = undefined;
   compareDue(turn);
 }
 
 /** This node goes by its set from now on. */
 export function endNew(turn: Turn): void {
   if (!turn.state.isNew) return;
-  writable(turn.state).isNew = false;
+  sliceOf(turn.state, 'replication').isNew = false;
   turn.happens(turn, { type: 'joined' });
 }
 
@@ -72,7 +71,7 @@ export function compareDue(turn: Turn): void {
   const { state, env } = turn;
   for (const [peer, hash] of state.differing) {
     if (!isFree(turn, peer)) return;
-    writable(state).differing.delete(peer);
+    sliceOf(state, 'replication').differing.delete(peer);
     if (hash === env.replica.mark()) continue;
     if (isLargeCluster(state)) compareAgain(turn, peer);
     else ask(turn, peer);
@@ -100,5 +99,5 @@ function waitFor({ state, env }: Turn, peer: MemberId, isWhole: boolean = false)
   const isOn = diffFrom?.peer === peer && (env.nowMs < diffFrom.untilMs || differing.size > 0);
   const sinceMs = isOn ? diffFrom.sinceMs : env.nowMs;
   const untilMs = Math.min(env.nowMs + answerMs, sinceMs + turnMs);
-  writable(state).diffFrom = { peer, sinceMs, untilMs, isWhole };
+  sliceOf(state, 'replication').diffFrom = { peer, sinceMs, untilMs, isWhole };
 }

@@ -10,13 +10,12 @@
  */
 import type { MemberId } from '../../crypto/types.ts';
 import type { Message } from '../contract/index.ts';
-import { estateOf, send, type Turn } from '../state/index.ts';
+import { estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 import { noteShared, sendVector } from './askForDiff.ts';
 import { answeredDiff, compareBack, endNew } from './compare.ts';
 import { receiveUpdate } from './receive.ts';
 import { noteNews } from './tellOn.ts';
-import { writable } from './writable.ts';
 
 /** A slice with about this many ids is listed; a larger one is divided. */
 const idsPerSlice = 2048;
@@ -92,7 +91,7 @@ export function onSyncIds(turn: Turn, from: MemberId, message: Sync<'syncIds'>):
 
 /** At a start: nodes that start together do not compare at the same moment. */
 export function planSync({ state, env }: Turn, isAlone: boolean): void {
-  const slice = writable(state);
+  const slice = sliceOf(state, 'replication');
   slice.syncAtMs = env.nowMs + state.tuning.syncMs * env.random();
   const { members, ownPlaces } = env.replica;
   const isAmongOthers = members.size > 1;
@@ -104,7 +103,8 @@ export function planSync({ state, env }: Turn, isAlone: boolean): void {
 export function syncNow(turn: Turn): void {
   const { state, env } = turn;
   if (env.nowMs < state.syncAtMs) return;
-  writable(state).syncAtMs = env.nowMs + state.tuning.syncMs * (0.75 + env.random() / 2);
+  sliceOf(state, 'replication').syncAtMs =
+    env.nowMs + state.tuning.syncMs * (0.75 + env.random() / 2);
   let connected = 0;
   for (const peer of state.peers.values()) if (peer.connected) connected += 1;
   let skip = Math.floor(env.random() * connected);

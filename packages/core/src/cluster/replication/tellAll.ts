@@ -4,15 +4,14 @@
  */
 import type { Update } from '../../replica/types.ts';
 import { inCompanySinceMs } from '../members/index.ts';
-import type { NodeState, Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { type NodeState, sliceOf, type Turn } from '../state/index.ts';
 
 /** Who has just met somebody mostly publishes something soon. What it published before waits so long for that. Milliseconds. */
 const greetingMs = 1_000;
 
 /** Gossips an update that was stored and is in the set, once somebody is there to hear it. */
 export function tellAll(turn: Turn, update: Update): void {
-  writable(turn.state).untold = update;
+  sliceOf(turn.state, 'replication').untold = update;
   if (inCompanySinceMs(turn.state) !== undefined) tell(turn, update);
 }
 
@@ -30,7 +29,7 @@ export function tellAllMs(state: NodeState): number {
 
 function tell({ state, env, effects }: Turn, update: Update): void {
   effects.push({ type: 'gossip', update, since: state.toldPlaces });
-  const slice = writable(state);
+  const slice = sliceOf(state, 'replication');
   slice.toldPlaces = env.replica.ownPlaces;
   slice.untold = undefined;
 }

@@ -8,8 +8,7 @@
  * a member that lies can tell one node at a time what others lack.
  */
 import { connectedPeers } from '../members/index.ts';
-import { isLargeCluster, send, type Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 
 /** Gossip has reached everybody within this time. Milliseconds. */
 const quietMs = 1_000;
@@ -25,7 +24,7 @@ export function noteNews({ state, env }: Turn, by: 'gossip' | 'comparing'): void
   const lastMs = tellOn.atMs === undefined ? nowMs + patienceMs : tellOn.lastMs;
   const firstMs = tellOn.toldMs + patienceMs;
   const atMs = Math.max(firstMs, Math.min(nowMs + quietMs, lastMs));
-  writable(state).tellOn = { ...tellOn, atMs, lastMs };
+  sliceOf(state, 'replication').tellOn = { ...tellOn, atMs, lastMs };
 }
 
 /** Tells all peers what this node has, where some may lack it. */
@@ -33,7 +32,7 @@ export function tellOnDue(turn: Turn): void {
   const { state, env } = turn;
   const { atMs = Number.POSITIVE_INFINITY, lastMs } = state.tellOn;
   if (env.nowMs < atMs) return;
-  writable(state).tellOn = { atMs: undefined, lastMs, toldMs: env.nowMs };
+  sliceOf(state, 'replication').tellOn = { atMs: undefined, lastMs, toldMs: env.nowMs };
   const hash = env.replica.mark();
   for (const member of connectedPeers(turn)) send(turn, member, { type: 'syncHash', hash });
 }

@@ -12,10 +12,16 @@ import type { Pool } from '../../pool/types.ts';
 import type { Message } from '../contract/index.ts';
 import { seemsAlive, silentMs } from '../members/index.ts';
 import { guardiansKnown, handOut } from '../recovery/index.ts';
-import { type AddressRequest, blockKey, type NodeState, send, type Turn } from '../state/index.ts';
+import {
+  type AddressRequest,
+  blockKey,
+  type State,
+  send,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { seek } from '../supply/index.ts';
 import { obstacleOf, whyNotHere } from './obstacle.ts';
-import { writable } from './writable.ts';
 
 /** A plugin repeats its request at least once a second. Milliseconds, as are the next two. */
 const liveMs = 2_000;
@@ -29,19 +35,18 @@ export function onRequested(turn: Turn, name: string, address: Cidr): void {
   const { state, env } = turn;
   const pool = state.pools.get(name);
   if (pool === undefined) return;
-  const own = writable(state);
-  own.requests ??= new Map();
+  const { requests } = sliceOf(state, 'requests');
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(address)));
   const key = blockKey(name, block);
   const owner = env.replica.view.lookup(name, block)?.owner;
-  const known = own.requests.get(key);
+  const known = requests.get(key);
   const isSame = known !== undefined && known.owner === owner && env.nowMs - known.atMs < liveMs;
   if (isSame && env.nowMs - known.atMs < askAgainMs) return;
   const request: AddressRequest = isSame
     ? known
     : { pool: name, block, owner, sinceMs: env.nowMs, atMs: env.nowMs };
   request.atMs = env.nowMs;
-  own.requests.set(key, request);
+  requests.set(key, request);
   seek(turn, pool, block, true);
   if (whyNotHere(turn, pool) === undefined) askGuardians(turn, pool, request);
   request.obstacle = obstacleOf(turn, pool, request);
@@ -82,7 +87,7 @@ export function onRequestRefused(
   { pool: name, block = '', cause, message }: Extract<Message, { type: 'refusal' }>,
 ): void {
   const { state, env } = turn;
-  const request = writable(state).requests?.get(blockKey(name, block));
+  const request = sliceOf(state, 'requests').requests.get(blockKey(name, block));
   const pool = state.pools.get(name);
   if (request?.owner === undefined || pool === undefined) return;
   const answer = { cause, message, atMs: env.nowMs };
@@ -94,16 +99,16 @@ export function onRequestRefused(
 
 /** Drops the requests that are served or were not repeated. */
 export function requestsDue({ state, env }: Turn): void {
-  const { requests } = writable(state);
-  for (const [key, { atMs }] of requests ?? []) {
+  const { requests } = sliceOf(state, 'requests');
+  for (const [key, { atMs }] of requests) {
     const isServed = state.blocks.get(key)?.phase === 'open';
-    if (isServed || env.nowMs - atMs >= liveMs) requests?.delete(key);
+    if (isServed || env.nowMs - atMs >= liveMs) requests.delete(key);
   }
 }
 
 /** When the next request expires. */
-export function requestsWakeMs({ requests }: NodeState): number {
+export function requestsWakeMs({ requests }: State): number {
   let wakeMs = Number.POSITIVE_INFINITY;
-  for (const { atMs } of requests?.values() ?? []) wakeMs = Math.min(wakeMs, atMs + liveMs);
+  for (const { atMs } of requests.values()) wakeMs = Math.min(wakeMs, atMs + liveMs);
   return wakeMs;
 }

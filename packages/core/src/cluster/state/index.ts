@@ -38,7 +38,6 @@ export {
   type Wish,
 } from './parts.ts';
 export type { AddressRequest } from './requests.ts';
-export { sliceOf } from './sliceOf.ts';
 export type { ReadOnly, Slices } from './slices.ts';
 export {
   backlogOf,
@@ -53,6 +52,9 @@ export {
   type NodeOptions,
   type NodeState,
   newDemand,
+  type State,
+  sliceOf,
+  stateOf,
   unusableIn,
   watermarksOf,
 } from './state.ts';

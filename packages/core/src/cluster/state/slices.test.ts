@@ -1,7 +1,7 @@
 import { describe, expect, expectTypeOf, it } from 'vitest';
 import { firstEstate } from '../../estate/index.ts';
 import { seedBallot } from '../../register/index.ts';
-import { createNode, type NodeState, type Slices, sliceOf } from './index.ts';
+import { createNode, type NodeState, type Slices, type State, sliceOf } from './index.ts';
 
 /** True for two types between which the compiler sees no difference, `readonly` included. */
 type IsSame<A, B> =
@@ -16,6 +16,7 @@ type Each<T> = T extends ReadonlyMap<string, infer Value> ? Value : never;
 
 describe('what a node knows', () => {
   it('cannot be changed from outside, at any depth: the compiler refuses it', () => {
+    expectTypeOf<Assignable<State>>().toBeNever();
     expectTypeOf<Assignable<NodeState>>().toBeNever();
     expectTypeOf<Assignable<NodeState['register']>>().toBeNever();
     expectTypeOf<Assignable<Each<NodeState['blocks']>>>().toBeNever();
@@ -24,9 +25,15 @@ describe('what a node knows', () => {
     expectTypeOf<NodeState['queue']>().not.toHaveProperty('push');
   });
 
+  it('has private fields that its public type does not show', () => {
+    expectTypeOf<State>().toExtend<NodeState>();
+    expectTypeOf<State>().toHaveProperty('requests');
+    expectTypeOf<NodeState>().not.toHaveProperty('requests');
+  });
+
   it('can be changed by the room whose slice it is', () => {
     expectTypeOf<Assignable<Slices['blocks']>>().toEqualTypeOf<
-      'quarantined' | 'isInDoubt' | 'withheld' | 'held' | 'extended' | 'probesHoldDowns'
+      'quarantined' | 'isInDoubt' | 'withheld' | 'held' | 'probesHoldDowns'
     >();
     const genesis = {
       cluster: 't',

@@ -1,10 +1,9 @@
 /**
- * Who writes what: the state of a node is one slice for each room, and everybody may read all of it.
+ * The state of a node has one slice for each module. Every module reads all slices, and writes only its own.
  *
- * Guarantee: a write to the slice of another room does not compile, as long as nobody gives the state another type that is
- * not read-only: TypeScript allows that, and review does not. Each room makes its own slice writable in one place,
- * its `writable.ts`, and `tests/tidy` sees to it that no other room does. Who wants something changed calls a verb of the
- * room that owns it: `quarantine`, not `state.quarantined = true`.
+ * Guarantee: a write to the state compiles only through `sliceOf`, and `tests/tidy` checks that a module names only its own slice
+ * there. To change another slice, call a function of its module: `quarantine`, not `state.quarantined = true`. TypeScript allows
+ * assigning the state to a type that is not read-only, so review must catch that.
  */
 
 import type { Cidr, Prefix } from '../../address/types.ts';
@@ -15,7 +14,7 @@ import type { PoolsByName } from '../../membership/pools.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { AcceptorState, Ask, Rules, Seed, Seen } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import type { Alarm, Input } from '../contract/index.ts';
+import type { Alarm, Input, Piece } from '../contract/index.ts';
 import type { Censuses, EndedRegister, ErrandCase, RecoveryCase } from './cases.ts';
 import type { Checkpoints } from './checkpoints.ts';
 import type { Handovers } from './handovers.ts';
@@ -36,8 +35,46 @@ import type {
 } from './parts.ts';
 import type { AddressRequest, HandOut } from './requests.ts';
 
-/** The slices by their rooms, as those may write them. */
-export interface Slices {
+/** The slices, as their modules may write them. New fields go here, where no public type shows them. */
+export interface Slices extends PublicSlices {
+  readonly fences: Always<'fences', 'fences'>;
+  readonly blocks: PublicSlices['blocks'] & {
+    /** Why some hold-downs last longer than their time, by `blockKey`. */
+    readonly extended: Map<
+      string,
+      | { readonly cause: 'contact' }
+      | { readonly cause: 'answers'; readonly addresses: readonly string[] }
+      | { readonly cause: 'probe-failed'; readonly detail: string }
+    >;
+    probesHoldDowns: boolean;
+    /** Blocks with an address that is live on this host without a claim, by `blockKey`. Replaced at each change. */
+    held: ReadonlyMap<string, Piece>;
+  };
+  readonly guarding: Always<'guarding', 'holdDowns'>;
+  readonly exchange: Always<'exchange', 'promised'>;
+  readonly supply: Always<'supply', 'backlogs' | 'searches' | 'small' | 'onDemand'>;
+  readonly recovery: PublicSlices['recovery'] & {
+    /** By `blockKey`. */
+    readonly handOuts: Map<string, HandOut>;
+  };
+  readonly requests: {
+    /** By `blockKey`. */
+    readonly requests: Map<string, AddressRequest>;
+  };
+  readonly handover: {
+    /** Absent until this node first takes part in one. */
+    handovers?: Handovers;
+  };
+}
+
+/** A public slice with fields that were released as optional, and that `createNode` always sets. */
+type Always<
+  Module extends keyof PublicSlices,
+  Field extends keyof PublicSlices[Module],
+> = PublicSlices[Module] & Required<Pick<PublicSlices[Module], Field>>;
+
+/** The fields that were released as part of `NodeState`. Add none. */
+export interface PublicSlices {
   /** Written by `raise`, `lower`, `send` and `endCall`. */
   readonly state: {
     /** By `code subject`. */
@@ -78,18 +115,8 @@ export interface Slices {
     readonly blocks: Map<string, BlockState>;
     /** When resting holdings may be used, by `pool prefix`. */
     readonly rests: Map<string, number>;
-    /** Why some of them last longer than their time, by the same key. */
-    extended?: Map<
-      string,
-      | { readonly cause: 'contact' }
-      | { readonly cause: 'answers'; readonly addresses: readonly string[] }
-      | { readonly cause: 'probe-failed'; readonly detail: string }
-    >;
-    probesHoldDowns?: boolean;
     /** Addresses that other machines use, by pool. Replaced at each change; absent until the first. */
     withheld?: ReadonlyMap<string, readonly Prefix[]>;
-    /** Blocks with an address that is live on this host without a claim, by `pool prefix`. Replaced in the same way. */
-    held?: ReadonlyMap<string, { readonly pool: string; readonly prefix: string }>;
     quarantined: boolean;
     /** More than a lost run directory is wrong: what is owned here is not certain, or is others'. No word ends that. */
     isInDoubt: boolean;
@@ -225,8 +252,6 @@ export interface Slices {
     readonly recoveries: Map<MemberId, RecoveryCase>;
     /** What guardians of others are asked to do for this node, by owner. */
     readonly errands: Map<MemberId, ErrandCase>;
-    /** By `blockKey`. Absent until the first. */
-    handOuts?: Map<string, HandOut>;
     nextRecovery: number;
     /** How the registers of members that are gone ended, as far as it was needed. */
     readonly endedRegisters: Map<MemberId, EndedRegister>;
@@ -237,17 +262,9 @@ export interface Slices {
     /** Members whose last try to be forgotten failed, though a quorum of their guardians may seem to be in reach. */
     readonly failedForgets: Set<MemberId>;
   };
-  readonly requests: {
-    /** By `blockKey`. Absent until the first. */
-    requests?: Map<string, AddressRequest>;
-  };
   readonly names: {
     /** Absent unless a pool's addresses follow names. */
     names?: Names;
-  };
-  readonly handover: {
-    /** Absent until this node first takes part in one. */
-    handovers?: Handovers;
   };
   readonly checkpoints: {
     /** Absent until this node first has to do with checkpoints. */
@@ -271,6 +288,13 @@ export interface Slices {
     wakeAtMs: number;
   };
 }
+
+/** The fields of all slices in one object. Inference from a parameter turns their union into an intersection. */
+export type Joined<All> = {
+  [Module in keyof All]: (slice: All[Module]) => void;
+}[keyof All] extends (slice: infer Fields) => void
+  ? Fields
+  : never;
 
 /** A value in which nothing can be changed, at any depth. */
 export type ReadOnly<T> = T extends Value

@@ -15,7 +15,7 @@ import type { Piece, Tuning } from '../contract/index.ts';
 import { completeTuning } from '../contract/index.ts';
 import { noCensuses } from './cases.ts';
 import type { Demand, OwnRegister } from './parts.ts';
-import type { ReadOnly, Slices } from './slices.ts';
+import type { Joined, PublicSlices, ReadOnly, Slices } from './slices.ts';
 
 /** What never changes while a node runs. */
 interface Fixed {
@@ -30,29 +30,23 @@ interface Fixed {
 }
 
 /** All that a node knows: to read for everybody, and to write by the rooms that own it. */
-export interface NodeState
-  extends Fixed,
-    ReadOnly<Slices['state']>,
-    ReadOnly<Slices['writes']>,
-    ReadOnly<Slices['members']>,
-    ReadOnly<Slices['pools']>,
-    ReadOnly<Slices['fences']>,
-    ReadOnly<Slices['blocks']>,
-    ReadOnly<Slices['replication']>,
-    ReadOnly<Slices['guarding']>,
-    ReadOnly<Slices['register']>,
-    ReadOnly<Slices['peering']>,
-    ReadOnly<Slices['exchange']>,
-    ReadOnly<Slices['supply']>,
-    ReadOnly<Slices['recovery']>,
-    ReadOnly<Slices['requests']>,
-    ReadOnly<Slices['names']>,
-    ReadOnly<Slices['handover']>,
-    ReadOnly<Slices['checkpoints']>,
-    ReadOnly<Slices['census']>,
-    ReadOnly<Slices['leaving']>,
-    ReadOnly<Slices['commit']>,
-    ReadOnly<Slices['reducer']> {}
+export interface NodeState extends Fixed, ReadOnly<Joined<PublicSlices>> {}
+
+/** A `NodeState` with its private fields. No public type may refer to it. */
+export interface State extends Fixed, ReadOnly<Joined<Slices>> {}
+
+/** Shows the private fields of a state that a caller hands back. Every `NodeState` comes from `createNode`, so it has them. */
+export function stateOf(state: NodeState): State {
+  return state as State;
+}
+
+/** Makes a module's slice writable. Only that module may call it. */
+export function sliceOf<Module extends keyof Slices>(
+  state: NodeState,
+  _module: Module,
+): Slices[Module] {
+  return state as NodeState & Slices[Module];
+}
 
 /** What a node needs to exist. */
 export interface NodeOptions {
@@ -73,7 +67,7 @@ export interface NodeOptions {
 export function createNode(options: NodeOptions): NodeState {
   const { genesis, member, register, store, tuning, rules } = options;
   const born = new Map(genesis.pools.map((pool) => [pool.name, pool]));
-  return {
+  const state: State = {
     member,
     network: networkIdOf(genesis),
     genesis,
@@ -87,11 +81,12 @@ export function createNode(options: NodeOptions): NodeState {
     ...nothingKept(rules),
     recoveries: new Map(),
     errands: new Map(),
+    handOuts: new Map(),
     endedRegisters: new Map(),
     accepted: new Map(),
     seen: new Map(),
     censuses: noCensuses(),
-    rests: new Map(),
+    requests: new Map(),
     bootNonce: '',
     nonces: [],
     nextRecovery: 1,
@@ -107,26 +102,41 @@ export function createNode(options: NodeOptions): NodeState {
     inFlight: undefined,
     nextWrite: 1,
     retryAtMs: undefined,
-    blocks: new Map(),
+    ...noBlocks(),
     ...nothingTraded(genesis),
     ...nobodyMet(),
     ...smallCluster(),
     alarms: new Map(),
-    quarantined: false,
-    isInDoubt: false,
+    called: new Map(),
     ...noWishes(),
     failedForgets: new Set(),
-    announcement: undefined,
-    syncAtMs: 0,
-    isNew: false,
     wakeAtMs: Number.POSITIVE_INFINITY,
+  };
+  return state;
+}
+
+function noBlocks(): Slices['blocks'] {
+  return {
+    blocks: new Map(),
+    rests: new Map(),
+    extended: new Map(),
+    probesHoldDowns: false,
+    held: new Map(),
+    quarantined: false,
+    isInDoubt: false,
   };
 }
 
 /** No space was requested or promised yet. */
-function nothingTraded({ pools }: Genesis): Omit<Slices['exchange'], 'partners' | 'waitingFrom'> {
+function nothingTraded({ pools }: Genesis): Slices['exchange'] {
   const demands = new Map(pools.map((pool) => [pool.name, newDemand()]));
-  return { demands, scarceUntilMs: new Map(), promised: new Map() };
+  return {
+    demands,
+    scarceUntilMs: new Map(),
+    promised: new Map(),
+    partners: new Map(),
+    waitingFrom: new Set(),
+  };
 }
 
 /** Nobody wants any addresses yet. */
@@ -150,6 +160,7 @@ function nothingKept(rules: Rules<Estate, Change> | undefined): Slices['guarding
     keptEpochs: new Map(),
     endedAtMs: new Map(),
     begun: new Map(),
+    holdDowns: new Map(),
     seeds: new Map(),
     early: new Map(),
     rules,
@@ -162,29 +173,14 @@ function smallCluster(): Slices['peering'] {
 }
 
 /** What is remembered of others. */
-function nobodyMet(): Pick<
-  NodeState,
-  | 'peers'
-  | 'called'
-  | 'strangers'
-  | 'knocks'
-  | 'partners'
-  | 'diffsAskedAtMs'
-  | 'diffFrom'
-  | 'differing'
-  | 'toldEarlyMs'
-  | 'toldPlaces'
-  | 'untold'
-  | 'tellOn'
-  | 'shared'
-  | 'waitingFrom'
-> {
+function nobodyMet(): Slices['members'] & Slices['replication'] {
   return {
+    announcement: undefined,
+    syncAtMs: 0,
+    isNew: false,
     peers: new Map(),
     knocks: new Map(),
-    called: new Map(),
     strangers: new Set(),
-    partners: new Map(),
     diffsAskedAtMs: new Map(),
     shared: new Map(),
     diffFrom: undefined,
@@ -193,7 +189,6 @@ function nobodyMet(): Pick<
     untold: undefined,
     tellOn: { atMs: undefined, lastMs: 0, toldMs: Number.NEGATIVE_INFINITY },
     differing: new Map(),
-    waitingFrom: new Set(),
   };
 }
 
@@ -237,8 +232,8 @@ export function newDemand(): Demand {
 const backlogMs = 1_000;
 
 /** How many more blocks of a pool the waiting ADDs need: 1 unless the agent has counted more. */
-export function backlogOf({ backlogs }: NodeState, pool: string, nowMs: number): number {
-  const backlog = backlogs?.get(pool);
+export function backlogOf({ backlogs }: State, pool: string, nowMs: number): number {
+  const backlog = backlogs.get(pool);
   return backlog !== undefined && nowMs - backlog.atMs < backlogMs ? backlog.blocks : 1;
 }
 

@@ -4,8 +4,7 @@ import type { SignedRecord } from '../../entries/types.ts';
 import type { Refusal } from '../../result.ts';
 import type { Alarm, Effect, Env, Message } from '../contract/index.ts';
 import { withLiveCount } from './alarms.ts';
-import { sliceOf } from './sliceOf.ts';
-import { isLargeCluster, type NodeState } from './state.ts';
+import { isLargeCluster, type State, sliceOf } from './state.ts';
 
 /** What this node's proposers and acceptors say to each other: worked off before the step ends. */
 export type Local = Extract<Message, { type: 'register' | 'registerAnswer' }>;
@@ -34,7 +33,7 @@ export type Happening =
 
 /** One step in the making. */
 export interface Turn {
-  readonly state: NodeState;
+  readonly state: State;
   readonly env: Env;
   readonly effects: Effect[];
   readonly local: Local[];

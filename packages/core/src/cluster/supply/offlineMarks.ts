@@ -19,10 +19,10 @@ import {
   type NodeState,
   type Offline,
   raise,
+  sliceOf,
   type Turn,
 } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
-import { writable } from './writable.ts';
 
 /** How often the times on disk are renewed: every 5 minutes, or 20 times per hold-down. Milliseconds. */
 function renewMs({ tuning }: NodeState): number {
@@ -36,13 +36,13 @@ export function startOffline({ state, env }: Turn, input: Extract<Input, { type:
   // A hardware clock may lag a little behind the system clock of the last boot.
   const earliestMs = (stored?.seenAtMs ?? 0) - renewMs(state);
   const behind = (env.wallMs ?? 0) < earliestMs ? { earliestStartMs: earliestMs } : {};
-  writable(state).offline = { count, stored, withdrawn: new Map(), ...behind };
+  sliceOf(state, 'supply').offline = { count, stored, withdrawn: new Map(), ...behind };
 }
 
 /** Stores the marks if they changed, and reopens or releases marked blocks that have left the run directory. */
 export function offlineMarksDue(turn: Turn): void {
   const { state, env } = turn;
-  const { offline } = writable(state);
+  const { offline } = sliceOf(state, 'supply');
   if (offline === undefined) return;
   const next = nextMarks(turn, offline);
   settleWithdrawn(turn, offline, next?.blocks ?? []);
@@ -57,7 +57,7 @@ export function offlineMarksDue(turn: Turn): void {
 /** The write of the marks has ended. */
 export function onOfflineStored(turn: Turn, failure: string | undefined): void {
   const { state, env } = turn;
-  const { offline } = writable(state);
+  const { offline } = sliceOf(state, 'supply');
   if (offline?.writing === undefined) return;
   if (failure === undefined) offline.stored = offline.writing;
   else {
@@ -71,7 +71,7 @@ export function onOfflineStored(turn: Turn, failure: string | undefined): void {
 export function release(turn: Turn, block: Piece): void {
   const { pool, prefix } = block;
   if (isMarkedOffline(turn.state, pool, prefix))
-    writable(turn.state).offline?.withdrawn.set(blockKey(pool, prefix), block);
+    sliceOf(turn.state, 'supply').offline?.withdrawn.set(blockKey(pool, prefix), block);
   else intend(turn, { kind: 'change', change: { kind: 'release', pool, block: prefix } });
 }
 

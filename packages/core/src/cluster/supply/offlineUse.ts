@@ -7,9 +7,8 @@
 import { estateFor, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
 import { guardiansOf, isIsolated, isKeptAlone } from '../register/index.ts';
-import { blockKey, estateOf, type NodeState, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { isOpenIn } from './offlineMarks.ts';
-import { writable } from './writable.ts';
 
 /** A start first tries its guardians for this long: a forgotten node or a clone that can reach them allocates nothing. Milliseconds. */
 const patienceMs = 5_000;
@@ -53,7 +52,7 @@ export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): re
 /** Opens the offline blocks, and decides until when plugins may use them. */
 export function offlineUseDue(turn: Turn): void {
   const { state, env } = turn;
-  const { offline } = writable(state);
+  const { offline } = sliceOf(state, 'supply');
   if (offline === undefined) return;
   if (state.booted || !isCutOff(state)) offline.cutOffSinceMs = undefined;
   else offline.cutOffSinceMs ??= env.nowMs;

@@ -3,14 +3,14 @@ import { prefixOf } from '../../address/index.ts';
 import type { Fence } from '../../fence/index.ts';
 import { pool } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
-import type { Turn } from '../state/index.ts';
+import type { State } from '../state/index.ts';
 import { planSupply } from './plan.ts';
 
 const node = running({ tuning: { reserveBlocks: 1 } });
 const { nowMs } = node.clock;
 
 /** The plan of a node with one empty open block, this reserve, and these changes to its state. */
-function plan(reserve: string[], changes: Partial<Turn['state']> = {}, excluded: string[] = []) {
+function plan(reserve: string[], changes: Partial<State> = {}, excluded: string[] = []) {
   const origin = { pool: pool.name, use: 'reserve', record: '', version: 1 } as const;
   const spare = { ...node.estate, holdings: reserve.map((prefix) => ({ ...origin, prefix })) };
   const state = { ...node.turn().state, ...changes };

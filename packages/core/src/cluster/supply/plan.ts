@@ -20,7 +20,7 @@ import type { Fence } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { freeCommitted, hasOpen } from '../blocks/index.ts';
 import { blocksFor, isScarce } from '../exchange/index.ts';
-import { fencedIn, idlePace, type NodeState, watermarksOf } from '../state/index.ts';
+import { fencedIn, idlePace, type State, watermarksOf } from '../state/index.ts';
 import { lacksOffline } from './offlineMarks.ts';
 import { lowMark } from './pace.ts';
 import { isSearching } from './search.ts';
@@ -28,7 +28,7 @@ import { batchOf, hasPlenty, isConfined, pickFor } from './wishes.ts';
 
 /** What a plan is based on. */
 export interface Supply {
-  readonly state: NodeState;
+  readonly state: State;
   readonly pool: Pool;
   readonly nowMs: number;
   /** The space that this node may open for any container. */
@@ -70,7 +70,7 @@ export function planSupply(supply: Supply): Plan {
   const request = needsRefill(supply, need, reserve, open.length) ? 'refill' : 'none';
   if (!need.isShort || open.length > 0) return { open, request };
 
-  const fence = state.fences?.get(pool.name);
+  const fence = state.fences.get(pool.name);
   if (fence?.state === 'open' && hasOpen(state, pool))
     return { open, named: { kind: 'unfenced', fence }, request };
 
@@ -103,7 +103,7 @@ function nextBlock({ state, pool, spare, excluded }: Supply, need: Need): Cidr |
   if (excluded.length > 0 && need.hasFewFree) block ??= pickFor(spare, pool, fenced);
   if (block !== undefined || fenced.length === 0 || hasOpen(state, pool)) return block;
   // A node without any block is not ready, so it opens a fenced one: if possible, one that no other node needs.
-  const { othersOwn = [] } = state.fences?.get(pool.name) ?? {};
+  const { othersOwn = [] } = state.fences.get(pool.name) ?? {};
   return pickFor(spare, pool, othersOwn) ?? pickCommit(spare, pool);
 }
 
@@ -129,7 +129,7 @@ function needsRefill(supply: Supply, need: Need, reserve: number, opened: number
 
 /** Case 4. `hasReserve`: the node has spare blocks, and none of them helps. */
 function isLeftToSurvey({ state, pool, excluded }: Supply, hasReserve: boolean): boolean {
-  if (state.small?.has(pool.name))
+  if (state.small.has(pool.name))
     return !state.wanted.has(pool.name) || isSearching(state, pool.name);
   return isSearching(state, pool.name) && (hasReserve || isConfined(pool, excluded));
 }

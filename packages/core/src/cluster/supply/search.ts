@@ -17,11 +17,10 @@ import { type Message, maxSurveyExcluded } from '../contract/index.ts';
 import { askForThis, resetPause } from '../exchange/index.ts';
 import { answerMs, isInReach, isReachable } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
-import type { NodeState, Search, Survey, Turn } from '../state/index.ts';
-import { blockKey, mayOpen, send, unusableIn } from '../state/index.ts';
+import type { Search, State, Survey, Turn } from '../state/index.ts';
+import { blockKey, mayOpen, send, sliceOf, unusableIn } from '../state/index.ts';
 import { hasLastResort, shortageOf } from './shortage.ts';
 import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor } from './wishes.ts';
-import { writable } from './writable.ts';
 
 /** A plugin that waits repeats its wish within this time. Milliseconds. */
 const liveMs = 1_000;
@@ -38,18 +37,18 @@ const maxSurveyed = 256;
 
 /** A container waits for an address outside `excluded`. */
 export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly Cidr[]): void {
-  const { searches } = writable(state);
+  const { searches } = sliceOf(state, 'supply');
   // Under a fence the requester names the block itself: see `unfenced.ts`.
-  if (state.fences?.get(pool.name)?.state === 'open' || capacityOf(pool).blocks === 0) return;
+  if (state.fences.get(pool.name)?.state === 'open' || capacityOf(pool).blocks === 0) return;
   const key = [pool.name, ...excluded].join(' ');
-  const known = searches?.get(key);
+  const known = searches.get(key);
   if (known !== undefined) {
     known.wishedAtMs = env.nowMs;
     known.isRepeated = true;
     return;
   }
-  const isFirst = state.small?.has(pool.name) || isConfined(pool, excluded.map(prefixOf));
-  searches?.set(key, {
+  const isFirst = state.small.has(pool.name) || isConfined(pool, excluded.map(prefixOf));
+  searches.set(key, {
     pool: pool.name,
     excluded,
     wishedAtMs: env.nowMs,
@@ -61,25 +60,25 @@ export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly
 }
 
 /** True while a search in this pool runs and all owners in reach answer it. */
-export function isSearching({ searches }: NodeState, pool: string): boolean {
-  const all = [...(searches?.values() ?? [])].filter((search) => search.pool === pool);
+export function isSearching({ searches }: State, pool: string): boolean {
+  const all = [...searches.values()].filter((search) => search.pool === pool);
   return all.length > 0 && !all.some(({ hasSilent }) => hasSilent);
 }
 
 /** True if a survey that began at `sinceMs` or later found no free address outside `excluded`, but a kept one. */
 export function hasOnlyKept(
-  { searches }: NodeState,
+  { searches }: State,
   pool: string,
   excluded: readonly Cidr[],
   sinceMs: number,
 ): boolean {
-  const atMs = searches?.get([pool, ...excluded].join(' '))?.onlyKeptAtMs;
+  const atMs = searches.get([pool, ...excluded].join(' '))?.onlyKeptAtMs;
   return atMs !== undefined && atMs >= sinceMs;
 }
 
 /** True while this node has requested an offered block of the pool from a donor that has not failed it in this search. */
-export function isOfferPending({ searches, sought }: NodeState, name: string): boolean {
-  const own = [...(searches?.values() ?? [])].filter(({ pool }) => pool === name);
+export function isOfferPending({ searches, sought }: State, name: string): boolean {
+  const own = [...searches.values()].filter(({ pool }) => pool === name);
   return [...sought.values()].some(
     ({ pool, donor }) =>
       pool.name === name && donor !== undefined && own.some(({ slow }) => !slow.has(donor)),
@@ -89,8 +88,8 @@ export function isOfferPending({ searches, sought }: NodeState, name: string): b
 /** Moves every search on, and ends those that are served or were not repeated. */
 export function searchesDue(turn: Turn): void {
   const { state, env } = turn;
-  const { searches, wanted } = writable(state);
-  for (const [key, search] of searches ?? []) {
+  const { searches, wanted } = sliceOf(state, 'supply');
+  for (const [key, search] of searches) {
     const pool = state.pools.get(search.pool);
     const excluded = search.excluded.map(prefixOf);
     const isOver = !mayOpen(state) || state.isLeaving || env.nowMs - search.wishedAtMs >= keepMs;
@@ -98,16 +97,16 @@ export function searchesDue(turn: Turn): void {
       advance(turn, pool, search, [...excluded, ...unusableIn(state, pool.name)]);
       continue;
     }
-    searches?.delete(key);
+    searches.delete(key);
     // A small pool has no block to spare for a container that has stopped waiting.
-    if (state.small?.has(search.pool)) wanted.delete(search.pool);
+    if (state.small.has(search.pool)) wanted.delete(search.pool);
   }
 }
 
 /** When a search needs another look. */
-export function searchesWakeMs({ searches }: NodeState, nowMs: number): number {
+export function searchesWakeMs({ searches }: State, nowMs: number): number {
   let atMs = Number.POSITIVE_INFINITY;
-  for (const { survey, wishedAtMs, nextAtMs } of searches?.values() ?? []) {
+  for (const { survey, wishedAtMs, nextAtMs } of searches.values()) {
     const isLive = nextAtMs > nowMs && nextAtMs - wishedAtMs < liveMs;
     if (survey !== undefined) atMs = Math.min(atMs, nowMs + gatherMs / 2);
     else atMs = Math.min(atMs, isLive ? nextAtMs : wishedAtMs + keepMs);
@@ -212,7 +211,7 @@ function request(
   excluded: readonly Prefix[],
 ): boolean {
   const { state, env } = turn;
-  const { sought } = writable(state);
+  const { sought } = sliceOf(state, 'supply');
   let coming = 0;
   for (const { pool: other, block, donor, atMs } of sought.values()) {
     if (other.name !== pool.name || donor === undefined || !helps(pool, block, excluded)) continue;
@@ -242,7 +241,7 @@ export function onStock(
   stock: Extract<Message, { type: 'stock' }>,
 ): void {
   const { state, env } = turn;
-  for (const { pool, survey } of writable(state).searches?.values() ?? []) {
+  for (const { pool, survey } of sliceOf(state, 'supply').searches.values()) {
     if (pool !== stock.pool || survey?.id !== stock.id) continue;
     if (!survey.asked.has(from) || survey.answers.has(from)) continue;
     survey.answers.set(from, stock);
@@ -267,10 +266,10 @@ export function onOfferRefused(
   from: MemberId,
   { pool, block, reason, message }: Extract<Message, { type: 'refusal' }>,
 ): void {
-  const { sought, searches } = writable(turn.state);
+  const { sought, searches } = sliceOf(turn.state, 'supply');
   if (block === undefined || sought.get(blockKey(pool, block))?.donor !== from) return;
   sought.delete(blockKey(pool, block));
-  for (const { pool: name, survey, slow } of searches?.values() ?? []) {
+  for (const { pool: name, survey, slow } of searches.values()) {
     if (name !== pool || survey === undefined || reason === 'no-reserve') continue;
     survey.offers = survey.offers.filter(({ donor }) => donor !== from);
     slow.set(from, message);

@@ -7,8 +7,7 @@
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf } from '../blocks/index.ts';
 import { isScarce } from '../exchange/index.ts';
-import type { Turn } from '../state/index.ts';
-import { writable } from './writable.ts';
+import { sliceOf, type Turn } from '../state/index.ts';
 
 /** All members together keep at most this share of a small pool open as spares, or one block each. */
 const spareShare = 1 / 4;
@@ -16,14 +15,14 @@ const spareShare = 1 / 4;
 /** Decides which pools are small for the present number of members. */
 export function smallPoolsDue({ state, env }: Turn): void {
   const members = Math.max(1, env.replica.present.size);
-  const { small } = writable(state);
+  const { small } = sliceOf(state, 'supply');
   for (const pool of state.pools.values()) {
     const { blocks, addresses } = capacityOf(pool);
     const spares = Math.max(1, Math.floor((addresses * spareShare) / members));
     const isDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
     if (blocks < members || (isDefault && spares < state.tuning.lowFree))
-      small?.set(pool.name, spares);
-    else small?.delete(pool.name);
+      small.set(pool.name, spares);
+    else small.delete(pool.name);
   }
 }
 
@@ -32,13 +31,13 @@ export function smallPoolsDue({ state, env }: Turn): void {
  * then comes only for a waiting container, and Kubernetes starts none on a node that is not ready. A joining node first asks once.
  */
 export function onDemandDue({ state, env }: Turn, pool: Pool): void {
-  const { onDemand } = writable(state);
+  const { onDemand } = sliceOf(state, 'supply');
   const { round, answers = [] } = state.demands.get(pool.name) ?? {};
   const wasRefused = round === undefined && [...answers.values()].some(({ isDry }) => isDry);
   if (capacityOf(pool).blocks === 0 || isScarce(state, pool.name, env.nowMs))
-    onDemand?.add(pool.name);
-  else if (!state.small?.has(pool.name)) onDemand?.delete(pool.name);
-  else if (wasRefused || hasOpened(state, pool)) onDemand?.add(pool.name);
+    onDemand.add(pool.name);
+  else if (!state.small.has(pool.name)) onDemand.delete(pool.name);
+  else if (wasRefused || hasOpened(state, pool)) onDemand.add(pool.name);
 }
 
 /** A block that is still opening does not count, because plugins cannot use it yet. */

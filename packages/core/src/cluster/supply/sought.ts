@@ -10,9 +10,8 @@ import type { Pool } from '../../pool/types.ts';
 import { estateFor } from '../blocks/index.ts';
 import { mostHoldings } from '../contract/index.ts';
 import { askForThis } from '../exchange/index.ts';
-import { blockKey, estateOf, type Intent, mayOpen, type Turn } from '../state/index.ts';
+import { blockKey, estateOf, type Intent, mayOpen, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
-import { writable } from './writable.ts';
 
 /** Whoever waits says so once a second: what comes later than this comes for nobody. Milliseconds. */
 const soughtMs = 2_000;
@@ -35,13 +34,13 @@ export function seek(turn: Turn, pool: Pool, requested: Cidr, isRequested = fals
   if (pool.disabled === true) return;
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
   if (openThis(turn, pool, block) || state.quarantined) return;
-  writable(state).sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
+  sliceOf(state, 'supply').sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
   askForThis(turn, pool, block, isRequested, isRequested);
 }
 
 /** Opens those that have come. Called in every step. */
 export function soughtDue(turn: Turn): void {
-  const { sought } = writable(turn.state);
+  const { sought } = sliceOf(turn.state, 'supply');
   if (!mayOpen(turn.state) || turn.state.isLeaving) return sought.clear();
   for (const [key, { pool, block, atMs }] of sought) {
     if (openThis(turn, pool, block) || turn.env.nowMs - atMs >= soughtMs) sought.delete(key);

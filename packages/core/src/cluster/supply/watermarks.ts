@@ -31,6 +31,7 @@ import {
   isMarkedOffline,
   mayOpen,
   type NodeState,
+  sliceOf,
   watermarksOf,
 } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
@@ -42,7 +43,6 @@ import { onDemandDue, smallPoolsDue } from './small.ts';
 import { soughtDue } from './sought.ts';
 import { seekConfined, seekUnfenced } from './unfenced.ts';
 import { excludedOf, freeFor, helps, isCommitting, noteBacklog, noteWish } from './wishes.ts';
-import { writable } from './writable.ts';
 
 /** A wish that arrives this soon after a block was opened has not seen that block yet. */
 const freshMs = 1_000;
@@ -86,7 +86,7 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
   noteBacklog(turn, pool, prefixes, count);
   if (freeFor(state, pool, prefixes, env.nowMs - freshMs) >= count) return;
   if (!state.wanted.has(pool.name)) endPause(turn, pool.name);
-  writable(state).wanted.add(pool.name);
+  sliceOf(state, 'supply').wanted.add(pool.name);
   noteWish(state, pool.name, excluded, env.nowMs);
   beginSearch(turn, pool, excluded);
   ensureSpace(turn, pool);
@@ -95,7 +95,7 @@ export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>):
 /** The run directory's count of what is used. A block that is not listed is empty. */
 export function onUsage(turn: Turn, input: Extract<Input, { type: 'usage' }>): void {
   const { state, env } = turn;
-  const { paces } = writable(state);
+  const { paces } = sliceOf(state, 'supply');
   for (const [pool, count] of noteUse(turn, input.blocks)) {
     paces.set(pool, quicken(paceOf(state, pool), count, env.nowMs, leadMs(state.tuning)));
   }
@@ -113,8 +113,8 @@ export function onPublished(turn: Turn, input: Extract<Input, { type: 'published
   if (!noteOpened(turn, name, prefix)) return;
   const pool = state.pools.get(name);
   if (pool !== undefined && !helps(pool, prefix, excludedOf(state, name, env.nowMs))) return;
-  const { wanted, wishes, backlogs } = writable(state);
-  backlogs?.delete(name);
+  const { wanted, wishes, backlogs } = sliceOf(state, 'supply');
+  backlogs.delete(name);
   wanted.delete(name);
   wishes.delete(name);
 }

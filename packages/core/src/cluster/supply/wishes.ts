@@ -15,35 +15,35 @@ import {
   backlogOf,
   type Intent,
   isKept,
-  type NodeState,
+  type State,
+  sliceOf,
   type Turn,
   type Wish,
 } from '../state/index.ts';
 import { isOnItsWay } from '../writes/index.ts';
-import { writable } from './writable.ts';
 
 /** A plugin that waits says so once a second: a wish that was not repeated for this long is over. */
 const wishMs = 10_000;
 
 /** Keeps in mind what the last wish cannot use. */
 export function noteWish(
-  state: NodeState,
+  state: State,
   pool: string,
   excluded: readonly Cidr[],
   atMs: number,
 ): void {
-  writable(state).wishes.set(pool, { excluded: excluded.map(prefixOf), atMs });
+  sliceOf(state, 'supply').wishes.set(pool, { excluded: excluded.map(prefixOf), atMs });
 }
 
 /** What the wish of a pool cannot use. A wish that was given up is forgotten. */
-export function excludedOf(state: NodeState, pool: string, nowMs: number): readonly Prefix[] {
+export function excludedOf(state: State, pool: string, nowMs: number): readonly Prefix[] {
   const wish: Wish | undefined = state.wishes.get(pool);
   if (wish === undefined) return [];
   if (nowMs - wish.atMs < wishMs) return wish.excluded;
   // Request rounds back off, so they may outlast the ADD. Under a fence nothing backs off, so the request must expire.
-  if (wish.excluded.length === 0 && state.fences?.get(pool)?.state !== 'open') return [];
-  writable(state).wishes.delete(pool);
-  writable(state).wanted.delete(pool);
+  if (wish.excluded.length === 0 && state.fences.get(pool)?.state !== 'open') return [];
+  sliceOf(state, 'supply').wishes.delete(pool);
+  sliceOf(state, 'supply').wanted.delete(pool);
   return [];
 }
 
@@ -80,7 +80,7 @@ export function isConfined(pool: Pool, excluded: readonly Prefix[]): boolean {
 
 /** At least this many addresses outside `excluded` are free in blocks that are open or about to be, and were opened after `sinceMs`. */
 export function freeFor(
-  state: NodeState,
+  state: State,
   pool: Pool,
   excluded: readonly Prefix[],
   sinceMs: number = Number.NEGATIVE_INFINITY,
@@ -96,7 +96,7 @@ export function freeFor(
 }
 
 /** True while a block of the pool is being committed or opened. */
-export function isCommitting(state: NodeState, pool: string): boolean {
+export function isCommitting(state: State, pool: string): boolean {
   const commits = (intent: Intent): boolean =>
     intent.kind === 'change' && intent.change.kind === 'commit' && intent.change.pool === pool;
   if (isOnItsWay(state, commits)) return true;
@@ -113,12 +113,12 @@ export function noteBacklog(
   excluded: readonly Prefix[],
   count: number,
 ): void {
-  const { backlogs } = writable(state);
+  const { backlogs } = sliceOf(state, 'supply');
   const lacking = count > 1 ? count - freeFor(state, pool, excluded) : 0;
   const { blocks, addresses } = capacityOf(pool);
   const needed = Math.ceil(lacking / Math.max(1, Math.round(addresses / blocks)));
-  if (needed > 1) backlogs?.set(pool.name, { blocks: needed, atMs: env.nowMs });
-  else backlogs?.delete(pool.name);
+  if (needed > 1) backlogs.set(pool.name, { blocks: needed, atMs: env.nowMs });
+  else backlogs.delete(pool.name);
 }
 
 /** One write opens at most this many blocks, which bounds the time of a step. */
@@ -132,7 +132,7 @@ const burstMs = 1_000;
  * How many blocks to get for a wish: enough for all ADDs that wait. Older plugins are not counted, and a burst may go on, so the node
  * gets at least as many small blocks as were just taken. With single-address blocks that number doubles while a burst lasts.
  */
-export function batchOf(state: NodeState, pool: Pool, nowMs: number): number {
+export function batchOf(state: State, pool: Pool, nowMs: number): number {
   const most = maxBatch / sizeNumber({ ...prefixOf(pool.prefix), length: pool.blockLength });
   let taken = 0;
   for (const { pool: name, used, openedAtMs } of state.blocks.values())

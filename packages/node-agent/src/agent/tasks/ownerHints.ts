@@ -8,6 +8,7 @@ import type { OwnerHint } from '@hedgerow/core/claims';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import { memberWord } from '@hedgerow/core/internal/diagnostics';
+import { stateOf } from '@hedgerow/core/internal/state';
 import type { Ownership, OwnershipView } from '@hedgerow/core/ownership';
 import type { Parts } from '../runtime/parts.ts';
 import type { Tasks } from '../runtime/tasks.ts';
@@ -97,7 +98,7 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
   let timer: NodeJS.Timeout | undefined;
   let told = '';
   let isStopped = false;
-  const requests = () => [...(shell.state.requests?.values() ?? [])];
+  const requests = () => [...stateOf(shell.state).requests.values()];
   function compare(): void {
     timer = undefined;
     const now = requests()
@@ -108,7 +109,7 @@ export function watchObstacles({ shell, env }: Parts, changed: () => void): Obst
   }
   return {
     look() {
-      const isIdle = told === '' && !shell.state.requests?.size;
+      const isIdle = told === '' && stateOf(shell.state).requests.size === 0;
       if (!isIdle && !isStopped) timer ??= setTimeout(compare, lookMs);
     },
     hints: (name) =>

@@ -1,10 +1,8 @@
-/** Makes this module's slice of the state writable. */
-
 import { checkpointTuning } from '../contract/index.ts';
 import { type Checkpoints, sliceOf, type Turn } from '../state/index.ts';
 
-/** For this module alone. */
-export function writable({ state, env }: Turn): Checkpoints {
+/** This module's writable state, created at its first use. */
+export function checkpointsOf({ state, env }: Turn): Checkpoints {
   const slice = sliceOf(state, 'checkpoints');
   slice.checkpoints ??= {
     reports: new Map(),

@@ -1,7 +1,0 @@
-/** Makes this room's slice of the state writable: the queue. */
-import { type NodeState, type Slices, sliceOf } from '../state/index.ts';
-
-/** For this room alone. */
-export function writable(state: NodeState): Slices['writes'] {
-  return sliceOf(state, 'writes');
-}
