@@ -30,7 +30,7 @@ export const importNames: Rule = {
   check: (files) =>
     packageSources(files).flatMap((file) =>
       imports(file)
-        .filter(({ from }) => from.startsWith('.') && !from.endsWith('.ts'))
+        .filter(({ from }) => from.startsWith('.') && !/\.(ts|json)$/.test(from))
         .map(({ from, node }) => problem(file, node.start, `write ${from} with its ending, .ts`)),
     ),
 };
