@@ -1,11 +1,6 @@
-/**
- * Proposals for the next checkpoint, and the support and votes for them, as entries of the set.
- *
- * Like feature levels, they travel as register proofs whose owner is no member. The id of a proof leaves out its writer, so each has a
- * second signature inside.
- */
+/** Proposals for the next checkpoint, and the support and votes for them. They travel in envelopes: see `entries/envelope.ts`. */
 
-import { decode, encode } from 'cborg';
+import { encode } from 'cborg';
 import * as z from 'zod';
 import {
   concat,
@@ -15,8 +10,9 @@ import {
   signatureLength,
   type Verify,
 } from '../crypto/index.ts';
-import { type SignedRegister, signRegister } from '../entries/index.ts';
-import { idShape, memberShape } from '../entries/shapeFields.ts';
+import { bytesField, type Envelope, readEnvelope, signEnvelope } from '../entries/envelope.ts';
+import type { SignedRegister } from '../entries/index.ts';
+import { idShape } from '../entries/shapeFields.ts';
 import { once } from '../memoized.ts';
 import type { Checkpoint } from './types.ts';
 
@@ -72,9 +68,13 @@ export function voteBytes(network: NetworkId, choice: Choice): Uint8Array {
 
 function entryOf(signer: Signer, network: NetworkId, choice: Choice, said: Said): SignedRegister {
   const { generation, round, id } = choice;
-  const signature = signer.sign(signingBytes(network, choice, said));
-  const certificate = encode([signer.member, generation, round, id, said, signature]);
-  return signRegister(signer, { network, owner: voteCarrier, certificate });
+  const signed = signingBytes(network, choice, said);
+  return signEnvelope(
+    signer,
+    { network, owner: voteCarrier },
+    [generation, round, id, said],
+    signed,
+  );
 }
 
 /** The signer's support, which comes before votes. */
@@ -114,28 +114,19 @@ export function decidedBy(checkpoint: Checkpoint, verify: Verify): readonly Memb
   return isDecided ? signers : undefined;
 }
 
-function statementShape() {
-  const bytes = z.custom<Uint8Array>((value) => value instanceof Uint8Array);
-  const part = z.tuple([z.int().min(0), z.int().min(1).max(maxParts), bytes]);
-  return z.tuple([
-    z.string().regex(memberShape),
-    z.int(),
-    z.int().min(1),
-    z.string().regex(idShape),
-    z.union([part, z.literal('support'), z.null()]),
-    bytes.refine(({ length }) => length === signatureLength),
-  ]);
+type Fields = readonly [generation: number, round: number, id: string, said: Said];
+
+let shape: z.ZodType<Fields> | undefined;
+
+function fieldsShape(): z.ZodType<Fields> {
+  const part = z.tuple([z.int().min(0), z.int().min(1).max(maxParts), bytesField]);
+  const said = z.union([part, z.literal('support'), z.null()]);
+  return z.tuple([z.int(), z.int().min(1), z.string().regex(idShape), said]);
 }
 
-let shape: ReturnType<typeof statementShape> | undefined;
-
-function readStatement(bytes: Uint8Array): z.infer<NonNullable<typeof shape>> | undefined {
-  shape ??= statementShape();
-  try {
-    return shape.parse(decode(bytes, { strict: true }));
-  } catch {
-    return undefined;
-  }
+function readStatement(certificate: Uint8Array): Envelope<Fields> | undefined {
+  shape ??= fieldsShape();
+  return readEnvelope(certificate, shape);
 }
 
 /** Each trial of a checkpoint reads the same entries again. */
@@ -183,8 +174,9 @@ export class Proposals {
   /** Takes an entry whose owner is `voteCarrier`. One that is malformed, forged or of another generation changes nothing. */
   add({ body }: SignedRegister): void {
     const read = once(statements, body.certificate, readStatement);
-    if (read?.[1] !== this.#generation) return;
-    const [member, generation, round, id, said, signature] = read;
+    if (read?.fields[0] !== this.#generation) return;
+    const { member, signature } = read;
+    const [generation, round, id, said] = read.fields;
     const choice = { generation, round, id };
     if (!this.#verify(member, signingBytes(body.network, choice, said), signature)) return;
     const proposal = this.#proposalOf(choice);

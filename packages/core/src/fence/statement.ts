@@ -1,19 +1,13 @@
-/**
- * What one member states about the migration of one pool, and how that travels in the replicated set.
- *
- * A statement is the certificate of a register proof whose owner is no member. Agents that know no fences cannot decode that
- * certificate, so they store it, relay it and otherwise ignore it; a new type of entry would make them refuse the whole update.
- * The id of a proof leaves out its writer, so the statement has a signature of its own inside.
- */
+/** What one member states about the migration of one pool. It travels in an envelope: see `entries/envelope.ts`. */
 import { decode, encode } from 'cborg';
 import * as z from 'zod';
 import { bitsOf, enclosingPrefix, type Family, type Prefix } from '../address/index.ts';
-import { concat, signatureLength, utf8 } from '../crypto/bytes.ts';
+import { concat, utf8 } from '../crypto/bytes.ts';
 import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
 import { maxCertificateBytes } from '../entries/entryShape.ts';
-import { signRegister } from '../entries/names.ts';
+import { bytesField, readEnvelope, signEnvelope } from '../entries/envelope.ts';
 import { poolShape } from '../entries/propertiesShape.ts';
-import { maxVersion, memberShape } from '../entries/shapeFields.ts';
+import { maxVersion } from '../entries/shapeFields.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 
 /** How far a node is: `returned` means that its old allocator runs again after an undo. */
@@ -98,12 +92,11 @@ function unpack(bytes: Uint8Array): readonly Prefix[] | undefined {
   return prefixes;
 }
 
-const bytes: z.ZodType<Uint8Array> = z.custom<Uint8Array>((value) => value instanceof Uint8Array);
 const count = z.int().min(1).max(maxVersion);
 const tag = z.string().max(10);
 
 function prefixList(most: number, fits: (prefix: Prefix) => boolean = () => true) {
-  return bytes
+  return bytesField
     .transform(unpack)
     .pipe(z.custom<readonly Prefix[]>(Array.isArray))
     .refine((list) => list.length <= most && list.every(fits));
@@ -128,11 +121,7 @@ const statementShape: z.ZodType<Statement> = z.object({
   recipients: z.array(tag),
 });
 
-const envelopeShape = z.tuple([
-  z.string().regex(memberShape),
-  bytes,
-  bytes.refine(({ length }) => length === signatureLength),
-]);
+const fieldsShape = z.tuple([bytesField]);
 
 function encodeStatement(statement: Statement): Uint8Array {
   const { range, ordered, own, held } = statement;
@@ -163,8 +152,7 @@ export function signStatement(
   statement: Statement,
 ): SignedRegister {
   const body = encodeStatement(statement);
-  const certificate = encode([signer.member, body, signer.sign(signingBytes(network, body))]);
-  return signRegister(signer, { network, owner: carrier, certificate });
+  return signEnvelope(signer, { network, owner: carrier }, [body], signingBytes(network, body));
 }
 
 /** Each trial of a checkpoint reads the same entries again. */
@@ -175,8 +163,11 @@ export function readStatement(
   { body: { network, certificate } }: SignedRegister,
   verify: Verify,
 ): { readonly writer: MemberId; readonly statement: Statement } | undefined {
+  const read = readEnvelope(certificate, fieldsShape);
+  if (read === undefined) return undefined;
+  const { member: writer, signature } = read;
+  const [body] = read.fields;
   try {
-    const [writer, body, signature] = envelopeShape.parse(decode(certificate, { strict: true }));
     if (!verify(writer, signingBytes(network, body), signature)) return undefined;
     const statement =
       parsed.get(certificate) ?? statementShape.parse(decode(body, { strict: true }));

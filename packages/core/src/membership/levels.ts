@@ -4,15 +4,13 @@
  * An agent rejects every update with a field that it does not know, and so stops following the set. Agents therefore publish such a
  * field only once all members have announced a level that includes it, and sponsors then admit no agent below that level.
  *
- * An announcement of a level travels like a fence statement, as a register proof whose owner is no member: agents of level 0 relay
- * it unread. It never goes stale, because the state database of an upgraded agent does not open in an earlier release.
+ * An announcement of a level travels in an envelope (`entries/envelope.ts`), which agents of level 0 relay unread. It never goes
+ * stale, because the state database of an upgraded agent does not open in an earlier release.
  */
-import { decode, encode } from 'cborg';
+import { encode } from 'cborg';
 import * as z from 'zod';
-import { signatureLength } from '../crypto/bytes.ts';
 import type { MemberId, NetworkId, Signer, Verify } from '../crypto/types.ts';
-import { signRegister } from '../entries/names.ts';
-import { memberShape } from '../entries/shapeFields.ts';
+import { readEnvelope, signEnvelope } from '../entries/envelope.ts';
 import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
@@ -65,20 +63,15 @@ export function levelOfEntry(entry: SignedEntry): number {
 
 const carrier = 'feature-level';
 
-const announcementShape = z.tuple([
-  z.string().regex(memberShape),
-  z.int().min(1),
-  z.custom<Uint8Array>((value) => value instanceof Uint8Array && value.length === signatureLength),
-]);
+const fieldsShape = z.tuple([z.int().min(1)]);
 
 function signingBytes(network: NetworkId, level: number): Uint8Array {
   return encode(['hedgerow/feature-level/1', network, level]);
 }
 
-/** The signer's level as an entry of the set. The id of a proof leaves out its writer, so it has a second signature inside. */
+/** The signer's level as an entry of the set. */
 export function signLevel(signer: Signer, network: NetworkId, level: number): SignedRegister {
-  const certificate = encode([signer.member, level, signer.sign(signingBytes(network, level))]);
-  return signRegister(signer, { network, owner: carrier, certificate });
+  return signEnvelope(signer, { network, owner: carrier }, [level], signingBytes(network, level));
 }
 
 /** True for an entry that carries a level, valid or not. */
@@ -88,7 +81,7 @@ export function isLevel({ body }: SignedRegister): boolean {
 
 /** The member whose level an entry claims to carry. */
 export function memberOfLevel({ body }: SignedRegister): MemberId | undefined {
-  return readAnnouncement(body.certificate)?.[0];
+  return readEnvelope(body.certificate, fieldsShape)?.member;
 }
 
 /** The levels in one replicated set. See the top of this file. */
@@ -123,19 +116,12 @@ export class Levels {
     this.#needed = Math.max(this.#needed, levelOfEntry(entry));
     if (entry.type !== 'register' || !isLevel(entry)) return;
     const { network, certificate } = entry.body;
-    const read = readAnnouncement(certificate);
+    const read = readEnvelope(certificate, fieldsShape);
     if (read === undefined) return;
-    const [member, level, signature] = read;
+    const { member, signature } = read;
+    const [level] = read.fields;
     const checks = this.#unchecked.get(member) ?? [];
     checks.push(() => (this.#verify(member, signingBytes(network, level), signature) ? level : 0));
     this.#unchecked.set(member, checks);
-  }
-}
-
-function readAnnouncement(bytes: Uint8Array): z.infer<typeof announcementShape> | undefined {
-  try {
-    return announcementShape.parse(decode(bytes, { strict: true }));
-  } catch {
-    return undefined;
   }
 }
