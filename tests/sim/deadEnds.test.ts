@@ -7,7 +7,8 @@ import { describe, expect, it } from 'vitest';
 import { sample } from '../support/sample.ts';
 import { forget, separate } from './forgets.ts';
 import { deadEnds } from './mutants/deadEnds.ts';
-import { at, clusterOf, die, minute, reclaimMs } from './playedCluster.ts';
+import { at, minute } from './mutants/stage.ts';
+import { clusterOf, die, reclaimMs } from './playedCluster.ts';
 
 /** The plan of a node, as `action member...` for each step. */
 function planOf({ state, replica, clock, cluster }: testing.SimNode): readonly string[] {

@@ -2,14 +2,13 @@
 // chance.
 import { type Cluster, type SimNode, tellForget } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
+import { at, minute } from './mutants/stage.ts';
 import {
-  at,
   clusterOf,
   die,
   endWell,
   expectGone,
   hour,
-  minute,
   reclaimMs,
   reserveOf,
   runUntil,

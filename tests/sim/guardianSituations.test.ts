@@ -4,17 +4,15 @@ import { alarmsOf, type NodeState } from '@hedgerow/core/cluster';
 import { firstEstate } from '@hedgerow/core/estate';
 import { allCheckers, Cluster } from '@hedgerow/core/testing';
 import { describe, expect, it } from 'vitest';
+import { at, minute, tuning } from './mutants/stage.ts';
 import {
-  at,
   clusterOf,
   die,
   endWell,
   expectGone,
-  minute,
   reserveOf,
   runUntil,
   spread,
-  tuning,
 } from './playedCluster.ts';
 
 it('a write is one round trip to the guardians, and nothing else while it is undisturbed', () => {

@@ -7,28 +7,16 @@ import {
   type SimNode,
 } from '@hedgerow/core/testing';
 import { expect } from 'vitest';
+import { minute, tuning } from './mutants/stage.ts';
 
-/** In virtual milliseconds. */
-export const minute = 60_000;
 export const hour = 60 * minute;
-export const reclaimMs = 10 * minute;
-export const tuning = {
-  heartbeatMs: 10_000,
-  reclaimMs,
-  forgetRestMs: 5 * minute,
-  reserveBlocks: 1,
-};
+export const { reclaimMs } = tuning;
 
 /** Has shared its space and given its registers to guardians; every checker watches. */
 export function clusterOf(seed: number, size: number, options: ClusterOptions = {}): Cluster {
   const cluster = new Cluster(seed, size, { checkers: allCheckers, tuning, ...options });
   cluster.runUntil(2 * minute);
   return cluster;
-}
-
-/** A node by its number. */
-export function at(cluster: Cluster, index: number): SimNode {
-  return cluster.nodes[index] as SimNode;
 }
 
 /** The machine is gone for good. */

@@ -2,7 +2,8 @@
 // not need them, while containers of another node wait. Pods never move, so addresses have to.
 import { allCheckers, Cluster, Random } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
-import { endWell, minute } from './playedCluster.ts';
+import { minute } from './mutants/stage.ts';
+import { endWell } from './playedCluster.ts';
 
 const pools = [
   { name: 'small', prefix: '10.0.0.0/25', blockLength: 32, subnet: 'pool' as const },
