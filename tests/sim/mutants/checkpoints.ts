@@ -3,7 +3,7 @@ import type { Situation } from './situations.ts';
 import { type Mutant, mutant, shownIn } from './types.ts';
 
 const vote = 'cluster/checkpoints/vote.ts';
-const compute = 'cluster/checkpoints/compute.ts';
+const compute = 'cluster/checkpoints/vote.ts';
 const trust = 'cluster/checkpoints/trust.ts';
 const notices = 'cluster/checkpoints/notices.ts';
 const fold = 'replica/fold.ts';
@@ -171,7 +171,7 @@ const keeping: readonly Mutant[] = [
     'grantedTwiceAcross',
     'checkpointLeavesOpen',
     'blocks that a base gives to another member stay open',
-    'cluster/blocks/contradicted.ts',
+    'cluster/blocks/disputes.ts',
     "for (const { pool, prefix } of blocks) shut(turn, 'doubt', pool, prefix);",
     '',
   ),

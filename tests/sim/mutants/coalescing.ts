@@ -1,7 +1,7 @@
 // Breakages of coalescing.
 import { type Mutant, mutant, shownIn } from './types.ts';
 
-const due = 'cluster/exchange/coalesce.ts';
+const due = 'cluster/exchange/compaction.ts';
 const pure = 'estate/coalesce.ts';
 
 export const coalescing: readonly Mutant[] = [

@@ -1,7 +1,7 @@
 // Breakages of pools that grow.
 import { type Mutant, mutant, shownIn } from './types.ts';
 
-const growth = 'membership/growth.ts';
+const growth = 'membership/pools.ts';
 
 export const growing: readonly Mutant[] = [
   mutant(

@@ -2,7 +2,7 @@
 import type { Situation } from './situations.ts';
 import { type Mutant, mutant, shownIn } from './types.ts';
 
-const [due, own] = ['cluster/names/due.ts', 'cluster/names/own.ts'];
+const [due, own] = ['cluster/names/due.ts', 'cluster/names/due.ts'];
 const [spread, table] = ['cluster/names/spread.ts', 'cluster/names/table.ts'];
 
 const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant =>
@@ -77,7 +77,7 @@ export const names: readonly Mutant[] = [
     'lastResortAwaited',
     'fullBeforeLastResort',
     'a survey ends the wait while a kept address is being fetched',
-    'cluster/supply/shortage.ts',
+    'cluster/supply/search.ts',
     '.filter(({ isLastResort }) => isLastResort)',
     '.filter(() => false)',
   ),

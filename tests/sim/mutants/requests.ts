@@ -21,7 +21,7 @@ export const requests: readonly Mutant[] = [
     mutant(
       'quotaStopsRequest',
       'the default quota keeps a node from a requested address',
-      'cluster/exchange/quota.ts',
+      'cluster/exchange/donor.ts',
       'if (hasDefaultQuota(turn.state, pool)) return true;',
       '',
     ),
@@ -31,7 +31,7 @@ export const requests: readonly Mutant[] = [
     mutant(
       'staticUnderQuota',
       'a quota keeps a node from a static address',
-      'cluster/exchange/quota.ts',
+      'cluster/exchange/donor.ts',
       'capacityOf(pool).usable) === 0n) return true;',
       'capacityOf(pool).usable) < 0n) return true;',
     ),
@@ -61,7 +61,7 @@ export const requests: readonly Mutant[] = [
     mutant(
       'ownerNotProbed',
       'guardians wait until the connection to an owner without power ends',
-      'cluster/members/contact.ts',
+      'cluster/members/heard.ts',
       "? 'probing' : 'absent';",
       "? 'probing' : 'probing';",
     ),

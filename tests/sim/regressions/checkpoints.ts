@@ -18,13 +18,13 @@ export const checkpoints: readonly Regression[] = [
     fix: '37d50672',
     patches: [
       {
-        file: 'cluster/checkpoints/compute.ts',
+        file: 'cluster/checkpoints/vote.ts',
         search: 'checkpointsOf(turn).voters.get(proposal.id) ?? ',
         replace: '',
       },
     ],
     test: [
-      'cluster/checkpoints/compute.test.ts',
+      'cluster/checkpoints/vote.test.ts',
       'the voters of a base stay known after other proposals have displaced it',
     ],
   },

@@ -171,7 +171,7 @@ export const grants: readonly Regression[] = [
     fix: '97838038',
     patches: [
       {
-        file: 'cluster/exchange/doubt.ts',
+        file: 'cluster/exchange/asker.ts',
         search: 'if (proposing === undefined) return true;',
         replace: 'if (proposing === undefined || isRead) return true;',
       },
@@ -187,7 +187,7 @@ export const grants: readonly Regression[] = [
     fix: '2c29e704',
     patches: [
       {
-        file: 'cluster/commit/carryOut.ts',
+        file: 'cluster/commit/commit.ts',
         search:
           'if (containing(estateOf(state).holdings, pool, prefixOf(block)) === undefined) return;',
         replace: '',

@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { encodeStateVector } from 'yjs';
 import { type Base, checkpointOf } from '../checkpoint/index.ts';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
-import { bytesOf } from './bytesOf.ts';
 import { adoptCheckpoint, baseAt, wholeCut } from './checkpoints.ts';
 import { freshLedger, network } from './fixtures.ts';
 import { makeYjs as make, publishSamples as publish } from './testReplicas.ts';
+import { bytesOf } from './types.ts';
 import { createYjsReplica, type YjsReplica } from './yjsReplica.ts';
 
 describe('an update that was stored', () => {

@@ -5,10 +5,10 @@ import { expect, test } from 'vitest';
 import { Doc, encodeStateAsUpdate, encodeStateVector } from 'yjs';
 import { concat, equalBytes, fakeSigner } from '../crypto/index.ts';
 import { encodeEntry, entryId } from '../entries/index.ts';
-import { bytesOf } from './bytesOf.ts';
 import { clientIdOf, keyOf, sealEnvelope } from './envelope.ts';
 import { announcement, sample } from './fixtures.ts';
 import { makeYjs as make } from './testReplicas.ts';
+import { bytesOf } from './types.ts';
 import { decodeUpdate, encodeUpdate } from './wire.ts';
 import type { YjsReplica } from './yjsReplica.ts';
 

@@ -10,7 +10,6 @@ export {
   maxVectorBytes,
 } from '../deprecated.ts';
 export type { ReadAgain } from './bodies.ts';
-export { bytesOf } from './bytesOf.ts';
 export { clientIdOf } from './envelope.ts';
 export { type Encoding, type Published, plainEncoding, yjsEncoding } from './hostile.ts';
 export { createLedger, type Ledger, type LedgerOptions } from './ledger.ts';
@@ -23,17 +22,18 @@ export {
   type PlainReplicaOptions,
 } from './plainReplica.ts';
 export { type Settlement, type Settling, settlementOf } from './settlement.ts';
-export type {
-  Place,
-  PlainUpdate,
-  PlainVector,
-  Portion,
-  Received,
-  Replica,
-  Sender,
-  Update,
-  Vector,
-  Volume,
+export {
+  bytesOf,
+  type Place,
+  type PlainUpdate,
+  type PlainVector,
+  type Portion,
+  type Received,
+  type Replica,
+  type Sender,
+  type Update,
+  type Vector,
+  type Volume,
 } from './types.ts';
 export {
   createYjsReplica,

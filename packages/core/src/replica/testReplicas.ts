@@ -1,11 +1,10 @@
 // Both kinds of replica as tests want them, and what tests do with any replica.
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import type { SignedEntry } from '../entries/index.ts';
-import { bytesOf } from './bytesOf.ts';
 import { freshLedger, network, sample } from './fixtures.ts';
 import type { Ledger } from './ledger.ts';
 import { createPlainReplica, type PlainReplica } from './plainReplica.ts';
-import type { Received, Replica, Update } from './types.ts';
+import { bytesOf, type Received, type Replica, type Update } from './types.ts';
 import { createYjsReplica, type YjsReplica } from './yjsReplica.ts';
 
 /** An empty plain replica of a member on the store 'store'. */

@@ -3,10 +3,10 @@ import { describe, expect, test, vi } from 'vitest';
 import { Doc, encodeStateVector } from 'yjs';
 import { fakeSigner, fakeVerify } from '../crypto/index.ts';
 import { must } from '../result.ts';
-import { bytesOf } from './bytesOf.ts';
 import { freshLedger, grant, network } from './fixtures.ts';
 import { maxUpdateBytes } from './limits.ts';
 import { makeYjs as make, publishSamples as publish } from './testReplicas.ts';
+import { bytesOf } from './types.ts';
 import { decodeUpdate, encodeUpdate } from './wire.ts';
 import { createYjsReplica, type YjsReplica } from './yjsReplica.ts';
 

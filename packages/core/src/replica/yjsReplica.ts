@@ -4,14 +4,13 @@
 import { Doc } from 'yjs';
 import { equalBytes, type Signer, type Verify } from '../crypto/index.ts';
 import type { NetworkId } from '../crypto/types.ts';
-import type { RecordId, SignedEntry } from '../entries/index.ts';
+import { checkEntry, encodeEntry, type RecordId, type SignedEntry } from '../entries/index.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
-import { Bodies, type ReadAgain, readOr } from './bodies.ts';
+import { Bodies, DocPlace, inDoc, type ReadAgain, readOr } from './bodies.ts';
 import { ReplicaCore } from './core.ts';
 import { CoreReplica, receivedOf, refusedWhole } from './coreReplica.ts';
-import { type DocPlace, inDoc } from './docPlace.ts';
-import { clientIdOf, keyOf } from './envelope.ts';
-import { type GateRules, openStructs, openTrusted } from './gate.ts';
+import { clientIdOf, keyOf, sealEnvelope } from './envelope.ts';
+import { checkSigned, type GateRules, openStructs, openTrusted } from './gate.ts';
 import type { Ledger } from './ledger.ts';
 import { defaultDiffBytes, maxKeyBytes, maxUpdateBytes, maxUpdateEntries } from './limits.ts';
 import {
@@ -22,9 +21,63 @@ import {
   type StoredStruct,
   sound,
 } from './loading.ts';
+import type { Packer } from './outgoing.ts';
 import type { Place, Portion, Received, Sender, Update, Vector } from './types.ts';
 import { decodeUpdate, decodeVector, encodeUpdate, encodeVector, type Struct } from './wire.ts';
-import { structOverhead, yjsPacker } from './yjsPacker.ts';
+
+// How the Yjs replica publishes: each entry in an envelope that we sign, at the next clock of our client.
+
+/** Bytes of a struct besides key and value, and, counted with each, of its publisher's part: at most. */
+const structOverhead = 48;
+
+/** What signs and places our own entries. */
+interface Publisher {
+  readonly network: NetworkId;
+  readonly signer: Signer;
+  readonly storeId: string;
+  readonly verify: Verify;
+  readonly client: number;
+}
+
+/** See `Packer`. `bodies` will have what was accepted. */
+function yjsPacker(publisher: Publisher, bodies: Bodies): Packer {
+  return {
+    client: publisher.client,
+    publisher: publisher.signer.member,
+    keep: (place, first) => new DocPlace(place, bodies, first as DocPlace | undefined),
+    idOf: (entry) => {
+      const shape = checkEntry(entry);
+      const checked = shape.ok ? checkSigned(entry, publisher) : shape;
+      if (checked.ok) return checked.value;
+      throw new Error(
+        `about to publish an entry that all members would reject: ${checked.error.message}`,
+      );
+    },
+    pack: (clock, entries) => pack(publisher, clock, entries),
+  };
+}
+
+function pack(
+  publisher: Publisher,
+  first: number,
+  entries: ReadonlyMap<string, SignedEntry>,
+): { readonly update: Uint8Array; readonly places: readonly Place[] } {
+  const { network, signer, storeId, client } = publisher;
+  const places: Place[] = [];
+  const structs: Struct[] = [];
+  let bytes = 0;
+  for (const [id, entry] of entries) {
+    const publisher = signer.member;
+    const place = { client, publisher, clock: first + places.length, id, entry };
+    const value = sealEnvelope(network, signer, storeId, place, encodeEntry(entry));
+    const key = keyOf(place);
+    bytes += structOverhead + key.length + value.length;
+    if (places.length === maxUpdateEntries || bytes > maxUpdateBytes) break;
+    places.push({ ...place, bytes: key.length + value.length });
+    structs.push({ client, clock: place.clock, key, value });
+  }
+  return { update: encodeUpdate(structs), places };
+}
 
 /** What a Yjs replica is made of. */
 export interface YjsReplicaOptions {

@@ -5,7 +5,7 @@ import { containing, type Estate, without } from '../../estate/index.ts';
 import type { OwnershipView } from '../../ownership/types.ts';
 import type { Env } from '../contract/index.ts';
 import { estateOf, type NodeState, stateOf } from '../state/index.ts';
-import { isContradicted } from './contradicted.ts';
+import { isContradicted } from './disputes.ts';
 import { capacityOf } from './usable.ts';
 
 type Holdings = Estate['holdings'];

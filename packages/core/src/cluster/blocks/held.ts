@@ -7,7 +7,11 @@
 import { formatPrefix, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import { blockOf, bookPool } from '../../book/index.ts';
-import { blockKey, type State, sliceOf, type Turn } from '../state/index.ts';
+import { containing, reservedBlock } from '../../estate/index.ts';
+import { mostHoldings } from '../contract/index.ts';
+import { blockKey, estateOf, mayOpen, sliceOf, type Turn } from '../state/index.ts';
+import { intend, isOnItsWay } from '../writes/index.ts';
+import { estateFor } from './estateFor.ts';
 
 /** Replaces the held addresses of one pool. */
 export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr[]): void {
@@ -20,7 +24,26 @@ export function noteHeld({ state }: Turn, name: string, addresses: readonly Cidr
   sliceOf(state, 'blocks').held = held;
 }
 
-/** True for a block with a held address. */
-export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
-  return held.has(blockKey(pool, prefix));
+/** Each block splits the reserve around it. Beyond this many holdings, further blocks stay in reserve and are only not granted. */
+const mostPieces = mostHoldings / 2;
+
+/** Commits the reserve blocks that have held addresses: one at a time, so that the estate is measured after each. */
+export function heldDue(turn: Turn): void {
+  const { state, env } = turn;
+  if (state.held.size === 0) return;
+  const estate = estateOf(state);
+  if (!mayOpen(state) || state.isLeaving || estate.sealed || estate.holdings.length > mostPieces)
+    return;
+  if (isOnItsWay(state, (each) => each.kind === 'change' && each.change.kind === 'commit')) return;
+  for (const [key, { pool: name, prefix: block }] of state.held) {
+    const pool = state.pools.get(name);
+    if (pool === undefined || containing(estate.holdings, name, prefixOf(block))?.use !== 'reserve')
+      continue;
+    // The same block of an earlier member of this machine stays closed when it is committed, so it is no obstacle.
+    const blocks = new Map([...state.blocks].filter(([other]) => other !== key));
+    const usable = estateFor({ state: { ...state, blocks }, env }, 'own');
+    if (reservedBlock(usable, pool, prefixOf(block)) === undefined) continue;
+    intend(turn, { kind: 'change', change: { kind: 'commit', pool: name, block } });
+    return;
+  }
 }

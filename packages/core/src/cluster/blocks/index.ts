@@ -4,13 +4,11 @@
  * Tells by: nothing.
  * Never: open a block without the proof of a durable write, or its offline mark.
  */
-export { heldDue } from './commitHeld.ts';
-export { closeContradicted } from './contradicted.ts';
-export { watchDisputes } from './disputes.ts';
+
+export { closeContradicted, watchDisputes } from './disputes.ts';
 export { allowedFor, estateFor } from './estateFor.ts';
 export { onWithheld, recount } from './excluded.ts';
-export { isHeld } from './held.ts';
-export { yieldKept } from './kept.ts';
+export { heldDue } from './held.ts';
 export { hasBlocks, learnSeal, letGo, letGoAtStart, noteFound } from './letGo.ts';
 export {
   freeCommitted,
@@ -23,12 +21,13 @@ export {
   openMissing,
   openUnconfirmed,
 } from './open.ts';
-export { onProbed, overdueHoldDowns } from './probed.ts';
 export { endWiped, quarantine } from './quarantine.ts';
 export {
   holdDownLeftMs,
   isHoldDownExtended,
   leastRestMs,
+  onProbed,
+  overdueHoldDowns,
   postpone,
   restsDue,
   startHoldDowns,
@@ -36,6 +35,15 @@ export {
 } from './rests.ts';
 export { rulingsDue } from './rulings.ts';
 export { borrow, giveBack, keepBorrowed, lend, reopenShared } from './shared.ts';
-export { isClosable, isServing, shut, shutAll, shutEmptiest, shutEmpty } from './shut.ts';
+export {
+  isClosable,
+  isHeld,
+  isServing,
+  shut,
+  shutAll,
+  shutEmptiest,
+  shutEmpty,
+  yieldKept,
+} from './shut.ts';
 export { capacityOf, sharesIn, sizeIn, usableShares } from './usable.ts';
 export { noteOpened, noteReleased, noteUse, noteWiped, noteWithdrawn } from './usage.ts';

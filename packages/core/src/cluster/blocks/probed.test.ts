@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Promised } from '../../estate/types.ts';
-import { dueForProbe, waitingForHoldDowns } from '../reducer/holdDownReport.ts';
+import { dueForProbe, waitingForHoldDowns } from '../reducer/report.ts';
 import { granted, pieceOf } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { holdDownLeftMs, isHoldDownExtended, postpone, startHoldDowns } from './rests.ts';

@@ -12,16 +12,18 @@
  * Closed comes before withdrawn: a block in use is not withdrawn, and would go on giving addresses out.
  */
 import type { Cidr } from '../../address/types.ts';
+import type { Piece } from '../contract/index.ts';
 import {
   type BlockPhase,
   blockKey,
+  isAwaitedHere,
   isKept,
   isMarkedOffline,
   type NodeState,
+  type State,
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { isHeld } from './held.ts';
 
 /** Why a block is shut. */
 export type Cause = 'doubt' | 'foreign' | 'leaving' | 'spare' | 'moved';
@@ -131,4 +133,21 @@ const closed: ReadonlySet<BlockPhase> = new Set([
 /** True while containers may get addresses on this node. */
 export function isServing({ blocks }: NodeState): boolean {
   return [...blocks.values()].some(({ phase }) => !closed.has(phase));
+}
+
+/** True for a block with a held address. */
+export function isHeld({ held }: State, pool: string, prefix: Cidr): boolean {
+  return held.has(blockKey(pool, prefix));
+}
+
+/**
+ * Another node requests this block. If it is kept and unused, it closes at once, and is granted on the next request. False if it
+ * must stay for a container that waits on this node.
+ */
+export function yieldKept(turn: Turn, { pool, prefix }: Piece): boolean {
+  const { state } = turn;
+  if (isAwaitedHere(state, pool, prefix)) return false;
+  if (!isKept(state, pool, prefix) || isMarkedOffline(state, pool, prefix)) return true;
+  if (state.blocks.get(blockKey(pool, prefix))?.used === 0) shut(turn, 'moved', pool, prefix);
+  return true;
 }

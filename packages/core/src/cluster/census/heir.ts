@@ -7,7 +7,11 @@
  * through others, is in an answer or is not the owners' in any view. Living members that lost their own guardians get
  * their registers back first. A census that ended early is simply done again.
  */
+
+import { overlaps, prefixOf } from '../../address/index.ts';
+import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import type { GiveUpOrder } from '../../entries/order.ts';
 import {
   consented,
   encodeOverride,
@@ -17,13 +21,14 @@ import {
   type Stuck,
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
-import type { CensusAnswer, CensusOf, Input } from '../contract/index.ts';
+import type { CensusAnswer, CensusOf, Input, Piece } from '../contract/index.ts';
 import { isPublishing, publishProof } from '../guarding/index.ts';
+import { isInReach, isOwnSealed } from '../members/index.ts';
 import { reportEnd } from '../recovery/index.ts';
 import { trustAlone } from '../register/index.ts';
 import { askForDiff } from '../replication/index.ts';
-import type { Census } from '../state/index.ts';
 import {
+  type Census,
   estateOf,
   isLargeCluster,
   type NodeState,
@@ -33,11 +38,15 @@ import {
 } from '../state/index.ts';
 import { isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
 import { publishAdditions } from './additions.ts';
-import { contradiction } from './contradiction.ts';
 import { inheritFrom } from './inheritance.ts';
-import { countedMembers, hasLeftovers, isLast, unsafeProblem } from './mayTake.ts';
-import { orderFor } from './orders.ts';
-import { patienceMs } from './patience.ts';
+import {
+  countedMembers,
+  hasLeftovers,
+  isLast,
+  orderFor,
+  patienceMs,
+  unsafeProblem,
+} from './mayTake.ts';
 import { onCensus, ownedHash } from './witness.ts';
 
 type GiveUp = Extract<Input, { type: 'giveUp' }>;
@@ -250,4 +259,76 @@ export function censusWakeMs({ censuses }: NodeState): number {
   const census = censuses.taken;
   if (census === undefined || census.inherits !== undefined) return Number.POSITIVE_INFINITY;
   return Math.min(census.nextAtMs, census.deadlineMs);
+}
+
+// What speaks against giving registers back to owners that lost their guardians.
+
+/**
+ * The first thing that two answers do not agree on, in words. An owner knows what its register decided but for its
+ * last write; others may have read that and acted on it before the guardians were lost.
+ */
+function contradiction(
+  stuck: readonly Stuck[],
+  answers: ReadonlyMap<MemberId, CensusAnswer>,
+): { readonly member: MemberId; readonly problem: string } | undefined {
+  for (const { member } of stuck) {
+    const own = answers.get(member);
+    if (own === undefined) continue;
+    for (const [other, answer] of answers) {
+      if (other === member) continue;
+      const problem = between(member, own, other, answer);
+      if (problem !== undefined) return { member, problem };
+    }
+  }
+  return undefined;
+}
+
+function between(
+  member: MemberId,
+  own: CensusAnswer,
+  other: MemberId,
+  answer: CensusAnswer,
+): string | undefined {
+  const theirs = answer.dealings.find((each) => each.member === member);
+  const ours = own.dealings.find((each) => each.member === other);
+  const isAhead =
+    (theirs?.taken ?? 0) > (ours?.out ?? 0) || (theirs?.given ?? 0) > (ours?.taken ?? 0);
+  const advice = `its register has lost its quorum and cannot be recovered: stop ${member} and forget it with \`unsafe\` as well`;
+  if (isAhead)
+    return `${other} has recorded grants from or to ${member} that are missing from that member's own state; ${advice}`;
+  const leaving = answer.leaving.filter(({ to }) => to !== member);
+  const both = own.held.find((each) =>
+    [...answer.held, ...leaving].some((piece) => meet(each, piece)),
+  );
+  return both && `both ${member} and ${other} own ${both.prefix} of pool ${both.pool}; ${advice}`;
+}
+
+function meet(one: Piece, other: Piece): boolean {
+  return one.pool === other.pool && overlaps(prefixOf(one.prefix), prefixOf(other.prefix));
+}
+
+// What turns up later of a member that was given up. Example: a grant to it was still in the register of another
+// member that is gone, and is published only now. The heir takes a census again, by itself, with the same rules and
+// the same order.
+
+/** Looks for what is left of members that this node is the heir of. Tried once for each state of the view. */
+export function takeLeftovers(turn: Turn): void {
+  const { state, env } = turn;
+  const { registers, view } = env.replica;
+  if (!state.booted || state.quarantined || isOwnSealed(turn)) return;
+  if (state.censuses.taken !== undefined || registers.overridden.size === 0) return;
+  const orders: GiveUpOrder[] = [];
+  const pieces: string[] = [];
+  for (const [owner, order] of registers.overridden) {
+    if (order.heir !== state.member) continue;
+    const left = [...view.ownedBy(owner)].filter(({ disputed }) => !disputed);
+    if (left.length > 0) orders.push(order);
+    pieces.push(...left.map(({ pool, prefix, record }) => `${pool} ${prefix} ${record}`));
+  }
+  const hash = sha256Hex(utf8(pieces.sort().join('\n')));
+  if (orders.length === 0 || hash === state.censuses.leftovers) return;
+  const owners = orders.map(({ member }) => member).sort();
+  if (!countedMembers(turn, owners).every((member) => isInReach(turn, member))) return;
+  sliceOf(state, 'census').censuses.leftovers = hash;
+  startCensus(turn, { named: [], owners, orders, now: false });
 }

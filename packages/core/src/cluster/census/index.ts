@@ -4,9 +4,14 @@
  * Tells by: the event `forgotten`.
  * Never: take anything before every living member has answered.
  */
-export { answerOwn, censusDue, censusWakeMs, onCensusAnswer, onGiveUp } from './heir.ts';
-export { takeLeftovers } from './leftovers.ts';
-export { canBeForgotten, isStranded } from './mayTake.ts';
+export {
+  answerOwn,
+  censusDue,
+  censusWakeMs,
+  onCensusAnswer,
+  onGiveUp,
+  takeLeftovers,
+} from './heir.ts';
+export { canBeForgotten, isCensusRunning, isStranded } from './mayTake.ts';
 export { overruledDue } from './overruled.ts';
-export { isCensusRunning } from './patience.ts';
 export { countDue, onCensus } from './witness.ts';

@@ -1,8 +1,8 @@
-/** When an operator may give members up by a census, and who must answer it. */
+/** The conditions of a census: when an operator may order one, who must answer it, and how long it may take. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten } from '../../diagnostics/index.ts';
-import type { GiveUpOrder } from '../../entries/order.ts';
+import { type GiveUpOrder, isGiveUpOrdered } from '../../entries/order.ts';
 import { quorumOf } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { isGivenUp, latestKept } from '../guarding/index.ts';
@@ -18,9 +18,7 @@ import {
 } from '../members/index.ts';
 import { longestPauseMs } from '../recovery/index.ts';
 import { isStuck } from '../register/index.ts';
-import type { NodeState, Turn } from '../state/index.ts';
-import { estateOf, mayBeOutdated } from '../state/index.ts';
-import { areOrdered } from './orders.ts';
+import { estateOf, mayBeOutdated, type NodeState, type Turn } from '../state/index.ts';
 
 /** Why these members cannot be given up now, in words. */
 export function unsafeProblem(
@@ -122,4 +120,48 @@ function seemsToHaveQuorum(turn: Knowledge & Moment, owner: MemberId): boolean {
 /** All that must answer, this node included. */
 export function countedMembers(turn: Turn, owners: readonly MemberId[]): readonly MemberId[] {
   return knownMembers(turn).filter((member) => !owners.includes(member));
+}
+
+/** True when authorities ordered that `heir` gives up all of these. */
+export function areOrdered(
+  { state, env }: Turn,
+  heir: MemberId,
+  owners: readonly MemberId[],
+  orders: readonly GiveUpOrder[],
+): boolean {
+  const trust = { authorities: env.replica.admissions.authorities.ever, verify: env.verify };
+  const named = new Set(orders.map(({ member }) => member));
+  return (
+    orders.length > 0 &&
+    owners.every((owner) => named.has(owner)) &&
+    orders.every((each) => each.heir === heir && isGiveUpOrdered(state.network, trust, each))
+  );
+}
+
+/** The order to give this member up. Throws where there is none: our own bug, since a census begins with all of them. */
+export function orderFor(orders: readonly GiveUpOrder[], owner: MemberId): GiveUpOrder {
+  const order = orders.find(({ member }) => member === owner);
+  if (order === undefined) throw new Error(`there is no order to force-forget ${owner}`);
+  return order;
+}
+
+/** Milliseconds: at least, and for each member of a large cluster, which the heir has to call in each round. */
+const leastMs = 45_000;
+const eachMs = 250;
+
+/** Living members that have not answered after so many milliseconds end the census. */
+export function patienceMs({ env }: Knowledge): number {
+  return Math.max(leastMs, eachMs * env.replica.present.size);
+}
+
+/** A census of another heir is refused for so many milliseconds after one was answered, which has ended by then: two would cross. */
+export function apartMs(turn: Knowledge): number {
+  return (patienceMs(turn) * 4) / 3;
+}
+
+/** True while this node runs a census, or would refuse another because it has just answered one. */
+export function isCensusRunning(turn: Knowledge & Moment): boolean {
+  const { taken, answered } = turn.state.censuses;
+  if (taken !== undefined) return true;
+  return answered !== undefined && turn.env.nowMs - answered.sinceMs < apartMs(turn);
 }

@@ -31,8 +31,7 @@ import {
 } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
 import { keptAdditions } from './additions.ts';
-import { areOrdered } from './orders.ts';
-import { apartMs } from './patience.ts';
+import { apartMs, areOrdered } from './mayTake.ts';
 
 type Question = Extract<Message, { type: 'census' }>;
 

@@ -3,8 +3,7 @@ import type { Change } from '../../estate/index.ts';
 import { granted, pool } from '../reducer/testEntries.ts';
 import { running, TestNode } from '../reducer/testNode.ts';
 import { textsOf } from '../reducer/testTexts.ts';
-import { carryOut } from './carryOut.ts';
-import { durable } from './durable.ts';
+import { carryOut, durable } from './commit.ts';
 
 const at = { pool: pool.name, block: '10.0.0.64/26' } as const;
 const record = granted('10.0.1.0/26', 'b');

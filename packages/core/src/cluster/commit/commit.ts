@@ -12,14 +12,20 @@
  * its `persisted`; after a failed persist or a conflict the same intents are applied afresh.
  */
 
+import { prefixOf } from '../../address/index.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { entryId } from '../../entries/names.ts';
 import type { SignedEntry } from '../../entries/types.ts';
+import { type Change, containing } from '../../estate/index.ts';
+import type { Pool } from '../../pool/types.ts';
 import type { SelfState, Versioned } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
-import { type Input, maxChanges } from '../contract/index.ts';
+import { noteReleased, openBlock } from '../blocks/index.ts';
+import { type Input, maxChanges, type Piece } from '../contract/index.ts';
+import { acknowledge, roundSucceeded, sendGrant } from '../exchange/index.ts';
 import {
   awaitsConfirmation,
+  boot,
   mayWriteOwn,
   notStored,
   openUnknown,
@@ -29,13 +35,20 @@ import {
   takeDecided,
 } from '../register/index.ts';
 import { absorb, isInSet, tellAll } from '../replication/index.ts';
-import type { InFlight, Intent } from '../state/index.ts';
-import { estateOf, lower, raise, sliceOf, type Turn } from '../state/index.ts';
+import {
+  type Applied,
+  blockKey,
+  type Durable,
+  estateOf,
+  type InFlight,
+  type Intent,
+  lower,
+  raise,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { intend, putBack, takeOut } from '../writes/index.ts';
-import { carryOut } from './carryOut.ts';
-import { durable } from './durable.ts';
-import { fold } from './fold.ts';
-import { checkChange } from './invariants.ts';
+import { checkChange, fold } from './fold.ts';
 
 /** Starts what can be started now: a proposal to the guardians, a persist. */
 export function flush(turn: Turn): void {
@@ -226,4 +239,61 @@ export function persistFailed(turn: Turn, input: Extract<Input, { type: 'persist
   putBack(turn, again);
   own.retryAtMs = env.nowMs + state.tuning.persistRetryMs;
   raise(turn, '', alarm('storage', 'write-failed', { detail: input.reason }));
+}
+
+/** The only source of this proof. Call it only when a `persisted` has arrived. */
+export function durable(): Durable {
+  return {} as Durable;
+}
+
+// What follows from a write once it is durable. Nothing here happens before.
+
+/** What follows from one intent, now that it is stored. */
+export function carryOut(
+  turn: Turn,
+  durable: Durable,
+  { change }: Applied,
+  update: Update | undefined,
+): void {
+  switch (change?.kind) {
+    case 'boot':
+      return boot(turn, durable);
+    case 'commit':
+      return openCommitted(turn, durable, change);
+    case 'release':
+      return noteReleased(turn, change.pool, change.block);
+    case 'grant':
+      return sendGrant(turn, durable, change);
+    case 'rested':
+      return openHandedOver(turn, durable, change);
+    case 'accept':
+      if (change.promisedTo !== undefined) openHandedOver(turn, durable, change.record.body);
+      acknowledge(turn, durable, change, update);
+      return roundSucceeded(turn, change.record.body.pool);
+  }
+}
+
+/** A promised address arrives committed, or is so after its hold-down. A pod here may have it already. */
+function openHandedOver(turn: Turn, durable: Durable, { pool: name, prefix }: Piece): void {
+  const { state } = turn;
+  const pool = state.pools.get(name);
+  const holding = containing(estateOf(state).holdings, name, prefixOf(prefix));
+  const { phase = 'borrowed' } = state.blocks.get(blockKey(name, prefix)) ?? {};
+  if (
+    pool !== undefined &&
+    holding?.use === 'committed' &&
+    (phase === 'borrowed' || phase === 'lost')
+  )
+    openBlock(turn, durable, pool, prefix, false);
+}
+
+/** Where the disk refused the commit for a while, the register may have let go of the block since: a ruling gave it to others. */
+function openCommitted(
+  turn: Turn,
+  durable: Durable,
+  { pool, block }: Extract<Change, { kind: 'commit' }>,
+): void {
+  const { state } = turn;
+  if (containing(estateOf(state).holdings, pool, prefixOf(block)) === undefined) return;
+  openBlock(turn, durable, state.pools.get(pool) as Pool, block, true);
 }

@@ -1,9 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type Estate, firstEstate, type Holding } from '../../estate/index.ts';
 import { seedBallot } from '../../register/index.ts';
-import type { BlockPhase, NodeState } from '../state/index.ts';
-import { blockKey, createNode, sliceOf } from '../state/index.ts';
-import { checkChange } from './invariants.ts';
+import { type BlockPhase, blockKey, createNode, type NodeState, sliceOf } from '../state/index.ts';
+import { checkChange } from './fold.ts';
 
 const pool = { name: 'default', prefix: '10.0.0.0/16', blockLength: 26, subnet: 'pool' as const };
 

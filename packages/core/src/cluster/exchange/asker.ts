@@ -7,17 +7,30 @@
  */
 import { prefixOf, sizeOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import { alarm } from '../../diagnostics/index.ts';
 import { isTradedOut, mayTrade } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, freeCommitted, usableShares } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { answerMs, isInReach, livingMembers, ownersOf } from '../members/index.ts';
+import { mayWriteOwn, readOwn } from '../register/index.ts';
 import { firstLookEndsMs } from '../replication/index.ts';
-import type { Demand, NodeState, Round, Turn } from '../state/index.ts';
-import { backlogOf, estateOf, isLargeCluster, newDemand, send, sliceOf } from '../state/index.ts';
+import {
+  backlogOf,
+  type Demand,
+  estateOf,
+  isLargeCluster,
+  type NodeState,
+  newDemand,
+  type Round,
+  raise,
+  send,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { acceptedFrom } from '../writes/index.ts';
-import { answerDoubt } from './doubt.ts';
 import { floorField } from './generations.ts';
+import { partnerOf } from './partners.ts';
 import { foundNothing, isLeftOut, noteScarce, oneAddress } from './scarce.ts';
 
 type Refusal = Extract<Message, { type: 'refusal' }>;
@@ -252,4 +265,42 @@ export function donorGone({ state, env }: Turn, member: MemberId): void {
   for (const { round } of sliceOf(state, 'exchange').demands.values()) {
     if (round?.asked === member) round.deadlineMs = env.nowMs;
   }
+}
+
+// What this node answers a donor that doubts its disk.
+
+/**
+ * A donor says that the two count different grants. This node's answer decides who is right. Example: the donor says
+ * that 7 grants were acknowledged. Does this node know of 7, then the donor answered an old request. Does it know of
+ * 5, then it says so, and that proves to the donor that this node's disk went back in time.
+ *
+ * False while the donor is not known to be right: nothing else is asked for until then.
+ */
+function answerDoubt(turn: Turn, from: MemberId, message: Refusal): boolean {
+  const { acknowledged, pool } = message;
+  const inCounter = estateOf(turn.state).in[from] ?? 0;
+  const isNoMore = acknowledged !== undefined && inCounter >= acknowledged;
+  if (!readAgain(turn, from, isNoMore) || isNoMore) return false;
+  if (acknowledged !== undefined) {
+    const length = turn.state.pools.get(pool)?.blockLength ?? 0;
+    const denial = { inCounter, denies: acknowledged, ...floorField(turn.state, from) };
+    send(turn, from, { type: 'request', pool, length, needed: false, ...denial });
+  }
+  const args = { member: from, detail: message.message };
+  raise(turn, from, alarm('rolled-back', 'donor-refuses', args));
+  return true;
+}
+
+/**
+ * Asks this node's guardians what is true, once for each doubt of a donor. True once they have said it. Others may have
+ * finished a write of this node while it was cut off: the donor heard of that, and this node did not.
+ */
+function readAgain(turn: Turn, from: MemberId, isNoMore: boolean): boolean {
+  const { proposing, isRead } = turn.state.register;
+  if (proposing === undefined) return true;
+  const partner = partnerOf(turn, from);
+  const isNew = !partner.isDoubtRead;
+  partner.isDoubtRead = !isNoMore;
+  if (isNew && !isNoMore && isRead) readOwn(turn);
+  return !isNew && mayWriteOwn(turn.state);
 }

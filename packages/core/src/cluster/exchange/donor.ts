@@ -17,22 +17,23 @@
  * has beyond its own. Otherwise the last free blocks of a pool would go round among members for ever, a record each time.
  */
 
-import { prefixOf } from '../../address/index.ts';
+import { bitsOf, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm, type Diagnostic, grantRefusal } from '../../diagnostics/index.ts';
-import { acknowledgedCounter, mayTrade, mostTraded } from '../../estate/index.ts';
+import { acknowledgedCounter, mayTrade, mostTraded, reserveBlocks } from '../../estate/index.ts';
 import { mayReceive } from '../../fence/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { isHalfFull } from '../../replica/limits.ts';
-import { isClosable, shut } from '../blocks/index.ts';
-import type { BlockStock, Message, Piece, RefusalReason } from '../contract/index.ts';
+import { capacityOf, estateFor, isClosable, shut, sizeIn, usableShares } from '../blocks/index.ts';
+import type { BlockStock, FreeHint, Message, Piece, RefusalReason } from '../contract/index.ts';
 import { isGivenUp } from '../guarding/index.ts';
 import { readOwn } from '../register/index.ts';
-import type { Intent } from '../state/index.ts';
 import {
   blockKey,
   estateOf,
+  type Intent,
+  type NodeState,
   raise,
   send,
   sliceOf,
@@ -42,10 +43,8 @@ import {
 import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 import { judgeRequested, whyNotThis } from './certain.ts';
 import { ownStamp } from './generations.ts';
-import { hintFor } from './hint.ts';
 import { onAck, resendTo } from './outbox.ts';
 import { partnerOf } from './partners.ts';
-import { mayHaveRequested, withinQuota } from './quota.ts';
 import { isHungry, isScarce, makeRoom, noteScarce } from './scarce.ts';
 
 type Request = Extract<Message, { type: 'request' }>;
@@ -281,4 +280,89 @@ function takeToken(turn: Turn, from: MemberId, cost: number): boolean {
   if (partner.tokens < cost) return false;
   partner.tokens -= cost;
   return true;
+}
+
+// What every answer of a donor says beside the answer: what is left here, and who may have more.
+
+/** Members that an answer names. */
+const maxHinted = 3;
+
+/** What is left here, and up to three members that own more, as the view has it. */
+function hintFor(turn: Turn, pool: string, asker: MemberId): FreeHint {
+  const { state, env } = turn;
+  const shape = state.pools.get(pool);
+  if (shape === undefined) return { left: 0, better: [] };
+  const left = reserveBlocks(estateFor(turn, 'grant').holdings, pool, shape.blockLength);
+  const shares = usableShares(env.replica.view, shape);
+  const ours = shares.get(state.member) ?? 0n;
+  const better: MemberId[] = [];
+  for (const [member, share] of byShare(shares)) {
+    if (share <= ours || better.length === maxHinted) break;
+    if (member !== asker && member !== state.member) better.push(member);
+  }
+  return { left, better };
+}
+
+/** Members by share, the largest first. The view makes new shares when something changes. */
+const orders = new WeakMap<
+  ReadonlyMap<MemberId, bigint>,
+  readonly (readonly [MemberId, bigint])[]
+>();
+
+function byShare(shares: ReadonlyMap<MemberId, bigint>): readonly (readonly [MemberId, bigint])[] {
+  let order = orders.get(shares);
+  if (order === undefined) {
+    order = [...shares].sort((a, b) => (isLarger(a, b) ? -1 : 1));
+    orders.set(shares, order);
+  }
+  return order;
+}
+
+function isLarger(one: readonly [MemberId, bigint], other: readonly [MemberId, bigint]): boolean {
+  return one[1] > other[1] || (one[1] === other[1] && one[0] < other[0]);
+}
+
+// How much of a pool one member may own: a stolen one that asks for ever leaves something for the others.
+
+/** One node can run containers on all addresses of a pool up to this size. */
+const oneNodePool = 1024;
+
+/** True if the quota does not stop a waiting container: it is the default, and one node could fill the pool. */
+export function isQuotaWaived(state: NodeState, pool: Pool): boolean {
+  return hasDefaultQuota(state, pool) && capacityOf(pool).addresses <= oneNodePool;
+}
+
+function hasDefaultQuota(state: NodeState, pool: Pool): boolean {
+  return pool.quota === undefined && state.said.quota === undefined;
+}
+
+/** True if a member may have the block of a requested address. Only a quota that was set applies, and only to blocks that count towards it. */
+function mayHaveRequested(turn: Turn, member: MemberId, pool: Pool, block: Cidr): boolean {
+  if (hasDefaultQuota(turn.state, pool)) return true;
+  if (sizeIn(prefixOf(block), capacityOf(pool).usable) === 0n) return true;
+  return withinQuota(turn, member, pool, pool.blockLength) !== undefined;
+}
+
+/**
+ * The prefix length of the largest piece, at most as large as was asked for, with which `member` stays within its share;
+ * undefined where it has that share. Who lacks less than a block of it gets a block. As this node's view has it, and
+ * counting usable blocks only. `isWaiting`: a container waits, which the default quota does not prevent in a pool that one node could fill.
+ */
+export function withinQuota(
+  { state, env }: Turn,
+  member: MemberId,
+  pool: Pool,
+  length: number,
+  isWaiting = false,
+): number | undefined {
+  const quota = pool.quota === undefined ? state.tuning.quota : pool.quota / 100;
+  if (quota >= 1) return length;
+  const { blocks } = capacityOf(pool);
+  if (blocks === 0 || (isWaiting && isQuotaWaived(state, pool))) return length;
+  const bits = bitsOf(prefixOf(pool.prefix).family);
+  const owned = Number(usableShares(env.replica.view, pool).get(member) ?? 0n);
+  const left = blocks * 2 ** (bits - pool.blockLength) * quota - owned;
+  if (left <= 0) return undefined;
+  const most = bits - Math.floor(Math.log2(left));
+  return Math.min(pool.blockLength, Math.max(length, most));
 }

@@ -1,11 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Estate } from '../../estate/index.ts';
-import { stamp } from '../../estate/index.ts';
+import { type Estate, stamp } from '../../estate/index.ts';
 import type { Message } from '../contract/index.ts';
 import { announced, givenUp, granted } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { atGeneration } from '../reducer/testSets.ts';
-import { retiredKept } from './prune.ts';
+import { retiredKept } from './compaction.ts';
 
 const request = {
   type: 'request',

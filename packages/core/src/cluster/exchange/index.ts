@@ -16,13 +16,18 @@ export {
   roundsDue,
 } from './asker.ts';
 export { askForThis } from './certain.ts';
-export { coalesceDue, mayCoalesce } from './coalesce.ts';
-export { keepPromise, onRequest, refuseGrant, refuseRequest, whyNoHandOut } from './donor.ts';
+export { coalesceDue, mayCoalesce, pruneDue } from './compaction.ts';
+export {
+  isQuotaWaived,
+  keepPromise,
+  onRequest,
+  refuseGrant,
+  refuseRequest,
+  whyNoHandOut,
+} from './donor.ts';
 export { isPremature, lowerTooOld, ownStamp, refuseTooOld } from './generations.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';
 export { dropPastPartners } from './partners.ts';
-export { pruneDue } from './prune.ts';
-export { isQuotaWaived } from './quota.ts';
 export { isScarce } from './scarce.ts';
 export { blocksFor, bounded, onSurvey, stockOf } from './stock.ts';
 export { acknowledge, dropPassedOn, isTakeable, onGrant, retryWaiting } from './taker.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Pool } from '../../pool/types.ts';
 import { pool } from '../reducer/testEntries.ts';
 import type { Turn } from '../state/index.ts';
-import { withinQuota } from './quota.ts';
+import { withinQuota } from './donor.ts';
 
 /** What b may get who owns so many of the 65,536 addresses, and asks for half of the pool. */
 function pieceFor(owned: number, own: Partial<Pool> = {}, quota = 0.9): number | undefined {

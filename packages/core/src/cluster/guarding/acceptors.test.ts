@@ -5,7 +5,7 @@ import type { Ask } from '../../register/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { announced, guarded } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
-import { mostBegun } from './allowance.ts';
+import { mostBegun } from './acceptors.ts';
 
 type AskOf<T> = Extract<Ask<Estate, Change>, { type: T }>;
 

@@ -23,13 +23,11 @@ import {
   seedBallot,
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
+import { askForDiff } from '../replication/index.ts';
 import { deliver, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { takeAllowance } from './allowance.ts';
-import { letWait, takeEarly } from './early.ts';
 import { endsHeard, withHeard } from './endsHeard.ts';
 import { isOutOfPlace } from './othersChanges.ts';
-import { watchSeed } from './proofs.ts';
-import { rulesOf } from './rules.ts';
+import { rulesOf, watchSeed } from './proofs.ts';
 
 type Kept = AcceptorState<Estate, Change>;
 
@@ -214,4 +212,73 @@ function refuse(
     type: 'registerAnswer',
     answer: withHeard(turn, from, answer, kept),
   });
+}
+
+// An owner asks this store to keep its register, and the proof of who kept it before is still on its way here. Example: many join
+// at once. A newcomer's register goes to the first members that it knows, and a moment later from those to four that it drew. These
+// hear of the first change by gossip, which may be slower than the owner's question. That waits for a moment, and is answered when the
+// proof comes; else the owner would ask again after a pause, and then after one twice as long. What was published before the two
+// were connected, the owner is asked for.
+
+/** Owners whose questions wait, and for how long. Milliseconds. */
+const mostEarly = 64;
+const patienceMs = 5_000;
+
+type EarlyAsk = Extract<Ask<Estate, Change>, { type: 'enlist' }>;
+
+/** Keeps the last question of an owner. */
+function letWait(turn: Turn, ask: EarlyAsk): void {
+  const { state, env } = turn;
+  const { early } = sliceOf(state, 'guarding');
+  const before = early.get(ask.owner);
+  const isWaiting = before !== undefined && env.nowMs < before.untilMs;
+  // Once: an owner that asks again and again would have this node ask as often.
+  if (!isWaiting) askForDiff(turn, ask.owner, true);
+  early.delete(ask.owner);
+  early.set(ask.owner, { ask, untilMs: isWaiting ? before.untilMs : env.nowMs + patienceMs });
+  if (early.size <= mostEarly) return;
+  const [oldest] = early.keys();
+  if (oldest !== undefined) early.delete(oldest);
+}
+
+/** A proof about this owner's register came: what it asked before, where that waits. */
+function takeEarly({ state, env }: Turn, owner: MemberId): EarlyAsk | undefined {
+  const waiting = state.early.get(owner);
+  if (waiting === undefined) return undefined;
+  sliceOf(state, 'guarding').early.delete(owner);
+  return env.nowMs < waiting.untilMs ? waiting.ask : undefined;
+}
+
+// How often the register of one owner may come to this store anew. Each time may leave a row here for ever, of up to a megabyte, and
+// an owner that lies changes its guardians as often as it likes.
+
+/** Changes of guardians that may come at once; after that one in each reclaim delay. */
+export const mostBegun = 32;
+
+/** Counts one more that begins. False when there were too many: then the owner asks again later. */
+function takeAllowance({ state, env }: Pick<Turn, 'state' | 'env'>, owner: MemberId): boolean {
+  const { begun } = sliceOf(state, 'guarding');
+  const { left = mostBegun, atMs = env.nowMs } = begun.get(owner) ?? {};
+  const now = Math.min(mostBegun, left + (env.nowMs - atMs) / state.tuning.reclaimMs);
+  if (now < 1) return false;
+  begun.set(owner, { left: now - 1, atMs: env.nowMs });
+  return true;
+}
+
+/** The share of an epoch's cost that is refunded when its row is deleted. The remainder limits how many proofs an owner can cause. */
+const refund = 7 / 8;
+
+/** The row of an epoch was deleted. Without the refund, an owner in a cluster with much churn could not replace its guardians. */
+export function refundAllowance({ state }: Pick<Turn, 'state'>, owner: MemberId): void {
+  const { begun } = sliceOf(state, 'guarding');
+  const count = begun.get(owner);
+  if (count !== undefined) begun.set(owner, { ...count, left: count.left + refund });
+}
+
+/** Drops the counts of owners that have their whole allowance again. */
+export function dropRefilled({ state, env }: Pick<Turn, 'state' | 'env'>): void {
+  for (const [owner, { left, atMs }] of state.begun) {
+    const isWhole = env.nowMs - atMs >= (mostBegun - left) * state.tuning.reclaimMs;
+    if (isWhole) sliceOf(state, 'guarding').begun.delete(owner);
+  }
 }

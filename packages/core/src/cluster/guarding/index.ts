@@ -26,7 +26,6 @@ export {
 } from './holdDowns.ts';
 export { maxPartialReclaim, readsPartialReclaims } from './othersChanges.ts';
 export { dropOver } from './over.ts';
-export { isPublishing, publishProof, publishSeed, seedsDue } from './proofs.ts';
-export { rulesOf } from './rules.ts';
+export { isPublishing, publishProof, publishSeed, rulesOf, seedsDue } from './proofs.ts';
 export { onHeartbeat, onOwnerLost, onSign } from './signs.ts';
 export { onStillHeard, onStillUsed, tellStillHeard, tellStillUsed } from './stillHeard.ts';

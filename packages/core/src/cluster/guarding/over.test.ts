@@ -6,7 +6,7 @@ import { TestCluster } from '../reducer/testCluster.ts';
 import { announced, founder, givenBack, network } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
 import { atGeneration } from '../reducer/testSets.ts';
-import { mostBegun } from './allowance.ts';
+import { mostBegun } from './acceptors.ts';
 import { endedDelays, mostEnded } from './over.ts';
 
 const [own, second, third, fourth] = [

@@ -10,8 +10,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { RegisterBook } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
-import { keptNow } from './acceptors.ts';
-import { dropRefilled, refundAllowance } from './allowance.ts';
+import { dropRefilled, keptNow, refundAllowance } from './acceptors.ts';
 
 /** So many go at a time, as each is a write of its own. */
 const atOnce = 16;

@@ -1,18 +1,19 @@
-/** Proofs about registers, on their way into the set. */
+/** The rules by which registers are signed and verified, and the publication of proofs about them. */
 
 import type { MemberId } from '../../crypto/types.ts';
 import { signRegister } from '../../entries/names.ts';
-import type { Estate } from '../../estate/index.ts';
+import type { Change, Estate } from '../../estate/index.ts';
 import {
   type AcceptorRecord,
   certify,
   encodeCertificate,
+  estateRules,
   isSeedValid,
+  type Rules,
   type Seed,
 } from '../../register/index.ts';
 import { type NodeState, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
-import { rulesOf } from './rules.ts';
 
 /** The first of the next guardians waits so long for the proof from whoever moved the register. No start is as quick as that. */
 const firstMs = 100;
@@ -80,4 +81,11 @@ export function isPublishing(state: NodeState, owner: MemberId): boolean {
       intent.kind === 'publish' &&
       intent.entries.some((entry) => entry.type === 'register' && entry.body.owner === owner),
   );
+}
+
+/** What registers of this network hold, signed as this node. */
+export function rulesOf({ state, env }: Turn): Rules<Estate, Change> {
+  const own = sliceOf(state, 'guarding');
+  own.rules ??= estateRules(state.network, env.signer, env.verify);
+  return own.rules;
 }

@@ -1,7 +1,8 @@
 /** The inputs, messages and timers of handovers. A node that has never taken part in one has no state for them. */
 import type { MemberId } from '../../crypto/types.ts';
-import type { Input } from '../contract/index.ts';
-import { estateOf, type State, type Turn } from '../state/index.ts';
+import { waiting } from '../../diagnostics/index.ts';
+import type { Input, Waiting } from '../contract/index.ts';
+import { estateOf, type NodeState, type State, type Turn } from '../state/index.ts';
 import { type HandoverMessage, handoversOf, isSound, keyOf, patienceMs } from './common.ts';
 import { holderDue, onLent, onReleased, onRequest, promisedIn, settle } from './holder.ts';
 import {
@@ -52,4 +53,17 @@ export function handoversWakeMs(state: State): number {
   for (const { untilMs } of lendings.values()) times.push(untilMs);
   for (const { remindAtMs } of promises.values()) times.push(remindAtMs);
   return Math.min(...times);
+}
+
+/** One line for each address that this node has promised or borrowed. */
+export function waitingForHandovers(state: NodeState): readonly Waiting[] {
+  const promised = promisedIn(estateOf(state)).flatMap(({ pool, prefix, promisedTo }) =>
+    promisedTo === undefined || promisedTo.member === state.member
+      ? []
+      : [waiting('handover', 'promised', { member: promisedTo.member, pool, prefix })],
+  );
+  const borrowed = [...state.blocks.values()]
+    .filter(({ phase, used }) => phase === 'borrowed' && used > 0)
+    .map(({ pool, prefix }) => waiting('handover', 'borrowed', { pool, prefix }));
+  return [...promised, ...borrowed];
 }

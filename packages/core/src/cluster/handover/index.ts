@@ -4,5 +4,4 @@
  * Tells by: the event `names`.
  * Never: end a promise because the target is silent.
  */
-export { handoversDue, handoversWakeMs, onHandover } from './due.ts';
-export { waitingForHandovers } from './report.ts';
+export { handoversDue, handoversWakeMs, onHandover, waitingForHandovers } from './due.ts';

@@ -1,6 +1,6 @@
-/** What this node says of itself. */
+/** Publishes this node's announcement, and the membership entries that the shell passes in. */
 
-import { signMember } from '../../entries/names.ts';
+import { entryId, signMember } from '../../entries/names.ts';
 import type { MemberBody, SignedEntry } from '../../entries/types.ts';
 import { signLevel } from '../../membership/levels.ts';
 import type { Input } from '../contract/index.ts';
@@ -71,4 +71,10 @@ function isSame(known: MemberBody, wanted: Omit<MemberBody, 'network' | 'member'
 
 function isSameList(one: readonly string[], other: readonly string[]): boolean {
   return one.length === other.length && one.every((each, at) => each === other[at]);
+}
+
+/** Publishes what the set does not have yet. A node need not have read its register for that. */
+export function onMembership(turn: Turn, input: Extract<Input, { type: 'membership' }>): void {
+  const entries = input.entries.filter((entry) => !turn.env.replica.has(entryId(entry)));
+  if (entries.length > 0) intend(turn, { kind: 'publish', entries });
 }

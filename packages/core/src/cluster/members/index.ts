@@ -4,10 +4,10 @@
  * Tells by: nothing.
  * Never: conclude from silence that an address is free.
  */
-export { announce, onAnnounce } from './announce.ts';
-export { contactWith } from './contact.ts';
+export { announce, onAnnounce, onMembership } from './announce.ts';
 export {
   answerMs,
+  contactWith,
   isInReach,
   isMissedFor,
   isOwnSealed,
@@ -39,4 +39,3 @@ export {
   meet,
   turnedAway,
 } from './meet.ts';
-export { onMembership } from './membership.ts';

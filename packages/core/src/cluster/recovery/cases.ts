@@ -4,6 +4,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Order } from '../../entries/order.ts';
 import type { Change, Guardian, GuardianSet } from '../../estate/index.ts';
 import { isGuardian, quorumOf } from '../../register/index.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
 import { isGivenUp, keptNow } from '../guarding/index.ts';
 import { isReachable, type Knowledge } from '../members/index.ts';
 import { openProposing } from '../proposing/index.ts';
@@ -169,4 +170,23 @@ const longestPause = 8;
  */
 export function longestPauseMs({ state: { tuning } }: Pick<Knowledge, 'state'>): number {
   return Math.max(tuning.registerMaxMs, longestPause * tuning.heartbeatMs);
+}
+
+// What recovery remembers of a member ends when a checkpoint retires it: no node can verify votes on its register any more.
+
+/** Drops what is kept about the registers of retired members. A `forget` ends by itself, and tells its operator. */
+export function dropRetired({ state, env }: Turn): void {
+  if (env.replica.checkpoint === undefined) return;
+  const { endedRegisters, accepted, seen, failedForgets, recoveries, errands } = sliceOf(
+    state,
+    'recovery',
+  );
+  for (const notes of [endedRegisters, accepted, seen, failedForgets]) {
+    for (const member of notes.keys()) if (isRetired(env.replica, member)) notes.delete(member);
+  }
+  for (const cases of [recoveries, errands]) {
+    for (const { owner, kind } of cases.values()) {
+      if (kind !== 'forget' && isRetired(env.replica, owner)) cases.delete(owner);
+    }
+  }
 }

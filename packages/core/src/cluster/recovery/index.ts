@@ -4,11 +4,10 @@
  * Tells by: the event `forgotten`.
  * Never: take what its guardians have not decided.
  */
-export { dropRecovery, guardiansKnown, longestPauseMs } from './cases.ts';
+export { dropRecovery, dropRetired, guardiansKnown, longestPauseMs } from './cases.ts';
 export { errandsDue, onErrandDone } from './errands.ts';
 export { hearers } from './forgetProblems.ts';
 export { handOut, onHandOut } from './handOut.ts';
-export { dropRetired } from './retired.ts';
 export { forgetsMayWork, onErrand, reportEnd } from './serving.ts';
 export { unpublishedDue } from './unpublished.ts';
 export { onCollect, onForget, watchKept } from './watchKept.ts';

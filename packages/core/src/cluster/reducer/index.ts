@@ -7,14 +7,15 @@
 
 export { defaultTuning, estateOf, isSettled } from './deprecated.ts';
 export { hear } from './happenings.ts';
-export { dueForProbe, waitingForHoldDowns } from './holdDownReport.ts';
 export { remediesOf, removalInMs } from './remedies.ts';
 export {
   alarmsOf,
   areBlocksConfirmed,
+  dueForProbe,
   freeOf,
   phaseOf,
   shownHoldings,
+  waitingForHoldDowns,
   waitingOf,
 } from './report.ts';
 export { type StepResult, step } from './step.ts';

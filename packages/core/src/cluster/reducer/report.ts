@@ -15,6 +15,7 @@ import {
   holdDownLeftMs,
   isHoldDownExtended,
   isServing,
+  overdueHoldDowns,
 } from '../blocks/index.ts';
 import type { Alarm, Env, Phase, Waiting } from '../contract/index.ts';
 import { heldHere } from '../fences/index.ts';
@@ -28,21 +29,20 @@ import {
   isIsolated,
   missingGuardians,
 } from '../register/index.ts';
-import type {
-  BlockPhase,
-  Demand,
-  Peer,
-  ReadOnly,
-  RecoveryCase,
-  Search,
-  Shortage,
-} from '../state/index.ts';
 import {
+  type BlockPhase,
+  type Demand,
   estateOf,
   isMarkedOffline,
   isSetOutdated,
   mayOpen,
   type NodeState,
+  type Peer,
+  type ReadOnly,
+  type RecoveryCase,
+  type Search,
+  type Shortage,
+  stateOf,
   watermarksOf,
   withLiveCount,
 } from '../state/index.ts';
@@ -359,4 +359,30 @@ export function freeOf(state: NodeState, name: string): { committed: number; res
   const { holdings } = estateOf(state);
   const reserve = reserveBlocks(holdings, name, pool.blockLength);
   return { committed: freeCommitted(state, pool), reserve };
+}
+
+/** An entry names at most so many addresses. */
+const mostNamed = 16;
+
+/** The holdings to probe now. None without a quorum: silence may then mean that this node is cut off. */
+export function dueForProbe(state: NodeState, nowMs: number): readonly Holding[] {
+  return canTake(state) ? overdueHoldDowns(state, nowMs) : [];
+}
+
+/** Why hold-downs last longer than their time: one entry for each pool and cause. */
+export function waitingForHoldDowns(state: NodeState): readonly Waiting[] {
+  const { extended, pools } = stateOf(state);
+  if (extended.size === 0) return [];
+  return [...pools.keys()].flatMap((pool) => {
+    const all = [...extended].flatMap(([key, each]) => (key.startsWith(`${pool} `) ? [each] : []));
+    const live = [...new Set(all.flatMap((each) => ('addresses' in each ? each.addresses : [])))];
+    const answers = { pool, addresses: live.slice(0, mostNamed), count: live.length };
+    const detail = all.find((each) => each.cause === 'probe-failed')?.detail;
+    const isInContact = all.some(({ cause }) => cause === 'contact');
+    return [
+      ...(isInContact ? [waiting('hold-down', 'contact', { pool })] : []),
+      ...(live.length === 0 ? [] : [waiting('hold-down', 'answers', answers)]),
+      ...(detail === undefined ? [] : [waiting('hold-down', 'probe-failed', { pool, detail })]),
+    ];
+  });
 }

@@ -12,7 +12,7 @@ import {
   onTakeCheckpoint,
 } from '../checkpoints/index.ts';
 import { persisted, persistFailed } from '../commit/index.ts';
-import type { Input, Message } from '../contract/index.ts';
+import type { Effect, Input, Message } from '../contract/index.ts';
 import {
   onAck,
   onGrant,
@@ -57,10 +57,12 @@ import {
 import {
   compareDue,
   compareWith,
+  noteNews,
   onSyncIds,
   onSyncSlice,
   onSyncUpdate,
   onSyncVector,
+  receiveUpdate,
   syncNow,
   tellAllDue,
   tellOnDue,
@@ -80,7 +82,6 @@ import {
   withdrawDue,
 } from '../supply/index.ts';
 import { introduce, onConnected, onDisconnected, onHello } from './connections.ts';
-import { onGossip } from './onGossip.ts';
 import { registersDue } from './timetable.ts';
 
 /** Gives an input to the room that it is for. */
@@ -315,4 +316,28 @@ function onTick(turn: Turn): void {
   withdrawDue(turn);
   syncNow(turn);
   tellOnDue(turn);
+}
+
+/** An update came over gossip. What no member passes on is not read. */
+function onGossip(turn: Turn, input: Extract<Input, { type: 'gossip' }>): void {
+  const verdict = judge(turn, input);
+  if (verdict !== undefined) turn.effects.push(verdict);
+}
+
+/**
+ * An honest neighbour may know of an admission before this node does: only what is damaged is its fault. Somebody who
+ * was taken out is none.
+ */
+function judge(
+  turn: Turn,
+  { from, update }: Extract<Input, { type: 'gossip' }>,
+): Effect | undefined {
+  const { admissions } = turn.env.replica;
+  if (admissions.isRevoked(from)) return { type: 'reject' };
+  if (!admissions.isAdmitted(from)) return { type: 'ignore' };
+  heard(turn, from);
+  const { refused, update: news } = receiveUpdate(turn, from, update);
+  if (news !== undefined) noteNews(turn, 'gossip');
+  if (refused?.code === 'invalid') return { type: 'reject' };
+  return refused?.code === 'stranger' ? { type: 'ignore' } : undefined;
 }

@@ -10,7 +10,8 @@
  * are carried out in order; see `Effect` for what their order promises.
  */
 
-import { heldDue, rulingsDue } from '../blocks/index.ts';
+import { alarm } from '../../diagnostics/index.ts';
+import { heldDue, quarantine, rulingsDue } from '../blocks/index.ts';
 import { answerOwn, censusDue, countDue, overruledDue } from '../census/index.ts';
 import { checkpointsDue } from '../checkpoints/index.ts';
 import { flush } from '../commit/index.ts';
@@ -33,12 +34,11 @@ import {
   takeBackGiven,
 } from '../register/index.ts';
 import { requestsDue } from '../requests/index.ts';
-import { type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
+import { alarmOf, type NodeState, sliceOf, stateOf, type Turn } from '../state/index.ts';
 import { ensureAll, offlineMarksDue, offlineUseDue, smallPoolsDue } from '../supply/index.ts';
-import { nextWakeMs } from './deadlines.ts';
 import { hear } from './happenings.ts';
-import { revokedDue } from './revoked.ts';
 import { route, workOff } from './routes.ts';
+import { nextWakeMs } from './timetable.ts';
 
 /** What a step leads to. */
 export interface StepResult {
@@ -193,4 +193,17 @@ function upkeep(turn: Turn): void {
   else smallPoolsDue(turn);
   requestsDue(turn);
   leaveDue(turn);
+}
+
+// An authority took this node out of the cluster.
+
+/**
+ * It stops, since nobody listens to it any more: what it owns will go to others once it is forgotten. Called in every
+ * step: a node may read of it at its start, or hear of it at any time.
+ */
+function revokedDue(turn: Turn): void {
+  const { state, env } = turn;
+  const isTold = alarmOf(turn, 'revoked', '') !== undefined;
+  if (isTold || !env.replica.admissions.isRevoked(state.member)) return;
+  quarantine(turn, '', alarm('revoked', 'revoked', {}));
 }

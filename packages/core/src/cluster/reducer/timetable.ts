@@ -1,9 +1,16 @@
-/** What registers need as time goes by, and when. */
+/** The periodic work on registers, and the time of the next tick. */
 
-import { restsDue } from '../blocks/index.ts';
+import { openingMs, restsDue } from '../blocks/index.ts';
 import { censusWakeMs, takeLeftovers } from '../census/index.ts';
 import { checkpointsBeat, checkpointsWakeMs } from '../checkpoints/index.ts';
-import { coalesceDue, dropPastPartners, lowerTooOld, pruneDue } from '../exchange/index.ts';
+import type { Env } from '../contract/index.ts';
+import {
+  coalesceDue,
+  dropPastPartners,
+  lowerTooOld,
+  mayResend,
+  pruneDue,
+} from '../exchange/index.ts';
 import {
   dropHoldDowns,
   dropOver,
@@ -11,7 +18,9 @@ import {
   tellStillHeard,
   tellStillUsed,
 } from '../guarding/index.ts';
+import { handoversWakeMs } from '../handover/index.ts';
 import { dropPastPeers } from '../members/index.ts';
+import { namesWakeMs } from '../names/index.ts';
 import { peersChanged } from '../peering/index.ts';
 import { dropRetired, errandsDue, recoveriesDue, watchKept } from '../recovery/index.ts';
 import {
@@ -23,8 +32,10 @@ import {
   relieve,
   seedAll,
 } from '../register/index.ts';
-import { dropPastDiffs } from '../replication/index.ts';
-import type { State, Turn } from '../state/index.ts';
+import { dropPastDiffs, firstLookEndsMs, tellAllMs } from '../replication/index.ts';
+import { requestsWakeMs } from '../requests/index.ts';
+import { estateOf, type State, type Turn } from '../state/index.ts';
+import { searchesWakeMs } from '../supply/index.ts';
 import { askForGreetings } from './connections.ts';
 
 /** Everything about registers that is due. */
@@ -60,7 +71,7 @@ export function registersDue(turn: Turn): void {
 }
 
 /** The earliest time at which a register needs another look. What cannot go on by itself waits for an input instead. */
-export function registersWakeMs(state: State, nowMs: number): number {
+function registersWakeMs(state: State, nowMs: number): number {
   const { proposing, isSetStale, moveAtMs, lookAtMs } = state.register;
   let atMs = Math.min(state.heartbeatAtMs, proposing?.timeoutAtMs ?? Number.POSITIVE_INFINITY);
   atMs = Math.min(atMs, censusWakeMs(state), checkpointsWakeMs(state));
@@ -78,5 +89,47 @@ export function registersWakeMs(state: State, nowMs: number): number {
   // A shell that probes looks for hold-downs that are over by itself.
   if (state.probesHoldDowns) return atMs;
   for (const restMs of state.rests.values()) atMs = Math.min(atMs, restMs);
+  return atMs;
+}
+
+/** The earliest deadline, monotonic milliseconds; never in the past by more than the step itself. */
+export function nextWakeMs(state: State, env: Env): number {
+  if (state.retryAtMs !== undefined) return state.retryAtMs;
+  const least = env.nowMs + 1;
+  const registersMs = registersWakeMs(state, env.nowMs);
+  if (!state.booted) {
+    return Math.max(least, Math.min(registersMs, env.nowMs + state.tuning.persistRetryMs));
+  }
+  let atMs = Math.min(state.syncAtMs, registersMs, searchesWakeMs(state, env.nowMs));
+  atMs = Math.min(atMs, namesWakeMs(state), handoversWakeMs(state));
+  atMs = Math.min(atMs, requestsWakeMs(state));
+  atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
+  if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
+  const firstLookMs = firstLookEndsMs(state) ?? 0;
+  if (firstLookMs > env.nowMs) atMs = Math.min(atMs, firstLookMs);
+  for (const { to } of estateOf(state).outbox) {
+    if (!mayResend(state, to)) continue;
+    atMs = Math.min(atMs, state.partners.get(to)?.resendAtMs ?? 0);
+  }
+  for (const { round, pausedUntilMs } of state.demands.values()) {
+    if (round !== undefined) atMs = Math.min(atMs, round.deadlineMs);
+    else if (pausedUntilMs > env.nowMs) atMs = Math.min(atMs, pausedUntilMs);
+  }
+  if (state.isLeaving && !state.hasLeft) {
+    atMs = Math.min(atMs, env.nowMs + state.tuning.persistRetryMs);
+  }
+  return Math.max(Math.min(atMs, blocksWakeMs(state, env)), least);
+}
+
+/** When a block has been empty, or on its way to be open, for long enough. */
+function blocksWakeMs(state: State, env: Env): number {
+  let atMs = state.offline?.retryAtMs ?? Number.POSITIVE_INFINITY;
+  const { withdrawAfterMs } = state.tuning;
+  for (const { phase, emptySinceMs, openedAtMs } of state.blocks.values()) {
+    if (phase === 'opening') atMs = Math.min(atMs, openedAtMs + openingMs);
+    if (phase !== 'open' || emptySinceMs === undefined) continue;
+    const dueMs = emptySinceMs + withdrawAfterMs;
+    if (dueMs > env.nowMs) atMs = Math.min(atMs, dueMs);
+  }
   return atMs;
 }

@@ -18,11 +18,29 @@ export {
 } from './guardians.ts';
 export { beatWhenDue, lastHeartbeat, onHeartbeatReply } from './heartbeat.ts';
 export { canTake, type Guardians, guardiansOf, isKeptAlone } from './inReach.ts';
-export { hasConfirmedQuorum, isIsolated, isolationDue, onIsolated } from './isolated.ts';
-export { endOwn } from './overruled.ts';
-export { mayWriteOwn, onOwnAnswer, openBorn, ownDue, proposeOwn, readOwn, seedAll } from './own.ts';
-export { relieve } from './relieve.ts';
-export { replacement, substitution } from './replacement.ts';
+export {
+  doubtDue,
+  hasConfirmedQuorum,
+  isIsolated,
+  isolationDue,
+  onIsolated,
+  stoodStill,
+} from './isolated.ts';
+export {
+  endOwn,
+  mayWriteOwn,
+  notStored,
+  onOwnAnswer,
+  openBorn,
+  openUnknown,
+  ownDue,
+  proposeOwn,
+  proposeToSelf,
+  readOwn,
+  seedAll,
+  stored,
+  takeDecided,
+} from './own.ts';
 export {
   awaitsConfirmation,
   boot,
@@ -35,6 +53,4 @@ export {
   start,
   trustAlone,
 } from './start.ts';
-export { doubtDue, stoodStill } from './stoodStill.ts';
-export { notStored, openUnknown, proposeToSelf, stored, takeDecided } from './storing.ts';
-export { guardedFrom } from './wanted.ts';
+export { guardedFrom, relieve, replacement, substitution } from './wanted.ts';

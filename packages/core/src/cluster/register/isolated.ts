@@ -4,10 +4,10 @@
  * Guarantee: the alarm, which stops all allocation, stays raised until the guardians have confirmed the register again.
  */
 import { alarm } from '../../diagnostics/index.ts';
-import { lower, type NodeState, raise, type Turn } from '../state/index.ts';
+import { livingMembers } from '../members/index.ts';
+import { lower, type NodeState, raise, sliceOf, type Turn } from '../state/index.ts';
 import { canTake, isKeptAlone } from './inReach.ts';
 import { readOwn } from './own.ts';
-import { stoodStill } from './stoodStill.ts';
 
 /** True while the alarm is raised. */
 export function isIsolated({ alarms }: NodeState): boolean {
@@ -37,4 +37,25 @@ export function isolationDue(turn: Turn): void {
   if (!isIsolated(state)) return;
   if (state.register.doubt === 'new') readOwn(turn);
   if (isConfirmed(state) || state.isInDoubt) lower(turn, 'isolated', '');
+}
+
+/**
+ * The agent or its machine was suspended for so long that other members may have forgotten this node and may use its blocks. Example:
+ * a virtual machine is paused for two days, and its agent continues without the checks of a start.
+ *
+ * Guarantee: the open blocks are unconfirmed until the register has been read again, so plugins allocate nothing from them.
+ */
+export function stoodStill(turn: Turn): void {
+  const { register } = sliceOf(turn.state, 'register');
+  register.doubt = 'new';
+  doubtDue(turn);
+  if (register.doubt !== undefined && register.proposing !== undefined) readOwn(turn);
+}
+
+/** Who is alone, or is the last one by now, has nobody who could have forgotten it. */
+export function doubtDue(turn: Turn): void {
+  const { register } = sliceOf(turn.state, 'register');
+  if (register.doubt === undefined) return;
+  const hasOthers = livingMembers(turn).some((member) => member !== turn.state.member);
+  if (!hasOthers) register.doubt = undefined;
 }

@@ -8,8 +8,18 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
-import { type Answer, bornRecord, type Goal, openSelf } from '../../register/index.ts';
-import { quarantine } from '../blocks/index.ts';
+import {
+  type Answer,
+  bornRecord,
+  decideSelf,
+  dropSelf,
+  type Goal,
+  openSelf,
+  proposeSelf,
+  type SelfState,
+  type Versioned,
+} from '../../register/index.ts';
+import { openMissing, quarantine, valueChanged } from '../blocks/index.ts';
 import { dropUntouched, keptKey, publishSeed, rulesOf, takeUp } from '../guarding/index.ts';
 import {
   answered,
@@ -25,8 +35,17 @@ import {
   wereReplaced,
 } from '../proposing/index.ts';
 import { isInSet, isWhole } from '../replication/index.ts';
-import type { Applied, Proposing, Turn } from '../state/index.ts';
-import { estateOf, type NodeState, sliceOf } from '../state/index.ts';
+import {
+  type Applied,
+  type Decided,
+  type Durable,
+  estateOf,
+  type InFlight,
+  type NodeState,
+  type Proposing,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { putBack } from '../writes/index.ts';
 import { noteAbstaining, noteUnready } from './abstaining.ts';
 import { adoptDecided, adoptRead } from './adopt.ts';
@@ -248,4 +267,60 @@ function stayWithGuardians({ state, env }: Turn): void {
   register.moveAtMs = env.nowMs + movePauseMs * (1 + env.random());
   register.isSetStale = true;
   keepAlone(state);
+}
+
+// What this node's own register has to do with its disk. While the own store is the register, a write is decided by
+// being stored. Kept by guardians, it is decided by them first and stored here after.
+
+/** Takes what guardians decided and this node has not stored yet: it goes into a write now. */
+export function takeDecided({ state }: Turn): readonly Decided[] {
+  const { register } = sliceOf(state, 'register');
+  const { decided } = register;
+  register.decided = [];
+  return decided;
+}
+
+/** Proposes an estate to the own store. What is returned is to be stored. */
+export function proposeToSelf({ state }: Turn, self: SelfState, estate: Estate): Versioned {
+  const next = proposeSelf(self, estate);
+  sliceOf(state, 'register').register.self = next;
+  return next.proposed;
+}
+
+/** A write is durable: where the own store is the register, that decides it. */
+export function stored(turn: Turn, { isSelf }: InFlight): void {
+  if (!isSelf) return;
+  const { register } = sliceOf(turn.state, 'register');
+  register.self = decideSelf(register.self as SelfState);
+  register.value = register.self.value;
+  valueChanged(turn);
+}
+
+/** The disk refused a write. What guardians decided stays decided, and is stored with the next one. */
+export function notStored({ state }: Turn, { isSelf, decided }: InFlight): void {
+  const { register } = sliceOf(state, 'register');
+  if (isSelf) register.self = dropSelf(register.self as SelfState);
+  register.decided = [...decided, ...register.decided];
+}
+
+/**
+ * Opens committed blocks that this start did not commit as far as it knows: a value that was read from guardians may
+ * hold a write that was taken for lost. Only once that value is stored here.
+ */
+export function openUnknown(turn: Turn, durable: Durable): void {
+  const { register } = sliceOf(turn.state, 'register');
+  if (!register.mayHoldUnknownCommits || register.decided.length > 0) return;
+  register.mayHoldUnknownCommits = false;
+  openMissing(turn, durable);
+}
+
+/** This member was given up: its register is proposed to nobody any more. False when that was known before. */
+export function endOwn({ state }: Turn): boolean {
+  const { register } = sliceOf(state, 'register');
+  if (register.isGivenUp) return false;
+  register.isGivenUp = true;
+  register.self = undefined;
+  register.proposing = undefined;
+  register.writing = undefined;
+  return true;
 }

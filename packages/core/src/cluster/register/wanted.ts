@@ -2,23 +2,23 @@
 
 import { toHex, utf8 } from '../../crypto/index.ts';
 import type { MemberId, Signer } from '../../crypto/types.ts';
-import type { Guardian } from '../../estate/index.ts';
+import type { Guardian, GuardianSet } from '../../estate/index.ts';
 import { memoized, once } from '../../memoized.ts';
-import { smallSet } from '../../register/guardians.ts';
-import { type Candidate, chooseGuardians } from '../../register/index.ts';
+import { fillGuardians, smallSet } from '../../register/guardians.ts';
+import { type Candidate, chooseGuardians, quorumOf, sameSet } from '../../register/index.ts';
 import {
   connectedPeers,
   isOwnSealed,
   isReachable,
   livingMembers,
   missedMs,
+  seemsAlive,
   silentMs,
+  wasCutOff,
 } from '../members/index.ts';
-import { isLargeCluster, longestPause, send, type Turn } from '../state/index.ts';
+import { isLargeCluster, longestPause, send, sliceOf, type Turn } from '../state/index.ts';
 import { willing } from './abstaining.ts';
-import { lookedAt } from './lookedAt.ts';
-import { isLongMissed, notFlapping } from './lost.ts';
-import { hasEnough, notRelieved } from './relieve.ts';
+import { isLongLost, isLongMissed, isUnreachable, notFlapping } from './lost.ts';
 
 /** The cluster size from which guardians store a register, instead of its owner alone. */
 export const guardedFrom = 3;
@@ -79,14 +79,14 @@ function fitForOwn(turn: Turn, all: readonly Candidate[], least: number): readon
 }
 
 /** A member with its store and its zone; undefined until it has announced itself. */
-export function candidateOf({ state, env }: Turn, member: MemberId): Candidate | undefined {
+function candidateOf({ state, env }: Turn, member: MemberId): Candidate | undefined {
   const known = env.replica.members.get(member);
   const store = member === state.member ? state.store : known?.store;
   return store === undefined ? undefined : { member, store, zone: known?.zone ?? '' };
 }
 
 /** True for a member of a large cluster that this node has not dialed without success, or not recently. */
-export function mayAnswer(turn: Turn, member: MemberId): boolean {
+function mayAnswer(turn: Turn, member: MemberId): boolean {
   const { state, env } = turn;
   if (state.stayConnectedTo === undefined) return false;
   if (missedMs(turn, member) < comeMs) return true;
@@ -119,4 +119,128 @@ export function areConnected(turn: Turn, members: readonly Guardian[], areCalled
   for (const { member } of absent)
     send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
   return absent.length === 0;
+}
+
+/** So many draws among the members of a large cluster are plenty: to weigh all of them each time would cost the more the more they are. */
+const draws = 64;
+
+/** Who may keep this node's register: all that live, or those that are preferred and some by chance where there are very many. */
+function lookedAt(turn: Turn, preferred: readonly MemberId[]): Iterable<MemberId> {
+  const living = livingMembers(turn);
+  if (living.length <= draws) return living;
+  const looked = new Set(preferred);
+  for (const member of looked) if (!living.includes(member)) looked.delete(member);
+  looked.add(turn.state.member);
+  for (let draw = 0; draw < draws; draw += 1)
+    looked.add(living[Math.floor(turn.env.random() * living.length)] as MemberId);
+  return looked;
+}
+
+// Guardians that keep the registers of very many. Example: a thousand nodes join at once. Each needs guardians before it can take any space, and
+// knows a few dozen members by then: so these keep the registers of all, and must stay connected to all.
+//
+// Later each owner looks at its guardians once a heartbeat, and now and then one of those that keep too many is replaced by another. By
+// chance, and as seldom as there are too many: if all owners left at once nobody would be there for the next ones to go to.
+
+/** Four times the average of six registers per member. */
+const mostKept = 24;
+
+/** Picks a guardian of this node that is to make way for another, if there is one. */
+export function relieve(turn: Turn): void {
+  const { state, env } = turn;
+  const set = state.register.proposing?.proposer.set.members ?? [];
+  const tooMany = set.find((each) => {
+    const kept = env.replica.registers.keptBy(each);
+    const isTooMany = kept > mostKept && each.member !== state.member;
+    return isTooMany && env.random() < (kept - mostKept) / kept;
+  });
+  sliceOf(state, 'register').register.relieved = isLargeCluster(state)
+    ? tooMany?.member
+    : undefined;
+}
+
+/** True for somebody who keeps as many registers as one should. In a small cluster there may be nobody else. */
+function hasEnough({ state, env }: Turn, guardian: Guardian): boolean {
+  return isLargeCluster(state) && env.replica.registers.keptBy(guardian) >= mostKept;
+}
+
+/** Without the one that is to make way, where at least so many others are there. */
+function notRelieved(
+  { state }: Turn,
+  candidates: readonly Candidate[],
+  least: number,
+): readonly Candidate[] {
+  const others = candidates.filter(({ member }) => member !== state.register.relieved);
+  return others.length >= least ? others : candidates;
+}
+
+// The next guardians of an owner that cannot choose them itself, because it is silent or has departed. One of its guardians proposes them.
+
+/**
+ * The same set with other members in place of unreachable guardians. It shrinks only from six to four. Undefined when no guardian is
+ * unreachable, no quorum is left, or there are too few other members.
+ */
+export function substitution(
+  turn: Turn,
+  owner: MemberId,
+  set: GuardianSet,
+): readonly Guardian[] | undefined {
+  const { length } = set.members;
+  const staying = set.members
+    .filter(({ member }) => !isUnreachable(turn, member))
+    .map((each) => ({ ...each, zone: candidateOf(turn, each.member)?.zone ?? '' }));
+  if (staying.length === length || staying.length < quorumOf(set) || wasCutOff(turn))
+    return undefined;
+  // Every next guardian must confirm that it is ready.
+  if (!staying.every(({ member }) => seemsAlive(turn, member))) return undefined;
+  const others = substitutes(turn, owner, set, length - staying.length);
+  const connected = others.filter(({ member }) => isReachable(turn.state, member));
+  const isEnough = staying.length + connected.length >= length;
+  const members = fillGuardians(staying, isEnough ? connected : others, length);
+  if (members.length === length) return members;
+  return staying.length === smallSet ? fillGuardians(staying, [], smallSet) : undefined;
+}
+
+/**
+ * Members that could become guardians, in random order: one that never confirms must not be chosen every time. Overloaded members count
+ * only if fewer than `needed` others are connected: the registers of many dead members can overload every running one.
+ */
+function substitutes(
+  turn: Turn,
+  owner: MemberId,
+  set: GuardianSet,
+  needed: number,
+): readonly Candidate[] {
+  const { state, env } = turn;
+  const isFree = (member: MemberId): boolean =>
+    member !== owner &&
+    !set.members.some((each) => each.member === member) &&
+    state.peers.get(member)?.isLeaving !== true &&
+    (isReachable(state, member) || mayAnswer(turn, member));
+  const free = livingMembers(turn)
+    .filter(isFree)
+    .flatMap((member) => candidateOf(turn, member) ?? []);
+  const light = free.filter((each) => !hasEnough(turn, each));
+  const isEnough = light.filter(({ member }) => isReachable(state, member)).length >= needed;
+  return (isEnough ? light : free)
+    .map((each) => ({ each, place: env.random() }))
+    .sort((one, other) => one.place - other.place)
+    .map(({ each }) => each);
+}
+
+/**
+ * A set drawn anew, which may be smaller, once a guardian has departed or was unreachable for the reclaim delay. Undefined when none has, or
+ * when not enough others are connected.
+ */
+export function replacement(
+  turn: Turn,
+  owner: MemberId,
+  set: GuardianSet,
+): readonly Guardian[] | undefined {
+  const isLost = ({ member }: Guardian): boolean =>
+    member !== turn.state.member && isLongLost(turn, member);
+  if (!set.members.some(isLost)) return undefined;
+  const members = wantedGuardians(turn, owner, set.members);
+  if (members.length < guardedFrom || sameSet({ ...set, members }, set)) return undefined;
+  return areConnected(turn, members) ? members : undefined;
 }

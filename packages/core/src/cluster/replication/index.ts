@@ -4,9 +4,16 @@
  * Tells by: the happenings `proof`, `members`, `records`, `joined`.
  * Never: judge an entry by what this node happens to know.
  */
-export { askForDiff, dropPastDiffs } from './askForDiff.ts';
+
 export { GossipBatches } from './batches.ts';
-export { compareDue, compareWith, endNew, firstLookEndsMs } from './compare.ts';
+export {
+  askForDiff,
+  compareDue,
+  compareWith,
+  dropPastDiffs,
+  endNew,
+  firstLookEndsMs,
+} from './compare.ts';
 export { isInSet, isPublished, isSigned, isWhole } from './published.ts';
 export { absorb, receiveUpdate } from './receive.ts';
 export {
@@ -17,5 +24,4 @@ export {
   planSync,
   syncNow,
 } from './sync.ts';
-export { tellAll, tellAllDue, tellAllMs } from './tellAll.ts';
-export { noteNews, tellOnDue } from './tellOn.ts';
+export { noteNews, tellAll, tellAllDue, tellAllMs, tellOnDue } from './tell.ts';

@@ -13,7 +13,7 @@ import type {
 } from '../../entries/types.ts';
 import type { Received, Sender, Update } from '../../replica/types.ts';
 import type { Turn } from '../state/index.ts';
-import { askForDiff } from './askForDiff.ts';
+import { askForDiff } from './compare.ts';
 
 /** Whom a proof or a word about membership is about; for a vote, who gave it. */
 function subjectOf(entry: SignedRegister | MembershipEntry): MemberId {

@@ -12,10 +12,9 @@ import type { MemberId } from '../../crypto/types.ts';
 import type { Message } from '../contract/index.ts';
 import { estateOf, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
-import { noteShared, sendVector } from './askForDiff.ts';
-import { answeredDiff, compareBack, endNew } from './compare.ts';
+import { answeredDiff, compareBack, endNew, noteShared, sendVector } from './compare.ts';
 import { receiveUpdate } from './receive.ts';
-import { noteNews } from './tellOn.ts';
+import { noteNews } from './tell.ts';
 
 /** A slice with about this many ids is listed; a larger one is divided. */
 const idsPerSlice = 2048;

@@ -1,10 +1,12 @@
-/** Shapes of what is under way about registers: a proposer at work, a case of recovery, a census. */
+/** The state of work in progress: a proposal, a recovery, a census, or a request for an address. */
 
+import type { Cidr } from '../../address/types.ts';
+import type { Obstacle } from '../../claims/messages/owners.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import type { DecidedCell, ProposerState, Stuck } from '../../register/index.ts';
-import type { CensusAnswer, CensusOf } from '../contract/index.ts';
+import type { CensusAnswer, CensusOf, Piece } from '../contract/index.ts';
 
 /** A proposer at work on one register, with its pace. */
 export interface Proposing {
@@ -125,4 +127,36 @@ export interface Censuses {
 /** None yet. */
 export function noCensuses(): Censuses {
   return { taken: undefined, answered: undefined, leftovers: '' };
+}
+
+// The state of requested addresses, on the requester and on a guardian of the owner. Times are monotonic milliseconds.
+
+/** The last refusal of a block. Agents of 43d9bbca and earlier send no cause. */
+interface Answer {
+  readonly cause: string | undefined;
+  readonly message: string;
+  readonly atMs: number;
+}
+
+/** Containers on this node wait for addresses of this block. */
+export interface AddressRequest {
+  readonly pool: string;
+  readonly block: Cidr;
+  /** As the view had it at `sinceMs`. A new owner begins a new request. */
+  readonly owner: MemberId | undefined;
+  readonly sinceMs: number;
+  /** When this node last asked. */
+  atMs: number;
+  /** The owner is not connected, or has not answered, so its guardians are asked too. */
+  isUnanswered?: boolean;
+  ofOwner?: Answer;
+  ofGuardian?: Answer;
+  obstacle?: Obstacle;
+}
+
+/** A block that this node, as a guardian, was asked to reclaim. */
+export interface HandOut extends Piece {
+  /** When it is this guardian's turn, and when it was last asked. */
+  readonly dueMs: number;
+  readonly atMs: number;
 }

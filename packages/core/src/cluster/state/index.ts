@@ -4,8 +4,9 @@
  * Tells by: the event `alarm`.
  * Never: change the slice of a room: that is for the room alone.
  */
-export { stillUsed, withLiveCount } from './alarms.ts';
+
 export type {
+  AddressRequest,
   Census,
   Counting,
   ErrandCase,
@@ -13,9 +14,15 @@ export type {
   RecoveryCase,
   RecoveryKind,
 } from './cases.ts';
-export type { Checkpoints, Computed, Download, Offered, Report } from './checkpoints.ts';
-export { isSetOutdated, mayBeOutdated } from './checkpoints.ts';
-export type { Durable } from './durable.ts';
+export {
+  type Checkpoints,
+  type Computed,
+  type Download,
+  isSetOutdated,
+  mayBeOutdated,
+  type Offered,
+  type Report,
+} from './checkpoints.ts';
 export type { Handovers, Standing } from './handovers.ts';
 export { isAwaitedHere, isKept, type Names } from './names.ts';
 export {
@@ -37,7 +44,6 @@ export {
   type Survey,
   type Wish,
 } from './parts.ts';
-export type { AddressRequest } from './requests.ts';
 export type { ReadOnly, Slices } from './slices.ts';
 export {
   backlogOf,
@@ -62,6 +68,7 @@ export {
   alarmOf,
   broken,
   carriesCheckpointId,
+  type Durable,
   deliver,
   endCall,
   type Happening,
@@ -72,5 +79,7 @@ export {
   lowerAll,
   raise,
   send,
+  stillUsed,
   type Turn,
+  withLiveCount,
 } from './turn.ts';

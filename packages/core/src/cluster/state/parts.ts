@@ -63,7 +63,7 @@ export interface OwnRegister {
   proposing: Proposing | undefined;
   /** Set once the guardians told what is decided now. */
   isRead: boolean;
-  /** Set while this node cannot know whether it was forgotten: see `stoodStill.ts`. `read`: its register is being read because of that. */
+  /** Set while this node cannot know whether it was forgotten: see `register/isolated.ts`. `read`: its register is being read because of that. */
   doubt: 'new' | 'read' | undefined;
   /** What the proposal at the guardians is for. */
   writing: readonly Applied[] | undefined;

@@ -15,7 +15,14 @@ import type { Pool } from '../../pool/types.ts';
 import type { AcceptorState, Ask, Rules, Seed, Seen } from '../../register/index.ts';
 import type { Update } from '../../replica/types.ts';
 import type { Alarm, Input, Piece } from '../contract/index.ts';
-import type { Censuses, EndedRegister, ErrandCase, RecoveryCase } from './cases.ts';
+import type {
+  AddressRequest,
+  Censuses,
+  EndedRegister,
+  ErrandCase,
+  HandOut,
+  RecoveryCase,
+} from './cases.ts';
 import type { Checkpoints } from './checkpoints.ts';
 import type { Handovers } from './handovers.ts';
 import type { Names } from './names.ts';
@@ -33,7 +40,6 @@ import type {
   Search,
   Wish,
 } from './parts.ts';
-import type { AddressRequest, HandOut } from './requests.ts';
 
 /** The slices, as their modules may write them. New fields go here, where no public type shows them. */
 export interface Slices extends PublicSlices {

@@ -40,7 +40,7 @@ export interface Supply {
 /** What to do, in this order. */
 interface Plan {
   readonly open: readonly Cidr[];
-  /** Request one block by name: see `unfenced.ts`. */
+  /** Request one block by name: see `sought.ts`. */
   readonly named?:
     | { readonly kind: 'unfenced'; readonly fence: Fence }
     | { readonly kind: 'confined'; readonly hasReserve: boolean };

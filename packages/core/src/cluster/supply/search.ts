@@ -2,7 +2,7 @@
  * The search for an address while a container waits and this node has none for it, open or in reserve.
  *
  * The node surveys the owners of the blocks that the container could use, and requests one of the blocks that they offer. If none
- * offers any, their answers say why (`shortage.ts`).
+ * offers any, their answers say why (`shortageOf`).
  *
  * Guarantee: an open block changes owner this way only for a container that waits, so blocks do not circulate in a full pool.
  */
@@ -13,13 +13,23 @@ import { bookPool } from '../../book/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor, sharesIn } from '../blocks/index.ts';
-import { type Message, maxSurveyExcluded } from '../contract/index.ts';
-import { askForThis, resetPause } from '../exchange/index.ts';
+import { type Message, maxSurveyExcluded, type Stock } from '../contract/index.ts';
+import { askForThis, bounded, resetPause, stockOf } from '../exchange/index.ts';
 import { answerMs, isInReach, isReachable } from '../members/index.ts';
 import { canTake } from '../register/index.ts';
-import type { Search, State, Survey, Turn } from '../state/index.ts';
-import { blockKey, mayOpen, send, sliceOf, unusableIn } from '../state/index.ts';
-import { hasLastResort, shortageOf } from './shortage.ts';
+import {
+  blockKey,
+  fencedIn,
+  mayOpen,
+  type Search,
+  type Shortage,
+  type State,
+  type Survey,
+  send,
+  sliceOf,
+  type Turn,
+  unusableIn,
+} from '../state/index.ts';
 import { batchOf, freeFor, helps, isCommitting, isConfined, pickFor } from './wishes.ts';
 
 /** A plugin that waits repeats its wish within this time. Milliseconds. */
@@ -38,7 +48,7 @@ const maxSurveyed = 256;
 /** A container waits for an address outside `excluded`. */
 export function beginSearch({ state, env }: Turn, pool: Pool, excluded: readonly Cidr[]): void {
   const { searches } = sliceOf(state, 'supply');
-  // Under a fence the requester names the block itself: see `unfenced.ts`.
+  // Under a fence the requester names the block itself: see `sought.ts`.
   if (state.fences.get(pool.name)?.state === 'open' || capacityOf(pool).blocks === 0) return;
   const key = [pool.name, ...excluded].join(' ');
   const known = searches.get(key);
@@ -275,4 +285,68 @@ export function onOfferRefused(
     slow.set(from, message);
   }
   searchesDue(turn);
+}
+
+// Why a survey found no block.
+//
+// Guarantee: a pool is called full only if every owner answered that it has no free address, and each owns exactly what the view says.
+// The answers are not given at one instant, so without that comparison a block could move from one owner to another unseen.
+
+/** The conclusion of a survey that has ended. Undefined if a block may still come, or if an owner in reach did not answer. */
+function shortageOf(
+  turn: Turn,
+  pool: Pool,
+  survey: Survey,
+  excluded: readonly Prefix[],
+): Shortage | undefined {
+  const { state, env } = turn;
+  const { view } = env.replica;
+  const stocks = new Map(survey.answers).set(state.member, stockOf(turn, pool, excluded));
+  const all = [...stocks.values()];
+  const sum = (key: 'cooling' | 'stranded' | 'held' | 'moving'): number =>
+    all.reduce((total, stock) => total + stock[key], 0);
+  const having = (has: (stock: Stock) => boolean): readonly MemberId[] =>
+    [...stocks].flatMap(([member, stock]) => (has(stock) ? [member] : [])).sort();
+  if (sum('moving') > 0 || all.some(({ reserve, idle }) => reserve.length + idle.length > 0))
+    return undefined;
+  const facts = {
+    checkedWallMs: survey.startedWallMs,
+    atMs: env.nowMs,
+    cooling: sum('cooling'),
+    stranded: sum('stranded'),
+    held: sum('held'),
+  };
+  if (facts.cooling > 0) {
+    const ends = all.flatMap(({ cooling, cooldownMs }) => (cooling > 0 ? [cooldownMs] : []));
+    const members = having(({ cooling }) => cooling > 0);
+    return { ...facts, kind: 'cooldown', cooldownMs: Math.min(...ends), members };
+  }
+  const owners = [...sharesIn(view, pool, usableBlocks(bookPool(pool), excluded)).keys()];
+  const missing = owners.filter((member) => !stocks.has(member)).sort();
+  if (missing.some((member) => isInReach(turn, member))) return undefined;
+  if (missing.length > 0) return { ...facts, kind: 'unreachable', members: missing };
+  const shares = view.shares(pool.name);
+  if ([...stocks].some(([member, { owned }]) => owned !== bounded(shares.get(member) ?? 0n)))
+    return undefined;
+  const members = having(({ stranded, held }) => stranded + held > 0);
+  if (members.length > 0) return { ...facts, kind: 'stranded', members };
+  // Fenced addresses were left out of the survey, and may be free.
+  return fencedIn(state, pool.name).length > 0 ? undefined : { ...facts, kind: 'full', members };
+}
+
+/** A waiting ADD repeats its request at least once a second. Milliseconds. */
+const waitingMs = 2_000;
+
+/**
+ * True if a waiting container would take a kept address, and the names module can fetch one or is fetching one. It then no longer counts
+ * as kept here.
+ */
+function hasLastResort({ state, env }: Turn, pool: Pool, excluded: readonly Prefix[]): boolean {
+  const { names } = state;
+  const askedMs = names?.shortages.get(pool.name)?.lastMs;
+  if (names === undefined || askedMs === undefined || env.nowMs - askedMs > waitingMs) return false;
+  return [
+    ...[...names.kept.values()].filter(({ releasedAtMs }) => releasedAtMs !== undefined),
+    ...[...names.awaited.values()].filter(({ isLastResort }) => isLastResort),
+  ].some((each) => each.pool === pool.name && helps(pool, each.prefix, excluded));
 }

@@ -23,7 +23,6 @@ import {
 } from '../blocks/index.ts';
 import type { Input } from '../contract/index.ts';
 import { askForSpace, endPause, forgetAnswers, keepPromise } from '../exchange/index.ts';
-import type { Pace, Turn } from '../state/index.ts';
 import {
   blockKey,
   idlePace,
@@ -31,7 +30,9 @@ import {
   isMarkedOffline,
   mayOpen,
   type NodeState,
+  type Pace,
   sliceOf,
+  type Turn,
   watermarksOf,
 } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
@@ -40,8 +41,7 @@ import { leadMs, lowMark, quicken } from './pace.ts';
 import { planSupply } from './plan.ts';
 import { beginSearch, searchesDue } from './search.ts';
 import { onDemandDue, smallPoolsDue } from './small.ts';
-import { soughtDue } from './sought.ts';
-import { seekConfined, seekUnfenced } from './unfenced.ts';
+import { seekConfined, seekUnfenced, soughtDue } from './sought.ts';
 import { excludedOf, freeFor, helps, isCommitting, noteBacklog, noteWish } from './wishes.ts';
 
 /** A wish that arrives this soon after a block was opened has not seen that block yet. */

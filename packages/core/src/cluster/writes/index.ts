@@ -4,9 +4,10 @@
  * Tells by: nothing.
  * Never: write: that is for commit.
  */
-export { dropQueue, intend, putBack, takeOut } from './queue.ts';
 export {
   acceptedFrom,
+  dropQueue,
+  intend,
   isAccepting,
   isAcknowledging,
   isChangeOnItsWay,
@@ -15,4 +16,6 @@ export {
   isPublishingRecord,
   isYielding,
   lastAccepting,
-} from './underWay.ts';
+  putBack,
+  takeOut,
+} from './queue.ts';

@@ -1,5 +1,19 @@
-/** What wants to be written waits here. Anybody may queue; the commit room alone takes it up and writes it. */
-import { type Intent, sliceOf, type Turn } from '../state/index.ts';
+/** Pending writes: queued, proposed to guardians, or being stored. Any module may queue one, and only `commit` writes it. */
+
+import { overlaps, prefixOf } from '../../address/index.ts';
+import type { Cidr } from '../../address/types.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { entryId } from '../../entries/names.ts';
+import type { SignedRecord } from '../../entries/types.ts';
+import type { Change } from '../../estate/index.ts';
+import {
+  type Applied,
+  estateOf,
+  type Intent,
+  type NodeState,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 
 /** Queues an intent; `flush` at the end of the step starts the write. */
 export function intend(turn: Turn, intent: Intent): void {
@@ -26,4 +40,104 @@ export function putBack({ state }: Turn, intents: readonly Intent[]): void {
 /** Nothing that waits is written any more. */
 export function dropQueue({ state }: Turn): void {
   sliceOf(state, 'writes').queue = [];
+}
+
+/** True when such an intent is queued, proposed, or on its way to the disk. */
+export function isOnItsWay(state: NodeState, matches: (intent: Intent) => boolean): boolean {
+  const { decided, writing } = state.register;
+  const isIdle = state.queue.length === 0 && decided.length === 0 && writing === undefined;
+  if (isIdle && state.inFlight === undefined) return false;
+  const among = (applied: readonly Applied[]): boolean =>
+    applied.some(({ intent }) => matches(intent));
+  if (state.queue.some(matches) || decided.some(({ applied }) => among(applied))) return true;
+  if (writing !== undefined && among(writing)) return true;
+  return state.inFlight !== undefined && among(state.inFlight.applied);
+}
+
+/** True while a change of this kind is on its way to the register. */
+export function isChangeOnItsWay(state: NodeState, kind: Change['kind']): boolean {
+  return isOnItsWay(state, (intent) => intent.kind === 'change' && intent.change.kind === kind);
+}
+
+/** True while a grant of this pool to `to` is on its way and not acknowledged. */
+export function isOutstanding(state: NodeState, to: MemberId, pool: string): boolean {
+  return (
+    estateOf(state).outbox.some((entry) => entry.to === to && entry.record.body.pool === pool) ||
+    isOnItsWay(
+      state,
+      (intent) => intent.kind === 'grant' && intent.to === to && intent.pool === pool,
+    )
+  );
+}
+
+/** True when the outbox is about to drop grants to `to` up to this counter, or beyond. */
+export function isAcknowledging(state: NodeState, to: MemberId, counter: number): boolean {
+  return isOnItsWay(
+    state,
+    (intent) =>
+      intent.kind === 'change' &&
+      intent.change.kind === 'acknowledged' &&
+      intent.change.to === to &&
+      intent.change.counter >= counter,
+  );
+}
+
+/** True while the register is about to let go of some of these addresses, because an authority ruled so. */
+export function isYielding(state: NodeState, pool: string, prefix: Cidr): boolean {
+  return isOnItsWay(
+    state,
+    (intent) =>
+      intent.kind === 'change' &&
+      intent.change.kind === 'yield' &&
+      intent.change.pool === pool &&
+      overlaps(prefixOf(intent.change.prefix), prefixOf(prefix)),
+  );
+}
+
+/** True while this very record is on its way into the set. */
+export function isPublishingRecord(state: NodeState, record: SignedRecord): boolean {
+  const id = entryId(record);
+  return isOnItsWay(
+    state,
+    (intent) => intent.kind === 'publish' && intent.entries.some((entry) => entryId(entry) === id),
+  );
+}
+
+/** The last counter of a grant from a member whose acceptance is on its way to the register; 0 when there is none. */
+export function lastAccepting(state: NodeState, from: MemberId): number {
+  let last = 0;
+  isOnItsWay(state, (intent) => {
+    const isOne = intent.kind === 'change' && intent.change.kind === 'accept';
+    if (isOne && intent.change.from === from) last = Math.max(last, intent.change.counter);
+    return false;
+  });
+  return last;
+}
+
+/**
+ * How many grants of a member this node says that it accepted: what its guardians have decided and its own disk does not have yet is not
+ * among them. Example: the disk is full. The guardians have the new estate, the giver is told, and strikes the grant from its outbox. Then this node
+ * is killed, and its guardians are lost and given up: nobody knows any more whose these addresses are.
+ */
+export function acceptedFrom(state: NodeState, from: MemberId): number {
+  let accepted = estateOf(state).in[from] ?? 0;
+  isOnItsWay(state, (intent) => {
+    const isOne = intent.kind === 'change' && intent.change.kind === 'accept';
+    if (isOne && intent.change.from === from)
+      accepted = Math.min(accepted, intent.change.counter - 1);
+    return false;
+  });
+  return accepted;
+}
+
+/** True when a grant's acceptance is already on its way to the register. */
+export function isAccepting(state: NodeState, record: SignedRecord, from: MemberId): boolean {
+  return isOnItsWay(
+    state,
+    (intent) =>
+      intent.kind === 'change' &&
+      intent.change.kind === 'accept' &&
+      intent.change.from === from &&
+      intent.change.record.body.prefix === record.body.prefix,
+  );
 }

@@ -3,14 +3,14 @@ import type { Message } from '../contract/index.ts';
 import { TestCluster } from '../reducer/testCluster.ts';
 import { granted, pool } from '../reducer/testEntries.ts';
 import { running, type TestNode } from '../reducer/testNode.ts';
-import { intend } from './queue.ts';
 import {
+  intend,
   isAccepting,
   isAcknowledging,
   isChangeOnItsWay,
   isOutstanding,
   isPublishingRecord,
-} from './underWay.ts';
+} from './queue.ts';
 
 const block = '10.0.0.64/26';
 const commit = { kind: 'change', change: { kind: 'commit', pool: pool.name, block } } as const;

@@ -3,7 +3,7 @@ import { setOf } from '../../register/fixtures.ts';
 import { Random } from '../../testing/chance/index.ts';
 import { announced, ended } from '../reducer/testEntries.ts';
 import { TestNode } from '../reducer/testNode.ts';
-import { replacement } from './replacement.ts';
+import { replacement } from './wanted.ts';
 
 const many = Array.from({ length: 300 }, (_, at) => `m${at}`);
 

@@ -3,7 +3,7 @@ import type { Base } from '../../checkpoint/index.ts';
 import { baseAt, wholeCut } from '../../replica/checkpoints.ts';
 import { announced } from '../reducer/testEntries.ts';
 import { running } from '../reducer/testNode.ts';
-import { computedFor, remember, votersOf } from './compute.ts';
+import { computedFor, remember, votersOf } from './vote.ts';
 
 it('the voters of a base stay known after other proposals have displaced it', () => {
   const node = running();

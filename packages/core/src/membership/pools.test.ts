@@ -16,8 +16,8 @@ import { createView } from '../ownership/index.ts';
 import { all, by, follow, network, picture } from '../ownership/testRecords.ts';
 import { type Pool, parsePoolSpec } from '../pool/index.ts';
 import { must } from '../result.ts';
-import { afterAddition, withFormerSubnets } from './growth.ts';
 import { levelOfEntry } from './levels.ts';
+import { afterAddition, withFormerSubnets } from './pools.ts';
 
 function grow(pools: readonly Pool[], prefix: string) {
   const pool = pools[0] as Pool;

@@ -1,0 +1,109 @@
+// Periodic writes that keep a register small.
+
+import type { MemberId } from '../../crypto/types.ts';
+import { signRecord } from '../../entries/names.ts';
+import { coalesceBodies, type Estate, type Holding, lastGeneration } from '../../estate/index.ts';
+import { coalesceLevel } from '../../membership/levels.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
+import { isHalfFull } from '../../replica/limits.ts';
+import { isKeptAlone } from '../register/index.ts';
+import { estateOf, type Turn } from '../state/index.ts';
+import { intend, isChangeOnItsWay } from '../writes/index.ts';
+
+// Once per heartbeat, an owner coalesces its fragmented prefixes. Otherwise every `forget` would split the space further, because a
+// reclaim takes one record per holding.
+//
+// Guarantee: coalescing moves no address and triggers no grant, so it ends when no more space arrives.
+
+/** Records per heartbeat. Each stays in the register until it is published. */
+const mostCoalesced = 16;
+
+/** Holdings with nothing to coalesce. They are immutable, and seldom change between heartbeats. */
+const compact = new WeakSet<Estate['holdings']>();
+
+/** Queues the records that are due. */
+export function coalesceDue(turn: Turn): void {
+  const { state, env } = turn;
+  const estate = estateOf(state);
+  if (compact.has(estate.holdings) || !mayCoalesce(turn)) return;
+  if (estate.unpublished !== undefined || isChangeOnItsWay(state, 'coalesce')) return;
+  // As with grants, the rest of the publishing limit is kept for entries that the node cannot do without.
+  if (isHalfFull(env.replica.published(state.member))) return;
+  const holdings = estate.holdings.filter((holding) => isShown(turn, holding));
+  const bodies = coalesceBodies({ ...estate, holdings }, state.network);
+  if (bodies.length === 0 && holdings.length === estate.holdings.length)
+    compact.add(estate.holdings);
+  for (const body of bodies.slice(0, mostCoalesced)) {
+    const record = signRecord(env.signer, body);
+    intend(turn, { kind: 'change', change: { kind: 'coalesce', record } });
+  }
+}
+
+/** Checked again when the write is proposed, because the register may have moved in between. */
+export function mayCoalesce({ state, env }: Turn): boolean {
+  if (!state.booted || state.quarantined || state.isLeaving) return false;
+  // A restored disk would forget the record, and the node's next grant would contradict it.
+  if (isKeptAlone(state)) return false;
+  const guardians = state.register.proposing?.proposer.set.members ?? [];
+  return guardians.every(({ member }) => (env.replica.levels?.of(member) ?? 0) >= coalesceLevel);
+}
+
+/** True if the view has this very record there, undisputed. Otherwise its defect would spread to the neighboring holdings. */
+function isShown({ env }: Turn, { pool, prefix, record }: Holding): boolean {
+  const shown = env.replica.view.lookup(pool, prefix);
+  return shown?.record === record && !shown.disputed;
+}
+
+// Drops the counters of departed members, so that a register does not grow with its past partners. A counter of grants to a member goes
+// when that member is gone. One of grants from it stays until a checkpoint has retired the member, because until then a grant may
+// still be in flight.
+
+/** So many are forgotten together: each time costs a write of the register. */
+const mostPruned = 64;
+
+/**
+ * The counters of so many retired donors stay, and the floor does not rise above their generations. A grant in flight therefore
+ * falls below the floor only after this node has accepted later ones from that many donors, however long it was off or cut off.
+ */
+export const retiredKept = 16;
+
+/** Drops the counters that are due. */
+export function pruneDue(turn: Turn): void {
+  if (!turn.state.booted || turn.state.quarantined) return;
+  pruneRecipients(turn);
+  pruneDonors(turn);
+}
+
+function pruneDonors(turn: Turn): void {
+  const { state, env } = turn;
+  const { checkpoint } = env.replica;
+  const estate = estateOf(state);
+  if (checkpoint === undefined || estate.sealed || isChangeOnItsWay(state, 'dropCounter')) return;
+  const retired = Object.keys(estate.in)
+    .filter((member) => isRetired(env.replica, member))
+    .map((member) => ({ member, last: lastGeneration(estate, member) }))
+    .sort((one, other) => one.last - other.last);
+  // A donor that lies may have claimed any generation, and a floor in the future would shut out all new donors.
+  const floor = Math.min(retired.at(-retiredKept)?.last ?? 0, checkpoint.generation);
+  for (const { member } of retired.filter(({ last }) => last < floor).slice(0, mostPruned)) {
+    intend(turn, { kind: 'change', change: { kind: 'dropCounter', member } });
+  }
+}
+
+function pruneRecipients(turn: Turn): void {
+  const { state } = turn;
+  const { out } = estateOf(state);
+  if (isChangeOnItsWay(state, 'prune')) return;
+  const gone = Object.keys(out).filter((member) => isSettled(turn, member));
+  if (gone.length < mostPruned) return;
+  for (const member of gone.slice(0, mostPruned)) {
+    intend(turn, { kind: 'change', change: { kind: 'prune', member } });
+  }
+}
+
+/** True for a member that will never ask again, and has had or given back all that it was given. */
+function isSettled({ state, env }: Turn, member: MemberId): boolean {
+  const { registers } = env.replica;
+  if (!registers.isGone(member) || registers.isOverridden(member)) return false;
+  return estateOf(state).outbox.every(({ to }) => to !== member);
+}
