@@ -66,7 +66,7 @@ function parse(text: string): unknown {
 // `create`: what `podman network create --driver hedgerow` asks for, checked, and as Podman is to keep it.
 
 /** Codes: those of `mainPlugin` and `callPlugin`, `subnet`, `ipam`. */
-export function create(port: DriverPort, said: unknown): Result<JsonObject> {
+function create(port: DriverPort, said: unknown): Result<JsonObject> {
   const network = readNetwork(said);
   if (!network.ok) return network;
   const { all } = network.value;
