@@ -37,7 +37,7 @@ const maxWaitMs = 'contract/ipam.ts maxWaitMs';
 const burstWaitMs = 'verbs/waiter.ts burstWaitMs';
 const tokenTtl = 'identity/token/issue.ts defaultTokenTtlMs';
 const tokenUses = 'entrance/answerJoin.ts mostByOne';
-const minHoldDown = 'cli/config/schema.ts minRestMs';
+const minHoldDown = 'cli/config/values.ts minRestMs';
 const traded = 'estate/traded.ts mostTraded';
 const block = 2 ** constant('pool/blockSize.ts largeBlockBits');
 

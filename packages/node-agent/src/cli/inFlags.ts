@@ -1,7 +1,9 @@
 /**
- * Messages name options as programs have them, `stateDir` say, since a program may embed the agent. On the command line the
- * same options are flags.
+ * Translates between the command line and the library. The agent's messages name options as an embedding program sets them, such as
+ * `stateDir`. On the command line, the same options are flags.
  */
+import type { AgentOptions, Log } from '../agent/index.ts';
+import { type Config, toAgentOptions } from './config/index.ts';
 
 const flags: Readonly<Record<string, string>> = {
   stateDir: '--state',
@@ -29,4 +31,19 @@ const flags: Readonly<Record<string, string>> = {
 /** The text with flags in place of options that stand in backquotes. */
 export function inFlags(text: string): string {
   return text.replace(/`(\w+)`/g, (word, name: string) => flags[name] ?? word);
+}
+
+/** The options of `createAgent` for an agent whose messages name flags. */
+export function agentOptions(config: Config, log: Log): AgentOptions {
+  return { ...toAgentOptions(config), log: flagged(log), reword: inFlags };
+}
+
+/** The same log, in which options are flags. */
+function flagged(log: Log): Log {
+  return {
+    debug: (fields, message) => log.debug(fields, inFlags(message)),
+    info: (fields, message) => log.info(fields, inFlags(message)),
+    warn: (fields, message) => log.warn(fields, inFlags(message)),
+    error: (fields, message) => log.error(fields, inFlags(message)),
+  };
 }

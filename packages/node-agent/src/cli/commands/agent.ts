@@ -2,8 +2,8 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent, Log } from '../../agent/index.ts';
 import { apiSocketPath } from '../../api/index.ts';
-import { agentOptions } from '../agentOptions.ts';
 import { daemonOptions, nodeOptions } from '../config/index.ts';
+import { agentOptions } from '../inFlags.ts';
 import { forgottenEnd, joinAgain, untilFree } from '../joining.ts';
 import { serve } from '../serve.ts';
 import type { CommandContext, CommandSpec } from './types.ts';

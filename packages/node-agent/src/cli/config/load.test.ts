@@ -4,9 +4,8 @@ import { join } from 'node:path';
 import { defaultTuning } from '@hedgerow/core/cluster';
 import { parseDuration } from '@hedgerow/core/pool';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { defaultOf } from './defaults.ts';
 import { loadConfig, parseConfigFile } from './load.ts';
-import { allOptions } from './options.ts';
+import { allOptions, defaultOf } from './options.ts';
 
 let dir: string;
 let file: string;

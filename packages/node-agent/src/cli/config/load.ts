@@ -9,10 +9,10 @@ import { parse } from 'yaml';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { suggest } from '../../support/suggest.ts';
-import { allOptions, type OptionSpec, variableOf } from './options.ts';
+import { allOptions, type Config, type OptionSpec, variableOf } from './options.ts';
 import { defaultConfigFile } from './places.ts';
-import { type Config, fileSchema, toConfig } from './schema.ts';
-import { canonicalValue } from './spelling.ts';
+import { fileSchema, toConfig } from './schema.ts';
+import { canonicalValue } from './values.ts';
 
 /** Where a configuration comes from. */
 interface ConfigSources {

@@ -3,67 +3,142 @@
  * cannot differ. An option `log-level` is the flag `--log-level`, the variable HEDGEROW_LOG_LEVEL
  * and the key `log-level` of the file.
  */
+import { defaultRunDir } from '@hedgerow/core/claims';
+import type { Tuning } from '@hedgerow/core/cluster';
+import {
+  checkpointTuning,
+  defaultTuning,
+  maxOfflineBlocks,
+} from '@hedgerow/core/internal/defaults';
 import { poolSettings, settingsHelp } from '@hedgerow/core/internal/pool';
+import { durationText, highestWatermarks } from '@hedgerow/core/pool';
+import * as z from 'zod';
+import type { AgentOptions } from '../../contract/agent.ts';
+import { defaultListen } from '../../transport/agentAddress.ts';
+import { defaultStateDir } from './places.ts';
+import * as types from './values.ts';
 
-/** How an option's text becomes a value. */
-type OptionKind = 'text' | 'list' | 'count' | 'switch';
+/** The options of the agent that have the same name in `Config`, with and without a default. */
+type Defaulted = 'listen' | 'advertise' | 'name' | 'zone' | 'routes' | 'leakCollection' | 'tuning';
+type Optional = 'probeAddresses' | 'holdDownProbe' | 'forgetAfterMs' | 'offlineBlocks';
 
-/** One option. `key` is its name in kebab case. */
-export interface OptionSpec {
+/** All options, with defaults filled in. An empty string or list leaves the choice to the agent. */
+export interface Config
+  extends Required<Pick<AgentOptions, Defaulted>>,
+    Pick<AgentOptions, Optional> {
+  readonly state: string;
+  readonly run: string;
+  readonly logLevel: types.LogLevel;
+  readonly json: boolean;
+  readonly newCluster: NewCluster;
+  readonly nodeAddress: readonly string[];
+  readonly peer: readonly string[];
+  readonly preserveSource?: 'on' | 'off';
+  readonly http: string | undefined;
+  readonly ui: string | undefined;
+  readonly rejoin: string | undefined;
+}
+
+/** What `init` creates. */
+interface NewCluster {
+  readonly pools: readonly string[];
+  readonly cluster: string;
+  readonly founders?: string;
+  readonly members?: number;
+  readonly authorities: readonly string[];
+}
+
+/** A field of `Group`, with a value type and a default that fit it. A list is empty by default. */
+type Target<Group, Path extends string = ''> = {
+  [Name in keyof Group & string]: types.ValueType<Group[Name]> & {
+    readonly field: `${Path}${Name}`;
+    readonly default?: Group[Name];
+  };
+}[keyof Group & string];
+
+/** One option. `key` is its name in kebab case, and `field` its place in `Config`. */
+export type OptionSpec = {
   readonly key: string;
-  readonly kind: OptionKind;
-  /** Placeholder of the value in help texts; a switch has none. */
-  readonly value?: string;
   readonly help: string;
-  /** What counts where nobody says anything and no fixed value does: `the host name`. */
+  /** For help texts, a default that is applied elsewhere: `the host name`. */
   readonly otherwise?: string;
-  /** Between the entries of a list in an environment variable. Default: a comma. */
-  readonly separator?: string;
   /** The key of the option of which this one is a second name. */
   readonly sameAs?: string;
-}
+  /** The option of `createAgent` that gets the value. `tuning` is passed as a whole. */
+  readonly agent?: keyof AgentOptions;
+} & (Target<Config> | Target<NewCluster, 'newCluster.'> | Target<Tuning, 'tuning.'>);
+
+const maxHostName = 253;
 
 /** Options that every command takes. */
 export const commonOptions: readonly OptionSpec[] = [
   {
     key: 'state',
-    kind: 'text',
-    value: 'dir',
+    ...types.stateDirectory,
     help: 'state directory: node key, genesis and database (mode 0700)',
+    default: defaultStateDir,
+    field: 'state',
+    agent: 'stateDir',
   },
-  { key: 'run', kind: 'text', value: 'dir', help: 'run directory, shared with the CNI plugin' },
-  { key: 'log-level', kind: 'text', value: 'level', help: 'debug, info, warn, error or silent' },
-  { key: 'json', kind: 'switch', help: 'print the result as JSON' },
+  {
+    key: 'run',
+    ...types.runDirectory,
+    help: 'run directory, shared with the CNI plugin',
+    default: defaultRunDir,
+    field: 'run',
+    agent: 'runDir',
+  },
+  {
+    key: 'log-level',
+    ...types.logLevel,
+    help: 'debug, info, warn, error or silent',
+    default: 'info',
+    field: 'logLevel',
+  },
+  {
+    key: 'json',
+    kind: 'switch',
+    schema: z.boolean(),
+    help: 'print the result as JSON',
+    default: false,
+    field: 'json',
+  },
 ];
 
 /** Options that say what a new cluster is. */
 export const initOptions: readonly OptionSpec[] = [
   {
     key: 'pool',
-    kind: 'list',
-    value: 'spec',
+    ...types.list('spec', z.array(z.string())),
     help: `a pool, as NAME=CIDR[,KEY=VALUE...] (repeatable). Keys: ${settingsHelp(poolSettings)}`,
     separator: ' ',
+    field: 'newCluster.pools',
   },
-  { key: 'cluster', kind: 'text', value: 'name', help: 'display name of the cluster' },
+  {
+    key: 'cluster',
+    ...types.single('name', z.string()),
+    help: 'display name of the cluster',
+    default: 'hedgerow',
+    field: 'newCluster.cluster',
+  },
   {
     key: 'founders',
-    kind: 'text',
-    value: 'file',
+    ...types.single('file', z.string()),
     help: 'the founding nodes and their initial space, as a YAML list of {member, prefixes: [{pool, prefix}]}',
     otherwise: 'this node alone',
+    field: 'newCluster.founders',
   },
   {
     key: 'members',
-    kind: 'count',
-    value: 'n',
+    ...types.count(1, 1_000_000),
     help: 'expected number of nodes; warns if a pool is too small for them',
+    field: 'newCluster.members',
   },
   {
     key: 'authority',
-    kind: 'list',
-    value: 'key',
+    ...types.list('key', z.array(z.string())),
     help: 'an additional authority key, as printed by "hedgerow authority create" (repeatable)',
+    field: 'newCluster.authorities',
   },
 ];
 
@@ -71,31 +146,47 @@ export const initOptions: readonly OptionSpec[] = [
 export const nodeOptions: readonly OptionSpec[] = [
   {
     key: 'listen',
-    kind: 'list',
-    value: 'multiaddr',
+    ...types.list(
+      'multiaddr',
+      z.array(types.multiaddr, 'must be a list, such as [0.0.0.0:4710]').min(1),
+    ),
     help: 'address to listen on for other nodes, as HOST:PORT or a multiaddr (repeatable)',
+    default: defaultListen,
+    field: 'listen',
+    agent: 'listen',
   },
   {
     key: 'advertise',
-    kind: 'list',
-    value: 'multiaddr',
+    ...types.announced('multiaddr', types.multiaddr),
     help: 'address that other nodes connect to and tokens contain, as HOST:PORT or a multiaddr (repeatable)',
     otherwise: 'every routable address of this host',
+    field: 'advertise',
+    agent: 'advertise',
   },
   {
     key: 'name',
-    kind: 'text',
-    value: 'name',
+    ...types.label('name', maxHostName),
     help: 'display name of this node',
     otherwise: 'the host name',
+    default: '',
+    field: 'name',
+    agent: 'name',
   },
-  { key: 'zone', kind: 'text', value: 'zone', help: 'failure domain of this node' },
+  {
+    key: 'zone',
+    ...types.label('zone', 63),
+    help: 'failure domain of this node',
+    default: '',
+    field: 'zone',
+    agent: 'zone',
+  },
   {
     key: 'node-address',
-    kind: 'list',
-    value: 'address',
+    ...types.announced('address', types.address),
     help: 'address of this host that other nodes use as the next hop to its containers (repeatable)',
     otherwise: 'detected from the interfaces',
+    field: 'nodeAddress',
+    agent: 'nodeAddresses',
   },
 ];
 
@@ -103,129 +194,153 @@ export const nodeOptions: readonly OptionSpec[] = [
 export const daemonOptions: readonly OptionSpec[] = [
   {
     key: 'peer',
-    kind: 'list',
-    value: 'multiaddr',
+    ...types.list('multiaddr', z.array(types.multiaddr)),
     help: 'address of a member to connect to if all known addresses are outdated, as HOST:PORT or a multiaddr (repeatable)',
+    field: 'peer',
+    agent: 'peers',
   },
   {
     key: 'routes',
-    kind: 'text',
-    value: 'mode',
+    ...types.single('mode', z.enum(['none', 'host-gw'])),
+    spelling: (text) => (types.truthOf(text) === false ? 'none' : text.toLowerCase()),
     help: 'none, or host-gw to install a route to each prefix of another node',
+    default: 'none',
+    field: 'routes',
+    agent: 'routes',
   },
   {
     key: 'preserve-source',
-    kind: 'text',
-    value: 'mode',
+    ...types.onOff,
     help: 'on or off: exempt traffic between routed pools from masquerading; needs nft',
     otherwise: 'leave the firewall alone',
+    field: 'preserveSource',
   },
   {
     key: 'leak-collection',
-    kind: 'text',
-    value: 'mode',
+    ...types.onOff,
     help: 'on or off: release addresses whose network namespace no longer exists',
+    default: 'on',
+    field: 'leakCollection',
+    agent: 'leakCollection',
   },
   {
     key: 'probe-addresses',
-    kind: 'text',
-    value: 'mode',
+    ...types.onOff,
     help: 'on or off: before a block on a host network opens, look for other machines on its addresses with ARP or NDP',
     otherwise: 'off',
+    field: 'probeAddresses',
+    agent: 'probeAddresses',
   },
   {
     key: 'hold-down-probe',
-    kind: 'text',
-    value: 'mode',
+    ...types.onOff,
     help: "on or off: before a hold-down ends, probe the forgotten member's addresses, and keep those that answer held",
     otherwise: 'on',
+    field: 'holdDownProbe',
+    agent: 'holdDownProbe',
   },
   {
     key: 'http',
-    kind: 'text',
-    value: 'host:port',
+    ...types.listener,
     help: 'serve /healthz, /readyz and /metrics on this address, or off',
+    field: 'http',
   },
   {
     key: 'ui',
-    kind: 'text',
-    value: 'host:port',
+    ...types.listener,
+    // The live map prints its URL, which needs a host.
+    spelling: (text) => types.listener.spelling?.(text)?.replace(/^:(?=\d+$)/, '0.0.0.0:'),
     help: 'serve the live map on this address (such as 127.0.0.1:4711), or off; the agent logs its secret URL',
+    field: 'ui',
   },
   {
     key: 'low-free',
-    kind: 'count',
-    value: 'n',
+    // With 0, a node would open its first block only on request, and so never be ready.
+    ...types.count(1, highestWatermarks.lowFree),
     help: 'open another block when fewer addresses of a pool are free; overrides the pool property',
+    otherwise: `${defaultTuning.lowFree}`,
+    field: 'tuning.lowFree',
   },
   {
     key: 'high-free',
-    kind: 'count',
-    value: 'n',
+    ...types.count(0, highestWatermarks.highFree),
     help: 'close empty blocks when more addresses of a pool are free; overrides the pool property',
+    otherwise: `${defaultTuning.highFree}`,
+    field: 'tuning.highFree',
   },
   {
     key: 'reserve-blocks',
-    kind: 'count',
-    value: 'n',
+    ...types.count(0, highestWatermarks.reserveBlocks),
     help: 'spare blocks of each pool to keep in reserve; overrides the pool property',
+    otherwise: `${defaultTuning.reserveBlocks}`,
+    field: 'tuning.reserveBlocks',
   },
   {
     key: 'offline-blocks',
-    kind: 'count',
-    value: 'n',
+    ...types.count(0, maxOfflineBlocks),
     help: 'blocks of each pool to keep open and to use after a reboot without reaching any member, for half the hold-down. Can duplicate addresses if this node is forgotten or cloned, or its disk is restored from before a leave or from before n was lowered',
     otherwise: '0',
+    field: 'offlineBlocks',
+    agent: 'offlineBlocks',
   },
   {
     key: 'rejoin',
-    kind: 'text',
-    value: 'file',
+    ...types.single('file', z.string()),
+    spelling: types.unlessOff,
     help: 'if this node is forgotten, rejoin with the token in this file once its containers have stopped',
+    field: 'rejoin',
   },
   {
     key: 'heartbeat',
-    kind: 'text',
-    value: 'time',
+    ...types.time,
     help: 'interval between heartbeats to the guardians of this node',
+    otherwise: durationText(defaultTuning.heartbeatMs),
+    field: 'tuning.heartbeatMs',
   },
   {
     key: 'reclaim-delay',
-    kind: 'text',
-    value: 'time',
+    ...types.time,
     help: 'how long a node may be unreachable before other nodes reclaim its reserve',
+    otherwise: durationText(defaultTuning.reclaimMs),
+    field: 'tuning.reclaimMs',
   },
   {
     key: 'forget-after',
-    kind: 'text',
-    value: 'time',
+    ...types.time,
+    spelling: types.unlessOff,
     help: 'stop allocating after this long without a quorum; on an operator node, also forget members that have been unreachable for this long, which is unsafe if they still run containers',
     otherwise: 'off',
+    field: 'forgetAfterMs',
+    agent: 'forgetAfterMs',
   },
   {
     key: 'hold-down',
-    kind: 'text',
-    value: 'time',
+    ...types.holdDown,
     help: 'how long the addresses of a forgotten node are not allocated again',
     sameAs: 'rest',
+    otherwise: durationText(defaultTuning.forgetRestMs),
+    field: 'tuning.forgetRestMs',
   },
   {
     key: 'rest',
-    kind: 'text',
-    value: 'time',
+    ...types.holdDown,
     help: 'another name for hold-down',
+    otherwise: durationText(defaultTuning.forgetRestMs),
+    field: 'tuning.forgetRestMs',
   },
   {
     key: 'checkpoint-entries',
-    kind: 'count',
-    value: 'n',
+    ...types.count(1, 1_000_000),
     help: 'a checkpoint is due at this many log entries plus one per member, and at least four per member; at most 1000000',
+    otherwise: `${checkpointTuning({}).checkpointEntries}`,
+    field: 'tuning.checkpointEntries',
   },
   {
     key: 'checkpoint-interval',
-    kind: 'text',
-    value: 'time',
+    ...types.time,
     help: 'the shortest time between two checkpoints; at least 1s',
+    otherwise: durationText(checkpointTuning({}).checkpointMs),
+    field: 'tuning.checkpointMs',
   },
 ];
 
@@ -240,4 +355,10 @@ export const allOptions: readonly OptionSpec[] = [
 /** The environment variable of an option. */
 export function variableOf(key: string): string {
   return `HEDGEROW_${key.toUpperCase().replaceAll('-', '_')}`;
+}
+
+/** The default of an option as help texts show it, if it has one: `/run/hedgerow`, `60s`. */
+export function defaultOf({ default: value, otherwise }: OptionSpec): string | undefined {
+  const text = Array.isArray(value) ? value.join(', ') : String(value ?? '');
+  return otherwise ?? (text === '' || value === false ? undefined : text);
 }

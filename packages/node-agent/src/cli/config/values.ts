@@ -1,0 +1,202 @@
+/**
+ * The types of option values. Each has a schema, and may accept other spellings that have only one meaning. These are rewritten for
+ * flags, the environment and the file alike. Any other value passes through unchanged, and the schema rejects it.
+ */
+import { isAbsolute } from 'node:path';
+import { formatAddress, parseAddress } from '@hedgerow/core/address';
+import { parseDuration } from '@hedgerow/core/pool';
+import * as z from 'zod';
+import { parseAgentAddress } from '../../transport/agentAddress.ts';
+
+/** How an option's text becomes a `T`. */
+export interface ValueType<T> {
+  readonly kind: 'text' | 'list' | 'count' | 'switch';
+  /** The placeholder in help texts; a switch has none. */
+  readonly value?: string;
+  readonly schema: z.ZodType<T>;
+  /** Rewrites a string for the schema. Undefined turns the option off. */
+  readonly spelling?: (text: string) => string | undefined;
+  /** Between the entries of a list in an environment variable. Default: a comma. */
+  readonly separator?: string;
+}
+
+/** How much the agent logs to stderr. */
+export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
+
+const agentPort = '4710';
+
+/** Agents look at their run directory once a second: a plugin must not take that for silence. */
+const minRestMs = 4_000;
+
+/** unix(7): a path of 108 bytes with its end. The agent listens on `api.sock` in the run directory. */
+const maxRunBytes = 107 - '/api.sock'.length;
+
+function tooLongText({ input }: { readonly input?: unknown }): string {
+  const length = Buffer.byteLength(String(input));
+  return `is ${length} bytes long, and the limit is ${maxRunBytes} because the run directory contains the agent's Unix socket. Choose a shorter path`;
+}
+
+function isMultiaddr(text: string): boolean {
+  try {
+    parseAgentAddress(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+const directory = z.string().refine(isAbsolute, 'must be an absolute path');
+export const multiaddr: z.ZodType<string> = z
+  .string()
+  .max(256, 'must have at most 256 characters')
+  .refine(
+    isMultiaddr,
+    'must be HOST:PORT or a multiaddr, such as 192.0.2.1:4710, [2001:db8::1]:4710 or /ip4/192.0.2.1/tcp/4710',
+  );
+/** Yields the canonical form. */
+export const address: z.ZodType<string> = z.string().transform((text, context) => {
+  const parsed = parseAddress(text);
+  if (parsed.ok) return formatAddress(parsed.value);
+  context.addIssue('must be an IP address without a prefix length');
+  return z.NEVER;
+});
+/** Without a host it means all interfaces. */
+const endpoint = z
+  .string()
+  .regex(
+    /^(\[[0-9a-f:]+\]|[^\s:]*):\d{1,5}$/i,
+    'must be HOST:PORT (such as 127.0.0.1:9470), :PORT for all interfaces, or off',
+  )
+  .refine((text) => !(Number(text.split(':').at(-1)) > 65_535), 'must have a port from 0 to 65535');
+/** Yields milliseconds. */
+const duration = z.string('must be a duration, such as 5s').transform((text, context) => {
+  const ms = parseDuration(text);
+  if (ms !== undefined && ms >= 1000) return ms;
+  context.addIssue('must be a duration of at least 1s with a unit, such as 90s, 5m or 1h30m');
+  return z.NEVER;
+});
+
+/** A single string. `value` is its placeholder. */
+export function single<T>(value: string, schema: z.ZodType<T>): ValueType<T> {
+  return { kind: 'text', value, schema };
+}
+
+/** A repeatable option. */
+export function list(value: string, schema: z.ZodType<string[]>): ValueType<string[]> {
+  return { kind: 'list', value, schema };
+}
+
+/** A whole number from `min` to `max`. */
+export function count(min: number, max: number): ValueType<number> {
+  return { kind: 'count', value: 'n', schema: z.int().min(min).max(max) };
+}
+
+/** A name of at most `max` characters. */
+export function label(value: string, max: number): ValueType<string> {
+  const problem = `must be at most ${max} letters, digits, ".", "_" or "-"`;
+  return single(value, z.string().regex(new RegExp(`^[\\w.-]{0,${max}}$`), problem));
+}
+
+/** A list that this node announces. Other members accept no longer one. */
+export function announced(value: string, entry: z.ZodType<string>): ValueType<string[]> {
+  return list(value, z.array(entry).max(64, 'must have at most 64 entries'));
+}
+
+export const stateDirectory: ValueType<string> = single('dir', directory);
+export const runDirectory: ValueType<string> = single(
+  'dir',
+  directory.refine((path) => Buffer.byteLength(path) <= maxRunBytes, { error: tooLongText }),
+);
+export const time: ValueType<number> = single('time', duration);
+export const holdDown: ValueType<number> = single(
+  'time',
+  duration.refine(
+    (ms) => ms >= minRestMs,
+    `must be at least ${minRestMs / 1000}s: the plugin stops allocating when the agent has been silent for half of the hold-down`,
+  ),
+);
+export const listener: ValueType<string> = {
+  ...single('host:port', endpoint),
+  spelling: endpointOf,
+};
+export const onOff: ValueType<'on' | 'off'> = {
+  ...single('mode', z.enum(['on', 'off'])),
+  spelling: onOrOff,
+};
+export const logLevel: ValueType<LogLevel> = {
+  ...single('level', z.enum(['debug', 'info', 'warn', 'error', 'silent'])),
+  spelling: (text) =>
+    unlessOff(text)
+      ?.toLowerCase()
+      .replace(/(?<=^warn)ing$/, '') ?? 'silent',
+};
+
+/** True for `true`, `yes`, `on` and the like, false for their opposites, undefined for anything else. */
+export function truthOf(value: unknown): boolean | undefined {
+  const text = typeof value === 'object' ? '' : String(value).trim();
+  if (/^(1|true|yes|on|enabled?)$/i.test(text)) return true;
+  return /^(0|false|no|off|none|disabled?)$/i.test(text) ? false : undefined;
+}
+
+function onOrOff(text: string): string {
+  const isOn = truthOf(text);
+  return isOn === undefined ? text : isOn ? 'on' : 'off';
+}
+
+/** The spelling of an option that `off` turns off. */
+export function unlessOff(text: string): string | undefined {
+  return truthOf(text) === false && text !== '0' ? undefined : text;
+}
+
+type Keyed = ValueType<unknown> & { readonly key: string };
+
+/** The canonical form of a value. `listen`: the canonical listen addresses, whose port `advertise` defaults to. */
+export function canonicalValue(option: Keyed, value: unknown, listen: unknown): unknown {
+  const { kind, spelling } = option;
+  if (kind === 'switch') return truthOf(value) ?? value;
+  if (kind === 'list') return Array.isArray(value) ? canonicalList(option, value, listen) : value;
+  if (typeof value !== 'string') return value;
+  if (kind === 'count') return /^\s*\d+\s*$/.test(value) ? Number(value) : value;
+  return spelling === undefined ? value : spelling(value.trim());
+}
+
+function canonicalList(
+  { key, separator }: Keyed,
+  entries: readonly unknown[],
+  listen: unknown,
+): readonly unknown[] {
+  return entries.flatMap((entry) => {
+    if (typeof entry !== 'string' || separator !== undefined) return [entry];
+    const texts = entry.split(/[\s,]+/).filter((text) => text !== '');
+    // An empty argument is usually an unset shell variable: the schema rejects it.
+    if (texts.length === 0) return [entry];
+    if (key === 'listen') return texts.flatMap(listenAddresses);
+    if (key === 'peer') return texts.map((text) => multiaddrOf(text, agentPort));
+    if (key !== 'advertise') return texts;
+    const port = /\/tcp\/(\d+)/.exec(String(listen))?.[1] ?? agentPort;
+    return texts.map((text) => multiaddrOf(text, port));
+  });
+}
+
+function endpointOf(text: string): string | undefined {
+  if (text === '' || (truthOf(text) === false && text !== '0')) return undefined;
+  return text.replace(/^http:\/\/(.*?)\/?$/i, '$1');
+}
+
+/** A port without a host means all interfaces. */
+function listenAddresses(text: string): readonly string[] {
+  const port = /^:?(\d+)$/.exec(text)?.[1];
+  if (port !== undefined) return [`/ip4/0.0.0.0/tcp/${port}`, `/ip6/::/tcp/${port}`];
+  return [multiaddrOf(text.replace(/^localhost(?=:)/, '127.0.0.1'), agentPort)];
+}
+
+/** `HOST:PORT`, or an IP address alone. IPv6 needs brackets: the end of `fd00::1:4710` may or may not be a port. */
+function multiaddrOf(text: string, defaultPort: string): string {
+  const [, inBrackets, bare, port] =
+    /^(?:tcp:\/\/)?(?:\[([^\]]+)\]|([\w.-]+))(?::(\d+))?$/.exec(text) ?? [];
+  const host = inBrackets ?? bare ?? '';
+  const address = parseAddress(host);
+  if (address.ok) return `/ip${address.value.family}/${host}/tcp/${port ?? defaultPort}`;
+  const isName = bare !== undefined && /[a-z][^.]*\.?$/i.test(bare);
+  return isName && port !== undefined ? `/dns/${host}/tcp/${port}` : text;
+}
