@@ -10,7 +10,7 @@ import { blockOf, bookPool } from '../../book/index.ts';
 import { containing, reservedBlock } from '../../estate/index.ts';
 import { mostHoldings } from '../contract/index.ts';
 import { blockKey, estateOf, mayOpen, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isOnItsWay } from '../writes/index.ts';
+import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { estateFor } from './estateFor.ts';
 
 /** Replaces the held addresses of one pool. */
@@ -34,7 +34,7 @@ export function heldDue(turn: Turn): void {
   const estate = estateOf(state);
   if (!mayOpen(state) || state.isLeaving || estate.sealed || estate.holdings.length > mostPieces)
     return;
-  if (isOnItsWay(state, (each) => each.kind === 'change' && each.change.kind === 'commit')) return;
+  if (isChangeOnItsWay(state, 'commit')) return;
   for (const [key, { pool: name, prefix: block }] of state.held) {
     const pool = state.pools.get(name);
     if (pool === undefined || containing(estate.holdings, name, prefixOf(block))?.use !== 'reserve')

@@ -5,8 +5,16 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Piece } from '../contract/index.ts';
-import type { Durable, Turn } from '../state/index.ts';
-import { blockKey, estateOf, isKept, type NodeState, sliceOf, unusableIn } from '../state/index.ts';
+import {
+  blockKey,
+  type Durable,
+  estateOf,
+  isKept,
+  type NodeState,
+  sliceOf,
+  type Turn,
+  unusableIn,
+} from '../state/index.ts';
 import { isYielding } from '../writes/index.ts';
 import { watchDisputes } from './disputes.ts';
 import { isPromised, lend, reopenShared } from './shared.ts';

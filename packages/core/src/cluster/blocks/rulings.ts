@@ -10,7 +10,7 @@ import { recordId } from '../../entries/names.ts';
 import type { RulingBody } from '../../entries/types.ts';
 import type { Piece } from '../contract/index.ts';
 import { blockKey, estateOf, markedOffline, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isChangeOnItsWay, isOnItsWay, isYielding } from '../writes/index.ts';
+import { intend, isChangeOnItsWay, isEntryOnItsWay, isYielding } from '../writes/index.ts';
 import { estateFor } from './estateFor.ts';
 import { watchStrays } from './letGo.ts';
 import { shut } from './shut.ts';
@@ -57,11 +57,9 @@ function giveWay(turn: Turn, body: RulingBody): void {
   if (!isClear) return;
   // A grant that is being written may be one of those that lose.
   if (given.length > 0 || isChangeOnItsWay(state, 'accept')) return;
-  const isSigning = isOnItsWay(
+  const isSigning = isEntryOnItsWay(
     state,
-    (intent) =>
-      intent.kind === 'publish' &&
-      intent.entries.some((entry) => entry.type === 'ruling' && entry.body === body),
+    (entry) => entry.type === 'ruling' && entry.body === body,
   );
   if (!isSigning) intend(turn, { kind: 'publish', entries: [signRuling(env.signer, body)] });
 }

@@ -8,8 +8,7 @@ import type { RecordBody, SignedRecord } from '../../entries/types.ts';
 import { encodeOverride, merklePaths, signOverride } from '../../register/index.ts';
 import type { CensusAnswer } from '../contract/index.ts';
 import { latestKept, publishProof } from '../guarding/index.ts';
-import type { Turn } from '../state/index.ts';
-import { estateOf } from '../state/index.ts';
+import { estateOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
 
 /** Records that go into one write. */

@@ -29,7 +29,7 @@ import {
   sliceOf,
   type Turn,
 } from '../state/index.ts';
-import { intend, isOnItsWay } from '../writes/index.ts';
+import { intend, isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
 import { keptAdditions } from './additions.ts';
 import { apartMs, areOrdered } from './mayTake.ts';
 
@@ -138,13 +138,7 @@ function shutOut(turn: Turn, owners: readonly MemberId[]): boolean {
   const estate = estateOf(state);
   const missing = owners.filter((owner) => !isShut(estate, owner));
   for (const member of missing) {
-    const isComing = isOnItsWay(
-      state,
-      (intent) =>
-        intent.kind === 'change' &&
-        intent.change.kind === 'shut' &&
-        intent.change.member === member,
-    );
+    const isComing = isChangeOnItsWay(state, 'shut', (change) => change.member === member);
     if (!isComing) intend(turn, { kind: 'change', change: { kind: 'shut', member } });
   }
   if (missing.length > 0 || estate.unpublished !== undefined) return false;

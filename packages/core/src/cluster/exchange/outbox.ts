@@ -6,8 +6,14 @@ import { promiseOf } from '../../estate/promises.ts';
 import type { Message } from '../contract/index.ts';
 import { leaves } from '../members/index.ts';
 import { isPublished, isSigned, isWhole, receiveUpdate } from '../replication/index.ts';
-import type { Durable } from '../state/index.ts';
-import { estateOf, isLargeCluster, type NodeState, send, type Turn } from '../state/index.ts';
+import {
+  type Durable,
+  estateOf,
+  isLargeCluster,
+  type NodeState,
+  send,
+  type Turn,
+} from '../state/index.ts';
 import { intend, isAcknowledging } from '../writes/index.ts';
 import { partnerOf } from './partners.ts';
 

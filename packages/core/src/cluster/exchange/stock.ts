@@ -12,8 +12,15 @@ import type { Pool } from '../../pool/types.ts';
 import { estateFor, isClosable, isHeld, sizeIn } from '../blocks/index.ts';
 import { type BlockStock, type Message, maxOffers, type Stock } from '../contract/index.ts';
 import { canTake } from '../register/index.ts';
-import type { NodeState, Turn } from '../state/index.ts';
-import { blockKey, estateOf, isKept, isMarkedOffline, send } from '../state/index.ts';
+import {
+  blockKey,
+  estateOf,
+  isKept,
+  isMarkedOffline,
+  type NodeState,
+  send,
+  type Turn,
+} from '../state/index.ts';
 import { partnerOf } from './partners.ts';
 
 type Survey = Extract<Message, { type: 'survey' }>;

@@ -12,7 +12,7 @@ import {
 import type { Statement } from '../../fence/statement.ts';
 import type { Env, Input } from '../contract/index.ts';
 import { estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isOnItsWay } from '../writes/index.ts';
+import { intend, isEntryOnItsWay, isOnItsWay } from '../writes/index.ts';
 
 /** Takes the fences as the set has them, and confirms those that this node has not confirmed yet. Called in every step. */
 export function fencesDue(turn: Turn): void {
@@ -40,7 +40,7 @@ export function onMigration(turn: Turn, input: Extract<Input, { type: 'migration
 
 /** True while a statement of this node is not stored yet. Each statement builds on the one before. */
 export function isStating(state: NodeState): boolean {
-  return isOnItsWay(state, (each) => each.kind === 'publish' && each.entries.some(isStatement));
+  return isEntryOnItsWay(state, isStatement);
 }
 
 /** How many addresses are fenced because old containers on this node have them. */

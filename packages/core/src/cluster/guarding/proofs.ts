@@ -13,7 +13,7 @@ import {
   type Seed,
 } from '../../register/index.ts';
 import { type NodeState, sliceOf, type Turn } from '../state/index.ts';
-import { intend, isOnItsWay } from '../writes/index.ts';
+import { intend, isEntryOnItsWay } from '../writes/index.ts';
 
 /** The first of the next guardians waits so long for the proof from whoever moved the register. No start is as quick as that. */
 const firstMs = 100;
@@ -75,12 +75,7 @@ export function publishProof(turn: Turn, owner: MemberId, certificate: Uint8Arra
 
 /** True while a proof about this owner's register is on its way into the set. */
 export function isPublishing(state: NodeState, owner: MemberId): boolean {
-  return isOnItsWay(
-    state,
-    (intent) =>
-      intent.kind === 'publish' &&
-      intent.entries.some((entry) => entry.type === 'register' && entry.body.owner === owner),
-  );
+  return isEntryOnItsWay(state, (entry) => entry.type === 'register' && entry.body.owner === owner);
 }
 
 /** What registers of this network hold, signed as this node. */

@@ -15,8 +15,7 @@ import { keptNow, publishProof } from '../guarding/index.ts';
 import { isReachable, livingMembers, seemsAlive } from '../members/index.ts';
 import { isBusy } from '../proposing/index.ts';
 import { guardedFrom, openBorn, readOwn } from '../register/index.ts';
-import type { Turn } from '../state/index.ts';
-import { estateOf, isLargeCluster, send, sliceOf } from '../state/index.ts';
+import { estateOf, isLargeCluster, send, sliceOf, type Turn } from '../state/index.ts';
 import { intend, isOnItsWay } from '../writes/index.ts';
 
 /**

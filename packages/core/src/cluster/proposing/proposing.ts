@@ -9,7 +9,6 @@
 
 import type { MemberId } from '../../crypto/types.ts';
 import type { Change, Estate, GuardianSet } from '../../estate/index.ts';
-import type { Seed, Versioned } from '../../register/index.ts';
 import {
   type Answer,
   type Cell,
@@ -24,12 +23,13 @@ import {
   proposerStep,
   provenStop,
   quorumOf,
+  type Seed,
   type Seen,
   type StopProof,
+  type Versioned,
 } from '../../register/index.ts';
 import { keptKey, rulesOf } from '../guarding/index.ts';
-import type { Proposing } from '../state/index.ts';
-import { deliver, estateOf, type Turn } from '../state/index.ts';
+import { deliver, estateOf, type Proposing, type Turn } from '../state/index.ts';
 
 /** How a goal ended; undefined while it has not. */
 export type Ended = ProposerOutcome<Estate> | undefined;

@@ -95,8 +95,7 @@ function want(
   block: Cidr,
 ): Why | undefined {
   const { state, env } = turn;
-  const own = sliceOf(state, 'recovery');
-  const { handOuts } = own;
+  const { handOuts, recoveries } = sliceOf(state, 'recovery');
   for (const [key, { atMs }] of handOuts) if (env.nowMs - atMs >= liveMs) handOuts.delete(key);
   const key = blockKey(pool.name, block);
   const known = handOuts.get(key);
@@ -111,7 +110,7 @@ function want(
   handOuts.set(key, { pool: pool.name, prefix: block, dueMs, atMs: env.nowMs });
   if (!isDue) return undefined;
   startRecovery(turn, owner, 'settle');
-  const recovery = own.recoveries.get(owner);
+  const recovery = recoveries.get(owner);
   const isFirstDue = known === undefined || known.atMs < dueMs;
   if (isFirstDue && recovery?.nextAtMs !== undefined) recovery.nextAtMs = env.nowMs;
   return undefined;

@@ -7,9 +7,8 @@ import { recordId } from '../../entries/names.ts';
 import type { SignedEntry } from '../../entries/types.ts';
 import type { Change, Estate } from '../../estate/index.ts';
 import { isInSet } from '../replication/index.ts';
-import type { Turn } from '../state/index.ts';
-import { estateOf } from '../state/index.ts';
-import { intend, isChangeOnItsWay, isOnItsWay } from '../writes/index.ts';
+import { estateOf, type Turn } from '../state/index.ts';
+import { intend, isChangeOnItsWay, isEntryOnItsWay } from '../writes/index.ts';
 
 /** Sees to the records in this node's own register. Called in every step. */
 export function unpublishedDue(turn: Turn): void {
@@ -31,10 +30,7 @@ export function publishUnpublished(turn: Turn, { unpublished = [] }: Estate): Ch
   if (missing.length === 0) {
     return { kind: 'published', records: unpublished.map(({ body }) => recordId(body)) };
   }
-  const isComing = isOnItsWay(
-    state,
-    (intent) => intent.kind === 'publish' && intent.entries.some((each) => missing.includes(each)),
-  );
+  const isComing = isEntryOnItsWay(state, (each) => missing.includes(each));
   if (!isComing) intend(turn, { kind: 'publish', entries: missing });
   return undefined;
 }

@@ -9,8 +9,13 @@
 import type { MemberId } from '../../crypto/types.ts';
 import { notForgotten } from '../../diagnostics/index.ts';
 import type { Change, Estate } from '../../estate/index.ts';
-import type { Answer, DecidedCell, Seen } from '../../register/index.ts';
-import { isGuardian, patience } from '../../register/index.ts';
+import {
+  type Answer,
+  type DecidedCell,
+  isGuardian,
+  patience,
+  type Seen,
+} from '../../register/index.ts';
 import { publishSeed, saysHeard } from '../guarding/index.ts';
 import {
   answered,

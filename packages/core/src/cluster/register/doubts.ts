@@ -13,8 +13,7 @@ import type { SignedRecord } from '../../entries/types.ts';
 import { overlapping } from '../../estate/index.ts';
 import { quarantine } from '../blocks/index.ts';
 import type { Alarm } from '../contract/index.ts';
-import type { PeerCounters, Turn } from '../state/index.ts';
-import { estateOf } from '../state/index.ts';
+import { estateOf, type PeerCounters, type Turn } from '../state/index.ts';
 
 /** True when a member took, or gave and had acknowledged, more than the register knows of. */
 export function contradicts(

@@ -19,8 +19,7 @@ import type { OwnershipView } from '../../ownership/types.ts';
 import { bornRecord, guardianKey, quorumOf, type Stuck, signStuck } from '../../register/index.ts';
 import { keptKey, rulesOf, takeUp } from '../guarding/index.ts';
 import { openProposing } from '../proposing/index.ts';
-import type { Turn } from '../state/index.ts';
-import { estateOf, sliceOf } from '../state/index.ts';
+import { estateOf, sliceOf, type Turn } from '../state/index.ts';
 import { putBack } from '../writes/index.ts';
 import { readOwn } from './own.ts';
 

@@ -11,16 +11,8 @@ import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor } from '../blocks/index.ts';
 import { mostHoldings } from '../contract/index.ts';
 import { askForThis } from '../exchange/index.ts';
-import {
-  blockKey,
-  estateOf,
-  fencedIn,
-  type Intent,
-  mayOpen,
-  sliceOf,
-  type Turn,
-} from '../state/index.ts';
-import { intend, isOnItsWay } from '../writes/index.ts';
+import { blockKey, estateOf, fencedIn, mayOpen, sliceOf, type Turn } from '../state/index.ts';
+import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { helps, isConfined } from './wishes.ts';
 
 /** Whoever waits says so once a second: what comes later than this comes for nobody. Milliseconds. */
@@ -63,12 +55,7 @@ function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
   const usable = estateFor(turn, 'openNamed');
   if (reservedBlock(usable, pool, prefixOf(block)) === undefined) return false;
   // After a reboot many containers may ask at once, each for the address that it had: one write opens all these blocks.
-  const isAsked = (intent: Intent): boolean =>
-    intent.kind === 'change' &&
-    intent.change.kind === 'commit' &&
-    intent.change.pool === pool.name &&
-    intent.change.block === block;
-  if (!isOnItsWay(state, isAsked))
+  if (!isChangeOnItsWay(state, 'commit', (each) => each.pool === pool.name && each.block === block))
     intend(turn, { kind: 'change', change: { kind: 'commit', pool: pool.name, block } });
   return true;
 }

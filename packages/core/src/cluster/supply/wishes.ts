@@ -11,16 +11,8 @@ import { bookPool, usableCount } from '../../book/index.ts';
 import { type Estate, pickCommit, pickOutside, reserveBlocks } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import { capacityOf } from '../blocks/index.ts';
-import {
-  backlogOf,
-  type Intent,
-  isKept,
-  type State,
-  sliceOf,
-  type Turn,
-  type Wish,
-} from '../state/index.ts';
-import { isOnItsWay } from '../writes/index.ts';
+import { backlogOf, isKept, type State, sliceOf, type Turn, type Wish } from '../state/index.ts';
+import { isChangeOnItsWay } from '../writes/index.ts';
 
 /** A plugin that waits says so once a second: a wish that was not repeated for this long is over. */
 const wishMs = 10_000;
@@ -97,9 +89,7 @@ export function freeFor(
 
 /** True while a block of the pool is being committed or opened. */
 export function isCommitting(state: State, pool: string): boolean {
-  const commits = (intent: Intent): boolean =>
-    intent.kind === 'change' && intent.change.kind === 'commit' && intent.change.pool === pool;
-  if (isOnItsWay(state, commits)) return true;
+  if (isChangeOnItsWay(state, 'commit', (change) => change.pool === pool)) return true;
   for (const block of state.blocks.values()) {
     if (block.phase === 'opening' && block.pool === pool) return true;
   }

@@ -11,6 +11,7 @@ export {
   isAccepting,
   isAcknowledging,
   isChangeOnItsWay,
+  isEntryOnItsWay,
   isOnItsWay,
   isOutstanding,
   isPublishingRecord,

@@ -4,7 +4,7 @@ import { overlaps, prefixOf } from '../../address/index.ts';
 import type { Cidr } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { entryId } from '../../entries/names.ts';
-import type { SignedRecord } from '../../entries/types.ts';
+import type { SignedEntry, SignedRecord } from '../../entries/types.ts';
 import type { Change } from '../../estate/index.ts';
 import {
   type Applied,
@@ -54,9 +54,25 @@ export function isOnItsWay(state: NodeState, matches: (intent: Intent) => boolea
   return state.inFlight !== undefined && among(state.inFlight.applied);
 }
 
-/** True while a change of this kind is on its way to the register. */
-export function isChangeOnItsWay(state: NodeState, kind: Change['kind']): boolean {
-  return isOnItsWay(state, (intent) => intent.kind === 'change' && intent.change.kind === kind);
+/** True while such a change is on its way to the register. */
+export function isChangeOnItsWay<Kind extends Change['kind']>(
+  state: NodeState,
+  kind: Kind,
+  matches: (change: Change & { readonly kind: Kind }) => boolean = () => true,
+): boolean {
+  const hasKind = (change: Change): change is Change & { kind: Kind } => change.kind === kind;
+  return isOnItsWay(
+    state,
+    (each) => each.kind === 'change' && hasKind(each.change) && matches(each.change),
+  );
+}
+
+/** True while such an entry is on its way into the set. */
+export function isEntryOnItsWay(
+  state: NodeState,
+  matches: (entry: SignedEntry) => boolean,
+): boolean {
+  return isOnItsWay(state, (each) => each.kind === 'publish' && each.entries.some(matches));
 }
 
 /** True while a grant of this pool to `to` is on its way and not acknowledged. */
@@ -72,35 +88,26 @@ export function isOutstanding(state: NodeState, to: MemberId, pool: string): boo
 
 /** True when the outbox is about to drop grants to `to` up to this counter, or beyond. */
 export function isAcknowledging(state: NodeState, to: MemberId, counter: number): boolean {
-  return isOnItsWay(
+  return isChangeOnItsWay(
     state,
-    (intent) =>
-      intent.kind === 'change' &&
-      intent.change.kind === 'acknowledged' &&
-      intent.change.to === to &&
-      intent.change.counter >= counter,
+    'acknowledged',
+    (change) => change.to === to && change.counter >= counter,
   );
 }
 
 /** True while the register is about to let go of some of these addresses, because an authority ruled so. */
 export function isYielding(state: NodeState, pool: string, prefix: Cidr): boolean {
-  return isOnItsWay(
+  return isChangeOnItsWay(
     state,
-    (intent) =>
-      intent.kind === 'change' &&
-      intent.change.kind === 'yield' &&
-      intent.change.pool === pool &&
-      overlaps(prefixOf(intent.change.prefix), prefixOf(prefix)),
+    'yield',
+    (change) => change.pool === pool && overlaps(prefixOf(change.prefix), prefixOf(prefix)),
   );
 }
 
 /** True while this very record is on its way into the set. */
 export function isPublishingRecord(state: NodeState, record: SignedRecord): boolean {
   const id = entryId(record);
-  return isOnItsWay(
-    state,
-    (intent) => intent.kind === 'publish' && intent.entries.some((entry) => entryId(entry) === id),
-  );
+  return isEntryOnItsWay(state, (entry) => entryId(entry) === id);
 }
 
 /** The last counter of a grant from a member whose acceptance is on its way to the register; 0 when there is none. */
@@ -132,12 +139,9 @@ export function acceptedFrom(state: NodeState, from: MemberId): number {
 
 /** True when a grant's acceptance is already on its way to the register. */
 export function isAccepting(state: NodeState, record: SignedRecord, from: MemberId): boolean {
-  return isOnItsWay(
+  return isChangeOnItsWay(
     state,
-    (intent) =>
-      intent.kind === 'change' &&
-      intent.change.kind === 'accept' &&
-      intent.change.from === from &&
-      intent.change.record.body.prefix === record.body.prefix,
+    'accept',
+    (change) => change.from === from && change.record.body.prefix === record.body.prefix,
   );
 }
