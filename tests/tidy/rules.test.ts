@@ -93,7 +93,9 @@ const examples: Readonly<Record<keyof typeof rules, Examples>> = {
     bad: [
       { 'packages/core/src/cluster/commit/a.ts': "sliceOf(turn.state, 'writes').queue = [];" },
       { 'packages/core/src/testing/a.ts': "sliceOf(state, 'blocks').quarantined = true;" },
-      { 'packages/core/src/cluster/blocks/index.ts': "export { writable } from './writable.ts';" },
+      {
+        'packages/core/src/cluster/handover/index.ts': "export { handoversOf } from './common.ts';",
+      },
     ],
     good: [
       { 'packages/core/src/cluster/writes/a.ts': "sliceOf(turn.state, 'writes').queue = [];" },

@@ -2,6 +2,9 @@ import { child, children, nameOf, nodes, packageSources, problem, type Rule } fr
 
 const rooms = 'packages/core/src/cluster/';
 
+/** These create a slice at its first use, and return it writable. */
+const accessors = new Set<string | undefined>(['checkpointsOf', 'handoversOf']);
+
 /** A slice of the state is written by its room alone: nobody else makes it writable, or gives that away. */
 export const ownSlices: Rule = {
   says: 'a room makes its own slice of the state writable, and nobody the slice of another',
@@ -9,7 +12,7 @@ export const ownSlices: Rule = {
     packageSources(files).flatMap((file) => {
       const room = file.path.startsWith(rooms) ? file.path.slice(rooms.length).split('/')[0] : '';
       return [...nodes(file)].flatMap(({ node }) => {
-        if (node.type === 'ExportSpecifier' && nameOf(child(node, 'exported')) === 'writable')
+        if (node.type === 'ExportSpecifier' && accessors.has(nameOf(child(node, 'exported'))))
           return [problem(file, node.start, 'a writable slice does not leave its room')];
         const isCall = node.type === 'CallExpression';
         if (!isCall || nameOf(child(node, 'callee')) !== 'sliceOf') return [];
