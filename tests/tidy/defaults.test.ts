@@ -36,7 +36,7 @@ const waitMs = 'claims/allocation/claimWish.ts defaultWaitMs';
 const maxWaitMs = 'contract/ipam.ts maxWaitMs';
 const burstWaitMs = 'verbs/waiter.ts burstWaitMs';
 const tokenTtl = 'identity/token/issue.ts defaultTokenTtlMs';
-const tokenUses = 'entrance/answerJoin.ts mostByOne';
+const tokenUses = 'admission/answerJoin.ts mostByOne';
 const minHoldDown = 'cli/config/values.ts minRestMs';
 const traded = 'estate/traded.ts mostTraded';
 const block = 2 ** constant('pool/blockSize.ts largeBlockBits');
@@ -110,8 +110,8 @@ const rows: Readonly<Record<string, Readonly<Record<string, readonly Value[]>>>>
     'registers of departed': ['guarding/over.ts mostEnded', 'guarding/over.ts endedDelays'],
     'one dispute': ['clusterShape.ts maxUpheld', 'clusterShape.ts maxYielding'],
     'probe before': [
-      'departures/probeHoldDowns.ts mostAddresses',
-      'departures/probeHoldDowns.ts mostInPrefix',
+      'tasks/probeHoldDowns.ts mostAddresses',
+      'tasks/probeHoldDowns.ts mostInPrefix',
     ],
     'logs per member': ['replica/limits.ts maxLogs'],
     'logs in the cluster': ['replica/limits.ts maxVectorClients'],
@@ -161,7 +161,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['`quota` \\(default #', tuning.quota],
   ['limited to #(?= lines per minute)', 'agent/journal/journal.ts maxOfCode'],
   ['announces up to #(?= host addresses)', 'machine/host.ts maxTold'],
-  ['It checks every #', 'start/announcing.ts lookMs'],
+  ['It checks every #', 'tasks/announcing.ts lookMs'],
   ['host announces up to #', 'hostPrefixes.ts maxHostAddresses'],
   ['proto #', 'host/routes/kernel.ts routeProtocol'],
   ['datagrams? to port #', 'host/lan/probe.ts discardPort'],
@@ -173,7 +173,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['Event repeats every #', 'integrations/controller/events.ts repeatMs'],
   ['polls only #', 'integrations/controller/events.ts batch'],
   ['every living member, #', 'census/heir.ts mostAsked'],
-  ['`key rotate` confirms #', 'entrance/rollCall.ts calledEachSecond'],
+  ['`key rotate` confirms #', 'admission/preSharedKeys.ts calledEachSecond'],
   ['only counts, for up to #', 'status/about.ts maxBlocks'],
   ['any container in a pool of up to #', 'exchange/donor.ts oneNodePool'],
   ['up to #(?=, or up to .* with a static area)', 'pool/blockSize.ts mostInSingles'],
@@ -187,7 +187,7 @@ const phrases: readonly (readonly [string, Value])[] = [
   ['at least #(?= ADDs wait)', 'verbs/waiter.ts burstSize'],
   ['removes the library.s after #', 'rundir/waiters.ts leaseMs'],
   ['JSON body of up to #', 'api/router.ts maxBodyBytes'],
-  ['node holds at most #', 'start/watchKernel.ts maxHeld'],
+  ['node holds at most #', 'tasks/watchKernel.ts maxHeld'],
   ['consecutive checks, at least #', 'host/leaks/collector.ts apartMs'],
   ['together forget at most #', constant('agent/forgetting/policy.ts mostPercent') / 100],
   ['allows one more, up to #', constant('agent/forgetting/policy.ts mostPercentReplaced') / 100],

@@ -23,3 +23,6 @@ export function forgetAfterProblem(
     'Choose a time that is longer than any reboot or network outage'
   );
 }
+
+/** Releases an address that is withheld for another machine. */
+export const forcedReleaseCommand = 'hedgerow addr release ADDRESS --force';

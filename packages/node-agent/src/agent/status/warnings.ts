@@ -12,7 +12,7 @@ import { isFollowing } from '@hedgerow/core/internal/names';
 import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressReport } from '../../contract/addresses.ts';
-import { promotionCommand, twoKeysWarning } from '../../contract/advice.ts';
+import { forcedReleaseCommand, promotionCommand, twoKeysWarning } from '../../contract/advice.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
 import { toldIn } from '../../host/routes/index.ts';
@@ -94,7 +94,7 @@ function withheldText(pool: string, machines: readonly ForeignStatus[]): string 
   const more = machines.length > maxNamed ? ` and ${machines.length - maxNamed} more` : '';
   return (
     `pool ${pool} has addresses that other machines use: ${list.join(', ')}${more}. This node does not allocate them. ` +
-    'An address is usable 24 h after its last answer or, if its machine is gone, after `hedgerow addr release ADDRESS --force`. ' +
+    `An address is usable 24 h after its last answer or, if its machine is gone, after \`${forcedReleaseCommand}\`. ` +
     `To exclude them on all nodes, run: hedgerow pool set ${pool} ${named.map(({ address }) => `exclude+=${address}`).join(' ')}`
   );
 }
