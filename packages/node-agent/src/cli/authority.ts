@@ -30,17 +30,14 @@ export function withAuthorityKey(
  * Signs as the authority whose key the flag names, or else the state directory has. Codes: those of a key file, of which
  * `key-missing` says that no key was named and none is there; and `usage`.
  */
-export async function authorityOf(
-  context: CommandContext,
-): Promise<Result<Signer, { readonly code: string; readonly message: string }>> {
+export async function authorityOf(context: CommandContext): Promise<Result<Signer>> {
   const { authorityKey } = context.command.opts<{ authorityKey?: string }>();
   const [{ authorityKeyPath }, { loadAuthorityKey, signerOf }] = await Promise.all([
     import('../agent/index.ts'),
     import('../identity/keys/index.ts'),
   ]);
   const streamed = await streamedKey(context);
-  if (streamed !== undefined)
-    return streamed.ok ? { ok: true, value: signerOf(streamed.value) } : streamed;
+  if (streamed !== undefined) return streamed.ok ? ok(signerOf(streamed.value)) : streamed;
   const named = authorityKey ?? authorityKeyPath(context.config.state);
   // Kubernetes mounts the files of a Secret as links. The owner and mode of the target are checked as usual.
   const isLink = existsSync(named) && lstatSync(named).isSymbolicLink();
@@ -48,7 +45,7 @@ export async function authorityOf(
   const passphrase = await passphraseOf(context, path);
   if (!passphrase.ok) return passphrase;
   const key = loadAuthorityKey(path, passphrase.value);
-  if (key.ok) return { ok: true, value: signerOf(key.value) };
+  if (key.ok) return ok(signerOf(key.value));
   const { code, message } = key.error;
   if (code !== 'key-missing' || authorityKey === undefined) return key;
   return refuse('key-file', message);
@@ -58,9 +55,7 @@ export async function authorityOf(
  * The same for a key that counts in the cluster of this node: else something would be half done when that shows. `key-missing` as above, also where
  * the state directory has a key that counts no more.
  */
-export async function countingAuthority(
-  context: CommandContext,
-): Promise<Result<Signer, { readonly code: string; readonly message: string }>> {
+export async function countingAuthority(context: CommandContext): Promise<Result<Signer>> {
   const signer = await authorityOf(context);
   if (!signer.ok) return signer;
   const known = await callAgent(context.config.run, 'GET /v1/authorities');
@@ -99,7 +94,7 @@ export async function publish(
     if (!published.ok) return published;
     portion = [];
   }
-  return { ok: true, value: undefined };
+  return ok(undefined);
 }
 
 // Passphrases of keys: out of a file, or typed without being shown. Never a word of a command, which others can read.

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { namesIn } from '../support/files.ts';
 import { readInputText } from '../support/inputFile.ts';
 import { placeFile } from './placeFile.ts';
 
@@ -220,17 +221,9 @@ export function networksNeeding(
   program: Program,
   { folder = users[program].folder, but }: { folder?: string | undefined; but?: string },
 ): readonly string[] {
-  return listed(folder)
+  return namesIn(folder)
     .map((file) => join(folder, file))
     .filter((path) => path !== but && users[program].names.test(textOf(path)));
-}
-
-function listed(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).sort();
-  } catch {
-    return [];
-  }
 }
 
 function textOf(path: string): string {

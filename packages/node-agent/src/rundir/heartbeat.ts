@@ -71,13 +71,17 @@ export function createHeartbeat(
   uptimeSeconds: () => number,
   onStoodStill: () => void = () => {},
 ): Heartbeat {
+  const last = lastOfBoot(files, root, identity.bootId);
+  const own = last?.member === identity.member ? last : undefined;
   let readiness: Readiness = {
     ready: false,
     confirmed: false,
     reasons: [startingReason],
-    pools: onDemandBefore(files, root, identity),
+    pools: onDemandIn(own?.pools),
   };
-  let { wasReady, ...limit } = before(files, root, identity);
+  // A restart does not make a node that served unready again.
+  let wasReady = own?.wasReady ?? false;
+  let limit = limitIn(last);
   let writtenAt = Number.NEGATIVE_INFINITY;
   /** The same where the file could not be written: this process was awake all the same. */
   let triedAt = Number.NEGATIVE_INFINITY;
@@ -188,38 +192,24 @@ function offlineLimit(leftMs: number, nowSeconds: number): Limit {
   return { confirmedSeconds: nowSeconds, forgetRestMs: 2 * Math.floor(leftMs), isOffline: true };
 }
 
-/** A restart must not make a node unready that has no block of a small pool. */
-function onDemandBefore(
-  files: Files,
-  root: string,
-  { member, bootId }: HeartbeatIdentity,
-): AgentFile['pools'] {
+/** The file that the previous agent left, if it ran on this boot. */
+function lastOfBoot(files: Files, root: string, bootId: string): AgentFile | undefined {
   const read = readAgentFile(files, root);
-  if (typeof read === 'string' || !read.ok) return {};
-  if (read.value.bootId !== bootId || read.value.member !== member) return {};
-  const names = Object.keys(read.value.pools).filter((name) => read.value.pools[name]?.isOnDemand);
+  if (typeof read === 'string' || !read.ok) return undefined;
+  return read.value.bootId === bootId ? read.value : undefined;
+}
+
+/** A restart must not make a node unready that has no block of a small pool. */
+function onDemandIn(pools: AgentFile['pools'] = {}): AgentFile['pools'] {
+  const names = Object.keys(pools).filter((name) => pools[name]?.isOnDemand);
   return Object.fromEntries(names.map((name) => [name, { isOnDemand: true }]));
 }
 
-/**
- * What the agent before this one left on the same boot: a restart does not make a node that served unready again, nor
- * blocks certain that were not, whoever they are of.
- */
-function before(
-  files: Files,
-  root: string,
-  { member, bootId }: HeartbeatIdentity,
-): Pick<AgentFile, 'wasReady'> & Limit {
-  const read = readAgentFile(files, root);
-  if (typeof read === 'string' || !read.ok || read.value.bootId !== bootId)
-    return { wasReady: false, confirmedSeconds: 0 };
-  const { wasReady, confirmedSeconds, forgetRestMs, isOffline, quorumDeadline } = read.value;
+/** A restart confirms no blocks, so the previous agent's limit stays, even if that agent was another member. */
+function limitIn(last: AgentFile | undefined): Limit {
+  if (last === undefined) return { confirmedSeconds: 0 };
+  const { confirmedSeconds, forgetRestMs, isOffline, quorumDeadline } = last;
   const offline = isOffline === true ? { forgetRestMs, isOffline } : {};
   const deadline = quorumDeadline === undefined ? {} : { forgetRestMs, quorumDeadline };
-  return {
-    wasReady: wasReady && read.value.member === member,
-    confirmedSeconds,
-    ...offline,
-    ...deadline,
-  };
+  return { confirmedSeconds, ...offline, ...deadline };
 }

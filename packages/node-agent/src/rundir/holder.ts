@@ -23,11 +23,6 @@ export interface AddressPlace {
   readonly address: Address;
 }
 
-interface Found {
-  readonly attachment: Attachment;
-  readonly holder: AddressHolder;
-}
-
 /** The attachment that holds the address on this node. */
 export function holderOf(
   files: Files,
@@ -35,28 +30,9 @@ export function holderOf(
   namespaces: Namespaces,
   at: AddressPlace,
 ): AddressHolder | undefined {
-  return find(files, place, namespaces, at)?.holder;
-}
-
-function find(
-  files: Files,
-  place: RunPlace,
-  namespaces: Namespaces,
-  at: AddressPlace,
-): Found | undefined {
   const found = holderAt(files, place, at);
   if (found === undefined) return undefined;
   const { attachment, claim } = found;
-  return { attachment, holder: describe(files, place, namespaces, attachment, claim) };
-}
-
-function describe(
-  files: Files,
-  place: RunPlace,
-  namespaces: Namespaces,
-  attachment: Attachment,
-  claim: string,
-): AddressHolder {
   const stat = files.lstat(recordPath(place, attachment, claim));
   const claims = listAttachment(files, place, attachment)?.claims ?? [];
   const netns = claims.find((each) => each.claim === claim)?.record?.netns ?? '';
@@ -85,11 +61,12 @@ export function releaseHeld(
   isForced: boolean,
 ): Result<ReleaseReport> {
   const address = formatAddress(at.address);
-  const found = find(files, place, namespaces, at);
-  if (found === undefined) {
+  const holder = holderOf(files, place, namespaces, at);
+  if (holder === undefined) {
     return refuse('free', `${address} is not allocated on this node; nothing was changed.`);
   }
-  const { attachment, holder } = found;
+  const { network, container: containerId, interface: ifname } = holder;
+  const attachment = { network, containerId, ifname };
   if (!isForced && holder.netnsState !== 'gone') return inUse(address, attachment, holder);
   const record = { pool: at.pool, block: at.block, candidates: [at.address] };
   const error = undoClaim(files, place, attachment, holder.claim, { record });

@@ -10,7 +10,7 @@
  */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Address, bitsOf, contains, formatPrefix, prefixOf } from '@hedgerow/core/address';
+import { type Address, contains, formatPrefix, prefixOf } from '@hedgerow/core/address';
 import {
   areRecordsComplete,
   blockState,
@@ -28,6 +28,7 @@ import {
 } from '@hedgerow/core/claims';
 import type { LossReport, LostBlock } from '../contract/addresses.ts';
 import type { AddressesSeen, Namespaces } from '../host/leaks/index.ts';
+import { single } from '../support/addresses.ts';
 import { type BlockContext, type BlockRef, lossOf } from './blocks.ts';
 
 /** What `createLoss` needs. */
@@ -127,7 +128,7 @@ function strayAddresses({ files, place }: BlockContext): readonly LostBlock[] {
   if (areRecordsComplete(files, place)) return [];
   const stray = [...listEntries(files, place)].filter((each) => hasNoRecord(files, place, each));
   return stray.map(({ pool, address }) => {
-    const prefix = formatPrefix({ ...address, length: bitsOf(address.family) });
+    const prefix = formatPrefix(single(address));
     return { pool, prefix, lost: 'record' };
   });
 }

@@ -1,12 +1,6 @@
 /** What the run directory knows of single addresses, and what an operator may do with them. */
 import type { Result } from '@hedgerow/core';
-import {
-  bitsOf,
-  compareAddress,
-  formatAddress,
-  formatPrefix,
-  type Prefix,
-} from '@hedgerow/core/address';
+import { compareAddress, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
 import {
   type Area,
   areaPath,
@@ -24,6 +18,7 @@ import {
 import { areas, parseAddressName } from '@hedgerow/core/internal/scans';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
 import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
+import { single } from '../support/addresses.ts';
 import { atOnce, eachInTurns, inTurns, type Steps } from '../support/turns.ts';
 import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
 
@@ -92,7 +87,7 @@ function* addressSteps(
     const blockText = formatPrefix(block);
     yield;
     for (const address of addresses) {
-      if (!accepts(pool, { ...address, length: bitsOf(address.family) })) continue;
+      if (!accepts(pool, single(address))) continue;
       yield;
       const owner = holderAt(files, place, { pool, block, address })?.attachment;
       if (owner === undefined) continue;

@@ -33,8 +33,8 @@ import { createLoss, type Loss, type LossOptions } from './loss.ts';
 import { removeOldBoots } from './oldBoots.ts';
 import { readBootId, readUptimeSeconds, rootProblem } from './prepareRoot.ts';
 import { createRunAddresses, type RunAddresses } from './runAddresses.ts';
-import { createUpkeep, type Upkeep, type UpkeepContext } from './upkeep.ts';
-import { Waiters } from './waiters.ts';
+import { createUpkeep, type Upkeep } from './upkeep.ts';
+import { Waiters, type WaitersContext } from './waiters.ts';
 
 /** What the run directory tells; each is an input of the cluster's reducer as it stands. */
 export type RunEvent = KeeperEvent | Extract<Input, { readonly type: 'wanted' }>;
@@ -128,7 +128,7 @@ export function createRunDirectory(options: RunDirectoryOptions): Result<RunDire
   if (!notes.ok) return notes;
   const wallMs = options.wallMs ?? Date.now;
   const context = { files, place, notes: notes.value, poolRests: new Map(), restMs, wallMs };
-  return ok(start(options, layout, context, bootId, namesListener()));
+  return ok(start(options, layout, context, bootId));
 }
 
 function start(
@@ -136,10 +136,10 @@ function start(
   layout: Layout,
   context: BlockContext,
   bootId: string,
-  names: ReturnType<typeof namesListener>,
 ): RunDirectory {
-  const { files, place } = context;
+  const { files, place, wallMs } = context;
   const { member, runDir, namespaces = machineNamespaces } = options;
+  const { nowMs = () => performance.now(), collectsLeaks = true, onScan } = options;
   let stopped = false;
   const emit = (event: RunEvent): void => {
     setImmediate(() => {
@@ -150,13 +150,16 @@ function start(
   void removeOldBoots(files, runDir, { member, bootId }).then((all) => uncleaned.push(...all));
   const heartbeat = heartbeatOf(options, bootId);
   const keeper = createBlockKeeper(context, emit);
-  const waiters = waitersOf(options, context, keeper, emit);
-  const wanted = keepLaidOut(layout, context, waiters, names.tell);
-  const upkeep = createUpkeep(upkeepContext(options, context, namespaces));
+  const tell: WaitersContext['tell'] = (wish) => emit({ type: 'wanted', ...wish });
+  const waiters = new Waiters({ files, place, nowMs, tellUsage: keeper.poll, tell });
+  let onNames: (() => void) | undefined;
+  const tellNames = oncePerTurn(() => onNames?.());
+  const wanted = keepLaidOut(layout, context, waiters, tellNames);
+  const upkeep = createUpkeep({ files, place, namespaces, wallMs, nowMs, collectsLeaks, onScan });
   let polls = 0;
   const tellTrouble = troubleTeller(context, options.onTrouble);
   function poll(): void {
-    names.tell();
+    tellNames();
     keeper.poll();
     for (const each of [wanted, waiters]) each.look();
     heartbeat.beat();
@@ -180,7 +183,9 @@ function start(
     loss: lossOf(options, context, keeper, upkeep),
     problems: () => [...keeper.problems(), ...fileProblems(context, heartbeat), ...uncleaned],
     poll,
-    onNames: names.set,
+    onNames(listener) {
+      onNames = listener;
+    },
     stop(why) {
       stopped = true;
       clearInterval(timer);
@@ -196,17 +201,6 @@ function heartbeatOf(options: RunDirectoryOptions, bootId: string): Heartbeat {
   const named = { member, name, bootId, ...(cluster && { cluster }) };
   const identity = { ...named, forgetRestMs, wakesWaiters: true };
   return createHeartbeat(files, runDir, identity, uptimeSeconds, onStoodStill);
-}
-
-function waitersOf(
-  { nowMs = () => performance.now() }: RunDirectoryOptions,
-  { files, place }: BlockContext,
-  keeper: BlockKeeper,
-  emit: (event: RunEvent) => void,
-): Waiters {
-  const tell = (wish: Omit<Extract<RunEvent, { type: 'wanted' }>, 'type'>): void =>
-    emit({ type: 'wanted', ...wish });
-  return new Waiters({ files, place, nowMs, tellUsage: keeper.poll, tell });
 }
 
 function stockIn({ files, place, wallMs }: BlockContext): RunDirectory['stock'] {
@@ -239,29 +233,11 @@ function lossOf(
   });
 }
 
-function namesListener(): { readonly tell: () => void; readonly set: RunDirectory['onNames'] } {
-  let look: (() => void) | undefined;
-  return {
-    tell: oncePerTurn(() => look?.()),
-    set(listener) {
-      look = listener;
-    },
-  };
-}
-
 function followed<T>(does: (value: T) => void, next: (value: T) => void): (value: T) => void {
   return (value) => {
     does(value);
     next(value);
   };
-}
-
-function upkeepContext(
-  { nowMs = () => performance.now(), collectsLeaks = true, onScan }: RunDirectoryOptions,
-  { files, place, wallMs }: BlockContext,
-  namespaces: Namespaces,
-): UpkeepContext {
-  return { files, place, namespaces, wallMs, nowMs, collectsLeaks, onScan };
 }
 
 // What is wrong with the run directory beside its blocks: for the status and the log.

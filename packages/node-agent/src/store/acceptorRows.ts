@@ -2,10 +2,11 @@
 // on a row may have left long ago: no promise in one ever goes back, and a row goes only when its epoch is over for good.
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, refuse } from '@hedgerow/core';
+import { checkAcceptorRecord } from '@hedgerow/core/codec';
 import type { Estate } from '@hedgerow/core/estate';
 import { type AcceptorRecord, type Ballot, compareBallots } from '@hedgerow/core/register';
 import { durably, guarded, type Stored, storageRefusal } from './database.ts';
-import { acceptorFromText, toText } from './registerRow.ts';
+import { fromText, toText } from './registerRow.ts';
 import type { Store } from './types.ts';
 
 /**
@@ -76,7 +77,7 @@ function load(database: DatabaseSync, path: string): Stored<readonly AcceptorRec
   const records: AcceptorRecord<Estate>[] = [];
   for (const { owner, epoch, value, sum } of rows.value) {
     const key = `${owner} in epoch ${epoch}`;
-    const parsed = acceptorFromText({ text: String(value), sum: String(sum) });
+    const parsed = fromText({ text: String(value), sum: String(sum) }, checkAcceptorRecord);
     if (!parsed.ok) return corrupt(`${key}: ${parsed.error.message}`);
     if (keyOf(parsed.value) !== key) return corrupt(`${key}: the row has another register`);
     records.push(parsed.value);

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { checkAcceptorRecord, checkVersioned } from '@hedgerow/core/codec';
+import { checkVersioned } from '@hedgerow/core/codec';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Estate } from '@hedgerow/core/estate';
 import type { AcceptorRecord, Versioned } from '@hedgerow/core/register';
@@ -31,7 +31,7 @@ export function registerRow(database: DatabaseSync, path: string, member: Member
       if (!found.ok) return found;
       if (found.value === undefined) return corrupt('missing');
       const { value, sum } = found.value;
-      const parsed = versionedFromText({ text: String(value), sum: String(sum) });
+      const parsed = fromText({ text: String(value), sum: String(sum) }, checkVersioned);
       return parsed.ok ? ok(parsed.value) : corrupt(parsed.error.message);
     },
     write: (value) => {
@@ -69,17 +69,11 @@ function plainOf(part: unknown): unknown {
   );
 }
 
-/** The register that its owner keeps. Codes: `register-sum`, `register-malformed`. */
-function versionedFromText(summed: Summed): Result<Versioned> {
-  return fromText(summed, checkVersioned);
-}
-
-/** The register that a guardian keeps. Codes: `register-sum`, `register-malformed`. */
-export function acceptorFromText(summed: Summed): Result<AcceptorRecord<Estate>> {
-  return fromText(summed, checkAcceptorRecord);
-}
-
-function fromText<T>({ text, sum }: Summed, check: (plain: unknown) => Result<T>): Result<T> {
+/** Reads what `toText` wrote. Codes: `register-sum`, `register-malformed`. */
+export function fromText<T>(
+  { text, sum }: Summed,
+  check: (plain: unknown) => Result<T>,
+): Result<T> {
   if (sumOf(text) !== sum) return refuse('register-sum', 'its checksum does not match');
   try {
     return check(JSON.parse(text, withBytes));

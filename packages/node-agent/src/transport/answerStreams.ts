@@ -6,13 +6,10 @@ import type { Gate } from './gate.ts';
 import { answerJoin } from './joinExchange.ts';
 import { takeNotices } from './notices.ts';
 import {
-  aboutProtocol,
-  alarmsProtocol,
+  type Exchange,
+  exchangeProtocol,
   joinProtocol,
   joinWithLevelProtocol,
-  keyProtocol,
-  leaveProtocol,
-  lookProtocol,
 } from './protocols.ts';
 import type { TransportOptions } from './types.ts';
 
@@ -27,9 +24,10 @@ export async function answerStreams(
       handlers.onJoin(remotePeer.toString(), question, hostOf(remoteAddr)),
     );
   });
-  await takeNotices(node, keyProtocol(network), gate, handlers.onKeys);
-  await takeNotices(node, leaveProtocol(network), gate, (_, order) => handlers.onOrdered?.(order));
-  await handleAbout(node, aboutProtocol(network), gate, () => handlers.onAsked?.());
-  await handleAbout(node, alarmsProtocol(network), gate, () => handlers.onAskedAlarms?.());
-  await handleAbout(node, lookProtocol(network), gate, () => handlers.onAskedToLook?.());
+  const protocol = (exchange: Exchange): string => exchangeProtocol(network, exchange);
+  await takeNotices(node, protocol('keys'), gate, handlers.onKeys);
+  await takeNotices(node, protocol('leave'), gate, (_, order) => handlers.onOrdered?.(order));
+  await handleAbout(node, protocol('about'), gate, () => handlers.onAsked?.());
+  await handleAbout(node, protocol('alarms'), gate, () => handlers.onAskedAlarms?.());
+  await handleAbout(node, protocol('look'), gate, () => handlers.onAskedToLook?.());
 }

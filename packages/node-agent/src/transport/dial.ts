@@ -1,6 +1,6 @@
 // One attempt to reach a peer at any of its addresses, never at one that leads back here.
 
-import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
+import { networkInterfaces } from 'node:os';
 import { ok, type Refusal, type Result } from '@hedgerow/core';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { PeerId } from '@libp2p/interface';
@@ -54,14 +54,6 @@ export async function dialWithEachKey(
   return dialled;
 }
 
-/** Whom this node dialled itself. */
-export function dialledHere(
-  connections: ReturnType<Libp2p['getConnections']>,
-): ReadonlySet<MemberId> {
-  const dialled = connections.filter(({ direction }) => direction === 'outbound');
-  return new Set(dialled.map(({ remotePeer }) => remotePeer.toString()));
-}
-
 /** IP addresses at the other ends of connections. */
 export function remoteAddresses(
   connections: ReturnType<Libp2p['getConnections']>,
@@ -86,12 +78,8 @@ const loopback = /^(127\.|::1$)/;
 const unspecified = /^(0\.0\.0\.0|::)$/;
 
 /** Addresses of this host right now, loopback included. */
-export function ownAddresses(
-  found: Readonly<
-    Record<string, readonly NetworkInterfaceInfo[] | undefined>
-  > = networkInterfaces(),
-): ReadonlySet<string> {
-  const all = Object.values(found).flatMap((addresses) => addresses ?? []);
+export function ownAddresses(): ReadonlySet<string> {
+  const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   return new Set(all.map(({ address }) => address.replace(/%.*$/, '')));
 }
 

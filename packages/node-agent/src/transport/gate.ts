@@ -23,24 +23,20 @@ export interface Components {
 
 /** See the head of this file. */
 export class Gate {
-  readonly #admits: (peer: MemberId) => boolean;
+  /** True for a member. */
+  readonly admits: (peer: MemberId) => boolean;
   /** See `TransportOptions.isGuest`. */
   readonly isGuest: (peer: MemberId) => boolean;
 
   constructor(admits: Gate['admits'], isGuest: Gate['isGuest'] = () => false) {
-    this.#admits = admits;
+    this.admits = admits;
     this.isGuest = isGuest;
-  }
-
-  /** True for a member. */
-  admits(peer: MemberId): boolean {
-    return this.#admits(peer);
   }
 
   /** True as soon as this is a member; false when it is none after some seconds. */
   async awaits(peer: MemberId, mostMs: number = patienceMs): Promise<boolean> {
     const deadlineMs = performance.now() + mostMs;
-    while (!this.#admits(peer)) {
+    while (!this.admits(peer)) {
       if (performance.now() > deadlineMs) return false;
       await sleep(lookMs, undefined, { ref: false });
     }

@@ -16,13 +16,7 @@ import { maxGossipBytes, startGossip } from './gossip.ts';
 import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import type { Services } from './node.ts';
 import { tellNotice } from './notices.ts';
-import {
-  aboutProtocol,
-  alarmsProtocol,
-  keyProtocol,
-  leaveProtocol,
-  lookProtocol,
-} from './protocols.ts';
+import { type Exchange, exchangeProtocol } from './protocols.ts';
 import { Redialer } from './redial.ts';
 import { Sessions, whyDropped } from './sessions.ts';
 import { Squeezer } from './squeeze.ts';
@@ -91,7 +85,7 @@ export class Libp2pTransport implements Transport {
     );
     this.#redialer = new Redialer({
       self: options.key.member,
-      random: options.random ?? Math.random,
+      random: Math.random,
       isConnected: (member) => this.#sessions.isOpen(member),
       makeRoom: () => this.#visits.makeRoom(),
       onFault: (where, { code, message }) => log(levelOf(code), message, { where, code }),
@@ -157,7 +151,7 @@ export class Libp2pTransport implements Transport {
 
   tellKeys(told: Uint8Array, to?: MemberId): void {
     const members = to === undefined ? this.connected() : [to];
-    const protocol = keyProtocol(this.#options.network);
+    const protocol = exchangeProtocol(this.#options.network, 'keys');
     for (const member of members) {
       // A revoked node can connect while the old key is accepted, and must not learn the new one.
       void this.#doorkeeper.gate
@@ -167,7 +161,8 @@ export class Libp2pTransport implements Transport {
   }
 
   async orderLeave(to: MemberId, order: Uint8Array): Promise<boolean> {
-    const isTold = await tellNotice(this.#node, leaveProtocol(this.#options.network), to, order);
+    const protocol = exchangeProtocol(this.#options.network, 'leave');
+    const isTold = await tellNotice(this.#node, protocol, to, order);
     // In a large cluster it may not be connected: it is by the time that somebody asks again.
     const places = isTold ? [] : this.#options.placesOf?.(to);
     if (places?.length) this.#redialer.call(to, addressesOf(to, places));
@@ -175,20 +170,22 @@ export class Libp2pTransport implements Transport {
   }
 
   ask(member: MemberId): Promise<Uint8Array | undefined> {
-    const protocol = aboutProtocol(this.#options.network);
-    return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member));
+    return this.#ask(member, 'about');
   }
 
   async askAlarms(member: MemberId): Promise<Uint8Array | undefined> {
     await this.#visits.reach(member, () => this.#sessions.isOpen(member));
-    const protocol = alarmsProtocol(this.#options.network);
-    return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member));
+    return this.#ask(member, 'alarms');
   }
 
   async askToLook(member: MemberId): Promise<Uint8Array | undefined> {
     await this.#visits.reach(member, () => this.#sessions.isOpen(member));
-    const protocol = lookProtocol(this.#options.network);
-    return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member), 3_000);
+    return this.#ask(member, 'look', 3_000);
+  }
+
+  #ask(member: MemberId, exchange: Exchange, workMs = 0): Promise<Uint8Array | undefined> {
+    const protocol = exchangeProtocol(this.#options.network, exchange);
+    return askAbout(this.#node, protocol, member, this.#sessions.roundTripMs(member), workMs);
   }
 
   async dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>> {

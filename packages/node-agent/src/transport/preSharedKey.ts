@@ -58,10 +58,10 @@ export function provenKey(
         connection.direction === 'outbound'
           ? await announce(connection, known[refused % known.length], signal)
           : await recognise(connection, known, signal);
-      const theirs = await exchangeProofs(agreed, signal).catch((cause: Error) => {
+      const stream = await exchangeProofs(agreed, signal).catch((cause: Error) => {
         throw late.aborted ? new SlowHandshakeError('', { cause }) : cause;
       });
-      if (Buffer.from(theirs.proof).equals(proof)) return theirs.stream;
+      if (stream !== undefined) return stream;
       // Who dials tells of it as of any other address where nobody was met.
       if (connection.direction === 'outbound') refusals.set(where, refused + 1);
       else onWrongKey(where);
@@ -108,19 +108,19 @@ function nameOf(psk: Uint8Array, salt: Uint8Array): Buffer {
   return Buffer.concat([salt, hash]).subarray(0, nameLength);
 }
 
-interface Proven {
-  readonly stream: MessageStream;
-  readonly proof: Uint8Array;
-}
-
-async function exchangeProofs({ connection, psk }: Agreed, signal: AbortSignal): Promise<Proven> {
+/** The encrypted connection, or undefined if the peer has another key. */
+async function exchangeProofs(
+  { connection, psk }: Agreed,
+  signal: AbortSignal,
+): Promise<MessageStream | undefined> {
   try {
     const bytes = byteStream(await underKey(connection, psk, signal));
     const [theirs] = await Promise.all([
       bytes.read({ bytes: proof.length, signal }),
       bytes.write(proof, { signal }),
     ]);
-    return { stream: bytes.unwrap(), proof: theirs.subarray() };
+    const stream = bytes.unwrap();
+    return Buffer.from(theirs.subarray()).equals(proof) ? stream : undefined;
   } catch (error) {
     throw new NoHandshakeError(
       `no handshake under the pre-shared key: ${(error as Error).message}`,

@@ -19,29 +19,14 @@ export function directProtocol(
   return `/hedgerow/${shortOf(network)}/direct/${version}`;
 }
 
-/** Which pre-shared keys are in use. */
-export function keyProtocol(network: NetworkId): string {
-  return `/hedgerow/${shortOf(network)}/keys/1`;
-}
+const exchangeVersions = { keys: 1, leave: 1, about: 2, alarms: 1, look: 1 } as const;
 
-/** That the one who is told is to leave the cluster. */
-export function leaveProtocol(network: NetworkId): string {
-  return `/hedgerow/${shortOf(network)}/leave/1`;
-}
+/** A one-frame exchange between members. See `tellKeys`, `orderLeave`, `ask`, `askAlarms` and `askToLook` of `Transport`. */
+export type Exchange = keyof typeof exchangeVersions;
 
-/** How a member is, asked for people who look. */
-export function aboutProtocol(network: NetworkId): string {
-  return `/hedgerow/${shortOf(network)}/about/2`;
-}
-
-/** A member's alarms, asked for people who look. */
-export function alarmsProtocol(network: NetworkId): string {
-  return `/hedgerow/${shortOf(network)}/alarms/1`;
-}
-
-/** The result of a new look at a member's containers, asked before a migration ends. */
-export function lookProtocol(network: NetworkId): string {
-  return `/hedgerow/${shortOf(network)}/look/1`;
+/** The protocol of an exchange in one cluster. */
+export function exchangeProtocol(network: NetworkId, exchange: Exchange): string {
+  return `/hedgerow/${shortOf(network)}/${exchange}/${exchangeVersions[exchange]}`;
 }
 
 /**
@@ -54,9 +39,7 @@ function shortOf(network: NetworkId): string {
   return network.slice('sha256:'.length, 'sha256:'.length + shownDigits);
 }
 
-/** The slowest link that the transport supports. Its timeouts are counted in round trips of that link. */
-
-/** Milliseconds. */
+/** The slowest link that the transport supports. Its timeouts are counted in round trips of that link. Milliseconds. */
 export const maxRoundTripMs = 2_000;
 
 /** The time to allow for an exchange of so many round trips, with a second for the work at both ends. Milliseconds. */

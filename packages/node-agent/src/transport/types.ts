@@ -147,8 +147,6 @@ export interface TransportOptions {
   readonly versions?: DirectVersions;
   readonly limits?: Partial<Limits>;
   readonly log?: Log;
-  /** Uniform in [0, 1), for jitter. */
-  readonly random?: () => number;
 }
 
 /** Counts since the start. */

@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Libp2p } from 'libp2p';
-import { dialledHere } from './dial.ts';
 import { addressesOf } from './multiaddrs.ts';
 import { allowedMs } from './protocols.ts';
 import type { Redialer } from './redial.ts';
@@ -137,7 +136,8 @@ export class Visits {
   /** Whoever dialled a connection closes it. */
   #visited(): readonly MemberId[] {
     const { node, redialer, placesOf } = this.#options;
-    return [...dialledHere(node.getConnections())].filter(
+    const dialled = node.getConnections().filter(({ direction }) => direction === 'outbound');
+    return [...new Set(dialled.map(({ remotePeer }) => remotePeer.toString()))].filter(
       (peer) => !this.#ending.has(peer) && !redialer.keeps(peer) && placesOf?.(peer) !== undefined,
     );
   }

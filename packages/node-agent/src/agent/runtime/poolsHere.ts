@@ -6,6 +6,7 @@ import type { Holding } from '@hedgerow/core/estate';
 import { type FencedPool, withFence } from '@hedgerow/core/internal/fence';
 import type { Pool } from '@hedgerow/core/pool';
 import { maxHeldBack, toldIn, withNewest, withoutHosts } from '../../host/routes/index.ts';
+import { single } from '../../support/addresses.ts';
 import { type HostFindings, heldInForce, isMigrating } from './findings.ts';
 import type { Parts, PoolFiles } from './parts.ts';
 
@@ -58,10 +59,7 @@ export function poolsHere(
   const foreign = (known.foreign?.machines ?? [])
     .filter(({ pool, address }) => !isMigrating(env, pool, address))
     .map(({ address }) => address);
-  const held = heldInForce(env, known.held ?? []).map(({ address }) => ({
-    ...address,
-    length: bitsOf(address.family),
-  }));
+  const held = heldInForce(env, known.held ?? []).map(({ address }) => single(address));
   return withoutKnownHosts(known, blocks, foreign).map((pool) => {
     // Held addresses fit into the pool's file in the same way as the fence, but no import may claim them.
     const { fenced: _, ...withHeld } = withFence(pool, mergePrefixes(held), blocks);

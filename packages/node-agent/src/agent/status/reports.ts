@@ -35,7 +35,7 @@ import type {
   Status,
   StatusAdvice,
 } from '../../contract/status.ts';
-import { forwardingProblems } from '../../host/machine/host.ts';
+import { forwardingProblems } from '../../host/machine/forwarding.ts';
 import type { RouteProblem } from '../../host/routes/index.ts';
 import { shortId } from '../../support/text.ts';
 import { version } from '../../support/version.ts';

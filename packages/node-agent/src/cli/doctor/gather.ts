@@ -3,6 +3,7 @@
 import { connect } from 'node:net';
 import { callAgent } from '../../api/index.ts';
 import { hostWarningsOf, type NodeReport } from '../../contract/status.ts';
+import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts';
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
@@ -14,11 +15,10 @@ import {
   isUnconfirmed,
   overlapsOf,
   poolsIn,
-  readSwitches,
   routesHere,
   runProblem,
 } from './gatherHost.ts';
-import { bridgeSwitches, forwardingSwitches } from './hostChecks.ts';
+import { bridgeSwitches } from './hostChecks.ts';
 
 /** Places that are tried: each may cost a second and a half. */
 const maxTries = 16;
@@ -55,7 +55,7 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     run: aboutDirectory(config.run, () => runProblem(config.run)),
     pools,
     overlaps,
-    switches: readSwitches(names),
+    switches: Object.fromEntries(names.map((name) => [name, readSwitch(name)])),
     firewall,
     routes,
     ports,

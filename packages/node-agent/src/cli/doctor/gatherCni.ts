@@ -1,8 +1,9 @@
 /** What container runtimes would find: copies of the plugin, and networks that take their addresses from it. */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
+import { namesIn } from '../../support/files.ts';
 import { readInputBytes } from '../../support/inputFile.ts';
 import { runProgram } from '../../support/programs.ts';
 import type { CniFacts, NetworkFacts, PluginFacts } from './facts.ts';
@@ -29,10 +30,7 @@ const network = z.union([
 type Plugin = z.infer<typeof plugin>;
 
 /** Where to look. */
-export interface CniPlaces {
-  readonly binDirs: readonly string[];
-  readonly confDirs: readonly string[];
-}
+export type CniPlaces = Pick<CniFacts, 'binDirs' | 'confDirs'>;
 
 /** Runs each copy of the plugin, and asks the first how each network is. */
 export async function gatherCni({ binDirs, confDirs }: CniPlaces): Promise<CniFacts> {
@@ -57,12 +55,8 @@ async function aboutPlugin(path: string): Promise<PluginFacts> {
 }
 
 function networkFiles(directory: string): readonly string[] {
-  try {
-    const names = readdirSync(directory).filter((name) => /\.(conflist|conf|json)$/.test(name));
-    return names.sort().map((name) => join(directory, name));
-  } catch {
-    return [];
-  }
+  const names = namesIn(directory).filter((name) => /\.(conflist|conf|json)$/.test(name));
+  return names.map((name) => join(directory, name));
 }
 
 /** Undefined for a network of others. */
@@ -72,9 +66,8 @@ async function aboutNetwork(
   program: string | undefined,
 ): Promise<NetworkFacts | undefined> {
   const nothing = { file, pools: [], missing: [] };
-  let text = '';
   try {
-    text = readInputBytes(file, 'network file').toString();
+    const text = readInputBytes(file, 'network file').toString();
     if (!text.includes(ours)) return undefined;
     const { name, plugins } = network.parse(JSON.parse(text));
     const main = plugins.find(({ ipam }) => ipam?.type === ours);

@@ -24,7 +24,6 @@ import {
   tableOf,
 } from '../../host/routes/index.ts';
 import { nodeFiles, readBootId, readUptimeSeconds, rootProblem } from '../../rundir/index.ts';
-import { textOrEmpty } from '../../support/files.ts';
 import type { DirectoryFacts, Facts } from './facts.ts';
 
 /** A directory of the agent, as the user sees it who asks. `look`: what else may be wrong with it. */
@@ -97,13 +96,4 @@ export async function routesHere(pools: readonly Pool[]): Promise<Facts['routes'
   } catch (error) {
     return { count: 0, problem: (error as Error).message };
   }
-}
-
-/** Switches of the kernel, by the names that sysctl(8) knows. */
-export function readSwitches(names: readonly string[]): Facts['switches'] {
-  return Object.fromEntries(names.map((name) => [name, readSwitch(name)]));
-}
-
-function readSwitch(name: string): string {
-  return textOrEmpty(`/proc/sys/${name.replaceAll('.', '/')}`).trim();
 }

@@ -1,13 +1,10 @@
 /** The host's side of the network: without it containers have addresses and reach nobody. */
+
+import { forwardingSwitches } from '../../host/machine/forwarding.ts';
+import { familyOf } from '../../support/addresses.ts';
 import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fine, problem, skipped, warning } from './findings.ts';
-
-/** What lets a host pass on packets, by address family. */
-export const forwardingSwitches = {
-  4: 'net.ipv4.ip_forward',
-  6: 'net.ipv6.conf.all.forwarding',
-} as const;
 
 /** Whether a bridge answers for containers elsewhere, and how soon. */
 export function bridgeSwitches(bridge: string): { readonly arp: string; readonly delay: string } {
@@ -15,10 +12,6 @@ export function bridgeSwitches(bridge: string): { readonly arp: string; readonly
     arp: `net.ipv4.conf.${bridge}.proxy_arp`,
     delay: `net.ipv4.neigh.${bridge}.proxy_delay`,
   };
-}
-
-function familyOf({ prefix }: { readonly prefix: string }): 4 | 6 {
-  return prefix.includes(':') ? 6 : 4;
 }
 
 /** Are the addresses of a pool somebody else's here? */
@@ -32,7 +25,7 @@ export function checkOverlaps({ overlaps, pools }: Facts): readonly Finding[] {
 /** Does this host forward packets of the pools' families? */
 export function checkForwarding({ pools, switches }: Facts): readonly Finding[] {
   const routed = pools.filter(({ routes }) => routes !== 'none');
-  const families = new Set(routed.map(familyOf));
+  const families = new Set(routed.map(({ prefix }) => familyOf(prefix)));
   if (families.size === 0) families.add(4);
   return [...families].sort().map((family) => {
     const name = forwardingSwitches[family];
@@ -73,7 +66,7 @@ export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[
   });
   return bridged.flatMap(({ bridge, shared }) => {
     const { arp, delay } = bridgeSwitches(bridge);
-    const six = shared.filter((pool) => familyOf(pool) === 6);
+    const six = shared.filter((pool) => familyOf(pool.prefix) === 6);
     const findings = six.map(({ name }) =>
       warning(
         `containers on ${bridge} cannot reach those of other nodes in pool ${name}: IPv6 has no proxy_arp`,

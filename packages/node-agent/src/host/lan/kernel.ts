@@ -89,7 +89,7 @@ export interface Kernel {
 }
 
 /** RFC 863. */
-const discardPort = 9;
+export const discardPort = 9;
 /** Datagrams to unresolved addresses stay in the socket's send buffer, which holds about 256. */
 const perSocket = 64;
 

@@ -8,7 +8,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runIp } from '../routes/index.ts';
-import { hostKernel, keyOf, type Target } from './kernel.ts';
+import { discardPort, hostKernel, keyOf, type Target } from './kernel.ts';
 import { type Link, linkOf, proxiesOn } from './links.ts';
 import { maxProbes } from './survey.ts';
 
@@ -17,8 +17,6 @@ export interface ProbeTarget extends Target {
   readonly via?: string;
 }
 
-/** RFC 863. */
-const discardPort = 9;
 /** One datagram per second. The kernel gives up on a neighbour after 3 s. */
 const attempts = 4;
 /** Reports from the path that the address cannot be reached. */

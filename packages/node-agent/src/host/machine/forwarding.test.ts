@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { forwardingProblems } from './host.ts';
+import { forwardingProblems } from './forwarding.ts';
 
 const four = { prefix: '10.0.0.0/16' };
 const six = { prefix: 'fd00::/64' };

@@ -5,15 +5,11 @@ import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { must } from '@hedgerow/core';
 import { type Address, contains, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { type BookPool, blockOf, bookPool, gatewayOf } from '@hedgerow/core/book';
-import { type Diagnostic, waiting } from '@hedgerow/core/internal/diagnostics';
 import type { Pool } from '@hedgerow/core/pool';
-import { textOrEmpty } from '../../support/files.ts';
 import { type Interfaces, readInterfaces } from './interfaces.ts';
 
 /** Most addresses that a node tells: each is one more that others try when it is gone. */
 export const maxTold = 16;
-
-type Found = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined>>;
 
 /**
  * The addresses that other hosts could reach, the best first: those of the interface with the default route, then
@@ -24,7 +20,7 @@ type Found = Readonly<Record<string, readonly NetworkInterfaceInfo[] | undefined
 export function hostAddresses(
   pools: readonly Pool[] = [],
   interfaces: Interfaces = readInterfaces(),
-  found: Found = networkInterfaces(),
+  found: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
 ): readonly string[] {
   const books = pools.map(bookPool);
   const usable = Object.entries(found).flatMap(([name, addresses = []]) => {
@@ -40,12 +36,12 @@ export function hostAddresses(
       const isDoubtful =
         pool !== undefined && (!leadsOut || (hasOthers && isGateway(pool, parsed)));
       const rank = (interfaces.isPassing(text) ? 2 : 0) + (isUplink ? 0 : 1);
-      return { text, rank, isDoubtful };
+      return { text, family: parsed.family, rank, isDoubtful };
     });
   });
-  const sure = new Set(usable.filter(({ isDoubtful }) => !isDoubtful).map(familyOf));
+  const sure = new Set(usable.filter(({ isDoubtful }) => !isDoubtful).map(({ family }) => family));
   const told = usable
-    .filter((each) => !each.isDoubtful || !sure.has(familyOf(each)))
+    .filter((each) => !each.isDoubtful || !sure.has(each.family))
     .toSorted((a, b) => a.rank - b.rank);
   return [...new Set(told.map(({ text }) => text))].slice(0, maxTold);
 }
@@ -53,10 +49,6 @@ export function hostAddresses(
 /** What pods of every node, or of one block, have as their gateway: a bridge that leads out may have it too. */
 function isGateway(pool: BookPool, address: Address): boolean {
   return gatewayOf(pool, blockOf(pool, address))?.value === address.value;
-}
-
-function familyOf({ text }: { readonly text: string }): 4 | 6 {
-  return text.includes(':') ? 6 : 4;
 }
 
 function isLinkLocal(address: string): boolean {
@@ -88,24 +80,4 @@ export function dialable(
 function boundPort(listening: readonly string[], family: string): string {
   const bound = listening.find((address) => address.startsWith(family));
   return /\/tcp\/(\d+)/.exec(bound ?? '')?.[1] ?? '0';
-}
-
-// Whether this host forwards packets, without which routes to other hosts' pods lead nowhere.
-
-const switches = {
-  4: { name: 'net.ipv4.ip_forward', path: '/proc/sys/net/ipv4/ip_forward' },
-  6: { name: 'net.ipv6.conf.all.forwarding', path: '/proc/sys/net/ipv6/conf/all/forwarding' },
-} as const;
-
-/** One sentence for each address family of the pools that is not forwarded. */
-export function forwardingProblems(
-  pools: readonly Pick<Pool, 'prefix'>[],
-  read: (path: string) => string = textOrEmpty,
-): readonly Diagnostic[] {
-  const families = new Set(pools.map(({ prefix }) => (prefix.includes(':') ? 6 : 4)));
-  return [...families].sort().flatMap((family) => {
-    const { name, path } = switches[family];
-    if (read(path).trim() !== '0') return [];
-    return [waiting('forwarding', 'off', { setting: name })];
-  });
 }

@@ -2,6 +2,7 @@
 
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
+import { validAddresses } from '../../support/addresses.ts';
 import { namesIn } from '../../support/files.ts';
 
 /** The interfaces of a host, read once. */
@@ -38,7 +39,7 @@ export function readInterfaces(root = '/'): Interfaces {
   ]);
   const passing = new Set(
     rowsOf(join(proc, 'if_inet6')).flatMap(([address = '', , , , flags = '']) =>
-      (Number.parseInt(flags, 16) & passingFlags) === 0 ? [] : [address],
+      (Number.parseInt(flags, 16) & passingFlags) === 0 ? [] : [BigInt(`0x${address}`)],
     ),
   );
   const folderOf = (name: string): string => join(root, 'sys/class/net', name);
@@ -46,19 +47,15 @@ export function readInterfaces(root = '/'): Interfaces {
     isUplink: (name) => uplinks.has(name),
     isContainers: (name) => containerNames.test(name) || isGuestBridge(folderOf(name)),
     hasHardware: (name) => hasHardware(folderOf(name)),
-    isPassing: (address) => passing.has(hexOf(address)),
+    isPassing: (address) =>
+      validAddresses([address]).some(({ family, value }) => family === 6 && passing.has(value)),
   };
 }
 
 /** Names of the interfaces with a route to everywhere, by the columns of a table. */
 function uplinksOf(
   rows: readonly (readonly string[])[],
-  at: {
-    readonly dest: number;
-    readonly mask: number;
-    readonly flags: number;
-    readonly name: number;
-  },
+  at: Readonly<Record<'dest' | 'mask' | 'flags' | 'name', number>>,
 ): readonly string[] {
   return rows.flatMap((row) => {
     const isDefault = /^0+$/.test(row[at.dest] ?? '') && /^0+$/.test(row[at.mask] ?? '');
@@ -80,19 +77,6 @@ function hasHardware(folder: string, depth = 0): boolean {
   if (depth > 4) return false;
   const lower = namesIn(folder).filter((name) => name.startsWith('lower_'));
   return lower.some((name) => hasHardware(join(folder, name), depth + 1));
-}
-
-/** An IPv6 address as /proc writes it: 32 digits. */
-function hexOf(address: string): string {
-  const [head = '', tail] = address.split('::');
-  const [before, after] = [head, tail ?? ''].map((part) => part.split(':').filter(Boolean));
-  const missing = 8 - (before?.length ?? 0) - (after?.length ?? 0);
-  const groups = [
-    ...(before ?? []),
-    ...Array<string>(Math.max(0, missing)).fill(''),
-    ...(after ?? []),
-  ];
-  return groups.map((group) => group.padStart(4, '0')).join('');
 }
 
 function rowsOf(path: string): readonly (readonly string[])[] {

@@ -4,6 +4,7 @@
  *
  * Neighbouring pieces of one owner are joined, so that the kernel holds as few routes as the map allows.
  */
+/// <reference lib="es2024.collection" />
 
 import { isIP } from 'node:net';
 import {
@@ -20,13 +21,8 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
+import type { Route } from './kernel.ts';
 import type { HostNetwork } from './networks.ts';
-
-/** One route: `prefix` is reached over `via`, an address of the same family. Canonical text. */
-export interface Route {
-  readonly prefix: string;
-  readonly via: string;
-}
 
 /** A prefix of an owner that no route can be made for, and why. */
 interface Unroutable {
@@ -59,9 +55,11 @@ export function desiredRoutes(
 ): DesiredRoutes {
   const routes: Route[] = [];
   const unroutable: Unroutable[] = [];
-  for (const [owner, pieces] of remotePieces(view, self)) {
+  const all = view.pools.flatMap((pool) => [...view.pieces(pool)]);
+  for (const [owner, pieces] of Map.groupBy(all, (piece) => piece.owner)) {
+    if (owner === self) continue;
     const addresses = members.get(owner)?.nodeAddresses;
-    for (const prefix of mergePrefixes(pieces)) {
+    for (const prefix of mergePrefixes(pieces.map((piece) => prefixOf(piece.prefix)))) {
       const text = formatPrefix(prefix);
       const told = (addresses ?? []).filter((address) => isIP(address) === prefix.family);
       const via = isMember(owner) ? hopTo(owner, told) : undefined;
@@ -78,22 +76,6 @@ export function desiredRoutes(
     }
   }
   return { routes, unroutable };
-}
-
-function remotePieces(
-  view: Pick<OwnershipView, 'pools' | 'pieces'>,
-  self: MemberId,
-): ReadonlyMap<MemberId, readonly Prefix[]> {
-  const byOwner = new Map<MemberId, Prefix[]>();
-  for (const pool of view.pools) {
-    for (const { prefix, owner } of view.pieces(pool)) {
-      if (owner === self) continue;
-      const pieces = byOwner.get(owner);
-      if (pieces === undefined) byOwner.set(owner, [prefixOf(prefix)]);
-      else pieces.push(prefixOf(prefix));
-    }
-  }
-  return byOwner;
 }
 
 function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string {

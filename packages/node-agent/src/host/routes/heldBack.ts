@@ -15,7 +15,6 @@ import {
   noMoreThan,
   overlaps,
   type Prefix,
-  parseAddress,
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
@@ -23,6 +22,7 @@ import { blockOf, bookPool, type ReservedReason, reservedReason } from '@hedgero
 import type { MemberId } from '@hedgerow/core/crypto';
 import { hostPrefixes, type MemberBody } from '@hedgerow/core/entries';
 import type { Pool } from '@hedgerow/core/pool';
+import { single, validAddresses } from '../../support/addresses.ts';
 import { type HostNetwork, hostPlaces, hostRouters } from './networks.ts';
 
 /** Most prefixes that a pool keeps back beside its own exclusions: plugins read them at each ADD. */
@@ -52,12 +52,12 @@ export async function neighbourhood(): Promise<Neighbourhood> {
  */
 export function withNewest(
   near: Neighbourhood,
-  found: Readonly<
-    Record<string, readonly NetworkInterfaceInfo[] | undefined>
-  > = networkInterfaces(),
+  found: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
 ): Neighbourhood {
   const infos = Object.values(found).flatMap((all = []) => all);
-  const newest = infos.flatMap(({ address, scopeid }) => (scopeid ? [] : parsed([address])));
+  const newest = infos.flatMap(({ address, scopeid }) =>
+    scopeid ? [] : validAddresses([address]),
+  );
   return { ...near, addresses: [...near.addresses, ...newest] };
 }
 
@@ -74,10 +74,10 @@ export function withoutHosts(
   blocks: readonly Prefix[] = [],
   foreign: readonly Address[] = [],
 ): readonly Pool[] {
-  const near = [...addresses, ...routers].map(prefixOfOne);
+  const near = [...addresses, ...routers].map(single);
   return pools.map((pool) => {
     const told = [...members.values()].flatMap((member) => toldIn(pool, member));
-    const all = [...near, ...told, ...foreign.map(prefixOfOne)];
+    const all = [...near, ...told, ...foreign.map(single)];
     const found = mergePrefixes(all.filter((each) => isNews(pool, each)));
     if (found.length === 0) return pool;
     const kept =
@@ -97,7 +97,7 @@ export function toldIn(
   { nodeAddresses, inPools = [] }: Pick<MemberBody, 'nodeAddresses' | 'inPools'>,
 ): readonly Prefix[] {
   const whole = prefixOf(pool.prefix);
-  const told = [...parsed(nodeAddresses).map(prefixOfOne), ...inPools.map(prefixOf)];
+  const told = [...validAddresses(nodeAddresses).map(single), ...inPools.map(prefixOf)];
   const inside = told.filter((each) => covers(whole, each));
   return inside.length === 0 ? [] : noMoreThan(mergePrefixes(inside), sizeNumber(whole) / 2);
 }
@@ -106,13 +106,6 @@ export function toldIn(
 function isNews(pool: Pool, prefix: Prefix): boolean {
   if (prefix.length === bitsOf(prefix.family)) return isGiven(pool, prefix);
   return !(pool.exclude ?? []).some((each) => covers(prefixOf(each), prefix));
-}
-
-function parsed(texts: readonly string[]): readonly Address[] {
-  return texts.flatMap((text) => {
-    const address = parseAddress(text);
-    return address.ok ? [address.value] : [];
-  });
 }
 
 /** True for an address that containers get, by what the pool says. */
@@ -129,10 +122,6 @@ function whyKept(pool: Pool, address: Address): ReservedReason | 'outside' | und
   const book = bookPool(pool);
   if (!contains(book.prefix, address)) return 'outside';
   return reservedReason(book, blockOf(book, address), address);
-}
-
-function prefixOfOne({ family, value }: Address): Prefix {
-  return { family, value, length: bitsOf(family) };
 }
 
 /** The router that containers would have to know, where a pool names another. In words, or nothing. */

@@ -5,8 +5,7 @@
 
 import { covers, mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
-import type { Route } from './desired.ts';
-import { type IpOutput, type RunIp, readIp, runIp } from './runIp.ts';
+import { type IpOutput, type RunIp, readIp, rowsOf, runIp } from './runIp.ts';
 
 /**
  * Marks our routes (`ip route show proto 104`). Free in iproute2's rt_protos and in the kernel's
@@ -60,10 +59,7 @@ async function listFamily(run: RunIp, family: string): Promise<readonly Route[]>
 
 /** Reads `ip -json route show`. A host route stands there without its length. */
 export function parseRoutes(json: string, bits: number): readonly Route[] {
-  if (json.trim() === '') return [];
-  const rows: unknown = JSON.parse(json);
-  if (!Array.isArray(rows)) return [];
-  return rows.flatMap((row: { dst?: unknown; gateway?: unknown }) => {
+  return rowsOf<{ dst?: unknown; gateway?: unknown }>(json).flatMap((row) => {
     if (typeof row.dst !== 'string') return [];
     const dst = row.dst === 'default' ? (bits === 32 ? '0.0.0.0/0' : '::/0') : row.dst;
     const prefix = dst.includes('/') ? dst : `${dst}/${bits}`;
@@ -126,4 +122,10 @@ export async function removeLeftRoutes(
   const left = await table.list();
   const failed = await table.apply(left.map((route) => ({ action: 'delete', route })));
   return left.length - failed.length;
+}
+
+/** One route: `prefix` is reached over `via`, an address of the same family. Canonical text. */
+export interface Route {
+  readonly prefix: string;
+  readonly via: string;
 }

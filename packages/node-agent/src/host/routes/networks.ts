@@ -9,8 +9,9 @@ import {
   parseAddress,
   parsePrefix,
 } from '@hedgerow/core/address';
+import { validAddresses } from '../../support/addresses.ts';
 import { routeProtocol } from './kernel.ts';
-import { type RunIp, readIp } from './runIp.ts';
+import { type RunIp, readIp, rowsOf } from './runIp.ts';
 
 /** An interface's address with the network around it. */
 export interface HostNetwork {
@@ -101,10 +102,7 @@ interface RouteRow {
 function parseRouters(json: string): readonly Address[] {
   const defaults = rowsOf<RouteRow>(json).filter(({ dst }) => dst === 'default');
   return defaults.flatMap(({ gateway, nexthops = [] }) =>
-    [gateway, ...nexthops.map((hop) => hop.gateway)].flatMap((text) => {
-      const parsed = parseAddress(String(text));
-      return parsed.ok ? [parsed.value] : [];
-    }),
+    validAddresses([gateway, ...nexthops.map((hop) => hop.gateway)].map(String)),
   );
 }
 
@@ -118,9 +116,4 @@ function parseHostRoutes(json: string): readonly HostRoute[] {
     const via = gateway === undefined ? '' : `via ${gateway} `;
     return [{ prefix: prefix.value, way: `${via}dev ${dev}` }];
   });
-}
-
-function rowsOf<Row>(json: string): readonly Row[] {
-  const rows: unknown = json.trim() === '' ? [] : JSON.parse(json);
-  return Array.isArray(rows) ? rows : [];
 }

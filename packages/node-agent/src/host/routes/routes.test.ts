@@ -1,6 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import type { Route } from './desired.ts';
-import { createRouteTable, parseRoutes, type RouteChange, type RouteTable } from './kernel.ts';
+import {
+  createRouteTable,
+  parseRoutes,
+  type Route,
+  type RouteChange,
+  type RouteTable,
+} from './kernel.ts';
 import { createRoutes, type RouteProblem, routeChanges } from './routes.ts';
 
 function fakeTable(initial: readonly Route[] = []): RouteTable & { rows: Map<string, string> } {

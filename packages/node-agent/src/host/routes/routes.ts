@@ -6,10 +6,11 @@
  * Rounds also run now and then, so that routes removed by others, or lost with an interface, come back.
  */
 import { overlaps, prefixOf } from '@hedgerow/core/address';
-import type { DesiredRoutes, Route } from './desired.ts';
+import type { DesiredRoutes } from './desired.ts';
 import {
   createRouteTable,
   type FailedChange,
+  type Route,
   type RouteChange,
   type RouteTable,
 } from './kernel.ts';

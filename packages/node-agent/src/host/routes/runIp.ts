@@ -70,3 +70,9 @@ function read(table: string): string {
   const path = `/proc/self/net/${table}`;
   return existsSync(path) ? readFileSync(path, 'utf8') : '';
 }
+
+/** The rows that `ip -json` printed. Throws if the text is neither empty nor JSON. */
+export function rowsOf<Row>(json: string): readonly Row[] {
+  const rows: unknown = json.trim() === '' ? [] : JSON.parse(json);
+  return Array.isArray(rows) ? rows : [];
+}

@@ -12,6 +12,7 @@ import { peerIdFromPrivateKey } from '@libp2p/peer-id';
 
 /** A node's private key, with the member id that its public half spells. */
 export interface AgentKey {
+  /** A libp2p peer id with the public key inlined, `12D3KooW...`. */
   readonly member: MemberId;
   readonly privateKey: Ed25519PrivateKey;
 }
@@ -37,11 +38,6 @@ export function keyFromSeed(seed: Uint8Array): AgentKey {
 /** The 32 bytes that the key is made of: `keyFromSeed` gives it back. Secret. */
 export function seedOf(key: AgentKey): Uint8Array {
   return key.privateKey.raw.slice(0, seedLength);
-}
-
-/** The member id of a key: a libp2p peer id with the public key inlined, `12D3KooW...`. */
-function memberIdOf(key: Ed25519PrivateKey): MemberId {
-  return peerIdFromPrivateKey(key).toString();
 }
 
 /** Signs as this key's member, synchronously. */
@@ -80,5 +76,5 @@ function keyOf(object: KeyObject): AgentKey {
   const raw = Buffer.concat([Buffer.from(d ?? '', 'base64url'), Buffer.from(x ?? '', 'base64url')]);
   const privateKey = privateKeyFromRaw(new Uint8Array(raw));
   if (privateKey.type !== 'Ed25519') throw new Error('an Ed25519 key was read as another kind');
-  return { member: memberIdOf(privateKey), privateKey };
+  return { member: peerIdFromPrivateKey(privateKey).toString(), privateKey };
 }

@@ -62,10 +62,8 @@ const shape = z.tuple([
 
 function fieldsOf(invitation: Invitation): z.infer<typeof shape>[0] {
   const { network, id, role, madeAtMs, expiresAtMs, uses, member } = invitation;
-  const [made, expires] = [madeAtMs, expiresAtMs].map((ms) => Math.floor(ms / 1000)) as [
-    number,
-    number,
-  ];
+  const made = Math.floor(madeAtMs / 1000);
+  const expires = Math.floor(expiresAtMs / 1000);
   const { most = null, counter = null } = uses ?? {};
   return [network, id, role, made, expires, most, counter, member ?? null];
 }

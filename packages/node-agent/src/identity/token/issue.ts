@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MemberId, NetworkId, Signer } from '@hedgerow/core/crypto';
 import type { TokenWish } from '../../contract/tokens.ts';
 import { type Invitation, signInvitation } from './invitation.ts';
-import { decodeToken, encodeToken, maxDialAddresses } from './token.ts';
+import { decodeToken, encodeToken, type JoinToken, maxDialAddresses } from './token.ts';
 
 /** How long a token is good when nobody says otherwise. */
 const defaultTokenTtlMs = 86_400_000;
@@ -38,18 +38,8 @@ export function invite(
   return signInvitation(signer, invitation);
 }
 
-/** What a token has beside its invitation. */
-interface Contents {
-  readonly psk: Uint8Array;
-  /** Multiaddrs of this member, of which the first 32 find room. */
-  readonly dial: readonly string[];
-  readonly signed: Uint8Array;
-  /** The seed of the bearer's key; none in a token for one member. */
-  readonly bearer?: Uint8Array;
-}
-
-/** The text of a token. Refused without an address, as nobody could join by it: `no-address`. */
-export function tokenText(contents: Contents): Result<string> {
+/** The text of a token, with the first 32 addresses. Refused without an address, as nobody could join by it: `no-address`. */
+export function tokenText(contents: JoinToken): Result<string> {
   const { dial } = contents;
   if (dial.length === 0) {
     return refuse(

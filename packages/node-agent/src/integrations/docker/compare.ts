@@ -3,6 +3,8 @@
  * the agent could look for. So claims are compared with Docker's endpoints: what none has in two looks is free. While Docker
  * does not answer nothing is.
  */
+
+import type { Result } from '@hedgerow/core';
 import type { Allocator, Held } from '../../allocator/index.ts';
 import type { Seen } from './engine.ts';
 import { addressOf, type Kept } from './kept.ts';
@@ -42,12 +44,10 @@ function keyOf({ attachment, address }: Held): string {
 interface Ground {
   readonly allocator: Allocator;
   readonly kept: Kept;
-  readonly ask: () => Promise<{ readonly ok: true; readonly value: Seen } | Refused>;
+  readonly ask: () => Promise<Result<Seen>>;
   /** Told when it changes: what was freed, and why a look said nothing. */
   readonly tell: (message: string) => void;
 }
-
-type Refused = { readonly ok: false; readonly error: { readonly message: string } };
 
 /** Each call is one look. */
 export function createLook({ allocator, kept, ask, tell }: Ground): () => Promise<void> {

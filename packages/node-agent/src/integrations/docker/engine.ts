@@ -1,5 +1,6 @@
 /** What Docker's own API says of networks: https://docs.docker.com/engine/api/v1.41/ */
 import { request } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress, type Prefix, parseAddress } from '@hedgerow/core/address';
 import { parseMasked } from './said.ts';
@@ -154,27 +155,15 @@ function addTo(addresses: Set<string>, texts: readonly (string | undefined)[]): 
 }
 
 /** Undefined for what is gone meanwhile. */
-function get(socketPath: string, path: string): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(patienceMs);
+async function get(socketPath: string, path: string): Promise<unknown> {
+  const signal = AbortSignal.timeout(patienceMs);
+  const [status, text] = await new Promise<[number | undefined, string]>((resolve, reject) => {
     const call = request({ socketPath, path, signal, agent: false }, (response) => {
-      let text = '';
-      response.setEncoding('utf8');
-      response.on('data', (chunk: string) => {
-        text += chunk;
-      });
-      response.on('error', reject);
-      response.on('end', () => {
-        if (response.statusCode === 404) return resolve(undefined);
-        if (response.statusCode !== 200) return reject(new Error(text.trim()));
-        try {
-          resolve(JSON.parse(text));
-        } catch (error) {
-          reject(error);
-        }
-      });
+      readText(response).then((body) => resolve([response.statusCode, body]), reject);
     });
-    call.on('error', reject);
-    call.end();
+    call.on('error', reject).end();
   });
+  if (status === 404) return undefined;
+  if (status !== 200) throw new Error(text.trim());
+  return JSON.parse(text);
 }

@@ -13,7 +13,7 @@ const maxBytes = 64 * 1024;
 
 /** Serves `answer`; what it throws is told to Docker, and to `onBug`. */
 export function createCallServer(answer: Answer, onBug: (error: unknown) => void): Server {
-  const server = createServer(async (request, response) => {
+  return createServer(async (request, response) => {
     const { status, body } = await replyTo(request, answer).catch((error: unknown) => {
       onBug(error);
       return { status: 200, body: { Error: `internal error in the driver: ${error}` } };
@@ -23,7 +23,6 @@ export function createCallServer(answer: Answer, onBug: (error: unknown) => void
     response.writeHead(status, { 'content-type': contentType, connection: 'close' });
     response.end(JSON.stringify(body));
   });
-  return server;
 }
 
 async function replyTo(request: IncomingMessage, answer: Answer) {

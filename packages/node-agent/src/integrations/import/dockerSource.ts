@@ -3,12 +3,13 @@
  * is removed. The state directory remembers the network's ranges for the run that follows its removal.
  */
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
 import { formatPrefix, parseAddress, prefixOf, subtract } from '@hedgerow/core/address';
 import type { Allocator } from '../../allocator/index.ts';
 import { addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
+import { single } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { shellWord } from '../../support/text.ts';
 import { type DockerNetwork, readAllNetworks, readNetwork } from '../docker/index.ts';
@@ -16,10 +17,9 @@ import { duplicatesHere } from './duplicates.ts';
 import { type ClusterState, heldHere, placeOf, rangesIn, readCluster } from './fence.ts';
 import { addressIn } from './goJson.ts';
 import { lookAtMachine, type Machine } from './machine.ts';
-import { otherNetworks, signsInFiles } from './otherNetworks.ts';
+import { otherNetworks, signsInFiles, writeRecord } from './otherNetworks.ts';
 import { isIn, isReserved, planSteps, poolOf } from './plan.ts';
 import { allowedIn, fitOf, poolAdvice } from './poolFit.ts';
-import { single } from './ranges.ts';
 import type { Foreign, Plan, PoolRange, Site, Source, Step } from './types.ts';
 
 /** What one run has read of this node, its cluster and Docker. */
@@ -50,15 +50,7 @@ export function dockerSource(site: Site, engine: string, name: string): Source {
       const has = `Network ${name} uses the IPAM driver "${found.value.driver}"`;
       return refuse('other-ipam', `${has}; only Docker's default driver can be imported.`);
     },
-    remember({ ranges }) {
-      const path = recordPath(site, name);
-      try {
-        mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-      } catch (error) {
-        return refuse('io', `Cannot create ${dirname(path)}: ${fileErrorText(error)}.`);
-      }
-      return site.placeFile(path, Buffer.from(JSON.stringify(ranges)), 0o600);
-    },
+    remember: ({ ranges }) => writeRecord(site, recordPath(site, name), ranges),
   };
 }
 

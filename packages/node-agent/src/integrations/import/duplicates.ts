@@ -1,11 +1,12 @@
 /** Finds addresses that two containers had before the import. Hedgerow cannot repair these, so it reports them. */
+/// <reference lib="es2024.collection" />
+
 import { prefixOf } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
 import type { MigratingMember } from '../../contract/migrations.ts';
 import type { NodeReport } from '../../contract/status.ts';
 import { machineNamespaces } from '../../host/leaks/index.ts';
 import { migrationOf, readCluster } from './fence.ts';
-import { groupBy } from './groupBy.ts';
 import type { Machine } from './machine.ts';
 import { isIn } from './plan.ts';
 import { entryFor } from './runtimeCache.ts';
@@ -19,8 +20,8 @@ export function duplicatesHere(
 ): ReadonlyMap<string, string> {
   const { inodeAt } = machineNamespaces;
   const found = new Map<string, string>();
-  const others = groupBy(ofOthers, ({ address }) => address);
-  for (const [address, own] of groupBy(leases, ({ address }) => address)) {
+  const others = Map.groupBy(ofOthers, ({ address }) => address);
+  for (const [address, own] of Map.groupBy(leases, ({ address }) => address)) {
     const listed = [...own, ...(others.get(address) ?? [])];
     const owners = new Map(listed.map(({ container, name }) => [container, name || container]));
     if (owners.size > 1)

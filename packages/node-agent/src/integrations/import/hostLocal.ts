@@ -15,6 +15,7 @@ import {
   sizeOf,
 } from '@hedgerow/core/address';
 import * as z from 'zod';
+import { single } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { readText } from './documents.ts';
@@ -31,7 +32,7 @@ import {
   textOf,
 } from './goJson.ts';
 import type { NetworkFile } from './networkFile.ts';
-import { type Leases, type Range, type Settings, shifted, single } from './ranges.ts';
+import { type Leases, type Range, type Settings, shifted } from './ranges.ts';
 import type { Foreign } from './types.ts';
 
 const defaultDataDir = '/var/lib/cni/networks';

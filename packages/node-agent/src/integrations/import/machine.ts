@@ -2,6 +2,8 @@
  * The containers of this machine, and which of them a lease may belong to. DPDK applications and VMs use addresses that no kernel
  * interface shows, so a lease counts for as long as its sandbox may exist.
  */
+/// <reference lib="es2024.collection" />
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Allocator } from '../../allocator/index.ts';
 import {
@@ -10,7 +12,6 @@ import {
   mountedSandboxes,
   type Sandbox,
 } from '../../host/leaks/index.ts';
-import { groupBy } from './groupBy.ts';
 import { entryFor, type RuntimeCache, readRuntimeCache } from './runtimeCache.ts';
 import type { Foreign, Step } from './types.ts';
 
@@ -34,7 +35,7 @@ export async function lookAtMachine(): Promise<Result<Machine>> {
   const { addresses, unseen } = await addressesSeen();
   if (unseen !== undefined) return refuse('blind', `Cannot inspect all containers: ${unseen}.`);
   const places = Array.from(
-    groupBy(addresses, ({ text }) => text),
+    Map.groupBy(addresses, ({ text }) => text),
     ([text, all]) =>
       [text, [...new Set(all.map((each) => each.path ?? `process ${each.process}`))]] as const,
   );

@@ -11,17 +11,18 @@ import {
   overlaps,
   type Prefix,
   parseAddress,
-  parsePrefix,
+  prefixOf,
   subtract,
 } from '@hedgerow/core/address';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
+import { single } from '../../support/addresses.ts';
 import type { ClusterState } from './fence.ts';
 import { addressIn, type Fields, isFields, textOf } from './goJson.ts';
 import { isRewritable } from './networkFile.ts';
 import type { OldNetwork } from './oldNetwork.ts';
 import { fitOf, poolAdvice } from './poolFit.ts';
-import { type Range, shifted, single, spaceOf } from './ranges.ts';
+import { type Range, shifted, spaceOf } from './ranges.ts';
 
 /** The rewritten network. */
 export interface NewNetwork {
@@ -78,7 +79,7 @@ export function newIpam(
   if (!known.ok) return known;
   const sets = old.sets.map((set) =>
     set.flatMap((range): Placed[] => {
-      const pool = known.value.find((each) => covers(prefixOf(each), range.subnet));
+      const pool = known.value.find((each) => covers(prefixOf(each.prefix), range.subnet));
       return pool === undefined ? [] : [{ ...range, pool }];
     }),
   );
@@ -148,7 +149,7 @@ function fitsOf(
     pools.flatMap((pool) => {
       const own = set.filter((range) => range.pool.name === pool.name);
       if (own.length === 0) return [];
-      const space = isWidened(old, set) ? [must(parsePrefix(pool.prefix))] : own.flatMap(spaceOf);
+      const space = isWidened(old, set) ? [prefixOf(pool.prefix)] : own.flatMap(spaceOf);
       const fit = fitOf(pool, { space, mayRequest, hasFallback, nodes });
       return space.length === 0 ? [] : isWidened(old, set) ? { ...fit, notes: [] } : fit;
     });
@@ -164,10 +165,6 @@ function isNarrowed({ subnet }: Range, all: readonly Range[]): boolean {
   const last = single(lastAddress(subnet));
   const own = all.filter((range) => overlaps(range.subnet, subnet));
   return excludedBy(own).some((part) => !covers(last, part));
-}
-
-function prefixOf(pool: OpenPoolInfo): Prefix {
-  return must(parsePrefix(pool.prefix));
 }
 
 function withoutEmpty(fields: Fields): Fields {
@@ -265,7 +262,7 @@ function lostIn(allocator: Pick<Allocator, 'probe'>, range: Placed): readonly st
   const space = spaceOf(range);
   const isInSpace = (address: Address): boolean => space.some((part) => contains(part, address));
   const own = reservedIn(range).filter(isInSpace).map(formatAddress);
-  const whole = prefixOf(range.pool);
+  const whole = prefixOf(range.pool.prefix);
   const edges = [shifted(whole, 1n), shifted(lastAddress(whole), -1n)];
   const router = range.pool.gateway === undefined ? [] : [must(parseAddress(range.pool.gateway))];
   const ofPool = [...edges, ...router]
@@ -292,7 +289,8 @@ function lostIn(allocator: Pick<Allocator, 'probe'>, range: Placed): readonly st
 }
 
 function routerNote({ gateway, pool }: Placed): readonly string[] {
-  const text = gateway && contains(prefixOf(pool), gateway) ? formatAddress(gateway) : undefined;
+  const text =
+    gateway && contains(prefixOf(pool.prefix), gateway) ? formatAddress(gateway) : undefined;
   if (text === undefined || text === pool.gateway) return [];
   return [
     `only this network skips its gateway ${text}: if other networks use pool ${pool.name}, run \`hedgerow pool set ${pool.name} exclude+=${text}\``,
@@ -328,15 +326,15 @@ function poolObjections(
 ): readonly string[] {
   const { subnets, statics } = old;
   const missing = subnets
-    .filter((subnet) => !pools.some((pool) => covers(prefixOf(pool), subnet)))
+    .filter((subnet) => !pools.some((pool) => covers(prefixOf(pool.prefix), subnet)))
     .map((subnet) => {
       const text = formatPrefix(subnet);
-      const part = pools.find((pool) => overlaps(prefixOf(pool), subnet));
+      const part = pools.find((pool) => overlaps(prefixOf(pool.prefix), subnet));
       if (part === undefined) return `no pool has ${text}: ${adviceFor(old, subnet, cluster)}`;
       return `no pool has all of ${text}: pool ${part.name} is only ${part.prefix}. \`hedgerow pool grow ${part.name} ${text}\` widens it`;
     });
   const shared = statics.flatMap(({ address: { address } }) => {
-    const pool = pools.find((each) => contains(prefixOf(each), address));
+    const pool = pools.find((each) => contains(prefixOf(each.prefix), address));
     return pool === undefined
       ? []
       : [
@@ -379,7 +377,7 @@ function fallbackObjections(
     return [why('a bridge is the gateway of only one IPv4 subnet')];
   return routes.flatMap(({ gw }) => {
     const hop = addressIn(textOf(gw));
-    const isLocal = hop && set.some(({ pool }) => contains(prefixOf(pool), hop));
+    const isLocal = hop && set.some(({ pool }) => contains(prefixOf(pool.prefix), hop));
     const isGatewayOfSet = set.some(({ gateway }) => gateway?.value === hop?.value);
     return isLocal && !isGatewayOfSet ? [why(`only one of them reaches the router ${gw}`)] : [];
   });

@@ -9,6 +9,7 @@ import { formatAddress, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { coversAll } from '@hedgerow/core/internal/fence';
 import { spanOf, spansOverlap } from '@hedgerow/core/internal/pool';
 import type { Allocator } from '../../allocator/index.ts';
+import { single } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readText } from './documents.ts';
 import { type ClusterState, migrationOf } from './fence.ts';
@@ -18,7 +19,7 @@ import type { Locate, Machine } from './machine.ts';
 import { networksIn } from './networkFile.ts';
 import { type OldNetwork, spaceOfNetwork } from './oldNetwork.ts';
 import { allowedIn } from './poolFit.ts';
-import { type Leases, single } from './ranges.ts';
+import type { Leases } from './ranges.ts';
 import { entryFor, isOfOldAllocator, oldAllocator } from './runtimeCache.ts';
 import type { Plan, Site, Source } from './types.ts';
 
@@ -48,13 +49,17 @@ export function recordImport(
   { names = [], ranges }: Plan,
   isDone: boolean,
 ): Result<void> {
-  const path = recordPath(site, names[0]);
+  return writeRecord(site, recordPath(site, names[0]), { names, ranges, isDone });
+}
+
+/** Stores JSON in a private folder of the state directory. Codes: `io`, `install`. */
+export function writeRecord(site: Site, path: string, record: object): Result<void> {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
   } catch (error) {
     return refuse('io', `Cannot create ${dirname(path)}: ${fileErrorText(error)}.`);
   }
-  return site.placeFile(path, Buffer.from(JSON.stringify({ names, ranges, isDone })), 0o600);
+  return site.placeFile(path, Buffer.from(JSON.stringify(record)), 0o600);
 }
 
 /** For an undo. Code: `io`. */

@@ -1,13 +1,6 @@
 /** What import knows of the old allocator's configuration, whichever allocator that is. */
-import {
-  type Address,
-  bitsOf,
-  enclosingPrefix,
-  halves,
-  lastAddress,
-  type Prefix,
-  subtract,
-} from '@hedgerow/core/address';
+import { type Address, type Prefix, subtract } from '@hedgerow/core/address';
+import { prefixesOf } from '@hedgerow/core/internal/pool';
 import type { Fields, HostPrefix } from './goJson.ts';
 import type { Foreign } from './types.ts';
 
@@ -52,24 +45,13 @@ export interface Leases {
   readonly notes: readonly string[];
 }
 
-/** The prefix that contains only this address. */
-export function single(address: Address): Prefix {
-  return enclosingPrefix(address, bitsOf(address.family));
-}
-
 /** The address `count` places further on. */
 export function shifted({ family, value }: Address, count: bigint): Address {
   return { family, value: value + count };
 }
 
 /** Every address that a range can allocate, as few prefixes. */
-export function spaceOf({ subnet, first, last, excluded }: Range): readonly Prefix[] {
-  return between(subnet, first.value, last.value).flatMap((part) => subtract(part, excluded));
-}
-
-function between(prefix: Prefix, from: bigint, to: bigint): readonly Prefix[] {
-  const end = lastAddress(prefix).value;
-  if (end < from || prefix.value > to) return [];
-  if (prefix.value >= from && end <= to) return [prefix];
-  return (halves(prefix) ?? []).flatMap((half) => between(half, from, to));
+export function spaceOf({ first, last, excluded }: Range): readonly Prefix[] {
+  const span = { family: first.family, first: first.value, last: last.value };
+  return prefixesOf(span).flatMap((part) => subtract(part, excluded));
 }

@@ -2,13 +2,14 @@
  * What libcni remembers of each ADD on this machine: one file `NETWORK-CONTAINER-INTERFACE` for each attachment. Not every runtime
  * keeps this cache, so a missing entry never proves that a container has ended.
  */
+/// <reference lib="es2024.collection" />
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';
 import { lastingName } from '@hedgerow/core/internal/podNames';
 import * as z from 'zod';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { cidrIn } from './goJson.ts';
-import { groupBy } from './groupBy.ts';
 import type { Foreign, Step } from './types.ts';
 
 /** For containerd, CRI-O and Podman, and for Multus. */
@@ -66,7 +67,7 @@ export function readRuntimeCache(folders: readonly string[] = cacheDirs): Runtim
       return [];
     }
   });
-  return { entries, byContainer: groupBy(entries, ({ container }) => container), unread };
+  return { entries, byContainer: Map.groupBy(entries, ({ container }) => container), unread };
 }
 
 function entryOf(folder: string, file: string): CacheEntry {

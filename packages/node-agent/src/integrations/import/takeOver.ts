@@ -6,6 +6,8 @@
  * 3. Wait for ADDs that are under way, then adopt or hold every address in use.
  * 4. Report this node as imported, unless another network still allocates in the range. Only this step shrinks the fence.
  */
+/// <reference lib="es2024.collection" />
+
 import { statSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { MigrationStep } from '../../contract/migrations.ts';
@@ -20,7 +22,6 @@ import {
   readCluster,
   stageIn,
 } from './fence.ts';
-import { groupBy } from './groupBy.ts';
 import { recordImport } from './otherNetworks.ts';
 import { isOwner } from './plan.ts';
 import { untilAddsEnd } from './runningAdds.ts';
@@ -154,7 +155,7 @@ async function holdAll(
     ({ state, sandboxes }) => sandboxes && ['hold', 'held'].includes(state),
   );
   try {
-    for (const [address, group] of groupBy(hidden, (step) => step.address))
+    for (const [address, group] of Map.groupBy(hidden, (step) => step.address))
       noteSandboxes(
         place.value,
         address,
@@ -166,7 +167,7 @@ async function holdAll(
   }
   const byPool = (step: 'hold' | 'release', chosen: readonly Step[]): readonly MigrationStep[] =>
     Array.from(
-      groupBy(chosen, ({ pool = '' }) => pool),
+      Map.groupBy(chosen, ({ pool = '' }) => pool),
       ([pool, group]) => ({ pool, step, held: group.map(({ address }) => address) }),
     );
   const held = heldHere(cluster);
@@ -218,7 +219,10 @@ function isOnlyUser(
  * what is left. Addresses that were adopted before are requested again, which completes an allocation that a kill cut short.
  */
 async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<void> {
-  const groups = groupBy(steps, (step) => `${step.network}/${step.container}:${step.interface}`);
+  const groups = Map.groupBy(
+    steps,
+    (step) => `${step.network}/${step.container}:${step.interface}`,
+  );
   for (const group of groups.values()) {
     const [first] = group;
     const allocator = first && allocatorOf(first.network);

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { mergePrefixes, prefixOf } from '@hedgerow/core/address';
 import type { MigrationStep } from '../../contract/migrations.ts';
+import { single } from '../../support/addresses.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
 import { rememberedRanges } from './dockerSource.ts';
 import { readText } from './documents.ts';
@@ -25,16 +26,12 @@ import { keptPath } from './networkFile.ts';
 import { type OldNetwork, readLeases, readOldNetwork } from './oldNetwork.ts';
 import { forgetImport } from './otherNetworks.ts';
 import { isIn } from './plan.ts';
-import { single } from './ranges.ts';
 import { untilAddsEnd } from './runningAdds.ts';
 import { type CniNetwork, gatewaysOf } from './sources.ts';
 import type { Foreign, PoolRange, Site } from './types.ts';
 
-/** What an undo hands back. */
-export type WayBack = Returned | (Returned & { readonly folder: string });
-
-/** `folder` is always present for host-local. */
-interface Returned {
+/** What an undo hands back. `folder` is always present for host-local. */
+export interface WayBack {
   /** The allocations that belong to the old allocator again. */
   readonly held: readonly Foreign[];
   /** host-local's lease directory. */

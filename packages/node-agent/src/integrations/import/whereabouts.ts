@@ -14,6 +14,7 @@ import {
   sizeOf,
 } from '@hedgerow/core/address';
 import * as z from 'zod';
+import { single } from '../../support/addresses.ts';
 import { parseJson, readText } from './documents.ts';
 import {
   addressIn,
@@ -29,7 +30,7 @@ import {
   unlessEmpty,
 } from './goJson.ts';
 import type { NetworkFile } from './networkFile.ts';
-import { type Range, type Settings, shifted, single } from './ranges.ts';
+import { type Range, type Settings, shifted } from './ranges.ts';
 
 /** whereabouts reads the first of these that exists. */
 const flatFiles = ['/etc/kubernetes', '/etc', '/host/etc'].map(

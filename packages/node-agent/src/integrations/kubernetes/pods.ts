@@ -1,6 +1,7 @@
 /** What the pods of a Kubernetes cluster show: their addresses, and where agents run. */
 import { ok, type Result } from '@hedgerow/core';
-import { type Address, parseAddress } from '@hedgerow/core/address';
+import type { Address } from '@hedgerow/core/address';
+import { validAddresses } from '../../support/addresses.ts';
 import type { KubernetesClient } from './client.ts';
 
 interface Pod {
@@ -66,10 +67,7 @@ function addressesOf({ metadata, spec, status }: Pod): readonly PodAddress[] {
   const holder = `${metadata.namespace}/${metadata.name}`;
   const primary = (status?.podIPs ?? []).map(({ ip }) => ip);
   const texts = new Set([...primary, ...furtherAddresses(metadata.annotations?.[networkStatus])]);
-  return [...texts].flatMap((text) => {
-    const parsed = parseAddress(text);
-    return parsed.ok ? [{ address: parsed.value, holder }] : [];
-  });
+  return validAddresses([...texts]).map((address) => ({ address, holder }));
 }
 
 /** Anyone who creates a pod can write the annotation, so a malformed one must not stop the caller. */

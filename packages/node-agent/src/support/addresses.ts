@@ -1,0 +1,17 @@
+// Conversions between addresses, their texts and prefixes.
+import { type Address, bitsOf, type Prefix, parseAddress } from '@hedgerow/core/address';
+
+/** The prefix that contains only this address. */
+export function single({ family, value }: Address): Prefix {
+  return { family, value, length: bitsOf(family) };
+}
+
+/** Parses the texts, and skips those that are not addresses. */
+export function validAddresses(texts: readonly string[]): readonly Address[] {
+  return texts.map((text) => parseAddress(text)).flatMap((each) => (each.ok ? [each.value] : []));
+}
+
+/** The family of a valid address or prefix. */
+export function familyOf(text: string): 4 | 6 {
+  return text.includes(':') ? 6 : 4;
+}
