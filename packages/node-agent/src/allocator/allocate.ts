@@ -302,10 +302,10 @@ async function whyNot(
   }
 }
 
-// The addresses that an attempt had chosen when it had to wait for a later pool. The plugin holds them while it sleeps. A program
-// releases them between attempts, and would wait for them again, so the next attempt requests them.
-
-/** By the name of the pool. */
+/**
+ * The addresses that an attempt had chosen when it had to wait for a later pool. The plugin holds them while it sleeps. A program releases
+ * them between attempts, and would wait for them again, so the next attempt requests them. By the name of the pool.
+ */
 type EarlierChoices = Map<string, Address>;
 
 /** The wish with the earlier choice of its pool or a fallback as the requested address, unless the caller requests one. */

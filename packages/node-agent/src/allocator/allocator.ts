@@ -49,8 +49,6 @@ export function openAllocator(
   });
 }
 
-// Has blocks of certain addresses opened on this machine before anybody claims these.
-
 /** A block that is not open here yet. */
 interface Missing {
   readonly place: RunPlace;
@@ -62,7 +60,7 @@ interface Missing {
 /** So long after the last one that came nothing more is to be expected. Milliseconds. */
 const patienceMs = 2_000;
 
-/** See `Allocator.prepare`. */
+/** Has blocks of certain addresses opened on this machine before anybody claims these. See `Allocator.prepare`. */
 async function prepare(ground: Ground, addresses: readonly string[]): Promise<void> {
   const { files } = ground.host;
   const missing = new Map<string, Missing>();

@@ -71,12 +71,10 @@ export function allocationOf(pool: OpenPool, address: Parameters<typeof ipEntry>
   return { address: formatAddress(address), cidr, gateway, pool: pool.name };
 }
 
-// This machine, as whoever claims addresses needs it.
-
 /** Where there is no user id nobody else can have written the run directory either. */
 const noUser = -1;
 
-/** Files and clocks of Node. */
+/** This machine, as whoever claims addresses needs it. Files and clocks of Node. */
 export const nodeHost: Host = {
   files: nodeFiles,
   wallMs: Date.now,

@@ -277,11 +277,9 @@ function countAdds(registry: Registry, agent: Measured): () => Promise<void> {
   return take;
 }
 
-// The one metric that has a sample per pod. prom-client would format all samples in one turn of the event loop.
-
 const name = 'hedgerow_pod_addresses';
 
-/** The metric in Prometheus' text format. */
+/** The one metric that has a sample per pod. prom-client would format all samples in one turn of the event loop. */
 async function podMetric(uses: readonly PodUse[]): Promise<string> {
   const lines = [
     `# HELP ${name} Addresses allocated to a pod on this node`,
@@ -299,8 +297,6 @@ async function podMetric(uses: readonly PodUse[]): Promise<string> {
 function quoted(value: string): string {
   return `"${value.replace(/[\\"\n]/g, (sign) => (sign === '\n' ? '\\n' : `\\${sign}`))}"`;
 }
-
-// How much of a pool a node allocates automatically, and how much it holds back.
 
 /** The addresses that this node may allocate automatically, free or in use. A disabled pool has none. */
 export function capacityOf({ holdings, free }: PoolStatus): number {

@@ -49,8 +49,6 @@ export function wantsJson(args: readonly string[], env: Io['env']): boolean {
   return options.includes('--json') || truthOf(env?.['HEDGEROW_JSON']) === true;
 }
 
-/** Join tokens on a command line: one that the shell split is put together again, and none appears in an error. */
-
 /** The body of a token has capital letters; a host that is named like the start of one has none. */
 const token = /hedgerow\d+-(?=[\w-]*[A-Z])[\w-]{16,}/;
 /** Also the further lines of a wrapped token, as they are or escaped as in JSON. */
@@ -59,7 +57,7 @@ const wholeToken = new RegExp(
   'g',
 );
 
-/** The text with a placeholder for each token. */
+/** The text with a placeholder for each join token, so that none appears in an error. */
 export function withoutTokens(text: string): string {
   return text.replace(wholeToken, '<token>');
 }

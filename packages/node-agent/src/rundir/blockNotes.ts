@@ -183,9 +183,7 @@ function phasesIn(files: Files, place: RunPlace): Map<string, BlockPhase> {
   return known;
 }
 
-// The number of the last note of this boot, in the run directory: a symlink, so that a tidy-up of links takes it too.
-
-/** Gives the numbers of notes. */
+/** The number of the last note of this boot, in the run directory: a symlink, so that a tidy-up of links takes it too. */
 interface NoteCounter {
   /** The number of the note that is about to be written: the run directory has it now, or why it cannot, in words. */
   next(): number | string;

@@ -276,11 +276,10 @@ function unreadable(path: string, error: FileErrorCode): Result<never> {
   );
 }
 
-// How a block comes back that was closed while its addresses were disputed.
-
 /**
- * Puts a block back that was closed, with the addresses that it has. Undefined where there is none to put back. Noted first: killed
- * between the two, a start finds an open block in the wrong place, and lets it leave in good order.
+ * How a block comes back that was closed while its addresses were disputed. Puts a block back that was closed, with the addresses that it
+ * has. Undefined where there is none to put back. Noted first: killed between the two, a start finds an open block in the wrong place, and
+ * lets it leave in good order. /
  */
 function reopenStep(context: BlockContext, block: BlockRef): BlockOutcome | undefined {
   const { files, place, notes } = context;

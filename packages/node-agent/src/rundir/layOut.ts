@@ -87,8 +87,6 @@ function isLaidOut({ files, place, pools }: Layout): boolean {
   );
 }
 
-// Keeps what plugins expect of the run directory there, and true: pools as they are now, and a place for their wishes.
-
 /** The watch over wishes, and what may change of pools. */
 interface LaidOut extends WantedWatch {
   /** See `RunDirectory.setPools`. */
@@ -96,8 +94,9 @@ interface LaidOut extends WantedWatch {
 }
 
 /**
- * Who wipes the directory takes more than blocks: the rest comes back, for plugins to read what is wrong. What could not be
- * written is tried again at each look.
+ * Keeps what plugins expect of the run directory there, and true: pools as they are now, and a place for their wishes. Who wipes the
+ * directory takes more than blocks: the rest comes back, for plugins to read what is wrong. What could not be written is tried again at
+ * each look. /
  */
 export function keepLaidOut(
   first: Layout,

@@ -62,9 +62,6 @@ export function createRunAddresses(
   };
 }
 
-// Lists the addresses that attachments hold on this node. An address that is held throughout a listing appears exactly once, even if
-// its block is closed or reopened between two steps. Only the agent moves blocks, so none moves within a step.
-
 /** Asked about each block, and then about each address of an accepted block, as a prefix of full length. The rest is not read. */
 type AddressFilter = (pool: string, prefix: Prefix) => boolean;
 
@@ -73,7 +70,11 @@ interface PoolBlock {
   readonly block: Prefix;
 }
 
-/** The held addresses in address order. What cannot be read is left out. */
+/**
+ * Lists the addresses that attachments hold on this node. An address that is held throughout a listing appears exactly once, even if its
+ * block is closed or reopened between two steps. Only the agent moves blocks, so none moves within a step. The held addresses in address
+ * order. What cannot be read is left out.
+ */
 function* addressSteps(
   files: Files,
   place: RunPlace,
@@ -119,9 +120,10 @@ function namesInAreas(files: Files, pathIn: (area: Area) => string): readonly st
   return [...new Set(areas.flatMap((area) => namesIn(files, pathIn(area))))];
 }
 
-// How many addresses pods hold, for metrics: only what changed since the last question is read again.
-
-/** Answers of containers whose runtime told a name; the others have none to be counted by. */
+/**
+ * How many addresses pods hold, for metrics: only what changed since the last question is read again. Answers of containers whose runtime
+ * told a name; the others have none to be counted by.
+ */
 async function podUseOf(list: ClaimList): Promise<readonly PodUse[]> {
   const uses = new Map<string, PodUse>();
   await eachInTurns(await list(), ({ pod, pool }) => {

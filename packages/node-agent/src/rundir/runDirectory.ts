@@ -240,8 +240,6 @@ function followed<T>(does: (value: T) => void, next: (value: T) => void): (value
   };
 }
 
-// What is wrong with the run directory beside its blocks: for the status and the log.
-
 type Where = Pick<BlockContext, 'files' | 'place'>;
 
 /** Why plugins give no address: they use no directory that others could have written, nor one that they cannot write. */

@@ -1,3 +1,5 @@
+// Moves a member's state: to another directory, or aside if it is damaged.
+
 // Moves the state of a member to another directory of the same file system. The database decides where the member is:
 // whoever is killed half-way leaves it in one of the two, whole, and nothing that counts in the other.
 import { existsSync, linkSync, mkdirSync, renameSync, rmSync } from 'node:fs';
@@ -42,9 +44,6 @@ export function moveState(from: string, to: string): Result<void> {
   return finishKey(to, member);
 }
 
-// A state whose database is damaged or missing is moved aside, never deleted. The database goes first and the key last, so
-// an interrupted move leaves a state that is still refused, and the next call finishes it.
-
 /** A member that can never start again. */
 export interface DamagedState {
   readonly member: MemberId;
@@ -63,7 +62,10 @@ export function damagedState(directory: string): DamagedState | undefined {
   return { member, folder: join(directory, `damaged-${member}`) };
 }
 
-/** Leaves the directory without a member. Code: `state-io`. */
+/**
+ * A state whose database is damaged or missing is moved aside, never deleted. The database goes first and the key last, so an interrupted
+ * move leaves a state that is still refused, and the next call finishes it. Leaves the directory without a member. Code: `state-io`.
+ */
 export function setAside(directory: string, { folder }: DamagedState): Result<void> {
   const database = databasePath(directory);
   try {

@@ -1,5 +1,5 @@
-// The member's own register on disk. It alone says what this node owns, so it carries a sum: a flipped bit
-// is a refusal to start and never another address.
+// The stored form of registers, and the row of the member's own. That row alone says what this node owns, so it
+// carries a sum: a flipped bit is a refusal to start and never another address.
 
 import { createHash } from 'node:crypto';
 import type { DatabaseSync } from 'node:sqlite';
@@ -43,16 +43,16 @@ export function registerRow(database: DatabaseSync, path: string, member: Member
   };
 }
 
-// Registers as JSON that people can read with `sqlite3`, and back. Bytes stand as {"base64": "..."}. What is
-// read is checked field by field and against its sum: a flipped bit is a refusal, never another register.
-
 /** A register's text with the SHA-256 of it, 64 hex digits. */
 interface Summed {
   readonly text: string;
   readonly sum: string;
 }
 
-/** One line of JSON and its sum. */
+/**
+ * Registers as JSON that people can read with `sqlite3`, and back. Bytes stand as {"base64": "..."}. What is read is checked field by field
+ * and against its sum: a flipped bit is a refusal, never another register. One line of JSON and its sum.
+ */
 export function toText(value: Versioned | AcceptorRecord<Estate>): Summed {
   const text = JSON.stringify(plainOf(value));
   return { text, sum: sumOf(text) };

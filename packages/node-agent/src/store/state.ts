@@ -125,9 +125,10 @@ export function finishKey(directory: string, member: MemberId): Result<void> {
   }
 }
 
-// A key that was made ahead of the member, so that a genesis can name its owner as a founder. `init` or
-// `join` takes it: from then on it is the member's key, and the prepared file is gone.
-
+/**
+ * A key that was made ahead of the member, so that a genesis can name its owner as a founder. `init` or `join` takes it: from then on it is
+ * the member's key, and the prepared file is gone.
+ */
 function preparedKeyPath(directory: string): string {
   return join(directory, 'prepared-key');
 }

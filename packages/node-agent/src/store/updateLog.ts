@@ -50,9 +50,9 @@ export function updateLog(database: DatabaseSync, path: string): UpdateLog {
   };
 }
 
-// The latest checkpoint, in one row. It is stored before the updates that it covers are removed, so a crash between the two loses nothing.
-
-/** The checkpoint's part of a store. */
+/**
+ * The latest checkpoint, in one row. It is stored before the updates that it covers are removed, so a crash between the two loses nothing.
+ */
 export function checkpointRow(
   database: DatabaseSync,
   path: string,

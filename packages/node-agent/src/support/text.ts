@@ -1,4 +1,4 @@
-// Formats counts, ids, durations and shell words for messages.
+// Formats counts, ids, durations and shell words for messages, and makes text safe for a terminal.
 import type { MemberId } from '@hedgerow/core/crypto';
 
 /** `1 block`, `2 blocks`. */
@@ -41,11 +41,9 @@ export function shellWord(word: string): string {
 }
 
 /**
- * Text as a terminal may have it. Names come from other machines, and host names from whoever set them: control characters in
- * them could colour, move or overwrite what a person reads.
+ * Control characters, and those that turn the direction of writing. Names come from other machines, and with these they could colour, move
+ * or overwrite what a person reads.
  */
-
-/** Control characters, and those that turn the direction of writing. */
 const hidden = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
 /** What `paint` and `tint` write; line ends and tabs stay. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: colours begin with an escape character

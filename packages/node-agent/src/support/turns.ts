@@ -52,12 +52,13 @@ export function atOnce<T>(steps: Steps<T>): T {
   for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
 }
 
-// Serializes a large report in slices: 10,000 rows take `JSON.stringify` tens of milliseconds.
-
 /** Rows that take about as long to serialize as another step takes. */
 const rowsPerStep = 16;
 
-/** The bytes of `JSON.stringify(value)`. Slices the value if it is a long array, or its fields that are. These must not change meanwhile. */
+/**
+ * Serializes a large report in slices: 10,000 rows take `JSON.stringify` tens of milliseconds. The bytes of `JSON.stringify(value)`. Slices
+ * the value if it is a long array, or its fields that are. These must not change meanwhile.
+ */
 export function jsonInTurns(value: unknown): Promise<Buffer> {
   return inTurns(serialize(value));
 }
@@ -92,9 +93,7 @@ function* addRows(rows: readonly unknown[], add: (text: string) => void): Steps<
   add(']');
 }
 
-/** Coalesces calls within one turn of the event loop. */
-
-/** Does it soon, and once, however often it is asked for until then. */
+/** Coalesces the calls within one turn of the event loop into one later call of `action`. */
 export function oncePerTurn(action: () => void): () => void {
   let isDue = false;
   return () => {

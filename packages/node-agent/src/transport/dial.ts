@@ -71,9 +71,6 @@ export function hostOf(address: Multiaddr): string {
   return (address.toString().split('/')[2] ?? '').replace(/^::ffff:(?=\d+\.)/, '');
 }
 
-// Addresses that lead back to this node. Members with the same address on some interface tell it too, and a
-// dial there would meet this agent in place of the member.
-
 const loopback = /^(127\.|::1$)/;
 const unspecified = /^(0\.0\.0\.0|::)$/;
 
@@ -83,7 +80,10 @@ export function ownAddresses(): ReadonlySet<string> {
   return new Set(all.map(({ address }) => address.replace(/%.*$/, '')));
 }
 
-/** True when an agent that listens there would answer itself at `address`. */
+/**
+ * Addresses that lead back to this node. Members with the same address on some interface tell it too, and a dial there would meet this
+ * agent in place of the member. True when an agent that listens there would answer itself at `address`.
+ */
 export function isOwnPlace(
   address: Multiaddr,
   listen: readonly string[],

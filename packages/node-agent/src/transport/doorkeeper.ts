@@ -10,9 +10,6 @@ import type { ConnectionGater, MultiaddrConnection, PeerId } from '@libp2p/inter
 import type { Gate } from './gate.ts';
 import type { Limits } from './types.ts';
 
-// Who broke the protocol. Such a peer is cut off, and kept out for a pause that grows each time: an honest member with
-// broken memory comes back by itself, and a hostile one has a few words an hour.
-
 const firstPauseMs = 1000;
 const maxPauseMs = 600_000;
 /** Good conduct for so long after a pause, and all is forgotten. */
@@ -25,7 +22,10 @@ interface Offender {
   readonly pausedUntilMs: number;
 }
 
-/** See the head of this file. */
+/**
+ * Who broke the protocol. Such a peer is cut off, and kept out for a pause that grows each time: an honest member with broken memory comes
+ * back by itself, and a hostile one has a few words an hour.
+ */
 export class Standing {
   readonly #offenders = new Map<MemberId, Offender>();
   readonly #nowMs: () => number;

@@ -68,9 +68,6 @@ export async function readMessages(
   }
 }
 
-// How fast one peer is listened to: who keeps this node busy for long gets a part of its time, and the others the rest.
-// What it sends meanwhile waits at its own end; nothing is lost.
-
 /** Work that a peer may cause at once: about what it takes to learn all that a large cluster knows. */
 const burstMs = 10_000;
 /** After that, the part of the time that is its own. */
@@ -78,7 +75,10 @@ const share = 0.2;
 /** Shorter waits are put together. */
 const leastWaitMs = 20;
 
-/** The pace of one peer. */
+/**
+ * How fast one peer is listened to: who keeps this node busy for long gets a part of its time, and the others the rest. What it sends
+ * meanwhile waits at its own end; nothing is lost. The pace of one peer.
+ */
 export class FairPace {
   readonly #nowMs: () => number;
   #spentMs = 0;

@@ -134,12 +134,6 @@ function addressOf(connection: MessageStream): string {
   return remoteAddr === undefined ? 'an unknown address' : String(remoteAddr);
 }
 
-// A connection under the cluster's pre-shared key: ChaCha20 in both directions, each from a start that its sender drew.
-// Noise encrypts for the two peers alone above it: this keeps out who does not have the key.
-//
-// libp2p has `@libp2p/pnet` for that. Its cipher keeps the state of all connections in one memory that only grows: one
-// chunk of 0.7 MB, or some thousand connections, and a thousand messages later the process is dead.
-
 /** The first four bytes count blocks, from 0. */
 const startLength = 16;
 const countLength = 4;
@@ -174,6 +168,12 @@ function cipher(key: Uint8Array, start: Uint8Array): Cipher {
   };
 }
 
+/**
+ * A connection under the cluster's pre-shared key: ChaCha20 in both directions, each from a start that its sender drew. Noise encrypts for
+ * the two peers alone above it: this keeps out who does not have the key. libp2p has `@libp2p/pnet` for that. Its cipher keeps the state of
+ * all connections in one memory that only grows: one chunk of 0.7 MB, or some thousand connections, and a thousand messages later the
+ * process is dead.
+ */
 class KeyedConnection extends AbstractMultiaddrConnection {
   readonly #below: MultiaddrConnection;
   readonly #encrypt: Cipher;

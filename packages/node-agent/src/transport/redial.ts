@@ -17,13 +17,13 @@ import {
 } from './target.ts';
 import type { DialFault, DialState } from './types.ts';
 
-// Bounds attempts at members that were never connected. Anybody can be announced, with sixteen places each, and a dial costs more than an
-// announcement. Whoever does exist dials as well. An attempt that is answered does not count: a census calls a thousand that it never met.
-
 /** Attempts of each kind, in so many seconds. */
 const bound = { points: 32, duration: 30 };
 
-/** See the head of this file. */
+/**
+ * Bounds attempts at members that were never connected. Anybody can be announced, with sixteen places each, and a dial costs more than an
+ * announcement. Whoever does exist dials as well. An attempt that is answered does not count: a census calls a thousand that it never met.
+ */
 class Unmet {
   readonly #attempts = new RateLimiter(bound);
 
@@ -47,12 +47,10 @@ function kindOf({ failures }: Target): string {
   return failures === 0 ? 'first' : 'again';
 }
 
-// Members that nobody stays connected to, and for whom there is a message: they are dialled for a moment.
-
 /** So long after the last call. */
 const calledMs = 10_000;
 
-/** See the head of this file. */
+/** Members that nobody stays connected to, and for whom there is a message: they are dialled for a moment. */
 class Called {
   readonly #called = new Map<MemberId, { readonly target: Target; readonly untilMs: number }>();
 
@@ -80,8 +78,6 @@ class Called {
     return [...this.#called.values()].map(({ target }) => target);
   }
 }
-
-// How long a place rests after a dial that failed.
 
 /** Pause after the first failure; doubles up to `redialMs`. */
 const firstPauseMs = 250;

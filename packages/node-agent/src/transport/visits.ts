@@ -9,9 +9,6 @@ import type { Redialer } from './redial.ts';
 import type { Traffic } from './traffic.ts';
 import type { TransportOptions } from './types.ts';
 
-// Messages to members that are not connected, in a large cluster: they wait for the connection that they lead to. A message whose
-// receiver does not come is dropped; the protocol above repeats what matters.
-
 /** A dial and the opening of its session. */
 const patienceMs = allowedMs(9);
 /** Messages that wait for one member, and members for whom some wait. */
@@ -23,7 +20,10 @@ interface Call {
   readonly untilMs: number;
 }
 
-/** See the head of this file. */
+/**
+ * Messages to members that are not connected, in a large cluster: they wait for the connection that they lead to. A message whose receiver
+ * does not come is dropped; the protocol above repeats what matters.
+ */
 export class Calls {
   readonly #calls = new Map<MemberId, Call>();
   readonly #nowMs: () => number;

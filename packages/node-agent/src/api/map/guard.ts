@@ -67,13 +67,14 @@ function hostOf(header: string): string {
     .toLowerCase();
 }
 
-// The secret in the address of the live map. It stays over restarts, so that bookmarks and open pages do.
-
 /** 192 bits, as text that needs no escapes. */
 const tokenBytes = 24;
 const shape = /^[\w-]{32}$/;
 
-/** Reads the token of the state directory, or makes one. To have a new one, delete the file. Refusals: `ui`. */
+/**
+ * The secret in the address of the live map. It stays over restarts, so that bookmarks and open pages do. Reads the token of the state
+ * directory, or makes one. To have a new one, delete the file. Refusals: `ui`.
+ */
 export function readToken(stateDir: string): Result<string> {
   const path = join(stateDir, 'ui.token');
   try {

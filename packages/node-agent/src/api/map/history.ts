@@ -4,8 +4,6 @@
  */
 import type { Change, Past, Rows, Snapshot } from './snapshot.ts';
 
-// What is different between two moments, and back: a moment with changes applied. Pure functions.
-
 /** Nothing is known yet. */
 export const nothing: Snapshot = { pools: {}, members: {}, pieces: {}, blocks: {}, notices: {} };
 

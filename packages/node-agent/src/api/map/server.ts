@@ -130,9 +130,10 @@ function visitedAt({ host }: Endpoint): string {
   return host.includes(':') ? `[${host}]` : host;
 }
 
-// The files of the page, which `npm run build` makes of `packages/node-agent/page` and puts into the agent.
-
-/** One file as it goes over the wire. */
+/**
+ * The files of the page, which `npm run build` makes of `packages/node-agent/page` and puts into the agent. One file as it goes over the
+ * wire.
+ */
 interface PageFile {
   /** Below the address of the page; '' is the page itself. */
   readonly path: string;

@@ -153,8 +153,6 @@ export function checkClocks({ agent }: Facts): readonly Finding[] {
   ];
 }
 
-// Whether containers can start on this node, and whether unreachable members hold space.
-
 /** Waiting codes under which a node opens no block. */
 const blocking: ReadonlySet<string> = new Set(['start', 'quorum', 'storage', 'leaving']);
 
@@ -197,8 +195,6 @@ function heldSpace({ recovery = [] }: Status, { nodes = [] }: AgentFacts): reado
     `addresses are held by ${plural(holders.length, 'unreachable member')}: ${amounts.join(', ')}`,
   ];
 }
-
-// Who may admit and forget members.
 
 /** Does membership depend on one node or one key? */
 export function checkOperators({ agent: { status } }: Facts): readonly Finding[] {

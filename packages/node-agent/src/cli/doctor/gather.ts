@@ -105,8 +105,6 @@ function tryPeers(
   return Promise.all(tried).then((all) => all.flat());
 }
 
-// Tries whether somebody listens, without a word to whoever does.
-
 const timeoutMs = 1500;
 
 const words: Readonly<Record<string, string>> = {
@@ -126,7 +124,7 @@ function endpointOf(
   return { host: here ?? host, port: Number(port) };
 }
 
-/** Why there is no connection, in words; undefined where there is one. */
+/** Tries whether somebody listens, without a word to whoever does. Why there is no connection, in words; undefined where there is one. */
 function tryConnect(host: string, port: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });

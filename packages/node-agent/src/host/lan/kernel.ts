@@ -4,8 +4,6 @@ import { readFileSync } from 'node:fs';
 import { type Address, formatAddress, parseAddress } from '@hedgerow/core/address';
 import { runIp } from '../routes/index.ts';
 
-// Parses the kernel's neighbour table. Entries without a MAC address (FAILED, INCOMPLETE) name no machine, and are left out.
-
 /** An address on one interface of this host. */
 export interface Target {
   /** Canonical. */
@@ -14,7 +12,7 @@ export interface Target {
   readonly device: string;
 }
 
-/** One entry with a MAC address. */
+/** One entry with a MAC address. Those without one (FAILED, INCOMPLETE) name no machine, and are left out. */
 export interface Entry extends Target {
   readonly mac: string;
   /** `reachable`: the machine answered. `static`: an administrator wrote the entry. `cached`: it may be out of date. */

@@ -34,16 +34,15 @@ import type { LeakReport } from '../../contract/addresses.ts';
 import { eachInTurns, nextTurn } from '../../support/turns.ts';
 import { addressesHere } from './addressesHere.ts';
 import type { ClaimList, NamedClaim } from './claimList.ts';
+import { judge, type Look } from './judge.ts';
+import { readSights, type Sight, writeSights } from './sights.ts';
 import {
   indexNamesakes,
   isSucceeded,
-  judge,
-  type Look,
   type Namesakes,
   noteDoubt,
   outlivedOf,
-} from './judge.ts';
-import { readSights, type Sight, writeSights } from './sights.ts';
+} from './successors.ts';
 import type { Blind, LeakCollector, Namespaces } from './types.ts';
 
 /** What the collector works on. */
@@ -259,9 +258,7 @@ function secondLook(leftMs: number): string {
   return `it will be released in ${Math.ceil(leftMs / 1000)} s if nothing changes`;
 }
 
-// Tells of one claim what became of it.
-
-/** With the address that the claim holds now; call it before the claim is freed. */
+/** Tells of one claim what became of it. With the address that the claim holds now; call it before the claim is freed. */
 function leakReport(
   files: Files,
   place: RunPlace,
@@ -284,12 +281,13 @@ function leakReport(
   };
 }
 
-// Whether some container of this machine has an address, wherever its namespace is kept.
-
 /** Why the container of an address may live, or undefined. An ADD that never got to its end has no address. */
 type Living = (address: string | undefined) => Promise<string | undefined>;
 
-/** Looks at the machine when it is first asked, and not again. */
+/**
+ * Whether some container of this machine has an address, wherever its namespace is kept. Looks at the machine when it is first asked, and
+ * not again.
+ */
 function createLiving(look: typeof addressesHere): Living {
   let found: ReturnType<typeof addressesHere> | undefined;
   return async (address) => {

@@ -6,9 +6,6 @@
  * by now, as after `ip netns del web; ip netns add web`. Everything else is a reason to leave it alone.
  */
 import { posix } from 'node:path';
-import { onlyInterface } from '@hedgerow/core/claims';
-import { eachInTurns } from '../../support/turns.ts';
-import type { NamedClaim } from './claimList.ts';
 import type { Sight } from './sights.ts';
 import type { Blind, NamespaceDirectory, Namespaces } from './types.ts';
 
@@ -95,82 +92,4 @@ export function namespaceState(
   }
   if (!namespaces.isAbsent(netns)) return 'present';
   return seenIn === undefined || seenIn === directory.id ? 'gone' : 'unknown';
-}
-
-// Finds the claims that prove that a namespace ended although its inode is in use. One namespace has no two interfaces of one name,
-// so another container with the same interface name behind the same inode is in a later namespace.
-
-/** The container id of each claim that has one interface name behind one inode. */
-export type Namesakes = ReadonlyMap<string, string>;
-
-const none: Namesakes = new Map();
-
-/** Indexes the claims whose namespace is present. The result finds the namesakes of any claim in constant time. */
-export async function indexNamesakes(
-  present: readonly NamedClaim[],
-  inodeOf: (named: NamedClaim) => string,
-): Promise<(named: NamedClaim) => Namesakes> {
-  const keyOf = (named: NamedClaim): string => `${inodeOf(named)} ${named.attachment.ifname}`;
-  const index = new Map<string, Map<string, string>>();
-  await eachInTurns(present, (named) => {
-    // This name stands for no real interface, and many attachments of one namespace may have it.
-    if (named.attachment.ifname === onlyInterface) return;
-    const key = keyOf(named);
-    index.set(key, (index.get(key) ?? new Map()).set(named.claim, named.attachment.containerId));
-  });
-  return (named) => index.get(keyOf(named)) ?? none;
-}
-
-/**
- * True if a claim of another container was a namesake at both looks. One look is not enough: an ADD that is under way may yet be
- * refused because the interface exists.
- */
-export function isSucceeded(gone: NamedClaim, first: Namesakes, now: Namesakes): boolean {
-  for (const [claim, container] of first)
-    if (container !== gone.attachment.containerId && now.has(claim)) return true;
-  return false;
-}
-
-// Claims whose namespace ended before anybody saw it, and whose name leads to the namespace of a later container.
-//
-// Example: `ip netns del web; ip netns add web` right after a container began there, which is killed without a DEL. One namespace
-// has no two interfaces of one name. So of two containers with an `eth0` in `web` one is somewhere else, or nowhere.
-
-/** Those of the claims that a later one of another container has followed, at the same path and with the same interface. */
-export async function outlivedOf(claims: readonly NamedClaim[]): Promise<ReadonlySet<NamedClaim>> {
-  const latest = new Map<string, NamedClaim>();
-  const earlier: NamedClaim[] = [];
-  await eachInTurns(claims, (named) => {
-    if (named.attachment.ifname === onlyInterface) return;
-    const key = keyOf(named);
-    const other = latest.get(key);
-    const isLater = other === undefined || other.madeMs < named.madeMs;
-    if (isLater) latest.set(key, named);
-    if (other !== undefined) earlier.push(isLater ? other : named);
-  });
-  const outlived = new Set<NamedClaim>();
-  await eachInTurns(earlier, (named) => {
-    if (isFollowed(named, latest.get(keyOf(named)))) outlived.add(named);
-  });
-  return outlived;
-}
-
-function keyOf({ netns, attachment }: NamedClaim): string {
-  return `${attachment.ifname} ${netns}`;
-}
-
-function isFollowed({ attachment, madeMs }: NamedClaim, latest: NamedClaim | undefined): boolean {
-  if (latest === undefined || latest.madeMs <= madeMs) return false;
-  return latest.attachment.containerId !== attachment.containerId;
-}
-
-/** Who was followed when it was first seen may have had another namespace than the one that was seen. */
-export function noteDoubt(
-  { claim }: NamedClaim,
-  sights: Map<string, Sight>,
-  before: ReadonlyMap<string, Sight>,
-): void {
-  const sight = sights.get(claim);
-  const isSure = before.get(claim)?.isDoubtful === false;
-  if (sight !== undefined && !isSure) sights.set(claim, { ...sight, isDoubtful: true });
 }

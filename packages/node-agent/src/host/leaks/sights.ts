@@ -10,7 +10,7 @@ export interface Sight {
   /** Identity of the directory that its name was in. */
   readonly directory: string;
   readonly inode: string;
-  /** True while it may be the namespace of a later container: see `judge.ts`. */
+  /** True while it may be the namespace of a later container: see `successors.ts`. */
   readonly isDoubtful: boolean;
 }
 

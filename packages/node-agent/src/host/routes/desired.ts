@@ -91,10 +91,11 @@ function noHop(owner: MemberId, family: 4 | 6, told: readonly string[]): string 
   );
 }
 
-// Which of the wanted routes a host may have. What lies in a network that the host is directly on is reached there: a
-// route would lead to it by way of another node, router and neighbours included, and die with that node.
-
-/** Leaves out pools with `routes=none`, and what the host reaches without a route. */
+/**
+ * Which of the wanted routes a host may have. What lies in a network that the host is directly on is reached there: a route would lead to
+ * it by way of another node, router and neighbours included, and die with that node. Leaves out pools with `routes=none`, and what the host
+ * reaches without a route.
+ */
 export function onlyRouted(
   { routes, unroutable }: DesiredRoutes,
   pools: readonly Pool[],

@@ -94,10 +94,11 @@ function failedChanges(changes: readonly RouteChange[], output: IpOutput): reado
   return failed;
 }
 
-// Which of the routes with our protocol number are this cluster's: those into its pools. That needs no note anywhere, so it
-// holds after any crash, and agents of several clusters on one host leave each other's routes alone.
-
-/** The table without routes that lead elsewhere than into these pools. */
+/**
+ * Which of the routes with our protocol number are this cluster's: those into its pools. That needs no note anywhere, so it holds after any
+ * crash, and agents of several clusters on one host leave each other's routes alone. The table without routes that lead elsewhere than into
+ * these pools.
+ */
 export function tableOf(
   pools: () => readonly Pick<Pool, 'prefix'>[],
   table: RouteTable = createRouteTable(),

@@ -1,6 +1,6 @@
 import { formatPrefix } from '@hedgerow/core/address';
 import { expect, test } from 'vitest';
-import { createPresence, presentPools } from './strays.ts';
+import { createPresence, presentPools } from './presence.ts';
 
 const seen = () => presentPools().map(formatPrefix);
 

@@ -22,13 +22,14 @@ export async function runIp(args: readonly string[], input: string): Promise<IpO
   throw new Error(`cannot run ip (iproute2): ${error?.message ?? status}`);
 }
 
-// Asks `ip` only where the answer may be another one than before. An agent looks at its host each minute, for as long as it runs, and
-// to start a program costs more than all that an idle agent does besides.
-
 /** What the files of the kernel do not tell, like the protocol of a route, is seen after this time. Milliseconds. */
 const mostMs = 600_000;
 
-/** Like `runIp`, for commands that change nothing. `look` tells what the answers hang on, as text. */
+/**
+ * Asks `ip` only where the answer may be another one than before. An agent looks at its host each minute, for as long as it runs, and to
+ * start a program costs more than all that an idle agent does besides. Like `runIp`, for commands that change nothing. `look` tells what
+ * the answers hang on, as text.
+ */
 export function createReadIp(
   run: RunIp = runIp,
   look: () => string | undefined = lookAtHost,

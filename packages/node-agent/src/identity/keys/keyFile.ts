@@ -180,9 +180,6 @@ function checkKeyFile(path: string, use: Use): ReturnType<typeof refuse<KeyFault
   return undefined;
 }
 
-// A key behind a passphrase: scrypt (RFC 7914) makes a key of the words, AES-256-GCM closes the bytes with it.
-// A file that was changed, or another passphrase, opens nothing.
-
 /** First line of the file. Another way to close it gets another line. */
 const mark = Buffer.from('hedgerow-sealed-key/1\n');
 const lengths = { salt: 16, nonce: 12, tag: 16 } as const;
@@ -196,7 +193,10 @@ export function isSealed(bytes: Uint8Array): boolean {
   return Buffer.from(bytes).subarray(0, mark.length).equals(mark);
 }
 
-/** The bytes, closed by a passphrase. Another text each time. */
+/**
+ * A key behind a passphrase: scrypt (RFC 7914) makes a key of the words, AES-256-GCM closes the bytes with it. A file that was changed, or
+ * another passphrase, opens nothing. The bytes, closed by a passphrase. Another text each time.
+ */
 export function seal(bytes: Uint8Array, passphrase: string): Uint8Array {
   const salt = randomBytes(lengths.salt);
   const nonce = randomBytes(lengths.nonce);

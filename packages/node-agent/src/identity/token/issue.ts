@@ -51,11 +51,9 @@ export function tokenText(contents: JoinToken): Result<string> {
   return ok(encodeToken({ ...contents, dial: dial.slice(0, maxDialAddresses) }));
 }
 
-// What is doubtful about a token, for whoever just made it.
-
 const loopback = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/;
 
-/** One sentence when nobody but this host can use it. */
+/** What is doubtful about a token, for whoever just made it. One sentence when nobody but this host can use it. */
 export function tokenWarnings(text: string): readonly string[] {
   const token = decodeToken(text);
   if (!token.ok || !token.value.dial.every((address) => loopback.test(address))) return [];

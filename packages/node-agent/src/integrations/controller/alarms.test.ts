@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { PeerStatus } from '../../contract/status.ts';
-import { createAlarmPoll } from './events.ts';
+import { createAlarmPoll } from './alarms.ts';
 
 function peer(member: string, more: Partial<PeerStatus>): PeerStatus {
   return { member, name: member, connected: false, lastHeardMs: null, ...more };

@@ -12,8 +12,9 @@ import type { Log } from '../../agent/index.ts';
 import { callAgent, type Encoded, type Endpoint, listenOn } from '../../api/index.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
 import { type KubernetesClient, type Nodes, pause, watchNodes } from '../kubernetes/index.ts';
+import { createAlarmPoll } from './alarms.ts';
 import { decide } from './decide.ts';
-import { createAlarmPoll, createReporter, type Reporter } from './events.ts';
+import { createReporter, type Reporter } from './events.ts';
 import { type Lease, openLease } from './lease.ts';
 
 /** What a controller needs. */
@@ -213,15 +214,13 @@ function sayOnce(log: Log): (problems: readonly string[]) => void {
   };
 }
 
-// `/healthz` and `/readyz` of the controller, for the kubelet.
-
 /** Each returns why its probe fails, or undefined if it passes. */
 interface Probes {
   notLive(): string | undefined;
   notReady(): string | undefined;
 }
 
-/** Answers 200, or 503 with the reason. Code: `http`. */
+/** `/healthz` and `/readyz` of the controller, for the kubelet. Answers 200, or 503 with the reason. Code: `http`. */
 export async function serveProbes(
   endpoint: Endpoint,
   { notLive, notReady }: Probes,

@@ -3,11 +3,11 @@
  * clearing, which are updated in place. A label marks the warnings that are raised, so that the next controller can clear them.
  */
 import { ok, type Result } from '@hedgerow/core';
-import type { MemberId } from '@hedgerow/core/crypto';
-import { adviceFor, alarm } from '@hedgerow/core/internal/diagnostics';
-import type { NodeAlarm, PeerStatus, Status } from '../../contract/status.ts';
+import { adviceFor } from '@hedgerow/core/internal/diagnostics';
+import type { NodeAlarm } from '../../contract/status.ts';
 import { printable } from '../../support/text.ts';
 import type { KubernetesClient, Nodes } from '../kubernetes/index.ts';
+import type { AlarmsByNode } from './alarms.ts';
 
 /** Nodes have no namespace, and the API accepts their Events only in `default`. */
 const eventsPath = '/api/v1/namespaces/default/events';
@@ -171,48 +171,4 @@ async function record(
     lastTimestamp: now,
   };
   return read.ok ? client.ask('PUT', path, event) : client.ask('POST', eventsPath, event);
-}
-
-// Collects the alarms of all members through the agent of this node.
-
-/** Alarms by node name. A node that is missing did not answer, so its alarms are unknown. */
-type AlarmsByNode = ReadonlyMap<string, readonly NodeAlarm[]>;
-
-/** The number of concurrent queries, and of members per poll for which the agent opens a connection. */
-const batch = 8;
-
-/** Each call asks all connected members, and the next few of those that a large cluster keeps no connection to. */
-export function createAlarmPoll(
-  ask: (member: MemberId) => Promise<readonly NodeAlarm[] | undefined>,
-): (status: Pick<Status, 'name' | 'peers' | 'alarms'>) => Promise<AlarmsByNode> {
-  let lastVisited = '';
-  return async ({ name: self, peers: all, alarms: own }) => {
-    const found = new Map<string, readonly NodeAlarm[]>([[self, own]]);
-    const add = (name: string, alarms: readonly NodeAlarm[] | undefined): void => {
-      if (alarms !== undefined) found.set(name, [...(found.get(name) ?? []), ...alarms]);
-    };
-    // After a rejoin, the Node belongs to the new member of that name.
-    const taken = new Set([self, ...all.filter(isAdmitted).map(({ name }) => name)]);
-    const peers = all.filter((peer) => isAdmitted(peer) || !taken.has(peer.name));
-    // Members reject the connections of a revoked node, so it cannot report this itself.
-    for (const { name, revoked } of peers)
-      if (revoked) add(name, [alarm('revoked', 'revoked', {})]);
-    const askable = peers.filter(({ revoked }) => !revoked);
-    const apart = askable.filter((peer) => peer.apart);
-    // The status lists peers in the order of their ids.
-    const later = apart.filter(({ member }) => member > lastVisited);
-    const visited = [...new Set([...later, ...apart])].slice(0, batch);
-    lastVisited = visited.at(-1)?.member ?? '';
-    const asked = [...visited, ...askable.filter(({ connected }) => connected)];
-    for (let at = 0; at < asked.length; at += batch) {
-      const some = asked.slice(at, at + batch);
-      const answers = await Promise.all(some.map(({ member }) => ask(member)));
-      for (const [index, { name }] of some.entries()) add(name, answers[index]);
-    }
-    return found;
-  };
-}
-
-function isAdmitted({ gone, revoked }: PeerStatus): boolean {
-  return !gone && !revoked;
 }

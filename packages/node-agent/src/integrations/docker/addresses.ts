@@ -192,14 +192,13 @@ export function releaseAddress({ allocator, kept }: DriverState, said: Said): Re
   return freed.ok ? ok({}) : freed;
 }
 
-// The name under which a sticky pool keeps a container's address. It survives the removal of the container and of its network.
-
 /** Docker 27 and older generate MAC addresses with this prefix at each start. Later ones generate all six bytes. */
 const generatedMac = '02:42:';
 
 /**
- * `name` is the container's, which Docker 29 and later send; otherwise '', and only a MAC address that the user chose identifies the
- * container. Undefined where nothing does.
+ * The name under which a sticky pool keeps a container's address. It survives the removal of the container and of its network. `name` is
+ * the container's, which Docker 29 and later send; otherwise '', and only a MAC address that the user chose identifies the container.
+ * Undefined where nothing does. /
  */
 function stickyNameOf(id: PoolId, name: string, mac: string): string | undefined {
   if (name !== '') return withoutTaskId(name);

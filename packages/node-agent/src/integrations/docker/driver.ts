@@ -94,11 +94,12 @@ async function keepLooking(
   }
 }
 
-// Docker's calls by their paths: https://github.com/moby/libnetwork/blob/master/docs/ipam.md. A refusal is an answer too, whose
-// text Docker shows to whoever typed the command.
-
 type Call = (state: DriverState, said: Said) => Result<object> | Promise<Result<object>>;
 
+/**
+ * Docker's calls by their paths: https://github.com/moby/libnetwork/blob/master/docs/ipam.md. A refusal is an answer too, whose text Docker
+ * shows to whoever typed the command.
+ */
 const calls: ReadonlyMap<string, Call> = new Map<string, Call>([
   ['/Plugin.Activate', () => ok({ Implements: ['IpamDriver'] })],
   // With replay, Docker would ask again for all that it has, each time that it starts.

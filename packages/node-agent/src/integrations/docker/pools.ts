@@ -102,9 +102,10 @@ function rangeIn(
   return refuse('outside', `--ip-range ${text} is outside ${where}`);
 }
 
-// `--ipam-opt exclude=LIST`: addresses that one Docker network does not allocate.
-
-/** The excluded ranges that touch `subnet`. Docker passes the same options for each subnet of a network, so items of other pools are skipped. */
+/**
+ * `--ipam-opt exclude=LIST`: addresses that one Docker network does not allocate. The excluded ranges that touch `subnet`. Docker passes
+ * the same options for each subnet of a network, so items of other pools are skipped.
+ */
 function excludedIn(
   options: Said,
   subnet: Prefix,

@@ -17,9 +17,10 @@ export function partIn(said: Said, name: string): Said {
   return typeof value === 'object' && value !== null ? { ...value } : {};
 }
 
-// Prefixes as Docker passes them on: as the user typed them.
-
-/** Like `parsePrefix`, but clears host bits, as Docker's own allocator does: `10.0.0.1/24` is `10.0.0.0/24`. */
+/**
+ * Prefixes as Docker passes them on: as the user typed them. Like `parsePrefix`, but clears host bits, as Docker's own allocator does:
+ * `10.0.0.1/24` is `10.0.0.0/24`.
+ */
 export function parseMasked(text: string): Result<Prefix> {
   const parsed = parsePrefix(text);
   if (parsed.ok || parsed.error.code !== 'host-bits') return parsed;

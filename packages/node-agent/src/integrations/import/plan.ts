@@ -179,8 +179,6 @@ function hold({ cluster }: Facts, address: string, reason: string): Verdict {
   return heldHere(cluster).has(address) ? { state: 'held' } : { state: 'hold', reason };
 }
 
-// A plan as the operator reads it.
-
 const verbs: Readonly<Record<Step['state'], string>> = {
   adopt: 'adopt',
   adopted: 'has it',
@@ -190,7 +188,7 @@ const verbs: Readonly<Record<Step['state'], string>> = {
   refused: 'REFUSE',
 };
 
-/** One line for each address, change, note and objection. */
+/** A plan as the operator reads it. One line for each address, change, note and objection. */
 export function planText(plan: Plan): string {
   const { steps, file, objections, notes, exclusions, duplicates = [], otherNetworks = [] } = plan;
   return [

@@ -212,11 +212,10 @@ function isOnlyUser(
   );
 }
 
-// Turns the addresses of running containers into allocations. The containers keep their interfaces and notice nothing.
-
 /**
- * Allocates the addresses of these steps, all of one container's or none. The caller plans again to learn the outcome, and holds
- * what is left. Addresses that were adopted before are requested again, which completes an allocation that a kill cut short.
+ * Turns the addresses of running containers into allocations. The containers keep their interfaces and notice nothing. Allocates the
+ * addresses of these steps, all of one container's or none. The caller plans again to learn the outcome, and holds what is left. Addresses
+ * that were adopted before are requested again, which completes an allocation that a kill cut short. /
  */
 async function adopt({ allocatorOf }: Site, steps: readonly Step[]): Promise<void> {
   const groups = Map.groupBy(

@@ -181,8 +181,6 @@ function objectIn(text: string): { readonly message?: unknown } | undefined {
   }
 }
 
-// Pauses between attempts to reach the Kubernetes API.
-
 /** Doubles with each failure in a row, up to 32 times `firstMs`. A random half is left out, so that clients do not retry together. */
 export function backoffMs(failures: number, firstMs: number): number {
   return firstMs * Math.min(2 ** (failures - 1), 32) * (1 - Math.random() / 2);

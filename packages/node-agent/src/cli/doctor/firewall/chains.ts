@@ -96,9 +96,10 @@ export function interfaceMatch(name: string, not: boolean): Match {
   return isOffTheWay ? negated('no', not) : 'maybe';
 }
 
-// Does the firewall forward packets between containers? Docker sets the policy of FORWARD to DROP when it enables forwarding.
-
-/** One finding for each routed pool and each chain that drops its packets. */
+/**
+ * Does the firewall forward packets between containers? Docker sets the policy of FORWARD to DROP when it enables forwarding. One finding
+ * for each routed pool and each chain that drops its packets.
+ */
 export function checkFirewall({ firewall, pools }: Facts): readonly Finding[] {
   const routed = pools.filter(({ routes }) => routes !== 'none');
   if (routed.length === 0) return [];
