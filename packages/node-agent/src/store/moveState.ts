@@ -1,7 +1,5 @@
 // Moves a member's state: to another directory, or aside if it is damaged.
 
-// Moves the state of a member to another directory of the same file system. The database decides where the member is:
-// whoever is killed half-way leaves it in one of the two, whole, and nothing that counts in the other.
 import { existsSync, linkSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
@@ -13,7 +11,11 @@ import { checkUnused, draftKeyPath, finishKey, keyPath, openState } from './stat
 import { prepareStateDirectory } from './stateDirectory.ts';
 import { databasePath } from './store.ts';
 
-/** `to` is made where it is missing. Codes: those of `openState` and `checkUnused`. */
+/**
+ * Moves the state to another directory of the same file system. The database decides where the member is: a move that is killed
+ * leaves it whole in one of the two, and nothing that counts in the other.
+ * `to` is made where it is missing. Codes: those of `openState` and `checkUnused`.
+ */
 export function moveState(from: string, to: string): Result<void> {
   const state = openState(from);
   if (!state.ok) return state;

@@ -11,8 +11,13 @@ import {
 import { checkNetworks, checkPlugin } from './cniChecks.ts';
 import type { Facts } from './facts.ts';
 import type { Diagnosed, Finding } from './findings.ts';
-import { checkFirewall } from './firewall/chains.ts';
-import { checkBridges, checkForwarding, checkOverlaps, checkRoutes } from './hostChecks.ts';
+import {
+  checkBridges,
+  checkFirewall,
+  checkForwarding,
+  checkOverlaps,
+  checkRoutes,
+} from './hostChecks.ts';
 
 /** A check gives one finding at least, unless there is nothing of its kind here. */
 type Check = (facts: Facts) => readonly Finding[];

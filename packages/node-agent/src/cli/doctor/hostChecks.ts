@@ -1,10 +1,13 @@
 /** The host's side of the network: without it containers have addresses and reach nobody. */
 
+import { prefixOf } from '@hedgerow/core/address';
+import type { Pool } from '@hedgerow/core/pool';
 import { forwardingSwitches } from '../../host/machine/forwarding.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellWord } from '../../support/text.ts';
 import type { Facts } from './facts.ts';
 import { type Finding, fine, problem, skipped, warning } from './findings.ts';
+import { type ForwardChain, fateOf } from './firewall/chains.ts';
 
 /** Whether a bridge answers for containers elsewhere, and how soon. */
 export function bridgeSwitches(bridge: string): { readonly arp: string; readonly delay: string } {
@@ -91,4 +94,36 @@ export function checkBridges({ cni, pools, switches }: Facts): readonly Finding[
     }
     return [...findings, fine(`${bridge} answers ARP for containers of other nodes`)];
   });
+}
+
+/**
+ * Does the firewall forward packets between containers? Docker sets the policy of FORWARD to DROP when it enables forwarding. One finding
+ * for each routed pool and each chain that drops its packets.
+ */
+export function checkFirewall({ firewall, pools }: Facts): readonly Finding[] {
+  const routed = pools.filter(({ routes }) => routes !== 'none');
+  if (routed.length === 0) return [];
+  if (firewall === undefined)
+    return [skipped('skipped: reading the firewall needs root, and iptables or nft')];
+  const findings = routed.flatMap((pool) => firewall.flatMap((chain) => judgeChain(chain, pool)));
+  return findings.length > 0 ? findings : [fine('the firewall forwards packets within the pools')];
+}
+
+function judgeChain(chain: ForwardChain, { name, prefix: text }: Pool): readonly Finding[] {
+  const prefix = prefixOf(text);
+  const fate = chain.families.includes(prefix.family) ? fateOf(chain, prefix) : 'accepted';
+  if (fate === 'accepted') return [];
+  const { program, label, policy } = chain;
+  const where = `the chain ${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
+  const drops = `${where} drops packets of pool ${name}`;
+  const ip = prefix.family === 4 ? 'ip' : 'ip6';
+  const command =
+    program === 'nft'
+      ? `nft insert rule ${label} ${ip} saddr ${text} ${ip} daddr ${text} accept`
+      : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
+  const todo = `run this now and at each boot: ${command}`;
+  if (fate === 'dropped')
+    return [problem(`${drops}: its containers cannot reach those of other nodes`, todo)];
+  const unless = 'unless a rule for certain interfaces, ports or addresses accepts them';
+  return [warning(`${drops} ${unless}`, `if containers cannot reach other nodes, ${todo}`)];
 }

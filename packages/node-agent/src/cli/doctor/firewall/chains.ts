@@ -2,10 +2,7 @@
  * Predicts what a firewall does with the first packet between containers on two nodes. A rule may depend on something unknown, such
  * as a port or an interface, so the prediction can be uncertain.
  */
-import { covers, overlaps, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
-import type { Pool } from '@hedgerow/core/pool';
-import type { Facts } from '../facts.ts';
-import { type Finding, fine, problem, skipped, warning } from '../findings.ts';
+import { covers, overlaps, type Prefix, parsePrefix } from '@hedgerow/core/address';
 
 /** Whether a condition holds for all such packets, for none, or for some. */
 export type Match = 'yes' | 'no' | 'maybe';
@@ -35,7 +32,7 @@ export interface ForwardChain {
 }
 
 /** `doubtful`: dropped unless one of the uncertain rules accepts it. Rules that drop only some packets are taken as intended. */
-function fateOf(chain: ForwardChain, pool: Prefix): 'accepted' | 'doubtful' | 'dropped' {
+export function fateOf(chain: ForwardChain, pool: Prefix): 'accepted' | 'doubtful' | 'dropped' {
   const known = new Map<string, ReadonlySet<Outcome>>();
   const enter = (name = ''): ReadonlySet<Outcome> => {
     const found = known.get(name) ?? outcomesOf(chain.chains.get(name) ?? [], pool, enter);
@@ -94,36 +91,4 @@ export function stateMatch(states: readonly string[], not: boolean): Match {
 export function interfaceMatch(name: string, not: boolean): Match {
   const isOffTheWay = /^(lo|docker0|docker_gwbridge|br-[\da-f]{12})$/.test(name);
   return isOffTheWay ? negated('no', not) : 'maybe';
-}
-
-/**
- * Does the firewall forward packets between containers? Docker sets the policy of FORWARD to DROP when it enables forwarding. One finding
- * for each routed pool and each chain that drops its packets.
- */
-export function checkFirewall({ firewall, pools }: Facts): readonly Finding[] {
-  const routed = pools.filter(({ routes }) => routes !== 'none');
-  if (routed.length === 0) return [];
-  if (firewall === undefined)
-    return [skipped('skipped: reading the firewall needs root, and iptables or nft')];
-  const findings = routed.flatMap((pool) => firewall.flatMap((chain) => judge(chain, pool)));
-  return findings.length > 0 ? findings : [fine('the firewall forwards packets within the pools')];
-}
-
-function judge(chain: ForwardChain, { name, prefix: text }: Pool): readonly Finding[] {
-  const prefix = prefixOf(text);
-  const fate = chain.families.includes(prefix.family) ? fateOf(chain, prefix) : 'accepted';
-  if (fate === 'accepted') return [];
-  const { program, label, policy } = chain;
-  const where = `the chain ${label} of ${program}${policy === 'drop' ? ' (policy DROP)' : ''}`;
-  const drops = `${where} drops packets of pool ${name}`;
-  const ip = prefix.family === 4 ? 'ip' : 'ip6';
-  const command =
-    program === 'nft'
-      ? `nft insert rule ${label} ${ip} saddr ${text} ${ip} daddr ${text} accept`
-      : `${program} -I FORWARD -s ${text} -d ${text} -j ACCEPT`;
-  const todo = `run this now and at each boot: ${command}`;
-  if (fate === 'dropped')
-    return [problem(`${drops}: its containers cannot reach those of other nodes`, todo)];
-  const unless = 'unless a rule for certain interfaces, ports or addresses accepts them';
-  return [warning(`${drops} ${unless}`, `if containers cannot reach other nodes, ${todo}`)];
 }
