@@ -30,8 +30,11 @@ import { untilAddsEnd } from './runningAdds.ts';
 import { type CniNetwork, gatewaysOf } from './sources.ts';
 import type { Foreign, PoolRange, Site } from './types.ts';
 
-/** What an undo hands back. `folder` is always present for host-local. */
-export interface WayBack {
+/** What an undo hands back. The second case is the released shape of `--json`, which the surface test looks for. */
+export type WayBack = Returned | (Returned & { readonly folder: string });
+
+/** `folder` is always present for host-local. */
+interface Returned {
   /** The allocations that belong to the old allocator again. */
   readonly held: readonly Foreign[];
   /** host-local's lease directory. */
