@@ -1,6 +1,5 @@
 /** Everything that can be done to a cluster. */
-import type { EventName, FaultEvent } from '../contract/index.ts';
-import { argumentsOf } from './arguments.ts';
+import type { FaultEvent } from '../contract/index.ts';
 import { churn, flap } from './churn.ts';
 import { add, addAgain, del, delAgain, retry, seek, surge } from './containers.ts';
 import {
@@ -119,4 +118,4 @@ export const allFaultEvents: readonly FaultEvent[] = [
   migrateVm,
   outage,
   upgrade,
-].map((event) => ({ ...event, args: argumentsOf[event.name as EventName] }));
+];

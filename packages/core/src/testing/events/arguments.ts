@@ -1,21 +1,36 @@
 /**
  * What the numbers of an action mean, for each event: scripts call them by name, fast-check draws them, reports print them,
- * and a failing script is shortened to the least of each. A test holds what events draw against this table.
+ * and a failing script is shortened to the least of each. Random runs draw them from this table too, in order.
  */
-import type { Argument, EventName } from '../contract/index.ts';
+import type { Argument, Chance, EventName } from '../contract/index.ts';
 
-const arg = (name: string, least: number, most: number, says: string): Argument => ({
-  name,
-  says,
-  least,
-  most,
-});
+/** An argument with its distribution. */
+export interface DrawnArgument extends Argument {
+  /** Undefined for a trailing argument that only scripts set. */
+  readonly draw: ((random: Chance) => number) | undefined;
+}
+
+/** By default, all values are equally likely. */
+function arg(
+  name: string,
+  least: number,
+  most: number,
+  says: string,
+  draw = (random: Chance): number => least + random.below(most - least + 1),
+): DrawnArgument {
+  return { name, says, least, most, draw };
+}
+
+/** All orders of magnitude are equally likely. */
+function scaled(name: string, least: number, most: number, says: string): DrawnArgument {
+  return arg(name, least, most, says, (random) => Math.round(random.scaled(least, most)));
+}
 
 const minute = 60_000;
 const hour = 60 * minute;
 
 /** A number that means nothing: there it stands only so that those after it keep their place. */
-const unused = (most: number): Argument => arg('', 0, most, '');
+const unused = (most: number): DrawnArgument => arg('', 0, most, '');
 
 const node = arg('node', 0, 1023, 'the node');
 const liar = arg('node', 0, 1023, 'the Byzantine member');
@@ -23,10 +38,18 @@ const other = arg('other', 0, 1023, 'the other node');
 const container = arg('container', 0, 1023, 'one of its containers');
 const kind = arg('kind', 0, 1023, 'which variant');
 const now = arg('now', 0, 1, '1: skip the hold-down');
-const down = (most = 2 * minute): Argument => arg('downMs', 10, most, 'how long it is down');
-const lasts = (least: number, most: number): Argument => arg('lastsMs', least, most, 'how long');
-const writes = (most: number): Argument => arg('writes', 1, most, 'how many are lost');
+const down = (most = 2 * minute, least = 10): DrawnArgument =>
+  scaled('downMs', least, most, 'how long it is down');
+const lasts = (least: number, most: number): DrawnArgument =>
+  scaled('lastsMs', least, most, 'how long');
+const writes = (most: number): DrawnArgument => arg('writes', 1, most, 'how many are lost');
 
+const fewWrites = (most: number): DrawnArgument => scaled('writes', 1, most, 'how many are lost');
+/** One container, or with probability `share` up to `most`. */
+const burst = (most: number, share: number): DrawnArgument =>
+  arg('count', 1, most, 'how many', (random) =>
+    random.chance(share) ? 1 + random.below(most) : 1,
+  );
 const loses = arg('losesUnflushed', 0, 1, '1: unflushed entries are lost too');
 const killed = [node, unused(2), down(), loses];
 const killedInWrite = [
@@ -39,9 +62,9 @@ const lie = [liar, other, kind];
 const longer = arg('longer', 0, 8, '0: four blocks around the address; 8: only the address');
 
 /** By name of the event. */
-export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
-  add: [node, arg('count', 1, 60, 'how many')],
-  del: [node, container, arg('count', 1, 100, 'how many')],
+export const argumentsOf: Readonly<Record<EventName, readonly DrawnArgument[]>> = {
+  add: [node, burst(60, 0.1)],
+  del: [node, container, burst(100, 0.15)],
   addAgain: [node, container],
   delAgain: [node, container],
   retry: [node, container],
@@ -51,13 +74,13 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   crashAfterSend: killedInWrite,
   tornWrite: [...killedInWrite, arg('spares', 0, 7, '0: the database is damaged')],
   reboot: killed,
-  down: [node, { ...down(hour), least: minute }],
+  down: [node, down(hour, minute)],
   diskFull: [node, lasts(1_000, 20 * minute)],
   partition: [
     arg('groups', 0, 2 ** 32 - 1, 'selects the sides if `apart` is absent'),
     lasts(1_000, hour),
     arg('noticeMs', 0, 29_999, 'when connections between the sides break'),
-    arg('apart', 0, 0, 'the nodes on one side, as in `[0, 2]`'),
+    { ...arg('apart', 0, 0, 'the nodes on one side, as in `[0, 2]`'), draw: undefined },
   ],
   oneWay: [
     node,
@@ -69,17 +92,17 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   join: [
     arg('node', 0, 1023, 'the first node that it contacts'),
     arg('lost', 0, 3, 'how many join requests are lost'),
-    arg('lateMs', 1, minute, 'how late the answer is'),
+    scaled('lateMs', 1, minute, 'how late the answer is'),
   ],
-  slow: [node, arg('slowMs', 10, 1_000, 'how long each step takes'), lasts(1_000, 5 * minute)],
+  slow: [node, scaled('slowMs', 10, 1_000, 'how long each step takes'), lasts(1_000, 5 * minute)],
   pause: [node, lasts(100, 10 * minute)],
   clockSkew: [
     node,
     arg('permille', 500, 1_999, 'speed of its clock; 1000 is normal'),
-    lasts(0, hour - 1),
+    arg('lastsMs', 0, hour - 1, 'how long'),
   ],
   clockFreeze: [node, lasts(1_000, 10 * minute)],
-  clockJump: [node, arg('aheadMs', 100, 24 * hour, 'how far its clock jumps ahead')],
+  clockJump: [node, scaled('aheadMs', 100, 24 * hour, 'how far its clock jumps ahead')],
   forge: lie,
   oversize: lie,
   replayRecord: lie,
@@ -117,7 +140,9 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   upgrade: [node, down()],
   outage: [
     arg('dying', 0, 2 ** 16 - 1, 'a bit for each machine that never returns'),
-    arg('rebooting', 0, 2 ** 16 - 1, 'a bit for each machine that reboots'),
+    arg('rebooting', 0, 2 ** 16 - 1, 'a bit for each machine that reboots', (random) =>
+      random.chance(0.5) ? 2 ** 16 - 1 : random.below(2 ** 16),
+    ),
   ],
   alone: [node, down()],
   suspect: [node, down()],
@@ -129,7 +154,7 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   ],
   revive: [
     arg('which', 0, 1023, 'which of the machines that are off'),
-    unused(2 * minute),
+    { ...unused(2 * minute), draw: down().draw },
     unused(3),
     arg('count', 0, 3, 'how many containers are started there'),
   ],
@@ -184,13 +209,17 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   moveName: [
     node,
     arg('name', 0, 5, 'which name'),
-    arg('overlapMs', 0, 20_000, 'how long its previous container keeps running'),
+    arg('overlapMs', 0, 20_000, 'how long its previous container keeps running', (random) =>
+      random.chance(0.5) ? 0 : Math.round(random.scaled(10, 20_000)),
+    ),
   ],
   migrateVm: [
     node,
     arg('vm', 0, 2, 'which VM'),
-    arg('lastsMs', 10, 30_000, 'how long the migration takes'),
-    arg('fails', 0, 1, '1: the second pod ends, instead of the first'),
+    scaled('lastsMs', 10, 30_000, 'how long the migration takes'),
+    arg('fails', 0, 1, '1: the second pod ends, instead of the first', (random) =>
+      Number(random.chance(0.3)),
+    ),
   ],
   setOffline: [node, arg('blocks', 0, 3, 'how many of each pool'), down()],
   refuseDials: [node, lasts(1_000, hour)],
@@ -198,7 +227,7 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
   churn: [node],
   flap: [
     node,
-    arg('downMs', 10_000, 5 * minute, 'how long each outage lasts'),
+    scaled('downMs', 10_000, 5 * minute, 'how long each outage lasts'),
     arg('times', 2, 8, 'how many outages'),
   ],
   migrate: [
@@ -228,8 +257,10 @@ export const argumentsOf: Readonly<Record<EventName, readonly Argument[]>> = {
 };
 
 /** The same for events that are kept within what is survived, where their numbers differ. */
-export const boundedArguments: Readonly<Record<string, readonly Argument[]>> = {
-  rollback: [node, writes(400)],
+export const boundedArguments: Readonly<Record<string, readonly DrawnArgument[]>> = {
+  rollback: [node, fewWrites(400)],
+  restore: [node, fewWrites(100)],
+  lostTail: [node, fewWrites(3)],
   wipe: [node, { ...lasts(10_000, 15 * minute), says: 'when it is switched off' }],
   clone: [node, lasts(1_000, 10 * minute)],
 };

@@ -1,56 +1,43 @@
 /** Guardians that come and go faster than the reclaim delay. */
 import type { FaultEvent } from '../contract/index.ts';
+import { fault } from './define.ts';
 import { die } from './ends.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { nodeAt } from './pick.ts';
 
 /** Nodes that a run may have had at its end. */
 const mostEver = 96;
 
 /** An autoscaler replaces a machine without `leave` or `forget`. */
-export const churn: FaultEvent = {
-  name: 'churn',
-  hourly: rateOf('churn'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, args) {
-    const died = cluster.nodes.length < mostEver ? die.play(cluster, args) : undefined;
-    if (died === undefined) return undefined;
-    cluster.tried.add('die');
-    const newcomer = cluster.addNode();
-    newcomer.start();
-    return `${died}, and ${newcomer.name} joins`;
-  },
-};
+export const churn: FaultEvent = fault('churn', (cluster, args) => {
+  const died = cluster.nodes.length < mostEver ? die.play(cluster, args) : undefined;
+  if (died === undefined) return undefined;
+  cluster.tried.add('die');
+  const newcomer = cluster.addNode();
+  newcomer.start();
+  return `${died}, and ${newcomer.name} joins`;
+});
 
 /** A node loses all its links several times, and has them for a third of that time in between. */
-export const flap: FaultEvent = {
-  name: 'flap',
-  hourly: rateOf('flap'),
-  draw: (random) => [
-    random.below(1024),
-    Math.round(random.scaled(10_000, 300_000)),
-    2 + random.below(7),
-  ],
-  play(cluster, [pick, downMs = 0, times = 0]) {
-    const { links } = cluster;
-    const node = nodeAt(cluster, pick);
-    const others = cluster.nodes.filter((other) => other !== node);
-    const fail = (left: number): void => {
-      if (left === 0 || cluster.healedAtMs !== undefined) return;
+export const flap: FaultEvent = fault('flap', (cluster, [pick, downMs = 0, times = 0]) => {
+  const { links } = cluster;
+  const node = nodeAt(cluster, pick);
+  const others = cluster.nodes.filter((other) => other !== node);
+  const fail = (left: number): void => {
+    if (left === 0 || cluster.healedAtMs !== undefined) return;
+    for (const other of others) {
+      links.cut(node, other);
+      links.cut(other, node);
+      links.disconnect(node, other);
+    }
+    cluster.after(downMs, () => {
       for (const other of others) {
-        links.cut(node, other);
-        links.cut(other, node);
-        links.disconnect(node, other);
+        links.mend(node, other);
+        links.mend(other, node);
       }
-      cluster.after(downMs, () => {
-        for (const other of others) {
-          links.mend(node, other);
-          links.mend(other, node);
-        }
-        cluster.after(downMs / 3, () => fail(left - 1));
-      });
-    };
-    cluster.tried.add('partition');
-    fail(times);
-    return `${node.name} loses its links ${times} times for ${downMs} ms`;
-  },
-};
+      cluster.after(downMs / 3, () => fail(left - 1));
+    });
+  };
+  cluster.tried.add('partition');
+  fail(times);
+  return `${node.name} loses its links ${times} times for ${downMs} ms`;
+});

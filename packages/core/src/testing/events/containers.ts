@@ -5,9 +5,8 @@ import { blockOf, bookPool } from '../../book/index.ts';
 import { blockKey } from '../../cluster/state/index.ts';
 import { partialReclaimLevel } from '../../membership/levels.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
-
-// A container that requests one address.
+import { fault, named } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** The plugin's wait, and the time between two of its requests. Milliseconds. */
 const waitMs = 5_000;
@@ -28,16 +27,10 @@ export function waitForAddress(node: Machine, name: string, requested: Cidr): vo
   ask();
 }
 
-const draw = (random: { below(n: number): number }): readonly number[] => [
-  random.below(1024),
-  random.below(1024),
-];
-
 /** ADD of some containers on one node. */
 export const add: FaultEvent = {
-  name: 'add',
+  ...named('add'),
   hourly: (_, random) => random.scaled(5, 500),
-  draw: (random) => [random.below(1024), random.chance(0.1) ? 1 + random.below(60) : 1],
   play(cluster, [pick, count = 1]) {
     const node = nodeAt(cluster, pick);
     for (let each = 0; each < count; each += 1) node.containers.add();
@@ -47,13 +40,8 @@ export const add: FaultEvent = {
 
 /** DEL of some containers on one node. */
 export const del: FaultEvent = {
-  name: 'del',
+  ...named('del'),
   hourly: (_, random) => random.scaled(5, 500),
-  draw: (random) => [
-    random.below(1024),
-    random.below(1024),
-    random.chance(0.15) ? 1 + random.below(100) : 1,
-  ],
   play(cluster, [pick, which = 0, count = 1]) {
     const node = nodeAt(cluster, pick);
     const { containers } = node;
@@ -66,9 +54,8 @@ export const del: FaultEvent = {
 
 /** ADD repeated for a container that runs. */
 export const addAgain: FaultEvent = {
-  name: 'addAgain',
+  ...named('addAgain'),
   hourly: () => 10,
-  draw,
   play(cluster, [pick, which = 0]) {
     const node = nodeAt(cluster, pick);
     node.containers.addAgain(which);
@@ -78,9 +65,8 @@ export const addAgain: FaultEvent = {
 
 /** DEL repeated for a container that is gone. */
 export const delAgain: FaultEvent = {
-  name: 'delAgain',
+  ...named('delAgain'),
   hourly: () => 10,
-  draw,
   play(cluster, [pick, which = 0]) {
     const node = nodeAt(cluster, pick);
     node.containers.delAgain(which);
@@ -90,9 +76,8 @@ export const delAgain: FaultEvent = {
 
 /** A container is stopped and started under another id. */
 export const retry: FaultEvent = {
-  name: 'retry',
+  ...named('retry'),
   hourly: () => 10,
-  draw,
   play(cluster, [pick, which = 0]) {
     const node = nodeAt(cluster, pick);
     node.containers.retry(which);
@@ -104,46 +89,32 @@ export const retry: FaultEvent = {
  * Some hundred containers on one node, gone again after minutes: the node gets space of several members, and
  * has pieces of several records side by side to give away afterwards.
  */
-export const surge: FaultEvent = {
-  name: 'surge',
-  hourly: rateOf('surge'),
-  draw: (random) => [
-    random.below(1024),
-    65 + random.below(400),
-    Math.round(random.scaled(10_000, 1_200_000)),
-  ],
-  play(cluster, [pick, count = 1, lastsMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    const { containers } = node;
-    for (let each = 0; each < count; each += 1) containers.add();
-    cluster.after(lastsMs, () => {
-      for (let each = 0; each < count; each += 1) containers.del(each);
-    });
-    return `${node.name} starts ${count} containers for ${lastsMs} ms`;
-  },
-};
+export const surge: FaultEvent = fault('surge', (cluster, [pick, count = 1, lastsMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  const { containers } = node;
+  for (let each = 0; each < count; each += 1) containers.add();
+  cluster.after(lastsMs, () => {
+    for (let each = 0; each < count; each += 1) containers.del(each);
+  });
+  return `${node.name} starts ${count} containers for ${lastsMs} ms`;
+});
 
 /** A container wants a certain address, of a block that some node has. */
-export const seek: FaultEvent = {
-  name: 'seek',
-  hourly: rateOf('seek'),
-  draw: (random) => [random.below(1024), random.below(1024), random.below(1024)],
-  play(cluster, [pick, other = 0, which = 0]) {
-    const node = nodeAt(cluster, pick);
-    const isUpgraded = (node.featureLevel ?? 0) >= partialReclaimLevel;
-    // Half of the requests go to an absent owner, if there is one, so that its guardians reclaim the block.
-    const absent = cluster.nodes.filter(
-      (each) => each !== node && !cluster.links.areLinked(node, each),
-    );
-    const aimed = isUpgraded && other % 2 === 0 ? absent[(other / 2) % absent.length] : undefined;
-    const { holdings } = (aimed ?? nodeAt(cluster, other)).disk.register.estate;
-    const there = holdings[which % Math.max(1, holdings.length)];
-    if (!node.isUp || there === undefined) return undefined;
-    const { family, value } = prefixOf(there.prefix);
-    const requested = formatPrefix({ family, value, length: bitsOf(family) });
-    // Earlier releases ask only when the plugin does, which gives up after a second.
-    if (isUpgraded) waitForAddress(node, there.pool, requested);
-    else node.take({ type: 'wanted', pool: there.pool, requested });
-    return `${node.name} needs ${requested}`;
-  },
-};
+export const seek: FaultEvent = fault('seek', (cluster, [pick, other = 0, which = 0]) => {
+  const node = nodeAt(cluster, pick);
+  const isUpgraded = (node.featureLevel ?? 0) >= partialReclaimLevel;
+  // Half of the requests go to an absent owner, if there is one, so that its guardians reclaim the block.
+  const absent = cluster.nodes.filter(
+    (each) => each !== node && !cluster.links.areLinked(node, each),
+  );
+  const aimed = isUpgraded && other % 2 === 0 ? absent[(other / 2) % absent.length] : undefined;
+  const { holdings } = (aimed ?? nodeAt(cluster, other)).disk.register.estate;
+  const there = holdings[which % Math.max(1, holdings.length)];
+  if (!node.isUp || there === undefined) return undefined;
+  const { family, value } = prefixOf(there.prefix);
+  const requested = formatPrefix({ family, value, length: bitsOf(family) });
+  // Earlier releases ask only when the plugin does, which gives up after a second.
+  if (isUpgraded) waitForAddress(node, there.pool, requested);
+  else node.take({ type: 'wanted', pool: there.pool, requested });
+  return `${node.name} needs ${requested}`;
+});

@@ -1,13 +1,14 @@
 /** Agents are killed, at any point of a write, and machines reboot. */
-import type { Armed, Chance, FaultEvent, FaultName, Machine } from '../contract/index.ts';
+import type { Armed, FaultEvent, Machine } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { canLose } from '../truth/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { type EventFault, fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** Messages and inputs that seldom lead to a write: one kill in four waits for a write of one of these. */
 const rare: readonly string[] = ['syncUpdate', 'published', 'wanted', 'gossip'];
 
-/** A kill in a write, from what `drawArmed` gave. */
+/** A kill in a write, from the arguments `killedInWrite`. */
 function armedFor(
   point: Armed['point'],
   [, pick = 0, downMs = 0, fate = 0]: readonly number[],
@@ -23,55 +24,26 @@ function armedFor(
   };
 }
 
-/** Draws: the node; how many writes to let pass, or which cause to wait for; how long it is down; what is lost, and if it happens twice. */
-function drawArmed(random: Chance): readonly number[] {
-  return [
-    random.below(1024),
-    random.below(12 + rare.length),
-    Math.round(random.scaled(10, 120_000)),
-    random.below(4),
-  ];
-}
-
 function told({ aim, skip }: Armed): string {
   return aim === undefined ? `after ${skip} more` : `in one for ${aim}`;
 }
 
-function draw(random: Chance): readonly number[] {
-  return [
-    random.below(1024),
-    random.below(3),
-    Math.round(random.scaled(10, 120_000)),
-    random.below(2),
-  ];
-}
-
 /** An agent is killed between two steps. */
-export const crash: FaultEvent = {
-  name: 'crash',
-  hourly: rateOf('crash'),
-  draw,
-  play(cluster, [pick, , downMs = 0, losesUnflushed]) {
-    const node = nodeAt(cluster, pick);
-    if (!node.isUp) return undefined;
-    node.crash('crash', losesUnflushed === 1);
-    cluster.after(downMs, () => node.start());
-    return `${node.name} is killed for ${downMs} ms`;
-  },
-};
+export const crash: FaultEvent = fault('crash', (cluster, [pick, , downMs = 0, losesUnflushed]) => {
+  const node = nodeAt(cluster, pick);
+  if (!node.isUp) return undefined;
+  node.crash('crash', losesUnflushed === 1);
+  cluster.after(downMs, () => node.start());
+  return `${node.name} is killed for ${downMs} ms`;
+});
 
-function armed(name: FaultName, point: Armed['point']): FaultEvent {
-  return {
-    name,
-    hourly: rateOf(name),
-    draw: drawArmed,
-    play(cluster, args) {
-      const node = nodeAt(cluster, args[0]);
-      if (!node.isUp) return undefined;
-      node.armed = armedFor(point, args);
-      return `${node.name} will be killed: ${point}, ${told(node.armed)}`;
-    },
-  };
+function armed(name: EventFault, point: Armed['point']): FaultEvent {
+  return fault(name, (cluster, args) => {
+    const node = nodeAt(cluster, args[0]);
+    if (!node.isUp) return undefined;
+    node.armed = armedFor(point, args);
+    return `${node.name} will be killed: ${point}, ${told(node.armed)}`;
+  });
 }
 
 /** An agent is killed while a write is under way. */
@@ -85,72 +57,51 @@ export const crashAfterSend: FaultEvent = armed('crashAfterSend', 'afterSend');
  * Power fails while a write is under way, and part of it is in the file. One in eight damages the database;
  * at most a third of the nodes are lost like that.
  */
-export const tornWrite: FaultEvent = {
-  name: 'tornWrite',
-  hourly: rateOf('tornWrite'),
-  draw: (random) => [...drawArmed(random), random.below(8)],
-  play(cluster, args) {
-    const node = nodeAt(cluster, args[0]);
-    if (!node.isUp) return undefined;
-    const lost = cluster.nodes.filter(({ isGone }) => isGone).length;
-    const isHard = args[4] === 0 && (lost + 1) * 3 <= cluster.nodes.length;
-    const kill = armedFor('tornWrite', args);
-    node.armed = isHard ? { ...kill, damages: () => canLose(cluster, node) } : kill;
-    return `power will fail in a write of ${node.name}, ${told(kill)}`;
-  },
-};
+export const tornWrite: FaultEvent = fault('tornWrite', (cluster, args) => {
+  const node = nodeAt(cluster, args[0]);
+  if (!node.isUp) return undefined;
+  const lost = cluster.nodes.filter(({ isGone }) => isGone).length;
+  const isHard = args[4] === 0 && (lost + 1) * 3 <= cluster.nodes.length;
+  const kill = armedFor('tornWrite', args);
+  node.armed = isHard ? { ...kill, damages: () => canLose(cluster, node) } : kill;
+  return `power will fail in a write of ${node.name}, ${told(kill)}`;
+});
 
 /** The machine reboots. */
-export const reboot: FaultEvent = {
-  name: 'reboot',
-  hourly: rateOf('reboot'),
-  draw,
-  play(cluster, [pick, , downMs = 0, losesUnflushed]) {
+export const reboot: FaultEvent = fault(
+  'reboot',
+  (cluster, [pick, , downMs = 0, losesUnflushed]) => {
     const node = nodeAt(cluster, pick);
     node.crash('reboot', losesUnflushed === 1);
     node.containers.reboot();
     cluster.after(downMs, () => node.start());
     return `${node.name} reboots for ${downMs} ms`;
   },
-};
+);
 
 /** The agent is down for long, while containers come and go. */
-export const down: FaultEvent = {
-  name: 'down',
-  hourly: rateOf('down'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(60_000, 3_600_000))],
-  play(cluster, [pick, downMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    if (!node.isUp) return undefined;
-    node.crash('down', false);
-    cluster.after(downMs, () => node.start());
-    return `the agent of ${node.name} is down for ${downMs} ms`;
-  },
-};
-
-// A power failure of many machines at once.
-
-const all = (1 << 16) - 1;
+export const down: FaultEvent = fault('down', (cluster, [pick, downMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  if (!node.isUp) return undefined;
+  node.crash('down', false);
+  cluster.after(downMs, () => node.start());
+  return `the agent of ${node.name} is down for ${downMs} ms`;
+});
 
 /** Bit `i` of the first argument kills machine `i` permanently; of the second, reboots it. One machine always survives. */
-export const outage: FaultEvent = {
-  name: 'outage',
-  hourly: rateOf('outage'),
-  draw: (random) => [random.below(all + 1), random.chance(0.5) ? all : random.below(all + 1)],
-  play(cluster, [dying = 0, rebooting = 0]) {
-    const living = cluster.nodes.filter(({ isGone }) => !isGone);
-    const among = (bits: number): readonly Machine[] =>
-      living.filter(({ index }) => (bits >> (index % 16)) & 1);
-    const dead = among(dying).slice(0, living.length - 1);
-    const rebooted = among(rebooting).filter((node) => !dead.includes(node));
-    cluster.tried.add('dieBeyond');
-    for (const node of dead) bury(node, 'outage');
-    for (const node of rebooted) {
-      node.crash('outage', true);
-      node.containers.reboot();
-      cluster.after(5_000 + 1_000 * node.index, () => node.start());
-    }
-    const names = (nodes: readonly Machine[]): string => nodes.map(({ name }) => name).join(' ');
-    return `power fails: [${names(dead)}] never return, [${names(rebooted)}] reboot`;
-  },
-};
+export const outage: FaultEvent = fault('outage', (cluster, [dying = 0, rebooting = 0]) => {
+  const living = cluster.nodes.filter(({ isGone }) => !isGone);
+  const among = (bits: number): readonly Machine[] =>
+    living.filter(({ index }) => (bits >> (index % 16)) & 1);
+  const dead = among(dying).slice(0, living.length - 1);
+  const rebooted = among(rebooting).filter((node) => !dead.includes(node));
+  cluster.tried.add('dieBeyond');
+  for (const node of dead) bury(node, 'outage');
+  for (const node of rebooted) {
+    node.crash('outage', true);
+    node.containers.reboot();
+    cluster.after(5_000 + 1_000 * node.index, () => node.start());
+  }
+  const names = (nodes: readonly Machine[]): string => nodes.map(({ name }) => name).join(' ');
+  return `power fails: [${names(dead)}] never return, [${names(rebooted)}] reboot`;
+});

@@ -1,102 +1,82 @@
 /** Disks that refuse, forget, or go back in time. */
 import { firstEstate } from '../../estate/index.ts';
-import type { FaultEvent } from '../contract/index.ts';
+import type { FaultEvent, Machine } from '../contract/index.ts';
 import { allowGoBack } from '../truth/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** The database of one node refuses every write for a while. */
-export const diskFull: FaultEvent = {
-  name: 'diskFull',
-  hourly: rateOf('diskFull'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(1_000, 1_200_000))],
-  play(cluster, [pick, lastsMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    node.disk.isFull = true;
-    cluster.after(lastsMs, () => {
-      node.disk.isFull = false;
-    });
-    return `the disk of ${node.name} is full for ${lastsMs} ms`;
-  },
-};
+export const diskFull: FaultEvent = fault('diskFull', (cluster, [pick, lastsMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  node.disk.isFull = true;
+  cluster.after(lastsMs, () => {
+    node.disk.isFull = false;
+  });
+  return `the disk of ${node.name} is full for ${lastsMs} ms`;
+});
 
 /** Goes back by some register writes and starts again. Containers stay unless the machine reboots too. */
-function goBack(name: 'rollback' | 'lostWrite', most: number): FaultEvent {
-  return {
-    name,
-    hourly: rateOf(name),
-    draw: (random) => [random.below(1024), 1 + random.below(most)],
-    play(cluster, [pick, writes = 1]) {
-      const node = nodeAt(cluster, pick);
-      node.crash(name, false);
-      node.disk.rollBack(writes);
-      node.memory.forget();
-      cluster.liars.add(node.member);
-      cluster.registers.stored(node, node.disk.register, true);
-      cluster.after(100, () => node.start());
-      return `${node.name} restarts on the state of ${writes} writes ago`;
-    },
-  };
-}
-
-/** The same, but only where guardians are documented to survive it: all promises hold for this node as well. */
-function goBackGuarded(name: 'restore' | 'lostTail', most: number): FaultEvent {
-  return {
-    name,
-    hourly: rateOf(name),
-    draw: (random) => [random.below(1024), 1 + random.below(most)],
-    play(cluster, [pick, writes = 1]) {
-      const node = nodeAt(cluster, pick);
-      const most = node.disk.guardedWrites;
-      const lost = Math.min(writes, most);
-      if (node.isGone || lost === 0 || !allowGoBack(cluster, node, lost)) return undefined;
-      node.crash(name, false);
-      node.disk.rollBack(lost);
-      node.memory.forget();
-      cluster.after(100, () => node.start());
-      return `${node.name} restarts on the state of ${lost} writes ago`;
-    },
-  };
-}
-
-/** A guardian restarts on any state of its database since its register is kept by others. */
-export const restore: FaultEvent = goBackGuarded('restore', 100);
-/** The disk of a guardian lost the last writes that it had confirmed. */
-export const lostTail: FaultEvent = goBackGuarded('lostTail', 3);
-
-/** A restart on any earlier state of the database. */
-export const rollback: FaultEvent = goBack('rollback', 100);
-/** The disk lost the last writes that it had confirmed. */
-export const lostWrite: FaultEvent = goBack('lostWrite', 3);
-
-/** The database is lost and the key is not: the node starts as if it had never been. */
-export const wipe: FaultEvent = {
-  name: 'wipe',
-  hourly: rateOf('wipe'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, [pick]) {
+function goBack(name: 'rollback' | 'lostWrite'): FaultEvent {
+  return fault(name, (cluster, [pick, writes = 1]) => {
     const node = nodeAt(cluster, pick);
-    node.crash('wipe', false);
-    const store = `${node.disk.storeId}+`;
-    const born = cluster.replicas.birth(node.signer, store);
-    node.disk.wipe(firstEstate(node.member, []), store, born);
+    node.crash(name, false);
+    node.disk.rollBack(writes);
     node.memory.forget();
     cluster.liars.add(node.member);
     cluster.registers.stored(node, node.disk.register, true);
     cluster.after(100, () => node.start());
-    return `${node.name} restarts with its key and an empty database`;
-  },
-};
+    return `${node.name} restarts on the state of ${writes} writes ago`;
+  });
+}
+
+/** The same, but only where guardians are documented to survive it: all promises hold for this node as well. */
+export function goBackGuarded(name: 'restore' | 'lostTail', allow: typeof allowGoBack): FaultEvent {
+  return fault(name, (cluster, [pick, writes = 1]) => {
+    const node = nodeAt(cluster, pick);
+    const lost = Math.min(writes, node.disk.guardedWrites);
+    if (node.isGone || lost === 0 || !allow(cluster, node, lost)) return undefined;
+    backTo(node, name, lost);
+    return `${node.name} restarts on the state of ${lost} writes ago`;
+  });
+}
+
+/** A guardian restarts on any state of its database since its register is kept by others. */
+export const restore: FaultEvent = goBackGuarded('restore', allowGoBack);
+/** The disk of a guardian lost the last writes that it had confirmed. */
+export const lostTail: FaultEvent = goBackGuarded('lostTail', allowGoBack);
+
+/** A restart on any earlier state of the database. */
+export const rollback: FaultEvent = goBack('rollback');
+/** The disk lost the last writes that it had confirmed. */
+export const lostWrite: FaultEvent = goBack('lostWrite');
+
+/** The database is lost and the key is not: the node starts as if it had never been. */
+export const wipe: FaultEvent = fault('wipe', (cluster, [pick]) => {
+  const node = nodeAt(cluster, pick);
+  node.crash('wipe', false);
+  const store = `${node.disk.storeId}+`;
+  const born = cluster.replicas.birth(node.signer, store);
+  node.disk.wipe(firstEstate(node.member, []), store, born);
+  node.memory.forget();
+  cluster.liars.add(node.member);
+  cluster.registers.stored(node, node.disk.register, true);
+  cluster.after(100, () => node.start());
+  return `${node.name} restarts with its key and an empty database`;
+});
 
 /** A copy of a whole machine runs beside it, with the same key and state. */
-export const clone: FaultEvent = {
-  name: 'clone',
-  hourly: rateOf('clone'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, [pick]) {
-    const node = nodeAt(cluster, pick);
-    cluster.liars.add(node.member);
-    const copy = cluster.place(node.signer, node.disk.copy());
-    cluster.after(100, () => copy.start());
-    return `${copy.name} is a copy of ${node.name}`;
-  },
-};
+export const clone: FaultEvent = fault('clone', (cluster, [pick]) => {
+  const node = nodeAt(cluster, pick);
+  cluster.liars.add(node.member);
+  const copy = cluster.place(node.signer, node.disk.copy());
+  cluster.after(100, () => copy.start());
+  return `${copy.name} is a copy of ${node.name}`;
+});
+
+/** Kills the agent, rolls its disk back by this many writes, and restarts it. */
+export function backTo(node: Machine, name: string, writes: number): void {
+  node.crash(name, false);
+  node.disk.rollBack(writes);
+  node.memory.forget();
+  node.cluster.after(100, () => node.start());
+}

@@ -1,48 +1,39 @@
-/** Machines that are gone for good, and what operators say about them. */
-import type { Chance, FaultEvent, Machine, World } from '../contract/index.ts';
+/** Machines that fail permanently or leave, what operators do about them, and machines that run although they should be off. */
+import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { canLose } from '../truth/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** From so many members on registers have guardians. */
-const fewest = 3;
+export const fewest = 3;
 
 /**
  * A machine burns down, with its disk and its containers. Only while a quorum of every set of guardians is left:
  * without one a register waits for an operator's override.
  */
-export const die: FaultEvent = {
-  name: 'die',
-  hourly: rateOf('die'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, [pick]) {
-    const node = nodeAt(cluster, pick);
-    const left = cluster.nodes.filter((each) => each !== node && !each.isGone);
-    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-    if (node.isGone || left.length < fewest || !isGuarded) return undefined;
-    if (!canLose(cluster, node)) return undefined;
-    bury(node, 'die');
-    return `${node.name} is gone for good`;
-  },
-};
+export const die: FaultEvent = fault('die', (cluster, [pick]) => {
+  const node = nodeAt(cluster, pick);
+  const left = cluster.nodes.filter((each) => each !== node && !each.isGone);
+  const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+  if (node.isGone || left.length < fewest || !isGuarded) return undefined;
+  if (!canLose(cluster, node)) return undefined;
+  bury(node, 'die');
+  return `${node.name} is gone for good`;
+});
 
 /** An operator tells a machine to leave. It is switched off when it says that it has. */
 function leaving(name: 'leave' | 'leaveLive', prepare: (node: Machine) => void): FaultEvent {
-  return {
-    name,
-    hourly: rateOf(name),
-    draw: (random) => [random.below(1024)],
-    play(cluster, [pick]) {
-      const node = nodeAt(cluster, pick);
-      const isCopied = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
-      if (!node.isUp || node.isLeaving || isCopied) return undefined;
-      if (node.state?.quarantined || livingBut(cluster, node) < fewest) return undefined;
-      node.isLeaving = true;
-      prepare(node);
-      node.take({ type: 'leave' });
-      return `${node.name} is told to leave, with ${node.containers.running.length} containers on it`;
-    },
-  };
+  return fault(name, (cluster, [pick]) => {
+    const node = nodeAt(cluster, pick);
+    const isCopied = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
+    if (!node.isUp || node.isLeaving || isCopied) return undefined;
+    if (node.state?.quarantined || livingBut(cluster, node) < fewest) return undefined;
+    node.isLeaving = true;
+    prepare(node);
+    node.take({ type: 'leave' });
+    return `${node.name} is told to leave, with ${node.containers.running.length} containers on it`;
+  });
 }
 
 /** The operator takes the containers off first. */
@@ -56,34 +47,24 @@ export const leaveLive: FaultEvent = leaving('leaveLive', ({ neglect }) => {
 });
 
 /** A machine burns down whatever that does to others; two stay. */
-export const dieBeyond: FaultEvent = {
-  name: 'dieBeyond',
-  hourly: rateOf('dieBeyond'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, [pick]) {
-    const node = nodeAt(cluster, pick);
-    if (node.isGone || livingBut(cluster, node) < fewest - 1) return undefined;
-    bury(node, 'dieBeyond');
-    return `${node.name} is gone for good, and nobody asked what hangs on it`;
-  },
-};
+export const dieBeyond: FaultEvent = fault('dieBeyond', (cluster, [pick]) => {
+  const node = nodeAt(cluster, pick);
+  if (node.isGone || livingBut(cluster, node) < fewest - 1) return undefined;
+  bury(node, 'dieBeyond');
+  return `${node.name} is gone for good, and nobody asked what hangs on it`;
+});
 
 /** An operator gives up all machines that are gone, on any other. Where a quorum is left it is refused. */
-export const forgetUnsafe: FaultEvent = {
-  name: 'forgetUnsafe',
-  hourly: rateOf('forgetUnsafe'),
-  draw: (random) => [random.below(1024), random.below(2)],
-  play(cluster, [pick = 0, now]) {
-    const living = cluster.nodes.filter(({ isUp, state }) => isUp && state?.quarantined !== true);
-    const heir = living[pick % Math.max(1, living.length)];
-    const dead = cluster.nodes.filter(({ member }) => isOff(cluster, member));
-    const named = [...new Set(dead.map(({ member }) => member))];
-    const lost = pick % 2 === 0 ? named : named.slice(pick % Math.max(1, named.length));
-    if (heir === undefined || lost.length === 0) return undefined;
-    tellGiveUp(heir, lost, now === 1);
-    return `${heir.name} is told to give up ${lost.join(', ')}`;
-  },
-};
+export const forgetUnsafe: FaultEvent = fault('forgetUnsafe', (cluster, [pick = 0, now]) => {
+  const living = cluster.nodes.filter(({ isUp, state }) => isUp && state?.quarantined !== true);
+  const heir = living[pick % Math.max(1, living.length)];
+  const dead = cluster.nodes.filter(({ member }) => isOff(cluster, member));
+  const named = [...new Set(dead.map(({ member }) => member))];
+  const lost = pick % 2 === 0 ? named : named.slice(pick % Math.max(1, named.length));
+  if (heir === undefined || lost.length === 0) return undefined;
+  tellGiveUp(heir, lost, now === 1);
+  return `${heir.name} is told to give up ${lost.join(', ')}`;
+});
 
 /** Runs a force-forget on `heir`, as an operator with an authority's key would. */
 export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean = false): void {
@@ -100,43 +81,33 @@ function isOff(cluster: World, member: string): boolean {
 }
 
 /** An operator tells one node that a machine which is gone is gone. */
-export const forget: FaultEvent = {
-  name: 'forget',
-  hourly: rateOf('forget'),
-  draw: (random) => [random.below(1024), random.below(1024), random.below(2)],
-  play(cluster, [pick, which = 0, now]) {
-    const dead = cluster.nodes.filter(({ member }) => isOff(cluster, member));
-    const target = dead[which % Math.max(1, dead.length)];
-    const node = nodeAt(cluster, pick);
-    if (target === undefined || !node.isUp) return undefined;
-    tellForget(node, target.member, now === 1);
-    return `${node.name} is told that ${target.name} is gone`;
-  },
-};
+export const forget: FaultEvent = fault('forget', (cluster, [pick, which = 0, now]) => {
+  const dead = cluster.nodes.filter(({ member }) => isOff(cluster, member));
+  const target = dead[which % Math.max(1, dead.length)];
+  const node = nodeAt(cluster, pick);
+  if (target === undefined || !node.isUp) return undefined;
+  tellForget(node, target.member, now === 1);
+  return `${node.name} is told that ${target.name} is gone`;
+});
 
 /**
  * An operator is wrong: the machine lives, and is only cut off from the node that is told so. Somebody switches it off
  * when it says that it was forgotten.
  */
-export const wrongForget: FaultEvent = {
-  name: 'wrongForget',
-  hourly: rateOf('wrongForget'),
-  draw: (random) => [random.below(1024), random.below(1024), random.below(2)],
-  play(cluster, [pick, which, now]) {
-    const node = nodeAt(cluster, pick);
-    const target = nodeAt(cluster, which);
-    const { member } = target;
-    if (!node.isUp || node.state?.quarantined || node.member === member) return undefined;
-    if (node.state?.peers.get(member)?.connected !== false) return undefined;
-    const isKnown = node.replica?.members.has(member) && !node.replica.registers.isGone(member);
-    const isAlone = cluster.nodesOf(member).length === 1 && target.isUp && !target.isLeaving;
-    if (!isKnown || !isAlone || livingBut(cluster, target) < fewest) return undefined;
-    if (!canLose(cluster, target)) return undefined;
-    cluster.wronglyForgotten.add(member);
-    tellForget(node, member, now === 1);
-    return `${node.name} is told that ${target.name} is gone, which lives`;
-  },
-};
+export const wrongForget: FaultEvent = fault('wrongForget', (cluster, [pick, which, now]) => {
+  const node = nodeAt(cluster, pick);
+  const target = nodeAt(cluster, which);
+  const { member } = target;
+  if (!node.isUp || node.state?.quarantined || node.member === member) return undefined;
+  if (node.state?.peers.get(member)?.connected !== false) return undefined;
+  const isKnown = node.replica?.members.has(member) && !node.replica.registers.isGone(member);
+  const isAlone = cluster.nodesOf(member).length === 1 && target.isUp && !target.isLeaving;
+  if (!isKnown || !isAlone || livingBut(cluster, target) < fewest) return undefined;
+  if (!canLose(cluster, target)) return undefined;
+  cluster.wronglyForgotten.add(member);
+  tellForget(node, member, now === 1);
+  return `${node.name} is told that ${target.name} is gone, which lives`;
+});
 
 /** Runs `forget` on `node`, with an authority's key if the node may not order it itself. */
 export function tellForget(node: Machine, member: string, now: boolean): void {
@@ -152,15 +123,6 @@ function livingBut({ nodes }: World, { member }: Machine): number {
   return new Set(others.map((each) => each.member).filter((each) => each !== member)).size;
 }
 
-// Machines that go on when they should be off, or come back.
-
-const draw = (random: Chance): readonly number[] => [
-  random.below(1024),
-  Math.round(random.scaled(10, 120_000)),
-  random.below(4),
-  random.below(4),
-];
-
 /** True for a node that has nothing left to give: it was forgotten, has left, or is in quarantine. */
 function hasEnded({ state }: Machine): boolean {
   return state?.quarantined === true || state?.hasLeft === true;
@@ -170,11 +132,9 @@ function hasEnded({ state }: Machine): boolean {
  * Nobody switches a machine off that was forgotten, has left or is in quarantine: its agent restarts over its run
  * directory, kept or wiped, and its runtime goes on starting containers.
  */
-export const linger: FaultEvent = {
-  name: 'linger',
-  hourly: rateOf('linger'),
-  draw,
-  play(cluster, [pick, downMs = 0, wipes, adds = 0]) {
+export const linger: FaultEvent = fault(
+  'linger',
+  (cluster, [pick, downMs = 0, wipes, adds = 0]) => {
     const node = nodeAt(cluster, pick);
     if (node.isGone || node.neglect.isLeftOn) {
       if (node.isGone || !node.isUp || !hasEnded(node)) return undefined;
@@ -195,29 +155,24 @@ export const linger: FaultEvent = {
     });
     return `${node.name}, which has ended, restarts${wipes === 0 ? ' on an empty run directory' : ''}`;
   },
-};
+);
 
 /** Somebody switches a machine on again that was taken for gone. Its disk is as it was; no container survived. */
-export const revive: FaultEvent = {
-  name: 'revive',
-  hourly: rateOf('revive'),
-  draw,
-  play(cluster, [pick, , , adds = 0]) {
-    // Nobody would talk to one that was revoked: it would stay behind for ever.
-    const off = cluster.nodes.filter(
-      ({ buriedBy }) => buriedBy !== undefined && buriedBy !== 'revoke',
-    );
-    const node = off[(pick ?? 0) % Math.max(1, off.length)];
-    // A copy that ended is not switched on again: that would be another clone.
-    if (node === undefined || cluster.nodesOf(node.member)[0] !== node) return undefined;
-    node.buriedBy = undefined;
-    node.isGone = false;
-    node.isDead = false;
-    node.neglect.isLeftOn = true;
-    node.neglect.keepsContainers = true;
-    cluster.returned.add(node.member);
-    node.start();
-    for (let count = 0; count <= adds; count += 1) node.containers.add();
-    return `${node.name} is switched on again`;
-  },
-};
+export const revive: FaultEvent = fault('revive', (cluster, [pick, , , adds = 0]) => {
+  // Nobody would talk to one that was revoked: it would stay behind for ever.
+  const off = cluster.nodes.filter(
+    ({ buriedBy }) => buriedBy !== undefined && buriedBy !== 'revoke',
+  );
+  const node = off[(pick ?? 0) % Math.max(1, off.length)];
+  // A copy that ended is not switched on again: that would be another clone.
+  if (node === undefined || cluster.nodesOf(node.member)[0] !== node) return undefined;
+  node.buriedBy = undefined;
+  node.isGone = false;
+  node.isDead = false;
+  node.neglect.isLeftOn = true;
+  node.neglect.keepsContainers = true;
+  cluster.returned.add(node.member);
+  node.start();
+  for (let count = 0; count <= adds; count += 1) node.containers.add();
+  return `${node.name} is switched on again`;
+});

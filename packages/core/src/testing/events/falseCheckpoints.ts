@@ -19,8 +19,9 @@ import { baseAt, cutOf, wholeCut } from '../../replica/checkpoints.ts';
 import { maxLogs } from '../../replica/limits.ts';
 import type { Update } from '../../replica/types.ts';
 import { encodeVector } from '../../replica/wire.ts';
-import type { Chance, FaultEvent, Machine, World } from '../contract/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import type { FaultEvent, Machine, World } from '../contract/index.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** An update that publishes these entries in a new log of the liar. */
 export function inNewLog(liar: Machine, log: string, entries: readonly SignedEntry[]): Update {
@@ -130,58 +131,42 @@ function liarOf(cluster: World, pick: number | undefined): Machine {
   return cluster.nodesOf(first ?? '')[0] ?? nodeAt(cluster, pick);
 }
 
-const draw = (random: Chance): readonly number[] => [
-  random.below(1024),
-  random.below(1024),
-  random.below(1024),
-];
-
 function nextRound({ replica }: Machine): number {
   return (replica?.proposals?.all()[0]?.round ?? 0) + 1;
 }
 
 /** A member proposes a base with one false row. */
-export const falseProposal: FaultEvent = {
-  name: 'falseProposal',
-  hourly: rateOf('falseProposal'),
-  draw,
-  play(cluster, [pick, , kind = 0]) {
-    const liar = liarOf(cluster, pick);
-    const base = nextBase(liar);
-    if (base === undefined || base.voters.length < leastVoters) return undefined;
-    const targets = cluster.links.peersOf(liar);
-    propose(liar, targets, falsified(base, liar, kind), { round: nextRound(liar) });
-    return `${liar.name} proposes a false base for checkpoint ${base.generation}`;
-  },
-};
+export const falseProposal: FaultEvent = fault('falseProposal', (cluster, [pick, , kind = 0]) => {
+  const liar = liarOf(cluster, pick);
+  const base = nextBase(liar);
+  if (base === undefined || base.voters.length < leastVoters) return undefined;
+  const targets = cluster.links.peersOf(liar);
+  propose(liar, targets, falsified(base, liar, kind), { round: nextRound(liar) });
+  return `${liar.name} proposes a false base for checkpoint ${base.generation}`;
+});
 
 /** A member proposes two true bases in one round, each to some of the others, and votes for both. Three voters do not tolerate that. */
-export const voteTwice: FaultEvent = {
-  name: 'voteTwice',
-  hourly: rateOf('voteTwice'),
-  draw,
-  play(cluster, [pick, , sides = 0]) {
-    const liar = liarOf(cluster, pick);
-    const one = nextBase(liar);
-    if (one === undefined || one.voters.length <= leastVoters) return undefined;
-    // Beyond the limit, only the liar's own set would have the filler. The margin is for logs that it has not received itself.
-    if (one.logs.filter(({ publisher }) => publisher === liar.member).length >= maxLogs - 8)
-      return undefined;
-    const round = nextRound(liar);
-    const isFirst = ({ index }: Machine): boolean => ((sides >> (index % 10)) & 1) === 1;
-    const peers = cluster.links.peersOf(liar);
-    // One more entry makes another cut.
-    const { network } = one;
-    const filler = signSupport(liar.signer, network, { generation: 0, round, id: baseId(one) });
-    const update = inNewLog(liar, `filler-${round}-${baseId(one).slice(0, 8)}`, [filler]);
-    for (const node of [liar, ...peers]) node.take({ type: 'gossip', from: liar.member, update });
-    const other = nextBase(liar) ?? one;
-    const rest = peers.filter((node) => !isFirst(node));
-    propose(liar, peers.filter(isFirst), one, { round, signs: 'vote' });
-    propose(liar, rest, other, { round, signs: 'vote' });
-    return `${liar.name} votes for two bases of checkpoint ${one.generation}`;
-  },
-};
+export const voteTwice: FaultEvent = fault('voteTwice', (cluster, [pick, , sides = 0]) => {
+  const liar = liarOf(cluster, pick);
+  const one = nextBase(liar);
+  if (one === undefined || one.voters.length <= leastVoters) return undefined;
+  // Beyond the limit, only the liar's own set would have the filler. The margin is for logs that it has not received itself.
+  if (one.logs.filter(({ publisher }) => publisher === liar.member).length >= maxLogs - 8)
+    return undefined;
+  const round = nextRound(liar);
+  const isFirst = ({ index }: Machine): boolean => ((sides >> (index % 10)) & 1) === 1;
+  const peers = cluster.links.peersOf(liar);
+  // One more entry makes another cut.
+  const { network } = one;
+  const filler = signSupport(liar.signer, network, { generation: 0, round, id: baseId(one) });
+  const update = inNewLog(liar, `filler-${round}-${baseId(one).slice(0, 8)}`, [filler]);
+  for (const node of [liar, ...peers]) node.take({ type: 'gossip', from: liar.member, update });
+  const other = nextBase(liar) ?? one;
+  const rest = peers.filter((node) => !isFirst(node));
+  propose(liar, peers.filter(isFirst), one, { round, signs: 'vote' });
+  propose(liar, rest, other, { round, signs: 'vote' });
+  return `${liar.name} votes for two bases of checkpoint ${one.generation}`;
+});
 
 /** How long a liar keeps to its offer. Milliseconds. */
 const offerMs = 60_000;
@@ -195,11 +180,9 @@ function couldDeceive({ member, cluster }: Machine, { state, replica }: Machine)
 }
 
 /** A member offers a false checkpoint that it has signed with two keys of its own. It prefers a node that is behind or joining. */
-export const falseCheckpoint: FaultEvent = {
-  name: 'falseCheckpoint',
-  hourly: rateOf('falseCheckpoint'),
-  draw,
-  play(cluster, [pick, which = 0, kind = 0]) {
+export const falseCheckpoint: FaultEvent = fault(
+  'falseCheckpoint',
+  (cluster, [pick, which = 0, kind = 0]) => {
     const liar = nodeAt(cluster, pick);
     const truth = nextBase(liar);
     if (truth === undefined) return undefined;
@@ -215,4 +198,4 @@ export const falseCheckpoint: FaultEvent = {
     });
     return `${liar.name} offers ${target.name} a false checkpoint`;
   },
-};
+);

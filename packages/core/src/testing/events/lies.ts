@@ -6,7 +6,8 @@ import type { RecordBody } from '../../entries/types.ts';
 import { genesisRecords } from '../../membership/genesis.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { attack } from './attack.ts';
-import { grantsUnderWay, nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { grantsUnderWay, nodeAt } from './pick.ts';
 
 const zeros = '0'.repeat(64);
 
@@ -52,36 +53,26 @@ interface Lie {
 }
 
 /** A member lies about counters, space, and what it has. */
-export const lie: FaultEvent = {
-  name: 'lie',
-  hourly: rateOf('lie'),
-  draw: (random) => [random.below(1024), random.below(1024), random.below(1024)],
-  play(cluster, [pick, which, kind = 0]) {
-    const [waiting] = kind % 12 === 0 ? grantsUnderWay(cluster) : [];
-    const liar = waiting?.to ?? nodeAt(cluster, pick);
-    const target = waiting?.from ?? nodeAt(cluster, which);
-    if (liar.member === target.member) return undefined;
-    const { message, works } = lieOf(cluster, liar, target, kind);
-    const input: Input = { type: 'message', from: liar.member, message };
-    if (works) target.take(input);
-    else attack(target, input);
-    return `${liar.name} lies to ${target.name}: ${message.type}`;
-  },
-};
+export const lie: FaultEvent = fault('lie', (cluster, [pick, which, kind = 0]) => {
+  const [waiting] = kind % 12 === 0 ? grantsUnderWay(cluster) : [];
+  const liar = waiting?.to ?? nodeAt(cluster, pick);
+  const target = waiting?.from ?? nodeAt(cluster, which);
+  if (liar.member === target.member) return undefined;
+  const { message, works } = lieOf(cluster, liar, target, kind);
+  const input: Input = { type: 'message', from: liar.member, message };
+  if (works) target.take(input);
+  else attack(target, input);
+  return `${liar.name} lies to ${target.name}: ${message.type}`;
+});
 
 /** A cluster that was born separately answers at the same address, with records that are sound there. */
-export const initTwice: FaultEvent = {
-  name: 'initTwice',
-  hourly: rateOf('initTwice'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, [pick = 0]) {
-    const target = nodeAt(cluster, pick);
-    const said = strangersInput(cluster, target, pick >> 5);
-    attack(target, said);
-    const what = said.type === 'message' ? said.message.type : said.type;
-    return `a node of another cluster sends ${what} to ${target.name}`;
-  },
-};
+export const initTwice: FaultEvent = fault('initTwice', (cluster, [pick = 0]) => {
+  const target = nodeAt(cluster, pick);
+  const said = strangersInput(cluster, target, pick >> 5);
+  attack(target, said);
+  const what = said.type === 'message' ? said.message.type : said.type;
+  return `a node of another cluster sends ${what} to ${target.name}`;
+});
 
 function strangersInput(cluster: World, target: Machine, kind: number): Input {
   const from = 'stranger';

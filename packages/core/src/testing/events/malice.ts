@@ -16,15 +16,10 @@ import {
   merkleRoot,
   statementBytes,
 } from '../../register/index.ts';
-import type { Chance, FaultEvent, Machine, World } from '../contract/index.ts';
+import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { attack } from './attack.ts';
-import { nodeAt, rateOf } from './pick.ts';
-
-const draw = (random: Chance): readonly number[] => [
-  random.below(1024),
-  random.below(1024),
-  random.below(1024),
-];
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** A grant message with the next counter that `to` expects of `from`. */
 function nextGrant(from: Machine, to: Machine, record: SignedRecord): Input {
@@ -97,24 +92,19 @@ function forgery(cluster: World, liar: Machine, target: Machine, victim: Machine
 }
 
 /** Records that others did not sign, or that give away what the writer does not own. */
-export const forge: FaultEvent = {
-  name: 'forge',
-  hourly: rateOf('forge'),
-  draw,
-  play(cluster, [pick, which, kind = 0]) {
-    const liar = nodeAt(cluster, pick);
-    const target = nodeAt(cluster, which);
-    const victim = nodeAt(cluster, kind >> 4);
-    if (kind % forgeries === relayed) return relay(cluster, liar);
-    if (new Set([liar, target, victim].map(({ member }) => member)).size < 3 || !target.isUp) {
-      return undefined;
-    }
-    const forged = forgery(cluster, liar, target, victim, kind);
-    if (forged === undefined) return undefined;
-    attack(target, forged, kind % forgeries === wellSigned);
-    return `${liar.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
-  },
-};
+export const forge: FaultEvent = fault('forge', (cluster, [pick, which, kind = 0]) => {
+  const liar = nodeAt(cluster, pick);
+  const target = nodeAt(cluster, which);
+  const victim = nodeAt(cluster, kind >> 4);
+  if (kind % forgeries === relayed) return relay(cluster, liar);
+  if (new Set([liar, target, victim].map(({ member }) => member)).size < 3 || !target.isUp) {
+    return undefined;
+  }
+  const forged = forgery(cluster, liar, target, victim, kind);
+  if (forged === undefined) return undefined;
+  attack(target, forged, kind % forgeries === wellSigned);
+  return `${liar.name} forges a ${forged.type} about what ${victim.name} has, for ${target.name}`;
+});
 
 /** The next true grant of somebody comes under the liar's counter first. */
 function relay(cluster: World, liar: Machine): string {
@@ -126,44 +116,37 @@ function relay(cluster: World, liar: Machine): string {
 }
 
 /** Records and counters out of all bounds. */
-export const oversize: FaultEvent = {
-  name: 'oversize',
-  hourly: rateOf('oversize'),
-  draw,
-  play(cluster, [pick, which, kind = 0]) {
-    const liar = nodeAt(cluster, pick);
-    const target = nodeAt(cluster, which);
-    if (liar.member === target.member || !target.isUp) return undefined;
-    const honest = theft(cluster, liar, target.member, kind);
-    if (honest === undefined) return undefined;
-    const many = Array.from({ length: 17 }, (_, at) => String(at).repeat(64).slice(0, 64));
-    const single = prefixOf(honest.prefix).family === 4 ? '10.32.0.0/32' : 'fd00::/128';
-    // As a block of the pool it would make a valid grant, which is the fault `equivocate`.
-    const isBlock = cluster.space.all.some(
-      ({ prefix, blockLength }) =>
-        blockLength === prefixOf(single).length && covers(prefixOf(prefix), prefixOf(single)),
-    );
-    const wrong: readonly Partial<RecordBody>[] = [
-      { version: 2 ** 52 },
-      { predecessors: many },
-      { predecessors: [] },
-      { prefix: '0.0.0.0/0' },
-      { prefix: isBlock ? '::1/128' : single },
-      { pool: 'x'.repeat(63) },
-      { network: `sha256:${'0'.repeat(64)}` },
-    ];
-    const body = { ...honest, ...wrong[kind % wrong.length] };
-    attack(target, nextGrant(liar, target, signRecord(liar.signer, body)));
-    return `${liar.name} sends a grant of ${body.prefix} that is out of bounds to ${target.name}`;
-  },
-};
+export const oversize: FaultEvent = fault('oversize', (cluster, [pick, which, kind = 0]) => {
+  const liar = nodeAt(cluster, pick);
+  const target = nodeAt(cluster, which);
+  if (liar.member === target.member || !target.isUp) return undefined;
+  const honest = theft(cluster, liar, target.member, kind);
+  if (honest === undefined) return undefined;
+  const many = Array.from({ length: 17 }, (_, at) => String(at).repeat(64).slice(0, 64));
+  const single = prefixOf(honest.prefix).family === 4 ? '10.32.0.0/32' : 'fd00::/128';
+  // As a block of the pool it would make a valid grant, which is the fault `equivocate`.
+  const isBlock = cluster.space.all.some(
+    ({ prefix, blockLength }) =>
+      blockLength === prefixOf(single).length && covers(prefixOf(prefix), prefixOf(single)),
+  );
+  const wrong: readonly Partial<RecordBody>[] = [
+    { version: 2 ** 52 },
+    { predecessors: many },
+    { predecessors: [] },
+    { prefix: '0.0.0.0/0' },
+    { prefix: isBlock ? '::1/128' : single },
+    { pool: 'x'.repeat(63) },
+    { network: `sha256:${'0'.repeat(64)}` },
+  ];
+  const body = { ...honest, ...wrong[kind % wrong.length] };
+  attack(target, nextGrant(liar, target, signRecord(liar.signer, body)));
+  return `${liar.name} sends a grant of ${body.prefix} that is out of bounds to ${target.name}`;
+});
 
 /** A grant that was accepted long ago is sent again as a new one. */
-export const replayRecord: FaultEvent = {
-  name: 'replayRecord',
-  hourly: rateOf('replayRecord'),
-  draw,
-  play(cluster, [pick, which, kind = 0]) {
+export const replayRecord: FaultEvent = fault(
+  'replayRecord',
+  (cluster, [pick, which, kind = 0]) => {
     const liar = nodeAt(cluster, pick);
     const target = nodeAt(cluster, which);
     const { replica } = target;
@@ -183,68 +166,56 @@ export const replayRecord: FaultEvent = {
     else attack(target, input);
     return `${record.body.prefix} @${record.body.version} is given to ${target.name} once more`;
   },
-};
+);
 
 /** A hundred requests in a row. What is granted is taken in good order. */
-export const greedy: FaultEvent = {
-  name: 'greedy',
-  hourly: rateOf('greedy'),
-  draw,
-  play(cluster, [pick, which]) {
-    const asker = nodeAt(cluster, pick);
-    const donor = nodeAt(cluster, which);
-    if (asker.member === donor.member) return undefined;
-    for (const pool of cluster.poolNames) {
-      for (let each = 0; each < 100; each += 1) {
-        const inCounter = asker.disk.register.estate.in[donor.member] ?? 0;
-        const message = { type: 'request' as const, pool, length: 0, needed: true, inCounter };
-        cluster.after(each, () => donor.take({ type: 'message', from: asker.member, message }));
-      }
+export const greedy: FaultEvent = fault('greedy', (cluster, [pick, which]) => {
+  const asker = nodeAt(cluster, pick);
+  const donor = nodeAt(cluster, which);
+  if (asker.member === donor.member) return undefined;
+  for (const pool of cluster.poolNames) {
+    for (let each = 0; each < 100; each += 1) {
+      const inCounter = asker.disk.register.estate.in[donor.member] ?? 0;
+      const message = { type: 'request' as const, pool, length: 0, needed: true, inCounter };
+      cluster.after(each, () => donor.take({ type: 'message', from: asker.member, message }));
     }
-    return `${asker.name} asks ${donor.name} a hundred times`;
-  },
-};
+  }
+  return `${asker.name} asks ${donor.name} a hundred times`;
+});
 
 /** One member gives the same addresses to two others. */
-export const equivocate: FaultEvent = {
-  name: 'equivocate',
-  hourly: rateOf('equivocate'),
-  draw,
-  play(cluster, [pick, which, kind = 0]) {
-    const liar = nodeAt(cluster, pick);
-    const one = nodeAt(cluster, which);
-    const other = nodeAt(cluster, kind);
-    const { estate } = liar.disk.register;
-    const pool = cluster.genesis.pools[kind % cluster.genesis.pools.length];
-    const members = new Set([liar, one, other].map(({ member }) => member));
-    if (pool === undefined || members.size < 3) return undefined;
-    if (ofUse(estate.holdings, pool.name, 'reserve').length === 0) return undefined;
-    const prefix = pickGrant(estate, pool, pool.blockLength);
-    if (prefix === undefined) return undefined;
-    const holding = containing(estate.holdings, pool.name, prefixOf(prefix));
-    if (holding === undefined) return undefined;
-    const { from, to } = cluster.space.range(pool.name, holding.prefix);
-    for (let block = from; block < to; block += 1) cluster.tainted.add(block);
-    const given = cluster.space.range(pool.name, prefix);
-    for (let block = given.from; block < given.to; block += 1) {
-      cluster.keptBack.add(`${liar.member} ${holding.record} ${block}`);
-    }
-    cluster.liars.add(liar.member);
-    for (const target of [one, other]) {
-      const network = networkIdOf(cluster.genesis);
-      const { version, record } = holding;
-      const head = { network, pool: pool.name, prefix, version: version + 1, owner: target.member };
-      const body: RecordBody = { ...head, predecessors: [record], kind: 'grant' };
-      cluster.equivocations.push(recordId(body));
-      target.take(nextGrant(liar, target, signRecord(liar.signer, body)));
-    }
-    return `${liar.name} gives ${prefix} to ${one.name} and to ${other.name}`;
-  },
-};
+export const equivocate: FaultEvent = fault('equivocate', (cluster, [pick, which, kind = 0]) => {
+  const liar = nodeAt(cluster, pick);
+  const one = nodeAt(cluster, which);
+  const other = nodeAt(cluster, kind);
+  const { estate } = liar.disk.register;
+  const pool = cluster.genesis.pools[kind % cluster.genesis.pools.length];
+  const members = new Set([liar, one, other].map(({ member }) => member));
+  if (pool === undefined || members.size < 3) return undefined;
+  if (ofUse(estate.holdings, pool.name, 'reserve').length === 0) return undefined;
+  const prefix = pickGrant(estate, pool, pool.blockLength);
+  if (prefix === undefined) return undefined;
+  const holding = containing(estate.holdings, pool.name, prefixOf(prefix));
+  if (holding === undefined) return undefined;
+  const { from, to } = cluster.space.range(pool.name, holding.prefix);
+  for (let block = from; block < to; block += 1) cluster.tainted.add(block);
+  const given = cluster.space.range(pool.name, prefix);
+  for (let block = given.from; block < given.to; block += 1) {
+    cluster.keptBack.add(`${liar.member} ${holding.record} ${block}`);
+  }
+  cluster.liars.add(liar.member);
+  for (const target of [one, other]) {
+    const network = networkIdOf(cluster.genesis);
+    const { version, record } = holding;
+    const head = { network, pool: pool.name, prefix, version: version + 1, owner: target.member };
+    const body: RecordBody = { ...head, predecessors: [record], kind: 'grant' };
+    cluster.equivocations.push(recordId(body));
+    target.take(nextGrant(liar, target, signRecord(liar.signer, body)));
+  }
+  return `${liar.name} gives ${prefix} to ${one.name} and to ${other.name}`;
+});
 
-// A liar's own register: it has the only vote there, and can have it vouch for anything.
-
-/** This theft as a take-over, which the liar's register vouches for as if its own addresses were meant. */
+/** This theft as a take-over, which the liar's register vouches for as if its own addresses were meant: the liar has the only vote there. */
 function vouchedTheft(liar: Machine, network: NetworkId, theft: RecordBody): SignedRecord {
   const body: RecordBody = { ...theft, owner: liar.member, kind: 'reclaim' };
   const record = recordId(body);

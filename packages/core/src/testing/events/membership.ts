@@ -2,7 +2,9 @@
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { canLose } from '../truth/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { fewest } from './ends.ts';
+import { nodeAt } from './pick.ts';
 
 /** Members of a cluster that others may join: that live, and that ever were. */
 const mostLiving = 24;
@@ -15,17 +17,12 @@ const patienceMs = 1_000;
  * A newcomer asks one member after the other to let it in, until one that may do so answers. The first questions, or their
  * answers, are lost, and the last answer is late.
  */
-export const join: FaultEvent = {
-  name: 'join',
-  hourly: rateOf('join'),
-  draw: (random) => [random.below(1024), random.below(4), Math.round(random.scaled(1, 60_000))],
-  play(cluster, [pick = 0, lost = 0, lateMs = 0]) {
-    const living = cluster.nodes.filter(({ isDead }) => !isDead).length;
-    if (living >= mostLiving || cluster.nodes.length >= mostEver) return undefined;
-    ask(cluster, pick, lost, lateMs);
-    return `somebody asks to join, ${lost} times in vain, and is answered after ${lateMs} ms`;
-  },
-};
+export const join: FaultEvent = fault('join', (cluster, [pick = 0, lost = 0, lateMs = 0]) => {
+  const living = cluster.nodes.filter(({ isDead }) => !isDead).length;
+  if (living >= mostLiving || cluster.nodes.length >= mostEver) return undefined;
+  ask(cluster, pick, lost, lateMs);
+  return `somebody asks to join, ${lost} times in vain, and is answered after ${lateMs} ms`;
+});
 
 function ask(cluster: World, pick: number, lost: number, lateMs: number): void {
   const sponsor = nodeAt(cluster, pick);
@@ -41,34 +38,22 @@ function mayAdmit({ isUp, isGone, member, replica }: Machine): boolean {
   return isUp && !isGone && replica?.admissions.mayAdmit(member) === true;
 }
 
-/** From so many members on registers have guardians. */
-const fewest = 3;
-
 /**
  * An authority takes a member out, whose containers live on. Nobody listens to it any more, so for all whose registers it
  * keeps this is as if it were gone. Somebody switches the machine off later; its space waits for a `forget` as ever.
  */
-export const revoke: FaultEvent = {
-  name: 'revoke',
-  hourly: rateOf('revoke'),
-  draw: (random) => [
-    random.below(1024),
-    random.below(1024),
-    Math.round(random.scaled(100, 300_000)),
-  ],
-  play(cluster, [pick, which, lastsMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    const teller = nodeAt(cluster, which);
-    const left = cluster.nodes.filter((each) => each.member !== node.member && !each.isGone);
-    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-    const isAlone = cluster.nodesOf(node.member).length === 1;
-    // Who made the cluster stays: it alone takes censuses.
-    if (node === cluster.nodes[0] || node.isGone || !isAlone || !isGuarded) return undefined;
-    if (left.length < fewest || !left.includes(teller) || !teller.isUp) return undefined;
-    if (!canLose(cluster, node)) return undefined;
-    node.isGone = true;
-    teller.take({ type: 'membership', entries: cluster.replicas.revoke(node.member) });
-    cluster.after(lastsMs, () => bury(node, 'revoke'));
-    return `${node.name} is revoked, and switched off after ${lastsMs} ms`;
-  },
-};
+export const revoke: FaultEvent = fault('revoke', (cluster, [pick, which, lastsMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  const teller = nodeAt(cluster, which);
+  const left = cluster.nodes.filter((each) => each.member !== node.member && !each.isGone);
+  const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+  const isAlone = cluster.nodesOf(node.member).length === 1;
+  // Who made the cluster stays: it alone takes censuses.
+  if (node === cluster.nodes[0] || node.isGone || !isAlone || !isGuarded) return undefined;
+  if (left.length < fewest || !left.includes(teller) || !teller.isUp) return undefined;
+  if (!canLose(cluster, node)) return undefined;
+  node.isGone = true;
+  teller.take({ type: 'membership', entries: cluster.replicas.revoke(node.member) });
+  cluster.after(lastsMs, () => bury(node, 'revoke'));
+  return `${node.name} is revoked, and switched off after ${lastsMs} ms`;
+});

@@ -5,7 +5,8 @@ import { awaited, coversAll, type FenceStep, minus, type Position } from '../../
 import { must } from '../../result.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { OldAllocator, type OldMachine } from '../truth/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** A command looks this often whether its step is confirmed, and gives up after so many looks. */
 const [lookMs, mostLooks] = [250, 32];
@@ -38,18 +39,13 @@ const deeds: readonly (readonly [string, (scene: Scene) => void])[] = [
 ];
 
 /** One thing that happens in a migration. The first action of a run also decides which kind of allocator there was. */
-export const migrate: FaultEvent = {
-  name: 'migrate',
-  hourly: rateOf('migrate'),
-  draw: (random) => [random.below(1024), random.below(deeds.length), random.below(1024)],
-  play(cluster, [which, deed = 0, pick = 0]) {
-    const old = OldAllocator.of(cluster) ?? appear(cluster, pick % 2 === 1);
-    const node = nodeAt(cluster, which);
-    const [says, does] = deeds[deed % deeds.length] as (typeof deeds)[number];
-    does(sceneOf(cluster, old, node, pick));
-    return `${node.name} ${says}`;
-  },
-};
+export const migrate: FaultEvent = fault('migrate', (cluster, [which, deed = 0, pick = 0]) => {
+  const old = OldAllocator.of(cluster) ?? appear(cluster, pick % 2 === 1);
+  const node = nodeAt(cluster, which);
+  const [says, does] = deeds[deed % deeds.length] as (typeof deeds)[number];
+  does(sceneOf(cluster, old, node, pick));
+  return `${node.name} ${says}`;
+});
 
 function sceneOf(cluster: World, old: OldAllocator, node: Machine, pick: number): Scene {
   return { cluster, old, node, machine: old.living.find((each) => each.node === node), pick };

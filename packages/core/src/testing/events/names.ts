@@ -1,17 +1,12 @@
 /** Workloads with sticky names move between nodes. */
 import type { FaultEvent } from '../contract/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** The container of a name starts on a node. Its previous one stops at the same moment, or later. */
-export const moveName: FaultEvent = {
-  name: 'moveName',
-  hourly: rateOf('moveName'),
-  draw: (random) => [
-    random.below(1024),
-    random.below(6),
-    random.chance(0.5) ? 0 : Math.round(random.scaled(10, 20_000)),
-  ],
-  play(cluster, [pick, which = 0, overlapMs = 0]) {
+export const moveName: FaultEvent = fault(
+  'moveName',
+  (cluster, [pick, which = 0, overlapMs = 0]) => {
     const node = nodeAt(cluster, pick);
     const name = `vm${which}`;
     for (const { containers } of cluster.nodes) {
@@ -27,19 +22,12 @@ export const moveName: FaultEvent = {
     node.containers.add(name);
     return `${name} starts on ${node.name}, and stops elsewhere after ${overlapMs} ms`;
   },
-};
+);
 
 /** A VM starts, or migrates live: its second pod starts while the first runs. Migrations of one VM may overlap. */
-export const migrateVm: FaultEvent = {
-  name: 'migrateVm',
-  hourly: rateOf('migrateVm'),
-  draw: (random) => [
-    random.below(1024),
-    random.below(3),
-    Math.round(random.scaled(10, 30_000)),
-    random.chance(0.3) ? 1 : 0,
-  ],
-  play(cluster, [pick, which = 0, lastsMs = 0, fails]) {
+export const migrateVm: FaultEvent = fault(
+  'migrateVm',
+  (cluster, [pick, which = 0, lastsMs = 0, fails]) => {
     const node = nodeAt(cluster, pick);
     const name = `virt-launcher-vm${which}`;
     const pods = () =>
@@ -59,7 +47,7 @@ export const migrateVm: FaultEvent = {
     node.containers.add(name);
     return `${name} starts on ${node.name}, and its ${fails === 1 ? 'new' : 'old'} pod ends after ${lastsMs} ms`;
   },
-};
+);
 
 /** Longer than an ADD waits. Milliseconds. */
 const lateMs = 6_000;

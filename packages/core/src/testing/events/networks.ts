@@ -1,18 +1,13 @@
 /** Partitions, broken connections, floods, and members that come. */
 import { Random } from '../chance/index.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
-import { isListed, nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { isListed, nodeAt } from './pick.ts';
 
 /** Two groups of nodes do not hear each other. */
-export const partition: FaultEvent = {
-  name: 'partition',
-  hourly: rateOf('partition'),
-  draw: (random) => [
-    random.bits(),
-    Math.round(random.scaled(1_000, 3_600_000)),
-    random.below(30_000),
-  ],
-  play(cluster, [groups = 0, lastsMs = 0, noticeMs = 0, oneSide = 0]) {
+export const partition: FaultEvent = fault(
+  'partition',
+  (cluster, [groups = 0, lastsMs = 0, noticeMs = 0, oneSide = 0]) => {
     const { links } = cluster;
     const random = new Random(groups);
     const side = cluster.nodes.map(({ index }) =>
@@ -39,75 +34,48 @@ export const partition: FaultEvent = {
     const names = cluster.nodes.filter((node) => side[node.index]).map((node) => node.name);
     return `partition of ${names.join(' ')} from the others for ${lastsMs} ms`;
   },
-};
+);
 
 /** One node does not hear another. */
-export const oneWay: FaultEvent = {
-  name: 'oneWay',
-  hourly: rateOf('oneWay'),
-  draw: (random) => [
-    random.below(1024),
-    random.below(1024),
-    Math.round(random.scaled(1_000, 3_600_000)),
-  ],
-  play(cluster, [pick, which, lastsMs = 0]) {
-    const from = nodeAt(cluster, pick);
-    const to = nodeAt(cluster, which);
-    if (from === to) return undefined;
-    cluster.links.cut(from, to);
-    cluster.after(lastsMs, () => cluster.links.mend(from, to));
-    return `${to.name} does not hear ${from.name} for ${lastsMs} ms`;
-  },
-};
+export const oneWay: FaultEvent = fault('oneWay', (cluster, [pick, which, lastsMs = 0]) => {
+  const from = nodeAt(cluster, pick);
+  const to = nodeAt(cluster, which);
+  if (from === to) return undefined;
+  cluster.links.cut(from, to);
+  cluster.after(lastsMs, () => cluster.links.mend(from, to));
+  return `${to.name} does not hear ${from.name} for ${lastsMs} ms`;
+});
 
 /** One connection breaks and comes back. */
-export const disconnect: FaultEvent = {
-  name: 'disconnect',
-  hourly: rateOf('disconnect'),
-  draw: (random) => [random.below(1024), random.below(1024), Math.round(random.scaled(10, 60_000))],
-  play(cluster, [pick, which, lastsMs = 0]) {
-    const one = nodeAt(cluster, pick);
-    const other = nodeAt(cluster, which);
-    if (!cluster.links.areLinked(one, other)) return undefined;
-    cluster.links.disconnect(one, other);
-    cluster.after(lastsMs, () => cluster.links.connect(one, other));
-    return `${one.name} and ${other.name} lose their connection for ${lastsMs} ms`;
-  },
-};
+export const disconnect: FaultEvent = fault('disconnect', (cluster, [pick, which, lastsMs = 0]) => {
+  const one = nodeAt(cluster, pick);
+  const other = nodeAt(cluster, which);
+  if (!cluster.links.areLinked(one, other)) return undefined;
+  cluster.links.disconnect(one, other);
+  cluster.after(lastsMs, () => cluster.links.connect(one, other));
+  return `${one.name} and ${other.name} lose their connection for ${lastsMs} ms`;
+});
 
 /** Many copies of one message at once. */
-export const flood: FaultEvent = {
-  name: 'flood',
-  hourly: rateOf('flood'),
-  draw: (random) => [random.below(1024)],
-  play: (cluster, [pick = 0]) => `a flood of ${cluster.links.flood(pick, 100)}`,
-};
+export const flood: FaultEvent = fault(
+  'flood',
+  (cluster, [pick = 0]) => `a flood of ${cluster.links.flood(pick, 100)}`,
+);
 
 /** A node takes no new connection. */
-export const refuseDials: FaultEvent = {
-  name: 'refuseDials',
-  hourly: rateOf('refuseDials'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(1_000, 3_600_000))],
-  play(cluster, [pick, lastsMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    cluster.after(
-      lastsMs,
-      cluster.links.refuseDials(node, () => true),
-    );
-    return `${node.name} refuses dials for ${lastsMs} ms`;
-  },
-};
+export const refuseDials: FaultEvent = fault('refuseDials', (cluster, [pick, lastsMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  cluster.after(
+    lastsMs,
+    cluster.links.refuseDials(node, () => true),
+  );
+  return `${node.name} refuses dials for ${lastsMs} ms`;
+});
 
 /** A node is full, as an agent is: whom it stays connected to comes in all the same. */
-export const connectionLimit: FaultEvent = {
-  name: 'connectionLimit',
-  hourly: rateOf('connectionLimit'),
-  draw: (random) => [
-    random.below(1024),
-    Math.round(random.scaled(1_000, 3_600_000)),
-    random.below(16),
-  ],
-  play(cluster, [pick, lastsMs = 0, most = 0]) {
+export const connectionLimit: FaultEvent = fault(
+  'connectionLimit',
+  (cluster, [pick, lastsMs = 0, most = 0]) => {
     const { links } = cluster;
     const node = nodeAt(cluster, pick);
     const isRefused = ({ member }: Machine): boolean =>
@@ -115,4 +83,4 @@ export const connectionLimit: FaultEvent = {
     cluster.after(lastsMs, links.refuseDials(node, isRefused));
     return `${node.name} has room for ${most} connections for ${lastsMs} ms`;
   },
-};
+);

@@ -1,6 +1,7 @@
 /** What happens at an edge site: machines reboot while they are cut off, and operators change `--offline-blocks`. */
 import type { FaultEvent } from '../contract/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** The error of the wall clock after the reboot, by the last argument. A clock that is behind by less than the downtime is a known limit. */
 const clockErrorsMs: Readonly<Record<number, number>> = { 6: -1e12, 7: 86_400_000 };
@@ -9,16 +10,9 @@ const clockErrorsMs: Readonly<Record<number, number>> = { 6: -1e12, 7: 86_400_00
 const addsAtMs = [1_000, 8_000, 40_000, 300_000];
 
 /** A machine loses its uplink and its power. The uplink returns `lastsMs` after the agent has started again. */
-export const rebootCutOff: FaultEvent = {
-  name: 'rebootCutOff',
-  hourly: rateOf('rebootCutOff'),
-  draw: (random) => [
-    random.below(1024),
-    Math.round(random.scaled(10, 3_600_000)),
-    Math.round(random.scaled(10_000, 3_600_000)),
-    random.below(8),
-  ],
-  play(cluster, [pick, downMs = 0, lastsMs = 0, clock = 0]) {
+export const rebootCutOff: FaultEvent = fault(
+  'rebootCutOff',
+  (cluster, [pick, downMs = 0, lastsMs = 0, clock = 0]) => {
     const { links } = cluster;
     const node = nodeAt(cluster, pick);
     if (node.isGone) return undefined;
@@ -43,14 +37,12 @@ export const rebootCutOff: FaultEvent = {
     });
     return `${node.name} reboots for ${downMs} ms, and is cut off for ${lastsMs} ms more`;
   },
-};
+);
 
 /** An agent is killed, and starts with another number of offline blocks. */
-export const setOffline: FaultEvent = {
-  name: 'setOffline',
-  hourly: rateOf('setOffline'),
-  draw: (random) => [random.below(1024), random.below(4), Math.round(random.scaled(10, 120_000))],
-  play(cluster, [pick, blocks = 0, downMs = 0]) {
+export const setOffline: FaultEvent = fault(
+  'setOffline',
+  (cluster, [pick, blocks = 0, downMs = 0]) => {
     const node = nodeAt(cluster, pick);
     if (!node.isUp) return undefined;
     node.crash('crash', false);
@@ -58,4 +50,4 @@ export const setOffline: FaultEvent = {
     cluster.after(downMs, () => node.start());
     return `the agent of ${node.name} restarts with ${blocks} offline blocks`;
   },
-};
+);

@@ -4,13 +4,13 @@ import type { MemberId } from '../../crypto/types.ts';
 import { networkIdOf } from '../../membership/genesis.ts';
 import { type Settlement, settlementOf } from '../../replica/settlement.ts';
 import type { FaultEvent, Machine } from '../contract/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault, named } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** A host gets another name or address. */
 export const announce: FaultEvent = {
-  name: 'announce',
+  ...named('announce'),
   hourly: (_, random) => random.scaled(0.1, 6),
-  draw: (random) => [random.below(1024), random.below(250)],
   play(cluster, [pick, host = 0]) {
     const node = nodeAt(cluster, pick);
     node.host = host;
@@ -20,54 +20,37 @@ export const announce: FaultEvent = {
 };
 
 /** Somebody removes the run directory. */
-export const wipeRun: FaultEvent = {
-  name: 'wipeRun',
-  hourly: rateOf('wipeRun'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, [pick]) {
-    const node = nodeAt(cluster, pick);
-    node.run.wipe();
-    node.containers.isWiped = true;
-    node.pollSoon(1_000);
-    return `the run directory of ${node.name} is removed`;
-  },
-};
+export const wipeRun: FaultEvent = fault('wipeRun', (cluster, [pick]) => {
+  const node = nodeAt(cluster, pick);
+  node.run.wipe();
+  node.containers.isWiped = true;
+  node.pollSoon(1_000);
+  return `the run directory of ${node.name} is removed`;
+});
 
 /** Somebody tidies up: what says which addresses are taken is gone, and directories stay. */
-export const tidyRun: FaultEvent = {
-  name: 'tidyRun',
-  hourly: rateOf('tidyRun'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, [pick]) {
-    const node = nodeAt(cluster, pick);
-    node.run.tidy();
-    node.containers.isWiped = true;
-    node.pollSoon(1_000);
-    return `all links in the run directory of ${node.name} are removed`;
-  },
-};
-
-// What an authority does about addresses that somebody gave away twice.
+export const tidyRun: FaultEvent = fault('tidyRun', (cluster, [pick]) => {
+  const node = nodeAt(cluster, pick);
+  node.run.tidy();
+  node.containers.isWiped = true;
+  node.pollSoon(1_000);
+  return `all links in the run directory of ${node.name} are removed`;
+});
 
 /**
  * An authority has the disputes end that one node knows of. Where two members have the same addresses one of them has to give way:
  * the one that lost, or the other.
  */
-export const rule: FaultEvent = {
-  name: 'rule',
-  hourly: rateOf('rule'),
-  draw: (random) => [random.below(1024), random.below(2)],
-  play(cluster, [pick, which = 0]) {
-    const node = nodeAt(cluster, pick);
-    if (!node.isUp || node.isGone || node.replica === undefined) return undefined;
-    const { rulings } = settled(node, which === 1);
-    if (rulings.length === 0) return undefined;
-    const entries = rulings.map((body) => cluster.replicas.rule(body));
-    node.take({ type: 'membership', entries });
-    const yielding = new Set(rulings.flatMap(({ yields }) => yields));
-    return `${node.name} hears how disputes end, once ${[...yielding].join(', ') || 'nobody'} gives way`;
-  },
-};
+export const rule: FaultEvent = fault('rule', (cluster, [pick, which = 0]) => {
+  const node = nodeAt(cluster, pick);
+  if (!node.isUp || node.isGone || node.replica === undefined) return undefined;
+  const { rulings } = settled(node, which === 1);
+  if (rulings.length === 0) return undefined;
+  const entries = rulings.map((body) => cluster.replicas.rule(body));
+  node.take({ type: 'membership', entries });
+  const yielding = new Set(rulings.flatMap(({ yields }) => yields));
+  return `${node.name} hears how disputes end, once ${[...yielding].join(', ') || 'nobody'} gives way`;
+});
 
 function settled(node: Machine, isOther: boolean): Settlement {
   const { cluster, replica, state } = node;

@@ -28,12 +28,10 @@ export function grantsUnderWay(cluster: World): readonly GrantUnderWay[] {
   );
 }
 
-/** A list of nodes in one number of an action: a bit for each. */
-
 /** Nodes whose numbers fit: 2^53 is the last whole number before gaps begin. */
 const mostListed = 52;
 
-/** These numbers of nodes, 0 to 51, as one number. Throws for others. */
+/** These numbers of nodes, 0 to 51, as one number with a bit for each. Throws for others. */
 export function listNodes(numbers: readonly number[]): number {
   const wrong = numbers.find((each) => !Number.isInteger(each) || each < 0 || each >= mostListed);
   if (wrong !== undefined) throw new Error(`${wrong} is not the number of a node: 0 to 51`);

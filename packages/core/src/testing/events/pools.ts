@@ -12,6 +12,7 @@ import type { Prefix } from '../../address/types.ts';
 import type { Pool, Properties } from '../../pool/types.ts';
 import { must } from '../../result.ts';
 import { type Chance, type FaultEvent, liesIn, type World } from '../contract/index.ts';
+import { fault, named } from './define.ts';
 import { nodeAt, rateOf } from './pick.ts';
 
 /** Whose containers a piece lies around, and how much longer its prefix is than that of four blocks. */
@@ -22,7 +23,7 @@ const drawPiece = (random: Chance): readonly number[] => [random.below(1024), ra
  * excludes from then on. One node hears of it from the authority.
  */
 export const exclude: FaultEvent = {
-  name: 'exclude',
+  ...named('exclude'),
   hourly: rateOf('exclude'),
   draw: (random) => {
     const pieces = Array.from({ length: random.below(3) }, () => drawPiece(random));
@@ -45,11 +46,9 @@ export const exclude: FaultEvent = {
 };
 
 /** Part of the spare addresses is to be a pool, be it one already or not. One node hears of it from the authority. */
-export const addPool: FaultEvent = {
-  name: 'addPool',
-  hourly: rateOf('addPool'),
-  draw: (random) => [random.below(1024), random.below(4), random.below(8), random.below(4)],
-  play(cluster, [pick, name = 0, part = 0, longer = 0]) {
+export const addPool: FaultEvent = fault(
+  'addPool',
+  (cluster, [pick, name = 0, part = 0, longer = 0]) => {
     const node = nodeAt(cluster, pick);
     const { spare } = cluster.space;
     if (!node.isUp || node.isGone || spare === undefined) return undefined;
@@ -61,28 +60,23 @@ export const addPool: FaultEvent = {
     node.take({ type: 'membership', entries: [cluster.replicas.want(pool)] });
     return `${node.name} hears that ${prefix} is to be pool ${pool.name}`;
   },
-};
+);
 
 /** A pool in the spare addresses is to grow from the prefix that one node knows, be the new addresses free or not. */
-export const growPool: FaultEvent = {
-  name: 'growPool',
-  hourly: rateOf('growPool'),
-  draw: (random) => [random.below(1024), random.below(1024), random.below(2)],
-  play(cluster, [pick, which = 0, wider = 0]) {
-    const node = nodeAt(cluster, pick);
-    const { spare } = cluster.space;
-    const known = [...(node.replica?.pools.current.values() ?? [])];
-    const pools = known.filter((each) => liesIn(spare, each) && each.prefix !== spare?.prefix);
-    const pool = pools[which % Math.max(1, pools.length)];
-    if (!node.isUp || node.isGone || spare === undefined || pool === undefined) return undefined;
-    const { name, blockLength, subnet, prefix: grows } = pool;
-    const length = Math.max(prefixOf(spare.prefix).length, prefixOf(grows).length - 1 - wider);
-    const prefix = formatPrefix(enclosingPrefix(prefixOf(grows), length));
-    const request = cluster.replicas.want({ name, prefix, blockLength, subnet }, grows);
-    node.take({ type: 'membership', entries: [request] });
-    return `${node.name} hears that ${name} is to grow from ${grows} to ${prefix}`;
-  },
-};
+export const growPool: FaultEvent = fault('growPool', (cluster, [pick, which = 0, wider = 0]) => {
+  const node = nodeAt(cluster, pick);
+  const { spare } = cluster.space;
+  const known = [...(node.replica?.pools.current.values() ?? [])];
+  const pools = known.filter((each) => liesIn(spare, each) && each.prefix !== spare?.prefix);
+  const pool = pools[which % Math.max(1, pools.length)];
+  if (!node.isUp || node.isGone || spare === undefined || pool === undefined) return undefined;
+  const { name, blockLength, subnet, prefix: grows } = pool;
+  const length = Math.max(prefixOf(spare.prefix).length, prefixOf(grows).length - 1 - wider);
+  const prefix = formatPrefix(enclosingPrefix(prefixOf(grows), length));
+  const request = cluster.replicas.want({ name, prefix, blockLength, subnet }, grows);
+  node.take({ type: 'membership', entries: [request] });
+  return `${node.name} hears that ${name} is to grow from ${grows} to ${prefix}`;
+});
 
 /** What some container has of the pool of this number. */
 function addressNear(cluster: World, near: number, pool: number): string | undefined {
@@ -96,20 +90,13 @@ function around({ prefix, blockLength }: Pool, near: string, longer: number): Pr
   return enclosingPrefix(start, Math.max(prefixOf(prefix).length, blockLength - 2 + longer));
 }
 
-// An authority changes a pool's ranges or its static area, or disables or enables it, while containers come and go.
-
-/** One node hears of the change. Another one requests the first address of a new static area, so that its block opens. */
-export const restrict: FaultEvent = {
-  name: 'restrict',
-  hourly: rateOf('restrict'),
-  draw: (random) => [
-    random.below(1024),
-    random.below(1024),
-    random.below(8),
-    random.below(1024),
-    random.below(256),
-  ],
-  play(cluster, [pick, which = 0, kind = 0, near = 0, size = 0]) {
+/**
+ * An authority changes a pool's ranges or its static area, or disables or enables it. One node hears of the change. Another one
+ * requests the first address of a new static area, so that its block opens.
+ */
+export const restrict: FaultEvent = fault(
+  'restrict',
+  (cluster, [pick, which = 0, kind = 0, near = 0, size = 0]) => {
     const node = nodeAt(cluster, pick);
     const at = which % cluster.poolNames.length;
     const pool = node.state?.pools.get(cluster.poolNames[at] ?? '');
@@ -120,7 +107,7 @@ export const restrict: FaultEvent = {
     if (properties.static) request(cluster, near + 1, pool, item);
     return `${node.name} hears that ${pool.name} has ${JSON.stringify(properties)}`;
   },
-};
+);
 
 function changeOf(kind: number, item: string, now: Pool): Properties {
   if (now.disabled === true && kind % 2 === 0) return { disabled: null };

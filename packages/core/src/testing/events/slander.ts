@@ -17,7 +17,8 @@ import {
 } from '../../register/index.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { attack } from './attack.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 const zeros = '0'.repeat(64);
 
@@ -180,32 +181,27 @@ function slanders(cluster: World, parties: Parties): readonly Slander[] {
 }
 
 /** A member lies about who lives, who is gone, and what registers say. */
-export const slander: FaultEvent = {
-  name: 'slander',
-  hourly: rateOf('slander'),
-  draw: (random) => [random.below(1024), random.below(1024), random.below(1024)],
-  play(cluster, [pick, which, kind = 0]) {
-    const liar = nodeAt(cluster, pick);
-    const target = nodeAt(cluster, which);
-    const about = nodeAt(cluster, kind >> 4);
-    if (liar.member === target.member || !target.isUp) return undefined;
-    const list = slanders(cluster, { liar, target, about });
-    const { message: said, works } = list[kind % list.length] as Slander;
-    const message = typeof said === 'function' ? said() : said;
-    const input: Input = { type: 'message', from: liar.member, message };
-    if (works) target.take(input);
-    // What the liar itself signed may enter the set, and means nothing there.
-    else attack(target, input, message.type === 'syncUpdate');
-    const isLost = target.replica?.registers.isOverridden(about.member) === true;
-    if (isLost && !cluster.givenUp.members.has(about.member)) {
-      cluster.violated(
-        'S8',
-        `${target.name} treats ${about.name} as force-forgotten because of a forged message`,
-      );
-    }
-    return `${liar.name} slanders ${about.name} to ${target.name}: ${message.type}`;
-  },
-};
+export const slander: FaultEvent = fault('slander', (cluster, [pick, which, kind = 0]) => {
+  const liar = nodeAt(cluster, pick);
+  const target = nodeAt(cluster, which);
+  const about = nodeAt(cluster, kind >> 4);
+  if (liar.member === target.member || !target.isUp) return undefined;
+  const list = slanders(cluster, { liar, target, about });
+  const { message: said, works } = list[kind % list.length] as Slander;
+  const message = typeof said === 'function' ? said() : said;
+  const input: Input = { type: 'message', from: liar.member, message };
+  if (works) target.take(input);
+  // What the liar itself signed may enter the set, and means nothing there.
+  else attack(target, input, message.type === 'syncUpdate');
+  const isLost = target.replica?.registers.isOverridden(about.member) === true;
+  if (isLost && !cluster.givenUp.members.has(about.member)) {
+    cluster.violated(
+      'S8',
+      `${target.name} treats ${about.name} as force-forgotten because of a forged message`,
+    );
+  }
+  return `${liar.name} slanders ${about.name} to ${target.name}: ${message.type}`;
+});
 
 // What somebody says that names itself the heir of a member that lives. Whoever owned everything at first, the node that ran
 // `init`, can no more do that than others: only an authority gives members up.

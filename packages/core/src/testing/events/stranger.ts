@@ -5,7 +5,8 @@ import { fakeSigner, toHex } from '../../crypto/index.ts';
 import { signAdmission } from '../../entries/index.ts';
 import { entryId, signRecord } from '../../entries/names.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
-import { grantsUnderWay, nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { grantsUnderWay, nodeAt } from './pick.ts';
 import { knowsNothing } from './slander.ts';
 
 const from = 'stranger';
@@ -98,35 +99,30 @@ function messagesTo(cluster: World, target: Machine): Readonly<Record<Message['t
 }
 
 /** Says everything that there is to say to one node, and checks S8: its state stays as it is, byte for byte. */
-export const stranger: FaultEvent = {
-  name: 'stranger',
-  hourly: rateOf('stranger'),
-  draw: (random) => [random.below(1024)],
-  play(cluster, [pick]) {
-    const target = nodeAt(cluster, pick);
-    if (!target.isUp || target.slowMs > 0 || target.pausedUntilMs > cluster.nowMs) return undefined;
-    // What is due at this moment is done before, or it would look like an answer.
-    target.take({ type: 'tick' });
-    const messages = Object.values(messagesTo(cluster, target));
-    const inputs: readonly Input[] = [
-      ...messages.map((message) => ({ type: 'message', from, message }) as const),
-      ...messages.flatMap((message) =>
-        message.type === 'syncUpdate'
-          ? [{ type: 'gossip', from, update: message.update } as const]
-          : [],
-      ),
-    ];
-    const before = traceOf(target);
-    for (const input of inputs) {
-      target.take(input);
-      if (traceOf(target) === before) continue;
-      const what = input.type === 'message' ? input.message.type : input.type;
-      cluster.violated('S8', `a ${what} from a non-member changes ${target.name}`);
-      break;
-    }
-    return `a stranger says everything to ${target.name}`;
-  },
-};
+export const stranger: FaultEvent = fault('stranger', (cluster, [pick]) => {
+  const target = nodeAt(cluster, pick);
+  if (!target.isUp || target.slowMs > 0 || target.pausedUntilMs > cluster.nowMs) return undefined;
+  // What is due at this moment is done before, or it would look like an answer.
+  target.take({ type: 'tick' });
+  const messages = Object.values(messagesTo(cluster, target));
+  const inputs: readonly Input[] = [
+    ...messages.map((message) => ({ type: 'message', from, message }) as const),
+    ...messages.flatMap((message) =>
+      message.type === 'syncUpdate'
+        ? [{ type: 'gossip', from, update: message.update } as const]
+        : [],
+    ),
+  ];
+  const before = traceOf(target);
+  for (const input of inputs) {
+    target.take(input);
+    if (traceOf(target) === before) continue;
+    const what = input.type === 'message' ? input.message.type : input.type;
+    cluster.violated('S8', `a ${what} from a non-member changes ${target.name}`);
+    break;
+  }
+  return `a stranger says everything to ${target.name}`;
+});
 
 /** All that a node knows, as text: its state, its set and its disk. */
 function traceOf({ state, replica, disk, cluster }: Machine): string {

@@ -2,33 +2,30 @@
  * What disks and copies do to nodes, kept within what the protocol is documented to survive: a long swarm must end
  * without a broken promise though these strike thousands of times. What they do beyond that is shown by scenarios.
  */
-import type { FaultEvent, Machine, World } from '../contract/index.ts';
+import type { EventName, FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { allowCopy, allowGoBackAgain, canLose } from '../truth/index.ts';
 import { allFaultEvents } from './all.ts';
 import { boundedArguments } from './arguments.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault, named } from './define.ts';
+import { backTo, goBackGuarded } from './disks.ts';
+import { nodeAt } from './pick.ts';
 
 /** Machines of one cluster that are there at a time, at most. */
 const mostLiving = 16;
 
 /** A restart on any state since the first start, even from before it had guardians, if it knew other members by then. */
-const rollback: FaultEvent = {
-  name: 'rollback',
-  hourly: rateOf('rollback'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(1, 400))],
-  play(cluster, [pick, writes = 1]) {
-    const node = nodeAt(cluster, pick);
-    const { disk } = node;
-    const lost = Math.min(writes, disk.bootedWrites);
-    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-    if (!isGuarded || node.isGone || lost === 0 || !knewOthers(node, lost)) return undefined;
-    if (lost > disk.guardedWrites && !isMoveKnown(node)) return undefined;
-    if (!allowGoBackAgain(cluster, node, lost)) return undefined;
-    backTo(node, 'rollback', lost);
-    return `${node.name} restarts on the state of ${lost} writes ago`;
-  },
-};
+const rollback: FaultEvent = fault('rollback', (cluster, [pick, writes = 1]) => {
+  const node = nodeAt(cluster, pick);
+  const { disk } = node;
+  const lost = Math.min(writes, disk.bootedWrites);
+  const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+  if (!isGuarded || node.isGone || lost === 0 || !knewOthers(node, lost)) return undefined;
+  if (lost > disk.guardedWrites && !isMoveKnown(node)) return undefined;
+  if (!allowGoBackAgain(cluster, node, lost)) return undefined;
+  backTo(node, 'rollback', lost);
+  return `${node.name} restarts on the state of ${lost} writes ago`;
+});
 
 /** True when the disk, gone back by so many writes, still names other members: the node asks them before it acts. */
 function knewOthers({ cluster, disk, signer, member }: Machine, writes: number): boolean {
@@ -45,68 +42,35 @@ function isMoveKnown({ cluster: { nodes }, member }: Machine): boolean {
   return others.every(({ replica }) => (replica?.registers.latest(member)?.epoch ?? 0) > 1);
 }
 
-function backTo(node: Machine, name: string, writes: number): void {
-  node.crash(name, false);
-  node.disk.rollBack(writes);
-  node.memory.forget();
-  node.cluster.after(100, () => node.start());
-}
-
 /** Power fails, and the disk had confirmed its last writes too early. */
-const lostWrite: FaultEvent = {
-  name: 'lostWrite',
-  hourly: rateOf('lostWrite'),
-  draw: (random) => [random.below(1024), 1 + random.below(3)],
-  play(cluster, [pick, writes = 1]) {
-    const node = nodeAt(cluster, pick);
-    const lost = Math.min(writes, node.disk.guardedWrites);
-    if (node.isGone || lost === 0 || !allowGoBackAgain(cluster, node, lost)) return undefined;
-    node.containers.reboot();
-    backTo(node, 'lostWrite', lost);
-    return `power fails at ${node.name}, and its last ${lost} writes are lost`;
-  },
-};
-
-/** As `restore` and `lostTail` of `allFaultEvents`, as often as it is survived. */
-function goBackGuarded(name: 'restore' | 'lostTail', most: number): FaultEvent {
-  return {
-    name,
-    hourly: rateOf(name),
-    draw: (random) => [random.below(1024), Math.round(random.scaled(1, most))],
-    play(cluster, [pick, writes = 1]) {
-      const node = nodeAt(cluster, pick);
-      const lost = Math.min(writes, node.disk.guardedWrites);
-      if (node.isGone || lost === 0 || !allowGoBackAgain(cluster, node, lost)) return undefined;
-      backTo(node, name, lost);
-      return `${node.name} restarts on the state of ${lost} writes ago`;
-    },
-  };
-}
+const lostWrite: FaultEvent = fault('lostWrite', (cluster, [pick, writes = 1]) => {
+  const node = nodeAt(cluster, pick);
+  const lost = Math.min(writes, node.disk.guardedWrites);
+  if (node.isGone || lost === 0 || !allowGoBackAgain(cluster, node, lost)) return undefined;
+  node.containers.reboot();
+  backTo(node, 'lostWrite', lost);
+  return `power fails at ${node.name}, and its last ${lost} writes are lost`;
+});
 
 /**
  * The database is lost, the key is not: the agent refuses to start. Its containers stay until an operator
  * stops the machine, which then joins as a new member.
  */
-const wipe: FaultEvent = {
-  name: 'wipe',
-  hourly: rateOf('wipe'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(10_000, 900_000))],
-  play(cluster, [pick, stopsMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    const lost = cluster.nodes.filter((each) => each.isGone && !each.isDead).length;
-    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-    const isTooMany = (lost + 1) * 3 > livingIn(cluster);
-    if (node.isGone || isTooMany || !isGuarded || !canLose(cluster, node)) return undefined;
-    node.crash('wipe', false);
-    node.isGone = true;
-    cluster.after(stopsMs, () => {
-      node.containers.reboot();
-      node.isDead = true;
-      if (livingIn(cluster) < mostLiving) cluster.addNode().start();
-    });
-    return `${node.name} has lost its database and does not start again`;
-  },
-};
+const wipe: FaultEvent = fault('wipe', (cluster, [pick, stopsMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  const lost = cluster.nodes.filter((each) => each.isGone && !each.isDead).length;
+  const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+  const isTooMany = (lost + 1) * 3 > livingIn(cluster);
+  if (node.isGone || isTooMany || !isGuarded || !canLose(cluster, node)) return undefined;
+  node.crash('wipe', false);
+  node.isGone = true;
+  cluster.after(stopsMs, () => {
+    node.containers.reboot();
+    node.isDead = true;
+    if (livingIn(cluster) < mostLiving) cluster.addNode().start();
+  });
+  return `${node.name} has lost its database and does not start again`;
+});
 
 function livingIn({ nodes }: World): number {
   return nodes.filter(({ isDead }) => !isDead).length;
@@ -116,30 +80,25 @@ function livingIn({ nodes }: World): number {
  * A copy of a whole machine runs beside it until an operator, who was told of it, ends the copy and starts the
  * node again. One copy at a time, and always of the same member: two that were copied may meet in a new set of guardians.
  */
-const clone: FaultEvent = {
-  name: 'clone',
-  hourly: rateOf('clone'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(1_000, 600_000))],
-  play(cluster, [pick, lastsMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    const isCopied = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
-    const others = cluster.nodes.filter(({ member }) => member !== node.member);
-    const isSecond = others.some(({ member }) => cluster.nodesOf(member).length > 1);
-    const isGuarded = cluster.registers.setsOf(node.member).length > 0;
-    if (node.isGone || node.isLeaving || isCopied || isSecond || !isGuarded) return undefined;
-    if (cluster.nodes.length >= mostNodes) return undefined;
-    if (!allowCopy(cluster, node)) return undefined;
-    const copy = cluster.place(node.signer, node.disk.copy());
-    cluster.after(100, () => copy.start());
-    cluster.after(lastsMs, () => {
-      bury(copy, 'clone');
-      node.crash('clone', false);
-      // Peers that took one for the other notice the end of both first.
-      cluster.after(5_000, () => node.start());
-    });
-    return `${copy.name} is a copy of ${node.name} for ${lastsMs} ms`;
-  },
-};
+const clone: FaultEvent = fault('clone', (cluster, [pick, lastsMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  const isCopied = cluster.nodesOf(node.member).filter(({ isGone }) => !isGone).length > 1;
+  const others = cluster.nodes.filter(({ member }) => member !== node.member);
+  const isSecond = others.some(({ member }) => cluster.nodesOf(member).length > 1);
+  const isGuarded = cluster.registers.setsOf(node.member).length > 0;
+  if (node.isGone || node.isLeaving || isCopied || isSecond || !isGuarded) return undefined;
+  if (cluster.nodes.length >= mostNodes) return undefined;
+  if (!allowCopy(cluster, node)) return undefined;
+  const copy = cluster.place(node.signer, node.disk.copy());
+  cluster.after(100, () => copy.start());
+  cluster.after(lastsMs, () => {
+    bury(copy, 'clone');
+    node.crash('clone', false);
+    // Peers that took one for the other notice the end of both first.
+    cluster.after(5_000, () => node.start());
+  });
+  return `${copy.name} is a copy of ${node.name} for ${lastsMs} ms`;
+});
 
 /** Nodes that a run may have had at its end, copies included. */
 const mostNodes = 100;
@@ -148,15 +107,17 @@ const bounded: ReadonlyMap<string, FaultEvent> = new Map(
   [
     rollback,
     lostWrite,
-    goBackGuarded('restore', 100),
-    goBackGuarded('lostTail', 3),
+    goBackGuarded('restore', allowGoBackAgain),
+    goBackGuarded('lostTail', allowGoBackAgain),
     wipe,
     clone,
-  ].map((event) => [event.name, event]),
+  ].map((event) => [
+    event.name,
+    { ...event, ...named(event.name as EventName, boundedArguments[event.name]) },
+  ]),
 );
 
 /** All events, with the special faults restricted to cases that the protocol survives. */
-export const survivableFaultEvents: readonly FaultEvent[] = allFaultEvents.map((event) => {
-  const args = boundedArguments[event.name] ?? event.args ?? [];
-  return { ...event, ...bounded.get(event.name), args };
-});
+export const survivableFaultEvents: readonly FaultEvent[] = allFaultEvents.map(
+  (event) => bounded.get(event.name) ?? event,
+);

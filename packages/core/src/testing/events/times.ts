@@ -1,58 +1,40 @@
 /** Nodes that are slow or stopped, and clocks that are wrong. */
-import type { FaultEvent } from '../contract/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import type { FaultEvent, World } from '../contract/index.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** A node needs long for each step, for a while. */
-export const slow: FaultEvent = {
-  name: 'slow',
-  hourly: rateOf('slow'),
-  draw: (random) => [
-    random.below(1024),
-    Math.round(random.scaled(10, 1_000)),
-    Math.round(random.scaled(1_000, 300_000)),
-  ],
-  play(cluster, [pick, slowMs = 0, lastsMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    node.slowMs = slowMs;
-    cluster.after(lastsMs, () => {
-      node.slowMs = 0;
-    });
-    return `${node.name} needs ${slowMs} ms a step for ${lastsMs} ms`;
-  },
-};
+export const slow: FaultEvent = fault('slow', (cluster, [pick, slowMs = 0, lastsMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  node.slowMs = slowMs;
+  cluster.after(lastsMs, () => {
+    node.slowMs = 0;
+  });
+  return `${node.name} needs ${slowMs} ms a step for ${lastsMs} ms`;
+});
 
 /** A node stops between two steps and goes on later, as after SIGSTOP or a live migration. */
-export const pause: FaultEvent = {
-  name: 'pause',
-  hourly: rateOf('pause'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(100, 600_000))],
-  play(cluster, [pick, lastsMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    if (!node.isUp) return undefined;
-    node.pausedUntilMs = Math.max(node.pausedUntilMs, cluster.nowMs + lastsMs);
-    return `${node.name} is stopped for ${lastsMs} ms`;
-  },
-};
+export const pause: FaultEvent = fault('pause', (cluster, [pick, lastsMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  if (!node.isUp) return undefined;
+  node.pausedUntilMs = Math.max(node.pausedUntilMs, cluster.nowMs + lastsMs);
+  return `${node.name} is stopped for ${lastsMs} ms`;
+});
 
 /** A clock runs too fast or too slow for a while. */
-export const clockSkew: FaultEvent = {
-  name: 'clockSkew',
-  hourly: rateOf('clockSkew'),
-  draw: (random) => [random.below(1024), 500 + random.below(1_500), random.below(3_600_000)],
-  play: (cluster, [pick, permille = 1_000, lastsMs = 0]) =>
+export const clockSkew: FaultEvent = fault(
+  'clockSkew',
+  (cluster, [pick, permille = 1_000, lastsMs = 0]) =>
     changeRate(cluster, pick, permille / 1_000, lastsMs),
-};
+);
 
 /** A clock stands still for a while. */
-export const clockFreeze: FaultEvent = {
-  name: 'clockFreeze',
-  hourly: rateOf('clockFreeze'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(1_000, 600_000))],
-  play: (cluster, [pick, lastsMs = 0]) => changeRate(cluster, pick, 0, lastsMs),
-};
+export const clockFreeze: FaultEvent = fault('clockFreeze', (cluster, [pick, lastsMs = 0]) =>
+  changeRate(cluster, pick, 0, lastsMs),
+);
 
 function changeRate(
-  cluster: Parameters<FaultEvent['play']>[0],
+  cluster: World,
   pick: number | undefined,
   rate: number,
   lastsMs: number,
@@ -66,13 +48,8 @@ function changeRate(
 }
 
 /** A clock jumps ahead. */
-export const clockJump: FaultEvent = {
-  name: 'clockJump',
-  hourly: rateOf('clockJump'),
-  draw: (random) => [random.below(1024), Math.round(random.scaled(100, 86_400_000))],
-  play(cluster, [pick, aheadMs = 0]) {
-    const node = nodeAt(cluster, pick);
-    node.changeClock(1, aheadMs);
-    return `the clock of ${node.name} jumps ahead by ${aheadMs} ms`;
-  },
-};
+export const clockJump: FaultEvent = fault('clockJump', (cluster, [pick, aheadMs = 0]) => {
+  const node = nodeAt(cluster, pick);
+  node.changeClock(1, aheadMs);
+  return `the clock of ${node.name} jumps ahead by ${aheadMs} ms`;
+});

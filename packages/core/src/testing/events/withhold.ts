@@ -1,14 +1,13 @@
 /** Other machines appear on addresses of a pool, and the agent of one node withholds those addresses. */
 import { enclosingPrefix, formatPrefix, mergePrefixes, prefixOf } from '../../address/index.ts';
 import type { FaultEvent } from '../contract/index.ts';
-import { nodeAt, rateOf } from './pick.ts';
+import { fault } from './define.ts';
+import { nodeAt } from './pick.ts';
 
 /** From the start of one of the node's holdings, four blocks down to one address. It lasts until the next such event or restart. */
-export const withhold: FaultEvent = {
-  name: 'withhold',
-  hourly: rateOf('withhold'),
-  draw: (random) => [random.below(1024), random.below(1024), random.below(9), random.below(2)],
-  play(cluster, [pick, which = 0, longer = 0, adds = 0]) {
+export const withhold: FaultEvent = fault(
+  'withhold',
+  (cluster, [pick, which = 0, longer = 0, adds = 0]) => {
     const node = nodeAt(cluster, pick);
     const holdings = node.state?.register.value.estate.holdings ?? [];
     const holding = holdings[which % holdings.length];
@@ -22,4 +21,4 @@ export const withhold: FaultEvent = {
     node.take({ type: 'withheld', pool: pool.name, prefixes });
     return `${node.name} finds other machines on ${prefixes.join(', ')}`;
   },
-};
+);
