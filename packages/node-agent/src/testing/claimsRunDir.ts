@@ -40,8 +40,6 @@ import { vmWaiting } from '../rundir/handover.ts';
 import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
 
-// What stands around a real run directory in the simulator: the notes in the agent's database, and people who remove things.
-
 /** Operations that change something. */
 export const changes: ReadonlySet<string> = new Set([
   'mkdir',

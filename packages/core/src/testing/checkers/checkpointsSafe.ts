@@ -5,6 +5,7 @@ import { setText } from '../../register/quorum.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { Replica } from '../../replica/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
+import { poolsOf } from './convergence.ts';
 
 /** A cut or a restart replaces these objects, so the old ones keep what the node knew just before. */
 type Knowledge = Pick<Replica, 'view' | 'registers' | 'admissions' | 'pools'>;
@@ -63,10 +64,6 @@ function guardiansOf({ registers }: Knowledge, member: string): string | undefin
   return set && setText(set);
 }
 
-function poolsOf({ pools }: Knowledge): string {
-  return JSON.stringify([...pools.current.values()]);
-}
-
 /** S16. A node may forget an end only together with writes that its disk lost. */
 export function endedStayEnded(): Checker {
   const known = new Knowledges();
@@ -117,9 +114,10 @@ export function oneCheckpoint(): Checker {
   };
 }
 
-// S18: one lying member cannot make others believe a false base.
-
-/** Events record the ids of the false bases that they make. */
+/**
+ * S18: one lying member cannot make others believe a false base.
+ * Events record the ids of the false bases that they make.
+ */
 export function notDeceived(): Checker {
   return {
     invariant: 'S18',

@@ -1,4 +1,4 @@
-/** L1: all views are identical within a bounded number of rounds, and right. */
+/** L1 and S7: all views are identical within a bounded number of rounds, and right. */
 import { covers, prefixOf } from '../../address/index.ts';
 import { equalBytes } from '../../crypto/index.ts';
 import { setText } from '../../register/quorum.ts';
@@ -98,9 +98,10 @@ function isUntold(cluster: World, member: string, pool: string, prefix: string):
   );
 }
 
-// S7: replicas with the same records have the same view, byte for byte, and the same pools, whatever the order of arrival.
-
-/** Compares nodes with equal hashes: some on the way, all at the end. */
+/**
+ * S7: replicas with the same records have the same view, byte for byte, and the same pools, whatever the order of arrival.
+ * Compares nodes with equal hashes: some on the way, all at the end.
+ */
 export function sameViews(): Checker {
   let steps = 0;
   const differs = (one: Replica, other: Replica): boolean =>
@@ -133,7 +134,8 @@ export function sameViews(): Checker {
   };
 }
 
-function poolsOf({ pools }: Replica): string {
+/** The current pools as a string, for comparisons. */
+export function poolsOf({ pools }: Pick<Replica, 'pools'>): string {
   return JSON.stringify([...pools.current.values()]);
 }
 

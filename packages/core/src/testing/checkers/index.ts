@@ -1,5 +1,5 @@
 /**
- * Owns: the promises, a file each.
+ * Owns: the checkers of the invariants.
  * May call: truth, machine; the world by its interface.
  * Tells by: what is wrong, in words, returned.
  * Never: change a machine.

@@ -9,9 +9,10 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
 import { changedHoldings, hasNoQuorum } from '../truth/index.ts';
 
-// S11: what a node may use without a confirmation is its own, and it does so for half the hold-down at most.
-
-/** A block leaves a register's open blocks only if the owner's disk has no mark for it, or if the register is sealed. */
+/**
+ * S11: what a node may use without a confirmation is its own, and it does so for half the hold-down at most.
+ * A block leaves a register's open blocks only if the owner's disk has no mark for it, or if the register is sealed.
+ */
 export function offlineKept(): Checker {
   return {
     invariant: 'S11',

@@ -1,4 +1,4 @@
-/** Who owns each block, or gives it, counted. */
+/** S3: for every address, owners plus deliverable grants are exactly one. No leak, no duplicate. */
 
 import { recordId } from '../../entries/names.ts';
 import type { RecordBody } from '../../entries/types.ts';
@@ -178,8 +178,6 @@ function holdersOf(cluster: World, block: number): string {
   return holders.join(', ') || 'nobody';
 }
 
-// S3: for every address, owners plus deliverable grants are exactly one. No leak, no duplicate.
-
 /** See `OwnerCounts`. */
 export function ownedOnce(): Checker {
   const counts = new OwnerCounts();
@@ -190,11 +188,9 @@ export function ownedOnce(): Checker {
   };
 }
 
-// Grants that are still in an outbox, although only a census can reclaim their space.
-
 /**
  * The grants to a retired member, and the published ones to a force-forgotten member, with their donors. A record is published
- * before it leaves the outbox, and the heir's next census can take its space between the two steps.
+ * before it leaves the outbox, and the heir's next census can take its space between the two steps. Only a census can reclaim that space.
  */
 export function undeliverableGrants(
   cluster: World,

@@ -7,9 +7,10 @@ import { must } from '../../result.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { isSecondPod } from './handedOver.ts';
 
-// S9: what a pool excludes is given to nobody any more.
-
-/** Looks at each address when a container gets it. While the agent is down plugins know what it knew. */
+/**
+ * S9: what a pool excludes is given to nobody any more.
+ * Looks at each address when a container gets it. While the agent is down plugins know what it knew.
+ */
 export function notExcluded(): Checker {
   return {
     invariant: 'S9',
@@ -28,9 +29,10 @@ export function notExcluded(): Checker {
   };
 }
 
-// S14: automatic allocation obeys a pool's ranges and static area, and stops in a disabled pool.
-
-/** Looks at each address when a container gets it. It reads the pool as written, and does not use the code that selects addresses. */
+/**
+ * S14: automatic allocation obeys a pool's ranges and static area, and stops in a disabled pool.
+ * Looks at each address when a container gets it. It reads the pool as written, and does not use the code that selects addresses.
+ */
 export function withinRanges(): Checker {
   return {
     invariant: 'S14',
@@ -55,9 +57,7 @@ export function withinRanges(): Checker {
   };
 }
 
-// The pool of an address as one node knows it.
-
-/** `Space.poolOf` knows only the first pools, and calls what they grow into `spare`. */
+/** The pool of an address as one node knows it. `Space.poolOf` knows only the first pools, and calls what they grow into `spare`. */
 export function knownPool(
   { replica, cluster: { space } }: Machine,
   address: number,

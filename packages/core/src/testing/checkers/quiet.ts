@@ -1,4 +1,4 @@
-/** L4: no message storm. Traffic returns to the idle rate. */
+/** L4: no storm. Traffic returns to the idle rate, and what a node stores in a minute is bounded, whatever happens to it. */
 import type { Checker, Machine, World } from '../contract/index.ts';
 import { hasNoQuorum } from '../truth/index.ts';
 
@@ -138,8 +138,6 @@ function ofWaits({ state, member, cluster }: Machine, lastedMs: number): number 
   }
   return most;
 }
-
-// L4: no storm of writes: what a node stores in a minute is bounded, whatever happens to it.
 
 /** Durable writes of one node in one minute of virtual time: far above what honest work leads to. */
 const mostWrites = 600;

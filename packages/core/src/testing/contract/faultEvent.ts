@@ -32,8 +32,6 @@ export interface FaultEvent {
   play(cluster: World, args: readonly number[]): string | undefined;
 }
 
-/** Chance, as those may use it who draw what happens. */
-
 /** Seeded randomness: equal seeds give equal draws. */
 export interface Chance {
   /** 32 random bits, unsigned. */

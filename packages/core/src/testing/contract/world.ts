@@ -217,8 +217,6 @@ export interface Links {
   flood(pick: number, copies: number): string;
 }
 
-// What machines, registers and faults tell the world, which writes it down and asks the checkers about it.
-
 /** What machines report to the simulation. `Node` is the type of its machines. */
 export interface News<Node> {
   /** Adds a line to the history of a traced run. `text` is called only if the run is traced. */
@@ -251,8 +249,6 @@ export interface News<Node> {
   alarmed(node: Node, alarm: Alarm): void;
 }
 
-// What members own in truth, as far as others may ask and must tell.
-
 /** The registers of all members. `Node`: what the world has for machines. */
 export interface Registers<Node> {
   /** A store wrote what it knows of its own register, or is another store now (`isFault`). */
@@ -267,9 +263,7 @@ export interface Registers<Node> {
   setsOf(member: string): readonly GuardianSet[];
 }
 
-// Replicas of one cluster, as honest nodes start with them and as liars fake what comes of them.
-
-/** Makes replicas. */
+/** Makes the replicas of honest nodes, and the updates that Byzantine members forge. */
 export interface Replicas {
   /** A replica without anything, or with only this encoded checkpoint. */
   empty(signer: Signer, storeId: string, checkpoint?: Uint8Array): Replica;
@@ -294,8 +288,6 @@ export interface Replicas {
   /** A vector that says so. */
   vectorOf(next: ReadonlyMap<number, number>): Vector;
 }
-
-/** What a simulated cluster records of its checkpoints. */
 
 /** A checkpoint that a node has switched to. */
 export interface TakenCheckpoint {

@@ -267,9 +267,10 @@ export class ModelRunDir implements RunDir {
   }
 }
 
-// Where pools grow, which addresses a plugin may allocate changes during the run, and `Space` cannot say it.
-
-/** Numbers of the spare addresses that lie in none of these pools, or that the subnet of one reserves. */
+/**
+ * Numbers of the spare addresses that lie in none of these pools, or that the subnet of one reserves.
+ * Where pools grow, which addresses a plugin may allocate changes during the run, and `Space` cannot say it.
+ */
 function keptBySubnets(space: Space, pools: PoolsByName): readonly BlockRange[] {
   const { spare } = space;
   if (spare === undefined) return [];

@@ -35,8 +35,7 @@ import { lookAtNames } from './names.ts';
 import { publishPools } from './publishPools.ts';
 import { isArmedAfterSend, killsAmong } from './writing.ts';
 
-// The probe of an heir before a hold-down ends.
-
+/** How often an heir probes addresses before a hold-down ends. */
 const everyMs = 4_000;
 
 /** Probes until this agent ends. While faults last, containers answer the nodes with an even index; the others have no route to them. */

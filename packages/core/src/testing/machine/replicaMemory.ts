@@ -1,11 +1,4 @@
-/**
- * Makes restarts quick. A real agent reads all stored updates when it starts; a simulated one starts thousands of times, so
- * the replica of the process before is used again. `open` gives exactly what reading the whole disk would give.
- *
- * What the disk lost must be lost here, too. A plain replica can go back to an older state of itself. Its ledger cannot, but
- * the ledger depends on the set alone: an older ledger serves if all that it has seen is still on the disk. Other kinds of
- * replicas are read from the disk again.
- */
+/** How a restarted agent gets its replica: from the previous process, from its disk, or from what nodes share. */
 import type { RecordId } from '../../entries/types.ts';
 import { CoreReplica } from '../../replica/coreReplica.ts';
 import { enter, type Ledger } from '../../replica/ledger.ts';
@@ -38,7 +31,14 @@ export interface ReplicaSource {
   load(disk: Disk): Replica;
 }
 
-/** See the module: one for each node. */
+/**
+ * Makes restarts quick. A real agent reads all stored updates when it starts; a simulated one starts thousands of times, so
+ * the replica of the process before is used again. `open` gives exactly what reading the whole disk would give.
+ *
+ * What the disk lost must be lost here, too. A plain replica can go back to an older state of itself. Its ledger cannot, but
+ * the ledger depends on the set alone: an older ledger serves if all that it has seen is still on the disk. Other kinds of
+ * replicas are read from the disk again.
+ */
 export class ReplicaMemory implements Handover {
   losses = 0;
   private readonly source: ReplicaSource;
@@ -123,10 +123,10 @@ function placesInLedger(updates: readonly Update[]): readonly Place[] {
   );
 }
 
-// Restarts in a cluster that makes checkpoints. Each one reads the disk as a real agent does: that is cheap because the disk stays
-// small, and it shows what a cut left only in memory.
-
-/** See the module: one for each node. */
+/**
+ * Restarts in a cluster that makes checkpoints. Each one reads the disk as a real agent does: that is cheap because the disk stays
+ * small, and it shows what a cut left only in memory.
+ */
 export class DiskMemory implements Handover {
   losses = 0;
   private readonly load: (disk: Disk) => Replica;
@@ -164,9 +164,7 @@ export function compact(disk: Disk, replica: Replica): void {
   disk.compact?.(updates);
 }
 
-// What the processes of a node hand on to each other where nodes share what they have: nothing, as reading the disk costs little then.
-
-/** See the module: one for each node. */
+/** What the processes of a node hand on to each other where nodes share what they have: nothing, as reading the disk costs little then. */
 export class SharedMemory implements Handover {
   losses = 0;
   private readonly make: (disk: Disk) => SharedReplica;

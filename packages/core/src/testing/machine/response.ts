@@ -71,8 +71,6 @@ export function bury(node: Machine, point: string): void {
   node.buriedBy = point;
 }
 
-// What the agent's shell and the operator do about checkpoints.
-
 /** How long the operator takes to react to the alarm, and to look again. Milliseconds. */
 const reactionMs = 120_000;
 

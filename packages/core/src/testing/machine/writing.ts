@@ -7,20 +7,31 @@ import type { InnerMachine } from './inner.ts';
 type Persist = Extract<Effect, { type: 'persist' }>;
 type Keep = Extract<Effect, { type: 'persistAcceptor' }>;
 
+/** Calls back after a disk latency of up to `mostMs`, unless the agent is killed first. */
+function afterLatency(node: InnerMachine, mostMs: number, random: Random, then: () => void): void {
+  const { life } = node;
+  node.cluster.after(0.1 + random.next() * mostMs, () => {
+    if (life === node.life && node.isUp) then();
+  });
+}
+
+/** True if the disk is full, or the fault `writeError` strikes this write. */
+function failsToWrite({ cluster, disk, writeErrors }: InnerMachine, random: Random): boolean {
+  if (disk.isFull) return true;
+  const fails = writeErrors > 0 && random.chance(writeErrors);
+  if (fails) cluster.injected('writeError');
+  return fails;
+}
+
 /** Starts a write; it is stored, or refused, some milliseconds later. */
 export function persist(node: InnerMachine, effect: Persist, random: Random): void {
-  const { life, cluster } = node;
-  const lastsMs = 0.1 + random.next() * 4;
-  cluster.after(lastsMs, () => {
-    if (life === node.life && node.isUp) persisted(node, effect, random);
-  });
+  afterLatency(node, 4, random, () => persisted(node, effect, random));
 }
 
 function persisted(node: InnerMachine, { write, register, update }: Persist, random: Random): void {
   const { armed, cluster, disk, memory, replica } = node;
-  if (disk.isFull || (node.writeErrors > 0 && random.chance(node.writeErrors))) {
+  if (failsToWrite(node, random)) {
     cluster.say(() => `${node.name} cannot store write ${write}`);
-    if (!disk.isFull) cluster.injected('writeError');
     return node.take({ type: 'persistFailed', write, reason: 'simulated' });
   }
   const isLast =
@@ -37,14 +48,11 @@ function persisted(node: InnerMachine, { write, register, update }: Persist, ran
 
 /** Stores a register that is kept here, some milliseconds later. */
 export function persistAcceptor(node: InnerMachine, { record }: Keep, random: Random): void {
-  const { life, cluster } = node;
-  cluster.after(0.1 + random.next() * 2, () => {
-    if (life !== node.life || !node.isUp) return;
+  afterLatency(node, 2, random, () => {
     const { owner } = record;
     const { epoch } = record.set;
-    const { disk } = node;
-    if (disk.isFull || (node.writeErrors > 0 && random.chance(node.writeErrors))) {
-      if (!disk.isFull) cluster.injected('writeError');
+    const { cluster, disk } = node;
+    if (failsToWrite(node, random)) {
       return node.take({ type: 'acceptorPersistFailed', owner, epoch });
     }
     const before = disk.acceptors.get(`${owner} ${epoch}`)?.accepted;
@@ -57,28 +65,22 @@ export function persistAcceptor(node: InnerMachine, { record }: Keep, random: Ra
 
 /** Stores the record of the offline blocks. It is slower than a register write, so that the two may overtake each other. */
 export function persistOffline(node: InnerMachine, marks: OfflineMarks, random: Random): void {
-  const { life, cluster, disk } = node;
-  cluster.after(0.1 + random.next() * 50, () => {
-    if (life !== node.life || !node.isUp) return;
-    if (disk.isFull || (node.writeErrors > 0 && random.chance(node.writeErrors))) {
-      if (!disk.isFull) cluster.injected('writeError');
+  afterLatency(node, 50, random, () => {
+    if (failsToWrite(node, random)) {
       return node.take({ type: 'offlineStored', failure: 'simulated' });
     }
-    disk.offline = marks;
+    node.disk.offline = marks;
     node.take({ type: 'offlineStored' });
   });
 }
 
 /** Stores a checkpoint. An armed kill counts this write like any other, and may aim at the cause `checkpoint`. */
 export function persistCheckpoint(node: InnerMachine, bytes: Uint8Array, random: Random): void {
-  const { life, cluster, disk } = node;
-  cluster.after(0.1 + random.next() * 50, () => {
-    if (life !== node.life || !node.isUp) return;
-    if (disk.isFull || (node.writeErrors > 0 && random.chance(node.writeErrors))) {
-      if (!disk.isFull) cluster.injected('writeError');
+  afterLatency(node, 50, random, () => {
+    if (failsToWrite(node, random)) {
       return node.take({ type: 'checkpointStored', failure: 'simulated' });
     }
-    const { armed } = node;
+    const { armed, cluster, disk } = node;
     const isAimedHere = armed !== undefined && (armed.aim ?? 'checkpoint') === 'checkpoint';
     const isLast = isAimedHere && armed.point !== 'afterSend' && armed.skip-- <= 0;
     if (isLast && armed.point === 'beforePersist') return kill(node, armed);

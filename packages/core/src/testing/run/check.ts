@@ -6,10 +6,9 @@ import { mixFaults, Random } from '../chance/index.ts';
 import type { ClusterOptions, Script } from '../contract/index.ts';
 import { Coverage, mustBe, mustKnow, optionNames } from '../world/index.ts';
 import type { ShrinkLimits } from './shrink.ts';
+import type { ByChance } from './simulate.ts';
 import { simulate } from './simulate.ts';
 import { violationError } from './violationError.ts';
-
-type ByChance = Extract<Script['events'], { readonly faults: object }>;
 
 /** Draws the script and the cluster of a seed, as `mainMix` of `@hedgerow/node-agent/testing` does. */
 export type Preset = (seed: number) => {

@@ -82,9 +82,7 @@ function run(script: Script, options: ClusterOptions, played: Played | undefined
   const { events } = script;
   const isRandom = 'faults' in events;
   const fates: Fates = isRandom ? randomFates(script.seed, events.faults) : listedFates(events.net);
-  const source = isRandom
-    ? randomActions(faultEvents, events, script)
-    : listedActions(events.actions);
+  const source = isRandom ? randomActions(faultEvents, events, script) : events.actions;
   cluster.links.fates = fates;
   const writeErrors = isRandom ? (events.faults.writeError ?? 0) : events.writeErrors;
   for (const node of cluster.nodes) node.writeErrors = writeErrors;
@@ -103,7 +101,7 @@ function run(script: Script, options: ClusterOptions, played: Played | undefined
 
 interface Play {
   readonly faultEvents: readonly FaultEvent[];
-  readonly source: ActionSource;
+  readonly source: Iterable<Action>;
   readonly lastsMs: number;
   readonly maxSteps: number;
   readonly played: Action[] | undefined;
@@ -114,7 +112,7 @@ function playAll(
   { faultEvents, source, lastsMs, maxSteps, played }: Play,
 ): boolean {
   const byName = new Map(faultEvents.map((event) => [event.name, event]));
-  for (let action = source.next(); action !== undefined; action = source.next()) {
+  for (const action of source) {
     if (action.atMs > lastsMs) break;
     if (!cluster.runUntil(action.atMs, maxSteps)) return cluster.violation === undefined;
     cluster.tried.add(action.name);
@@ -155,41 +153,33 @@ function finish(cluster: Cluster, most: number, { operator, fillsPools }: Cluste
   if (fillsPools === true) fillPools(cluster, most);
 }
 
-// What is done in a run, in the order of time: drawn by chance, or listed, or both.
-
-/** Gives actions in the order of time. */
-interface ActionSource {
-  next(): Action | undefined;
-}
-
 /** Rates, and what is scripted beside them. */
-type ByChance = Extract<Script['events'], { readonly faults: object }>;
+export type ByChance = Extract<Script['events'], { readonly faults: object }>;
 
 /** Actions by chance: a Poisson process for each event, over all nodes; and those that are scripted. */
-function randomActions(
+function* randomActions(
   faultEvents: readonly FaultEvent[],
   events: ByChance,
-  script: { readonly seed: number; readonly nodes: number; readonly lastsMs: number },
-): ActionSource {
+  script: Script,
+): Generator<Action, void> {
   const random = new Random(script.seed, 2);
   const rates = faultEvents.map((event) => hourlyOf(event, events, random) * script.nodes);
   const total = rates.reduce((sum, rate) => sum + rate, 0);
-  let atMs = 0;
-  const drawn: ActionSource = {
-    next() {
-      atMs += total === 0 ? Number.POSITIVE_INFINITY : random.wait(3_600_000 / total);
-      if (atMs > script.lastsMs) return undefined;
-      let point = random.next() * total;
-      const at = rates.findIndex((rate) => {
-        point -= rate;
-        return point < 0;
-      });
-      const event = faultEvents.at(at) as FaultEvent;
-      return { atMs: Math.round(atMs * 1000) / 1000, name: event.name, args: event.draw(random) };
-    },
-  };
-  const { actions } = events;
-  return actions === undefined ? drawn : merged(drawn, listedActions(inOrder(actions)));
+  const scripted = (events.actions ?? []).toSorted((a, b) => a.atMs - b.atMs);
+  const gapMs = (): number =>
+    total === 0 ? Number.POSITIVE_INFINITY : random.wait(3_600_000 / total);
+  for (let exactMs = gapMs(); exactMs <= script.lastsMs; exactMs += gapMs()) {
+    const atMs = Math.round(exactMs * 1000) / 1000;
+    while (scripted[0] !== undefined && scripted[0].atMs <= atMs) yield scripted.shift() as Action;
+    let point = random.next() * total;
+    const at = rates.findIndex((rate) => {
+      point -= rate;
+      return point < 0;
+    });
+    const event = faultEvents.at(at) as FaultEvent;
+    yield { atMs, name: event.name, args: event.draw(random) };
+  }
+  yield* scripted;
 }
 
 /** Where a workload is given it says how often things happen that are no faults. */
@@ -198,40 +188,16 @@ function hourlyOf(event: FaultEvent, { faults, workload }: ByChance, random: Ran
   return workload === undefined || isFault(event.name) ? own : (workload[event.name] ?? 0);
 }
 
-function inOrder(actions: readonly Action[]): readonly Action[] {
-  return actions.toSorted((a, b) => a.atMs - b.atMs);
-}
-
-/** Those of both, the first to come first. */
-function merged(one: ActionSource, other: ActionSource): ActionSource {
-  let [a, b] = [one.next(), other.next()];
-  return {
-    next() {
-      const isFirst = b === undefined || (a !== undefined && a.atMs < b.atMs);
-      const next = isFirst ? a : b;
-      if (next === undefined) return undefined;
-      if (isFirst) a = one.next();
-      else b = other.next();
-      return next;
-    },
-  };
-}
-
-/** These actions. */
-function listedActions(actions: readonly Action[]): ActionSource {
-  let at = 0;
-  return { next: () => actions[at++] };
-}
-
-// The last phase of a run with `fillsPools`: containers use up the pools, half of them stop, and as many start on other nodes. Then all stop, and nodes request single addresses.
-
 /** Longer than a container's wait, and than a cooldown. Milliseconds. */
 const waitMs = 5_500;
 const cooldownMs = 31_000;
 /** Enough for pools of a few hundred addresses. */
 const maxWaves = 60;
 
-/** Plays that phase. The checkers judge each wait. */
+/**
+ * The last phase of a run with `fillsPools`: containers use up the pools, half of them stop, and as many start on other nodes. Then all
+ * stop, and nodes request single addresses. The checkers judge each wait.
+ */
 function fillPools(cluster: World, maxSteps: number): void {
   const random = new Random(cluster.seed, 21);
   const pass = (ms: number): boolean => cluster.runUntil(cluster.nowMs + ms, maxSteps);

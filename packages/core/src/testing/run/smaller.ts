@@ -35,29 +35,19 @@ export function withSmallNumbers(
       attempt(withAction(best, at, (each) => ({ ...each, atMs }))),
     );
   }
-  return withSmallDelays(best, attempt, () => best);
+  for (const [at, fault] of script.events.net.entries()) {
+    smallest({ value: fault.byMs, least: 0 }, (byMs) => {
+      const net = best.events.net.with(at, { ...fault, byMs });
+      return attempt({ ...best, events: { ...best.events, net } });
+    });
+  }
+  return best;
 }
 
 function withAction(script: Listed, at: number, change: (action: Action) => Action): Listed {
   const { actions } = script.events;
   const changed = actions.with(at, change(actions[at] as Action));
   return { ...script, events: { ...script.events, actions: changed } };
-}
-
-/** How late messages are. */
-function withSmallDelays(
-  script: Listed,
-  attempt: (next: Listed) => boolean,
-  best: () => Listed,
-): Listed {
-  for (const [at, fault] of script.events.net.entries()) {
-    smallest({ value: fault.byMs, least: 0 }, (byMs) => {
-      const { events, ...rest } = best();
-      const net = events.net.with(at, { ...fault, byMs });
-      return attempt({ ...rest, events: { ...events, net } });
-    });
-  }
-  return best();
 }
 
 /** Tries the least first, then `known`, then halves the way between what is too small and what is not. */
@@ -78,8 +68,6 @@ function smallest(
     else low = middle;
   }
 }
-
-// Scripts that list what happens, as they are shortened.
 
 /** A script that lists what happens. */
 export interface Listed extends Omit<Script, 'events'> {

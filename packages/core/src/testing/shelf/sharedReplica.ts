@@ -10,12 +10,10 @@ import type { EntrySet } from '../../replica/set.ts';
 import type { Place } from '../../replica/types.ts';
 import type { Copy, Shelf } from './shelf.ts';
 
-// What one simulated node has of the entries: a copy that others may read as well.
-
 /** What changed in the view is not worked out: nobody in a cluster asks for that. */
 const unknown: Taken['change'] = { changed: [], disputes: [] };
 
-/** See the module. */
+/** What one simulated node has of the entries: a copy that others may read as well. */
 class SharedContent implements Content {
   private readonly shelf: Shelf;
   private copy: Copy;

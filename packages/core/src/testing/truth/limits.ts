@@ -169,6 +169,7 @@ function counted({ excused }: World, limit: string): true {
   return true;
 }
 
-function storeOf({ member, disk }: Machine): string {
+/** The key of a machine's store as a guardian. */
+export function storeOf({ member, disk }: Machine): string {
   return guardianKey({ member, store: disk.storeId });
 }

@@ -4,6 +4,7 @@ import { compareBallots } from '../../register/ballot.ts';
 import type { AcceptorRecord } from '../../register/judgement.ts';
 import { guardianKey, quorumOf } from '../../register/quorum.ts';
 import type { Disk, Machine, WentBack, World } from '../contract/index.ts';
+import { storeOf } from './limits.ts';
 
 type Kept = AcceptorRecord<Estate>;
 
@@ -13,7 +14,7 @@ type Kept = AcceptorRecord<Estate>;
  */
 export function canLose(cluster: World, victim: Machine): boolean {
   const left = cluster.nodes.filter((node) => node !== victim && !node.isGone && !isCopy(node));
-  const byStore = new Map(left.map((node) => [guardianKey(keeperOf(node)), node]));
+  const byStore = new Map(left.map((node) => [storeOf(node), node]));
   const suspects = new Set([...cluster.wentBack.values()].map(({ store }) => store));
   const isKept = cluster.nodes.every(({ member }) =>
     cluster.registers.setsOf(member).every((set) => {
@@ -70,7 +71,7 @@ const survivesOne = 4;
 export function allowGoBack(cluster: World, victim: Machine, writes: number): boolean {
   const { disk } = victim;
   if (!seesLoss(victim, writes) || revivesMark(disk, writes)) return false;
-  const store = guardianKey(keeperOf(victim));
+  const store = storeOf(victim);
   const kept = [...disk.acceptors.values()];
   const isOne = (each: Kept): boolean =>
     (cluster.wentBack.get(nameOf(each))?.store ?? store) === store;
@@ -137,8 +138,8 @@ function allowContradiction(
   wrong: readonly Kept[],
   isForGood: boolean,
 ): boolean {
-  const { member, disk } = victim;
-  const store = guardianKey({ member, store: disk.storeId });
+  const { disk } = victim;
+  const store = storeOf(victim);
   if (!canLose(cluster, victim) || wrong.some(({ set }) => set.members.length < survivesOne)) {
     return false;
   }
@@ -166,15 +167,11 @@ function nameOf({ owner, set }: Kept): string {
 /** True when a store that went back has promised and accepted ballots at least as new as those it forgot. */
 function hasCaughtUp({ nodes }: World, record: Kept, { store, was }: WentBack): boolean {
   if (was?.accepted === undefined) return false;
-  const node = nodes.find((each) => guardianKey(keeperOf(each)) === store && !each.isGone);
+  const node = nodes.find((each) => storeOf(each) === store && !each.isGone);
   const now = node?.disk.acceptors.get(nameOf(record));
   if (now?.accepted === undefined || now.abstains !== undefined) return false;
   return (
     compareBallots(now.promised, was.promised) >= 0 &&
     compareBallots(now.accepted.ballot, was.accepted.ballot) >= 0
   );
-}
-
-function keeperOf({ member, disk }: Machine): { readonly member: string; readonly store: string } {
-  return { member, store: disk.storeId };
 }

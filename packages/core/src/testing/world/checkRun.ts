@@ -174,12 +174,10 @@ export function mustBe(kind: Kind, name: string, value: unknown, least: number =
   throw new Error(`${name} is ${text}, not a ${kind} of at least ${least}`);
 }
 
-// Which checkers want to hear of what: there are many events, and most checkers look at one kind.
-
 /** What a checker can be told. */
 export type Hook = Exclude<keyof Checker, 'invariant' | 'says'>;
 
-/** The checkers of each hook, in the order given. */
+/** The checkers of each hook, in the order given. There are many events, and most checkers look at one kind. */
 export function byHook(checkers: readonly Checker[]): Readonly<Record<Hook, readonly Checker[]>> {
   const wanting = (hook: Hook): readonly Checker[] =>
     checkers.filter((each) => each[hook] !== undefined);

@@ -13,29 +13,26 @@ export class Coverage {
 
   /** Counts a fault injected at this virtual time. */
   struck(fault: string, nowMs: number): void {
-    this.faults.set(fault, (this.faults.get(fault) ?? 0) + 1);
+    add(this.faults, fault);
     this.lastMs.set(fault, nowMs);
   }
 
   /** Counts a crash, and each fault injected in the minute before it. */
   crashed(point: string, cause: string, nowMs: number): void {
-    this.count(`${cause}|${point}|`);
+    add(this.crashes, `${cause}|${point}|`);
     for (const [fault, atMs] of this.lastMs) {
-      if (nowMs - atMs <= nearMs && fault !== point) this.count(`${cause}|${point}|${fault}`);
+      if (nowMs - atMs <= nearMs && fault !== point)
+        add(this.crashes, `${cause}|${point}|${fault}`);
     }
   }
 
   /** Adds the counts of another run. */
   merge(other: Coverage): void {
-    for (const [key, count] of other.faults) {
-      this.faults.set(key, (this.faults.get(key) ?? 0) + count);
-    }
-    for (const [key, count] of other.crashes) {
-      this.crashes.set(key, (this.crashes.get(key) ?? 0) + count);
-    }
+    for (const [key, count] of other.faults) add(this.faults, key, count);
+    for (const [key, count] of other.crashes) add(this.crashes, key, count);
   }
+}
 
-  private count(key: string): void {
-    this.crashes.set(key, (this.crashes.get(key) ?? 0) + 1);
-  }
+function add(counts: Map<string, number>, key: string, count = 1): void {
+  counts.set(key, (counts.get(key) ?? 0) + count);
 }

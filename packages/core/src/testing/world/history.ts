@@ -47,9 +47,7 @@ export function codeOf(text: string): number {
   return code >>> 0;
 }
 
-// What arrives at a node, for traces.
-
-/** A message in a few words. */
+/** A message in a few words, for traces. */
 export function textOf(input: Input): string {
   if (input.type === 'gossip') return 'gossip';
   if (input.type !== 'message') return input.type;

@@ -21,15 +21,15 @@ import { Relay } from './relay.ts';
 import { Travel } from './travel.ts';
 import { pairOf, Wires } from './wires.ts';
 
-// Where nodes read their sets together, few updates go around at a time; others wait at their authors, as they might on any network.
-// Example: a guardian of twelve is lost, and each of them publishes who follows it. Twelve updates on their way make up to 4,096 different
-// sets, and thousands of nodes would have a copy each.
-
 const atOnce = 2;
 /** After so many travels an update has reached all of 5,000. */
 const travels = 15;
 
-/** Of one cluster. */
+/**
+ * Where nodes read their sets together, few updates go around at a time; others wait at their authors, as they might on any network.
+ * Example: a guardian of twelve is lost, and each of them publishes who follows it. Twelve updates on their way make up to 4,096 different
+ * sets, and thousands of nodes would have a copy each.
+ */
 class Waves {
   private readonly cluster: Pick<World, 'nowMs' | 'at'>;
   private readonly waveMs: number;
@@ -50,9 +50,7 @@ class Waves {
   }
 }
 
-// The last messages of a cluster, for the fault that sends one of them many times.
-
-/** Of one cluster. */
+/** The last messages of a cluster, for the fault that sends one of them many times. */
 class Floods {
   private readonly recent: { to: Machine; input: Input }[] = [];
 
@@ -294,8 +292,6 @@ export class SimLinks implements Links {
 function isCopied({ kind }: NetFault): boolean {
   return kind === 'duplicate' || kind === 'staleReplay';
 }
-
-// Connections that agents end.
 
 /**
  * True where an agent ends a connection: somebody speaks whom it does not know as a member, as its greeting was lost. Then both

@@ -43,10 +43,11 @@ import { SharedReplica, Shelf } from '../shelf/index.ts';
 import { authorityName, memberName } from './genesis.ts';
 import { sharedRules } from './sharedRules.ts';
 
-// Who admitted whom in a simulated cluster. Its authority is no node. Those that nobody else admits it makes sponsors in
-// one of three cases; the founder admits the next, and that sponsor the one after: so all kinds of proofs are about.
-
-/** All that was ever signed about members, as an authority that hears everything knows it. */
+/**
+ * All that was ever signed about members, as an authority that hears everything knows it.
+ * Who admitted whom in a simulated cluster. Its authority is no node. Those that nobody else admits it makes sponsors in
+ * one of three cases; the founder admits the next, and that sponsor the one after: so all kinds of proofs are about.
+ */
 class SimAdmissions {
   private readonly network: NetworkId;
   private readonly nonce: string;
