@@ -60,9 +60,7 @@ function findUsable(pool: BookPool, excluded: readonly Prefix[]): readonly Prefi
   );
 }
 
-// What an operator should know about the ranges, the static area and the sticky names of a valid pool.
-
-/** Each warning is a sentence that begins with the pool's name. */
+/** Warnings about a valid pool's ranges, static area and sticky names. Each is a sentence that begins with the pool's name. */
 export function rangeWarnings({ disabled: _, ...pool }: Pool): readonly string[] {
   const book = bookPool(pool);
   const { family } = book.prefix;

@@ -26,6 +26,7 @@ export { detach, takeBack, undoClaim } from './allocation/undo.ts';
 export { isAllExcluded, rebootAdvice, whyNoSpace } from './allocation/whyNoSpace.ts';
 export { giverOf, takenBy, whyNotGiven } from './allocation/whyNot.ts';
 export { filesOver } from './filesOver.ts';
+export { namesIn } from './layout/access.ts';
 export {
   type Attachment,
   attachmentName,
@@ -64,7 +65,6 @@ export {
   unmarkedBlocks,
   unmarkedText,
 } from './layout/marks.ts';
-export { namesIn } from './layout/namesIn.ts';
 export {
   type Area,
   addsPath,

@@ -60,6 +60,7 @@ const step: z.ZodType<Step<Change>> = z.strictObject({
 });
 
 const vote: z.ZodType<Vote> = z.strictObject({ guardian, signature });
+const votes = z.array(vote).max(maxGuardians);
 const head = {
   ballot,
   digest: hash,
@@ -74,7 +75,7 @@ const reading: z.ZodType<Reading> = z.strictObject({
 const proven: z.ZodType<Proof> = z.strictObject({
   ballot,
   digest: hash,
-  votes: z.array(vote).max(maxGuardians),
+  votes,
 });
 const shown: z.ZodType<Shown> = z.strictObject({
   ballot,
@@ -87,7 +88,7 @@ const basis: z.ZodType<Basis> = z.discriminatedUnion('kind', [
     proven: z.exactOptional(proven),
     shown: z.exactOptional(shown),
   }),
-  z.strictObject({ kind: z.literal('votes'), votes: z.array(vote).max(maxGuardians) }),
+  z.strictObject({ kind: z.literal('votes'), votes }),
 ]);
 const founded = { basis: z.exactOptional(basis) };
 
@@ -114,7 +115,7 @@ const seed: z.ZodType<Seed<Estate>> = z.strictObject({
   from: guardianSet,
   stop: cell,
   ballot,
-  votes: z.array(vote).max(maxGuardians),
+  votes,
 });
 
 const equivocation: z.ZodType<Equivocation> = z.strictObject({
@@ -129,7 +130,7 @@ export const decided: z.ZodType<Extract<ErrandResult, { outcome: 'read' }>> = z.
   epoch: counter,
   ballot,
   cell,
-  votes: z.array(vote).max(maxGuardians),
+  votes,
 });
 
 const about = { owner: member, epoch: counter };

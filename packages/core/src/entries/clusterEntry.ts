@@ -50,40 +50,41 @@ export function membershipEntryId(entry: ClusterEntry): RecordId {
   return sha256Hex(encode([entryTag, canonicalBytes(entry), entry.writer]));
 }
 
+function signed<const Entry extends Unsigned>(
+  signer: Signer,
+  entry: Entry,
+): Entry & Pick<ClusterEntry, 'writer' | 'signature'> {
+  return { ...entry, writer: signer.member, signature: signer.sign(signingBytes(entry)) };
+}
+
 /** The admission, written by this signer. */
 export function signAdmission(signer: Signer, body: AdmissionBody): SignedAdmission {
-  const signature = signer.sign(signingBytes({ type: 'admission', body }));
-  return { type: 'admission', body, writer: signer.member, signature };
+  return signed(signer, { type: 'admission', body });
 }
 
 /** The revocation, written by this authority. */
 export function signRevocation(signer: Signer, body: RevocationBody): SignedRevocation {
-  const signature = signer.sign(signingBytes({ type: 'revocation', body }));
-  return { type: 'revocation', body, writer: signer.member, signature };
+  return signed(signer, { type: 'revocation', body });
 }
 
 /** This authority's vote for the next authorities. */
 export function signAuthorities(signer: Signer, body: AuthoritiesBody): SignedAuthorities {
-  const signature = signer.sign(signingBytes({ type: 'authorities', body }));
-  return { type: 'authorities', body, writer: signer.member, signature };
+  return signed(signer, { type: 'authorities', body });
 }
 
 /** This authority's word on what a pool is like. */
 export function signProperties(signer: Signer, body: PropertiesBody): SignedProperties {
-  const signature = signer.sign(signingBytes({ type: 'properties', body }));
-  return { type: 'properties', body, writer: signer.member, signature };
+  return signed(signer, { type: 'properties', body });
 }
 
 /** This authority's wish for one more pool, or for a wider one. */
 export function signAddition(signer: Signer, body: AdditionBody): SignedAddition {
-  const signature = signer.sign(signingBytes({ type: 'addition', body }));
-  return { type: 'addition', body, writer: signer.member, signature };
+  return signed(signer, { type: 'addition', body });
 }
 
 /** This authority's ruling; or the same, signed by a member that gave way. */
 export function signRuling(signer: Signer, body: RulingBody): SignedRuling {
-  const signature = signer.sign(signingBytes({ type: 'ruling', body }));
-  return { type: 'ruling', body, writer: signer.member, signature };
+  return signed(signer, { type: 'ruling', body });
 }
 
 /** True when the writer signed this body. Says nothing about whether the writer may. */

@@ -1,10 +1,9 @@
 /** The shape and the bounds of what is said of the cluster itself: who is a member, and what pools are like. */
-import { isCanonicalPrefix } from '../pool/table.ts';
+import { isCanonicalAddress, isCanonicalPrefix } from '../pool/table.ts';
 import { propertiesProblem, wholePoolProblem } from './propertiesShape.ts';
 import {
   hasExactly,
   idShape,
-  isCanonicalAddress,
   isCount,
   isFields,
   isListOf,

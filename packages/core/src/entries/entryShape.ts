@@ -1,7 +1,7 @@
 // The shape and the bounds of entries. Whoever feeds the replicated set checks here first: what passes
 // can be hashed, compared and kept without another look. A record that passes may still be void.
 import { signatureLength } from '../crypto/bytes.ts';
-import { isCanonicalPrefix } from '../pool/table.ts';
+import { isCanonicalAddress, isCanonicalPrefix } from '../pool/table.ts';
 import { ok, type Refusal, type Result, refuse } from '../result.ts';
 import { membershipProblem } from './clusterShape.ts';
 import { isHostPrefixes, maxHostAddresses, maxHostPrefixes } from './hostPrefixes.ts';
@@ -9,7 +9,6 @@ import { poolShape } from './propertiesShape.ts';
 import {
   hasExactly,
   idShape,
-  isCanonicalAddress,
   isCount,
   isFields,
   isListOf,

@@ -1,4 +1,6 @@
 /** The shape and the bounds of what an authority says of a pool. Whether it fits that pool is the question of `Pools`. */
+
+import { isWhole } from '../pool/bounds.ts';
 import { isCanonicalPrefix, poolProperties } from '../pool/table.ts';
 import { isFields, matches, type Problem } from './shapeFields.ts';
 
@@ -33,8 +35,4 @@ export function wholePoolProblem(pool: unknown): Problem {
   if (Object.values(properties).includes(null)) return 'a property of the pool has no value';
   const isBare = Object.keys(properties).length === 0;
   return propertiesProblem(name, isBare ? { routes: 'none' } : properties);
-}
-
-function isWhole(value: unknown, least: number, most: number): boolean {
-  return Number.isInteger(value) && Number(value) >= least && Number(value) <= most;
 }

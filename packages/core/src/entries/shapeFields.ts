@@ -1,5 +1,4 @@
-/** What fields of entries are made of: each answers for one value, and none throws. */
-import { formatAddress, parseAddress } from '../address/index.ts';
+import { isWhole } from '../pool/bounds.ts';
 
 /** Highest version and highest sequence of an announcement, 2^48: no counter of honest members gets there. */
 export const maxVersion: number = 2 ** 48;
@@ -28,7 +27,7 @@ export function matches(value: unknown, shape: RegExp): value is string {
 }
 
 export function isCount(value: unknown): boolean {
-  return Number.isInteger(value) && (value as number) >= 1 && (value as number) <= maxVersion;
+  return isWhole(value, 1, maxVersion);
 }
 
 export function isListOf(
@@ -38,10 +37,4 @@ export function isListOf(
 ): value is readonly string[] {
   if (!Array.isArray(value) || value.length > most) return false;
   return value.every((item: unknown) => typeof item === 'string' && each(item));
-}
-
-export function isCanonicalAddress(text: string): boolean {
-  if (text.length > 45) return false;
-  const address = parseAddress(text);
-  return address.ok && formatAddress(address.value) === text;
 }

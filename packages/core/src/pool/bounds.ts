@@ -4,3 +4,8 @@
 export const maxRestMs: number = 24 * 3_600_000;
 /** Longest time for which an address is kept for a name. */
 export const maxStickyMs: number = 7 * 24 * 3_600_000;
+
+/** True for an integer between two inclusive bounds. */
+export function isWhole(value: unknown, min: number, max: number): value is number {
+  return Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
+}

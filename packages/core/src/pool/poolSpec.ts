@@ -1,4 +1,4 @@
-/** Pools as people write them on a command line. */
+/** Pools, and changes to them, as people write them on a command line. */
 import {
   covers,
   enclosingPrefix,
@@ -116,8 +116,6 @@ function networkOf(text: string): Result<Prefix> {
     `${quote(text)} does not name a network that contains the range; write it as in 192.0.2.0/24,range=192.0.2.200-192.0.2.250`,
   );
 }
-
-// Changes to an existing pool, as people write them on a command line.
 
 /** Keys of the properties that can change. `cooldown` is accepted as another name of `rest`. */
 export const propertyKeys: readonly string[] = poolProperties.map(({ key }) => key);

@@ -20,7 +20,7 @@ import {
   specialRange,
 } from '../address/index.ts';
 import { ok, type Result, refuse } from '../result.ts';
-import { maxRestMs, maxStickyMs } from './bounds.ts';
+import { isWhole, maxRestMs, maxStickyMs } from './bounds.ts';
 import { durationText, parseDuration } from './duration.ts';
 import { editExclusions, exclusionsProblem, maxExcluded, parseExclusions } from './exclusions.ts';
 import { editRanges, isCanonicalRange, maxRanges, parseRanges, rangesProblem } from './ranges.ts';
@@ -222,7 +222,8 @@ export function isCanonicalPrefix(text: unknown): boolean {
   return typeof text === 'string' && text.length <= 49 && parseCidr(text).ok;
 }
 
-function isCanonicalAddress(text: unknown): boolean {
+/** True for the one string that stands for an address. */
+export function isCanonicalAddress(text: unknown): boolean {
   if (typeof text !== 'string' || text.length > 45) return false;
   const address = parseAddress(text);
   return address.ok && formatAddress(address.value) === text;
@@ -257,8 +258,7 @@ function whole(
   [least, most]: readonly [number, number],
   show: (value: number) => string = String,
 ): Numeric {
-  const isInBounds = (value: unknown): boolean =>
-    Number.isInteger(value) && Number(value) >= least && Number(value) <= most;
+  const isInBounds = (value: unknown): boolean => isWhole(value, least, most);
   return {
     key,
     form: 'N',
@@ -294,8 +294,6 @@ function duration(key: string, noun: string, mostMs: number): Numeric {
 function also(row: Numeric, problem: Numeric['problem']): Numeric {
   return { ...row, problem: (...args) => row.problem(...args) ?? problem(...args) };
 }
-
-// Which gateways a pool can have.
 
 /** Why this pool cannot have this gateway, or undefined. */
 function gatewayProblem(gateway: string, prefix: Prefix, { subnet }: Pool): string | undefined {

@@ -8,6 +8,7 @@
  */
 
 import { undoClaim } from '../allocation/undo.ts';
+import { namesIn } from '../layout/access.ts';
 import type { Attachment } from '../layout/attachment.ts';
 import { removeAttachment } from '../layout/ending.ts';
 import {
@@ -18,7 +19,6 @@ import {
   lookOrder,
   removeEmpty,
 } from '../layout/entry.ts';
-import { namesIn } from '../layout/namesIn.ts';
 import {
   addressPath,
   areaPath,

@@ -6,6 +6,7 @@
  * the last step. Every step may be repeated, so a conversion that was killed is completed by the next.
  */
 import type { Pool } from '../../pool/types.ts';
+import { unlessThere } from '../layout/access.ts';
 import { addOf, beAnswered, endAdd } from '../layout/ending.ts';
 import { isAbsent } from '../layout/entry.ts';
 import { listAttachments } from '../layout/list.ts';
@@ -55,8 +56,4 @@ function markAnswered(files: Files, place: RunPlace): FileError {
     }
   }
   return undefined;
-}
-
-function unlessThere(error: FileError): FileError {
-  return error === 'EEXIST' ? undefined : error;
 }

@@ -9,9 +9,9 @@ import { contains, prefixOf } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { Pool } from '../../pool/types.ts';
 import { keepRunning } from '../allocation/lastingNames.ts';
+import { namesIn, unlessThere } from '../layout/access.ts';
 import { isAbsent, isOccupied } from '../layout/entry.ts';
 import { markBlock } from '../layout/marks.ts';
-import { namesIn } from '../layout/namesIn.ts';
 import {
   attachmentsPath,
   blockPath,
@@ -63,7 +63,7 @@ function publishKept(files: Files, place: RunPlace, { name, prefix, stickyMs }: 
   // The sweep repeats this for ADDs that are under way now.
   if (error === undefined)
     Array.from(keepRunning(files, place, { name, prefix: prefixOf(prefix) }));
-  return error === 'EEXIST' ? undefined : error;
+  return unlessThere(error);
 }
 
 function makeAll(files: Files, paths: readonly string[]): FileError {
@@ -124,9 +124,8 @@ export function drainedState(
   if (typeof names === 'string')
     return isAbsent(names) ? { kind: 'absent' } : { kind: 'failed', error: names };
   if (names.length > 0) return { kind: 'busy', taken: names.length };
-  const marks = files.readdir(`${poolPath(place, pool)}/resting`);
   let leftMs = 0;
-  for (const name of typeof marks === 'string' ? [] : marks) {
+  for (const name of namesIn(files, `${poolPath(place, pool)}/resting`)) {
     const address = parseAddressName(name);
     if (address === undefined || !contains(block, address)) continue;
     leftMs = Math.max(leftMs, restLeft(files, place, { name: pool, restMs }, address, wallMs));

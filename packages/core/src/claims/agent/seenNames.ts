@@ -1,10 +1,10 @@
 /** The agent's look at the names on its own node. Changes nothing. */
 import { formatPrefix } from '../../address/index.ts';
 import type { Cidr, Prefix } from '../../address/types.ts';
+import { namesIn } from '../layout/access.ts';
 import { addOf, endingPath } from '../layout/ending.ts';
 import { areas } from '../layout/entry.ts';
 import { holderAt } from '../layout/list.ts';
-import { namesIn } from '../layout/namesIn.ts';
 import {
   addressName,
   areaPath,

@@ -8,13 +8,12 @@
  * is refused. What others hold, which were killed or are under way, is undone: nobody was told of it, nor will be.
  */
 import { ok, type Result, refuse } from '../../result.ts';
-import { recordPath } from '../layout/attachment.ts';
-import { addOf, beAnswered, claimId, endAdd, removeAttachment } from '../layout/ending.ts';
-import { findHeld, type HeldAddress, isAbsent, isHeld } from '../layout/entry.ts';
-import { claimsOf } from '../layout/list.ts';
+import { addOf, beAnswered, claimId, endAdd } from '../layout/ending.ts';
+import { type HeldAddress, isAbsent, isHeld } from '../layout/entry.ts';
+import { claimsOf, listClaim } from '../layout/list.ts';
 import { isMarked, unmarkedText } from '../layout/marks.ts';
 import { namePod } from '../layout/podName.ts';
-import { parseRecord, sightOf } from '../layout/record.ts';
+import { sightOf } from '../layout/record.ts';
 import { endRest } from '../layout/resting.ts';
 import type { PoolWish } from '../messages/wanted.ts';
 import type { FileErrorCode } from '../types.ts';
@@ -23,7 +22,7 @@ import { type ClaimContext, stillHolds } from './claim.ts';
 import type { WishContext } from './claimWish.ts';
 import { keepFor, nameKey } from './kept.ts';
 import { type AttachRefusal, cancelled, heldAlready, ioRefused, type Refused } from './refused.ts';
-import { undoAll, undoClaim } from './undo.ts';
+import { undoAll, undoUnused } from './undo.ts';
 
 /** What an ADD needs from the world. */
 export interface AttachContext extends Omit<WishContext, 'newClaim' | 'nameKey' | 'sight'> {
@@ -143,16 +142,9 @@ function noteNames(
 
 /** All or none: undoes what this ADD has. */
 function giveBack(context: Claiming, held: readonly HeldAddress[], refused: Refused): Refused {
-  const { files, place, attachment } = context;
-  for (const { claim, pool, block, address } of held) {
-    const record = { pool, block, candidates: [address] };
-    undoClaim(files, place, attachment, claim, { rest: false, record });
-  }
-  removeAttachment(files, place, attachment);
+  undoUnused(context.files, context.place, context.attachment, held);
   return refused;
 }
-
-// What an attachment holds already, and what becomes of an ADD that came before.
 
 type Place = Pick<ClaimContext, 'files' | 'place' | 'attachment'>;
 
@@ -161,11 +153,7 @@ export function heldBy(
   { files, place, attachment }: Place,
   claims: readonly string[],
 ): readonly HeldAddress[] {
-  return claims.flatMap((claim) => {
-    const read = files.readlink(recordPath(place, attachment, claim));
-    const record = typeof read === 'string' ? undefined : parseRecord(read.target);
-    return (record && findHeld(files, place, claim, record)) ?? [];
-  });
+  return claims.flatMap((claim) => listClaim(files, place, attachment, claim).held ?? []);
 }
 
 /**

@@ -7,6 +7,7 @@
 import type { Address } from '../../address/types.ts';
 import { blockOf } from '../../book/index.ts';
 import { ok, type Result } from '../../result.ts';
+import { targetOf, unlessThere } from '../layout/access.ts';
 import type { Attachment } from '../layout/attachment.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { addressName, poolPath, type RunPlace } from '../layout/paths.ts';
@@ -61,13 +62,7 @@ function offerPath(at: At): string {
 
 function link(at: At, path: string, vm: string): FileError {
   at.files.mkdir(directoryOf(at));
-  const error = at.files.symlink(vm, path);
-  return error === 'EEXIST' ? undefined : error;
-}
-
-function targetOf(files: Files, path: string): string | undefined {
-  const read = files.readlink(path);
-  return typeof read === 'string' ? undefined : read.target;
+  return unlessThere(at.files.symlink(vm, path));
 }
 
 /** Where the plugin says which VM waits for an address, beside its request for the block. An older agent ignores it. */

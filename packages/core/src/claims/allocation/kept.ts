@@ -10,6 +10,7 @@
 import { contains } from '../../address/index.ts';
 import type { Address } from '../../address/types.ts';
 import { blockOf, isResting } from '../../book/index.ts';
+import { namesIn, targetOf } from '../layout/access.ts';
 import type { Attachment } from '../layout/attachment.ts';
 import { holderAt } from '../layout/list.ts';
 import {
@@ -40,7 +41,7 @@ export function keepFor(
   const text = addressName(address);
   files.unlink(keptPath(place, pool, text));
   if (key === undefined) return;
-  const before = parseAddressName(targetOf(files, keptPath(place, pool, key)));
+  const before = parseAddressName(targetOf(files, keptPath(place, pool, key)) ?? '');
   if (before !== undefined) {
     if (keyOf(files, place, pool, before) === key)
       files.unlink(keptPath(place, pool, addressName(before)));
@@ -57,7 +58,7 @@ export function keptFor(
   pool: Pick<OpenPool, 'name' | 'prefix'>,
   key: string,
 ): Address | undefined {
-  const address = parseAddressName(targetOf(files, keptPath(place, pool.name, key)));
+  const address = parseAddressName(targetOf(files, keptPath(place, pool.name, key)) ?? '');
   if (address === undefined || !contains(pool.prefix, address)) return undefined;
   return keyOf(files, place, pool.name, address) === key ? address : undefined;
 }
@@ -118,8 +119,7 @@ export function* sweepKept(
   pool: OpenPool,
   wallMs: number,
 ): Generator<void, void> {
-  const names = files.readdir(keptPath(place, pool.name));
-  for (const name of typeof names === 'string' ? [] : names) {
+  for (const name of namesIn(files, keptPath(place, pool.name))) {
     yield;
     const address = parseAddressName(name);
     const isOver =
@@ -144,10 +144,5 @@ function isForgotten(
 
 /** The name that an address is kept for, or ''. */
 export function keyOf(files: Files, place: RunPlace, pool: string, address: Address): string {
-  return targetOf(files, keptPath(place, pool, addressName(address)));
-}
-
-function targetOf(files: Files, path: string): string {
-  const read = files.readlink(path);
-  return typeof read === 'string' ? '' : read.target;
+  return targetOf(files, keptPath(place, pool, addressName(address))) ?? '';
 }

@@ -1,3 +1,4 @@
+/** Decides which names of pods and containers keep an address, and binds those of running containers. */
 import { type Attachment, onlyInterface } from '../layout/attachment.ts';
 import { answeredAs } from '../layout/ending.ts';
 import { listEntries, ownerOf } from '../layout/list.ts';
@@ -6,8 +7,6 @@ import { podOf } from '../layout/podName.ts';
 import type { OpenPool } from '../layout/poolFile.ts';
 import type { Files } from '../types.ts';
 import { keepFor, keptFor, keyOf, nameKey } from './kept.ts';
-
-/** Decides which names of pods and containers keep an address, and binds those of running containers. */
 
 /** Kubernetes cuts the prefix of a generated name to 58 characters, and adds five. */
 const longestGenerated = 63;
@@ -46,9 +45,10 @@ export function withoutTaskId(container: string): string {
   return container.replace(/\.[\da-z]{25}$/, '');
 }
 
-// Gives running containers their names in a pool that has become sticky. Safe to repeat: it replaces no link in `kept/`.
-
-/** In small steps. Of two containers with one name, the first that is found gets it. */
+/**
+ * Gives running containers their names in a pool that has become sticky, in small steps. Of two containers with one name, the first
+ * that is found gets it. Safe to repeat: it replaces no link in `kept/`.
+ */
 export function* keepRunning(
   files: Files,
   place: RunPlace,

@@ -27,6 +27,12 @@ export function readPools(
   return ok(pools);
 }
 
+/** One pool, or undefined if it cannot be read. */
+export function readPool(files: Files, place: RunPlace, name: string): OpenPool | undefined {
+  const read = readPools(files, place, [name], undefined);
+  return read.ok ? read.value[0] : undefined;
+}
+
 /** Names of all pools that addresses may be given of. */
 export function openPoolNames(files: Files, place: RunPlace): readonly string[] {
   const there = listPools(files, place);

@@ -14,7 +14,7 @@ import { restLeft } from '../layout/resting.ts';
 import { blockUsage, fullnessBy, type PublishedBlock, type SearchArea } from '../layout/usage.ts';
 import type { SpaceWish } from '../messages/wanted.ts';
 import type { Files } from '../types.ts';
-import { readPools } from './openPools.ts';
+import { readPool } from './openPools.ts';
 
 /** One block as the run directory has it right now. */
 export interface BlockStock {
@@ -35,8 +35,7 @@ export function blockStock(
   wallMs: number,
   only?: Prefix,
 ): readonly BlockStock[] {
-  const read = readPools(files, place, [name], undefined);
-  const pool = read.ok ? read.value[0] : undefined;
+  const pool = readPool(files, place, name);
   const blocks = blockUsage(files, place, name, only);
   if (pool === undefined || typeof blocks === 'string') return [];
   const area = { files, place, pool, excluded };
@@ -54,8 +53,7 @@ export function blockStock(
  * of them once its block is open: each gets the address or a refusal.
  */
 export function freeForWish(files: Files, place: RunPlace, wish: SpaceWish): number {
-  const read = readPools(files, place, [wish.pool], undefined);
-  const pool = read.ok ? read.value[0] : undefined;
+  const pool = readPool(files, place, wish.pool);
   if (pool === undefined) return 0;
   if (wish.requested !== undefined) {
     const block = blockOf(pool, prefixOf(wish.requested));

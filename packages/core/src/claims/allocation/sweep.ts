@@ -7,6 +7,7 @@
  * its ADD may be on its way. GC and DEL undo those.
  */
 import type { Address } from '../../address/types.ts';
+import { namesIn } from '../layout/access.ts';
 import {
   type Attachment,
   attachmentPath,
@@ -84,16 +85,11 @@ function* sweepEntries(
     }
     const owner = ownerOf(files, place, entry);
     if (owner === undefined || (network !== undefined && owner.network !== network)) continue;
-    if (!isAbsentAt(files, recordPath(place, owner, claim))) continue;
+    if (!isAbsent(files.lstat(recordPath(place, owner, claim)))) continue;
     if (!hasAllRecords(files, place, owner.network)) continue;
     if (removeEntry(files, place, { claim, pool, block, address }, owner) === undefined) entries++;
   }
   return { entries, leftovers };
-}
-
-function isAbsentAt(files: Files, path: string): boolean {
-  const stat = files.lstat(path);
-  return typeof stat === 'string' && isAbsent(stat);
 }
 
 function* sweepAttachments(
@@ -101,11 +97,10 @@ function* sweepAttachments(
   place: RunPlace,
   network: string | undefined,
 ): Generator<void, number> {
-  const networks = network === undefined ? files.readdir(attachmentsPath(place)) : [network];
+  const networks = network === undefined ? namesIn(files, attachmentsPath(place)) : [network];
   let removed = 0;
-  for (const name of typeof networks === 'string' ? [] : networks) {
-    const names = files.readdir(`${attachmentsPath(place)}/${name}`);
-    for (const one of typeof names === 'string' ? [] : names) {
+  for (const name of networks) {
+    for (const one of namesIn(files, `${attachmentsPath(place)}/${name}`)) {
       yield;
       const attachment = parseOwnerText(`${name}/${one}`);
       if (attachment !== undefined) removed += sweepAttachment(files, place, attachment);
@@ -117,11 +112,10 @@ function* sweepAttachments(
 /** Preparations without a record, then the directory when nothing is left in it. */
 function sweepAttachment(files: Files, place: RunPlace, attachment: Attachment): number {
   const path = attachmentPath(place, attachment);
-  const names = files.readdir(path);
   let removed = 0;
-  for (const name of typeof names === 'string' ? [] : names) {
+  for (const name of namesIn(files, path)) {
     const claim = name.endsWith('.new') ? name.slice(0, -4) : '';
-    if (!isClaimId(claim) || !isAbsentAt(files, recordPath(place, attachment, claim))) continue;
+    if (!isClaimId(claim) || !isAbsent(files.lstat(recordPath(place, attachment, claim)))) continue;
     const prepared = preparedPath(place, attachment, claim);
     files.unlink(`${prepared}/${claim}`);
     if (files.rmdir(prepared) === undefined) removed++;
@@ -131,8 +125,7 @@ function sweepAttachment(files: Files, place: RunPlace, attachment: Attachment):
 }
 
 function* sweepResting(files: Files, place: RunPlace, wallMs: () => number): Generator<void, void> {
-  const pools = files.readdir(poolsPath(place));
-  for (const name of typeof pools === 'string' ? [] : pools) {
+  for (const name of namesIn(files, poolsPath(place))) {
     const path = poolPath(place, name);
     const read = files.readText(poolFilePath(place, name), maxPoolFileBytes);
     const pool = typeof read === 'string' ? undefined : parsePoolFile(read.text);

@@ -102,7 +102,7 @@ export function detach(files: Files, place: RunPlace, attachment: Attachment): F
 
 /**
  * An ADD was answered, and nobody took the answer. Example: its caller was killed while it waited for an address, and the DEL that
- * followed found nothing yet. The addresses need no rest, as no container had them.
+ * followed found nothing yet.
  */
 export function takeBack(
   files: Files,
@@ -112,6 +112,16 @@ export function takeBack(
 ): void {
   for (const add of new Set(held.map(({ claim }) => addOf(claim))))
     files.unlink(endingPath(place, attachment, add));
+  undoUnused(files, place, attachment, held);
+}
+
+/** Undoes claims whose addresses need no cooldown, because no container had them. */
+export function undoUnused(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+  held: readonly HeldAddress[],
+): void {
   for (const { claim, pool, block, address } of held) {
     const record = { pool, block, candidates: [address] };
     undoClaim(files, place, attachment, claim, { rest: false, record });

@@ -13,7 +13,7 @@ import { isRunning } from '../messages/heard.ts';
 import type { Host } from '../messages/host.ts';
 import { type PoolWish, wishId } from '../messages/wanted.ts';
 import { readAgent } from './enter.ts';
-import { readPools } from './openPools.ts';
+import { readPool } from './openPools.ts';
 import { type Refused, refuseFor } from './refused.ts';
 
 /** What mends a block whose links were removed. The agent finds it too, and says so until then. */
@@ -141,8 +141,7 @@ function whyExcluded(
   name: string,
   excluded: readonly Prefix[],
 ): string | undefined {
-  const read = readPools(files, place, [name], undefined);
-  const pool = read.ok ? read.value[0] : undefined;
+  const pool = readPool(files, place, name);
   if (pool === undefined || !isAllExcluded(pool, excluded)) return undefined;
   if (pool.isDisabled === true)
     return `a disabled pool allocates no new addresses: use another pool, or run \`hedgerow pool enable ${name}\``;
@@ -156,14 +155,12 @@ function whyExcluded(
     : `this network excludes all addresses of pool ${name}: exclude fewer, or use another pool`;
 }
 
-// ADDs that no block can serve, because the pool is disabled or has no address for automatic allocation. They fail without waiting.
-
 /** True for a pool that is disabled, or whose ranges and static area leave nothing to allocate automatically. */
 export function allocatesNothing(pool: OpenPool): boolean {
   return isRestricted(pool) && automaticIn(pool, pool.prefix).length === 0;
 }
 
-/** The refusal of such an ADD, or undefined. */
+/** The refusal of an ADD that no block of the pool can serve, or undefined. Such an ADD fails without waiting. */
 export function restrictedRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
   if (pool.isDisabled === true) return refuseFor(pool, 'no-space', `pool ${pool.name} is disabled`);
   if (isRequested || !allocatesNothing(withoutFence(pool))) return undefined;

@@ -1,6 +1,7 @@
 /** What is in the run directory, for `addr ls`, for GC and for the agent's own looks. Changes nothing. */
 import type { Address, Prefix } from '../../address/types.ts';
 import type { FileErrorCode, Files } from '../types.ts';
+import { namesIn } from './access.ts';
 import {
   type Attachment,
   attachmentPath,
@@ -9,7 +10,6 @@ import {
   recordPath,
 } from './attachment.ts';
 import { areas, findHeld, type HeldAddress, isAbsent } from './entry.ts';
-import { namesIn } from './namesIn.ts';
 import {
   type Area,
   addressPath,
@@ -81,12 +81,20 @@ export function listAttachment(
   const stat = files.lstat(attachmentPath(place, attachment));
   const claims = claimsOf(files, place, attachment);
   if (typeof stat === 'string' || typeof claims === 'string') return undefined;
-  const listed = claims.map((claim) => {
-    const read = files.readlink(recordPath(place, attachment, claim));
-    const record = typeof read === 'string' ? undefined : parseRecord(read.target);
-    return { claim, record, held: record && findHeld(files, place, claim, record) };
-  });
+  const listed = claims.map((claim) => listClaim(files, place, attachment, claim));
   return { attachment, changedMs: stat.mtimeMs, claims: listed };
+}
+
+/** The record of one claim, and the address that it holds. */
+export function listClaim(
+  files: Files,
+  place: RunPlace,
+  attachment: Attachment,
+  claim: string,
+): ListedClaim {
+  const read = files.readlink(recordPath(place, attachment, claim));
+  const record = typeof read === 'string' ? undefined : parseRecord(read.target);
+  return { claim, record, held: record && findHeld(files, place, claim, record) };
 }
 
 /**
@@ -130,9 +138,7 @@ export function ownerOf(files: Files, place: RunPlace, entry: ListedEntry): Atta
 /** True when the record of an entry is gone: killed programs leave such, and whoever removes records does. */
 export function hasNoRecord(files: Files, place: RunPlace, entry: ListedEntry): boolean {
   const owner = entry.claim === '' ? undefined : ownerOf(files, place, entry);
-  if (owner === undefined) return false;
-  const stat = files.lstat(recordPath(place, owner, entry.claim));
-  return typeof stat === 'string' && isAbsent(stat);
+  return owner !== undefined && isAbsent(files.lstat(recordPath(place, owner, entry.claim)));
 }
 
 /** The attachment that has this address here, with the claim that it has it by. */

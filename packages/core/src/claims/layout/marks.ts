@@ -11,6 +11,7 @@
 import { formatPrefix } from '../../address/index.ts';
 import type { Prefix } from '../../address/types.ts';
 import type { FileError, FileErrorCode, Files } from '../types.ts';
+import { namesIn, unlessThere } from './access.ts';
 import { areas, isAbsent } from './entry.ts';
 import {
   areaPath,
@@ -23,8 +24,7 @@ import {
 
 /** Makes the mark of a block that is not in place yet. One that is there is as good. */
 export function markBlock(files: Files, place: RunPlace, pool: string, block: Prefix): FileError {
-  const error = files.symlink('published', markPath(place, pool, block));
-  return error === 'EEXIST' ? undefined : error;
+  return unlessThere(files.symlink('published', markPath(place, pool, block)));
 }
 
 /** Removes the mark of a block that is gone. `ENOENT`: somebody else was at it. */
@@ -51,10 +51,7 @@ export function markedBlocks(
 
 /** Blocks of a pool that are there without their mark, for messages. What cannot be read has none. */
 export function unmarkedBlocks(files: Files, place: RunPlace, pool: string): readonly Prefix[] {
-  const names = areas.flatMap((area) => {
-    const found = files.readdir(areaPath(place, pool, area));
-    return typeof found === 'string' ? [] : found;
-  });
+  const names = areas.flatMap((area) => namesIn(files, areaPath(place, pool, area)));
   // After the blocks: one that comes into place meanwhile has had its mark before.
   const marked = markedBlocks(files, place, pool);
   if (typeof marked === 'string') return [];
@@ -75,7 +72,7 @@ export function blockState(
   pool: string,
   block: Prefix,
 ): 'open' | 'draining' | 'absent' | { readonly error: FileErrorCode } {
-  for (const area of ['blocks', 'draining'] as const) {
+  for (const area of areas) {
     const stat = files.lstat(blockPath(place, pool, area, block));
     if (typeof stat !== 'string') return area === 'blocks' ? 'open' : 'draining';
     if (!isAbsent(stat)) return { error: stat };

@@ -4,6 +4,7 @@
  */
 
 import type { Files } from '../types.ts';
+import { namesIn } from './access.ts';
 import { type Attachment, attachmentPath, ownerText } from './attachment.ts';
 import { type Ending, endingPath, isEnding } from './ending.ts';
 import type { RunPlace } from './paths.ts';
@@ -32,8 +33,7 @@ export function calledText(attachment: Attachment, pod: string | undefined): str
 /** The name of an attachment's container, if its runtime told one. */
 export function podOf(files: Files, place: RunPlace, attachment: Attachment): string | undefined {
   const path = attachmentPath(place, attachment);
-  const names = files.readdir(path);
-  for (const name of typeof names === 'string' ? [] : names) {
+  for (const name of namesIn(files, path)) {
     if (!isEnding(name) || !name.includes(`${mark}.`)) continue;
     const read = files.readlink(`${path}/${name}`);
     // One id of an ADD in 65536 looks like this too.

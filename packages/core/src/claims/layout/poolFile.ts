@@ -21,7 +21,7 @@ import { isRestricted } from '../../book/candidates.ts';
 import { bookPool } from '../../book/subnet.ts';
 import type { BookPool } from '../../book/types.ts';
 import { memoized } from '../../memoized.ts';
-import { maxRestMs, maxStickyMs } from '../../pool/bounds.ts';
+import { isWhole, maxRestMs, maxStickyMs } from '../../pool/bounds.ts';
 import type { Pool } from '../../pool/types.ts';
 import { ok, type Refusal, type Result, refuse } from '../../result.ts';
 import type { FileErrorCode, Files } from '../types.ts';
@@ -163,10 +163,6 @@ function readExclude(
 export function withoutFence(pool: OpenPool): OpenPool {
   const { fenced, excluded = [], ...rest } = pool;
   return fenced === undefined ? pool : { ...rest, excluded: excluded.slice(0, -fenced.length) };
-}
-
-function isWhole(value: unknown, min: number, max: number): value is number {
-  return Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
 }
 
 function bad(field: string): { readonly ok: false; readonly error: FileRefusal } {

@@ -6,6 +6,7 @@
  */
 
 import type { FileError, Files } from '../types.ts';
+import { unlessThere } from './access.ts';
 import { networkPath } from './attachment.ts';
 import { listEntries, ownerOf } from './list.ts';
 import { knownNetworkPath, type RunPlace, recordsMarkPath } from './paths.ts';
@@ -15,7 +16,7 @@ import { knownNetworkPath, type RunPlace, recordsMarkPath } from './paths.ts';
  * container lives whose record was removed: see `giveUpRecords`.
  */
 export function completeRecords(files: Files, place: RunPlace): FileError {
-  return made(files.symlink('published', recordsMarkPath(place)));
+  return unlessThere(files.symlink('published', recordsMarkPath(place)));
 }
 
 /** True while no record of a claim can have been removed by anybody but its owner. */
@@ -33,7 +34,7 @@ export function hasAllRecords(files: Files, place: RunPlace, network: string): b
 /** Makes the directory of a network. Safe to repeat. */
 export function openNetwork(files: Files, place: RunPlace, network: string): FileError {
   const error = files.mkdir(networkPath(place, network));
-  if (error !== undefined) return made(error);
+  if (error !== undefined) return unlessThere(error);
   const marked = files.symlink('published', knownNetworkPath(place, network));
   if (marked === 'EEXIST') missRecords(files, place);
   return undefined;
@@ -51,8 +52,4 @@ export function giveUpRecords(files: Files, place: RunPlace): FileError {
 
 function missRecords(files: Files, place: RunPlace): void {
   files.unlink(recordsMarkPath(place));
-}
-
-function made(error: FileError): FileError {
-  return error === 'EEXIST' ? undefined : error;
 }

@@ -6,6 +6,7 @@
 import type { Address } from '../../address/types.ts';
 import { isResting } from '../../book/index.ts';
 import type { Files } from '../types.ts';
+import { targetOf } from './access.ts';
 import { type Attachment, ownerText } from './attachment.ts';
 import { hashOf, poolPath, type RunPlace, restingPath } from './paths.ts';
 
@@ -27,10 +28,7 @@ export function restLeft(
   const path = restingPath(place, pool.name, address);
   const stat = files.lstat(path);
   if (typeof stat === 'string' || !isResting(stat.mtimeMs, wallMs, pool.restMs)) return 0;
-  if (asker !== undefined) {
-    const owner = files.readlink(path + ownerSuffix);
-    if (typeof owner !== 'string' && owner.target === hashOf(ownerText(asker))) return 0;
-  }
+  if (asker && targetOf(files, path + ownerSuffix) === hashOf(ownerText(asker))) return 0;
   return Math.max(1, pool.restMs - Math.max(0, wallMs - stat.mtimeMs));
 }
 

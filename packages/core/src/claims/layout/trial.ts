@@ -1,7 +1,6 @@
+/** Checks that an ADD can write. Only an attempt shows that a file system is full or read-only. */
 import type { FileError, FileErrorCode, Files } from '../types.ts';
 import { attachmentsPath, poolsPath, type RunPlace } from './paths.ts';
-
-// Can an ADD write what it must? A file system that is full or read-only shows it only to who tries.
 
 /** Directories and links that an ADD makes before it answers, beside those for each pool. */
 const always = 4;

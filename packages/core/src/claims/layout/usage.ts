@@ -61,8 +61,6 @@ function usedIn(files: Files, path: string): number | undefined {
   return typeof names === 'string' ? undefined : names.length;
 }
 
-// Whether a block has a free address, cheap enough to ask for every block on every search.
-
 /** What a search looks through. */
 export interface SearchArea {
   readonly files: Files;
@@ -91,7 +89,7 @@ function capacityOf(pool: OpenPool, block: Prefix, excluded: readonly Prefix[]):
 /** Network, gateway, broadcast, and where a router may be: no block has more that pods may not have, unless some are excluded. */
 const mostReserved = 4;
 
-/** What the number of taken addresses tells of a block. */
+/** What the number of taken addresses tells of a block. Cheap enough for every block on every search. */
 export function fullnessBy(
   taken: number,
   block: Prefix,

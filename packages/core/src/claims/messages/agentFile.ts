@@ -226,11 +226,12 @@ function numberOf(value: unknown): number {
   return typeof value === 'number' && Number.isFinite(value) && value >= 0 ? value : 0;
 }
 
-/** Shortens a reason. It cuts between sentences where it can, so that no command loses its condition or its risk. */
-
 const seeStatus = 'Run `hedgerow status` on the node for more';
 
-/** At most `max` characters: the cause, which comes first, and a command to run next. `max` must be 100 or more. */
+/**
+ * Shortens a reason to `max` characters, which must be 100 or more: the cause, which comes first, and a command to run next. It cuts
+ * between sentences where it can, so that no command loses its condition or its risk.
+ */
 export function shorten(text: string, max: number): string {
   if (text.length <= max) return text;
   const room = max - seeStatus.length - 2;
