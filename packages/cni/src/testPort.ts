@@ -11,10 +11,10 @@ import {
   runPlace,
   writeAgentFile,
 } from '@hedgerow/core/claims';
+import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
 import type { Pool } from '@hedgerow/core/pool';
 import { main } from './main.ts';
 import type { Port } from './port.ts';
-import { maxNotesBytes } from './verbs/add.ts';
 
 const testBootId = 'b0071d00-0000-4000-8000-000000000001';
 

@@ -1,3 +1,4 @@
+/** `CNI_ARGS`, the pairs that a runtime adds, and the names of the container that follow from them. Unknown keys are no error. */
 import { ok } from '@hedgerow/core';
 import type { AttachContext } from '@hedgerow/core/claims';
 import { isLauncher, lastingName } from '@hedgerow/core/internal/podNames';
@@ -50,8 +51,6 @@ function parsePod(text: string): string | undefined {
   if (!names.every((name) => /^[\w.-]{0,253}$/.test(name)) || pod === '') return undefined;
   return namespace === '' ? pod : `${namespace}/${pod}`;
 }
-
-// What people call a container, and whether it comes back under that name.
 
 /** `stickyName`: gets its address again where the pool keeps addresses for names. */
 type Names = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;

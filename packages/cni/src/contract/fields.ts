@@ -8,6 +8,16 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** The JSON object in a string. Anything else reads as an empty object. */
+export function parseObject(text: string): JsonObject {
+  try {
+    const parsed: unknown = JSON.parse(text);
+    return isObject(parsed) ? parsed : {};
+  } catch {
+    return {};
+  }
+}
+
 /** A field is not what it must be: code 7. */
 export function badField(field: string, must: string): ReturnType<typeof cniError> {
   return cniError('config', `${field} must be ${must}`, 'correct the network configuration');
@@ -42,8 +52,6 @@ export function readText(value: unknown, field: string): CniResult<string | unde
   if (value === undefined || value === null || value === '') return ok(undefined);
   return typeof value === 'string' ? ok(value) : badField(field, 'a string');
 }
-
-/** Recognizes a key in another spelling, or with a typo. */
 
 /** `range_start`, `rangeStart` and `RangeStart` mean one thing. */
 export function plain(key: string): string {

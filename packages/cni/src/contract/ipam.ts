@@ -17,7 +17,7 @@ import {
   readTexts,
 } from './fields.ts';
 import { checkIpamKeys } from './ipamKeys.ts';
-import { isPoolList, poolList } from './podPools.ts';
+import { readPoolList } from './podPools.ts';
 import { withRouting } from './routing.ts';
 import { type Link, readLinks } from './subnets.ts';
 
@@ -61,7 +61,7 @@ export function readCheckedIpam(port: Port, config: JsonObject): CniResult<IpamC
 export function readIpam(port: Port, config: JsonObject): CniResult<IpamConfig> {
   const ipam = readObject(config.ipam, 'ipam');
   if (!ipam.ok) return ipam;
-  const pools = readPools(ipam.value.pools);
+  const pools = readPoolList(ipam.value.pools ?? ['default'], 'ipam.pools');
   if (!pools.ok) return pools;
   const routes = readRoutes(ipam.value.routes);
   if (!routes.ok) return routes;
@@ -102,24 +102,15 @@ function readExtras(
   if (!fallbacks.ok) return fallbacks;
   const fallbackPools = new Map<string, readonly string[]>();
   for (const [pool, value] of Object.entries(fallbacks.value)) {
-    const field = `ipam.fallbackPools.${pool}`;
-    const names = readTexts(value, field);
+    const names = readPoolList(value, `ipam.fallbackPools.${pool}`);
     if (!names.ok) return names;
-    if (!isPoolList(names.value ?? [])) return badField(field, poolList);
-    fallbackPools.set(pool, names.value ?? []);
+    fallbackPools.set(pool, names.value);
   }
   return ok({
     subnets: subnets.value,
     staticAddresses: statics.value,
     fallbackPools: fallbackPools.size > 0 ? fallbackPools : undefined,
   });
-}
-
-function readPools(value: unknown): CniResult<readonly string[]> {
-  const texts = readTexts(value, 'ipam.pools');
-  if (!texts.ok) return texts;
-  const pools = texts.value ?? ['default'];
-  return isPoolList(pools) ? ok(pools) : badField('ipam.pools', poolList);
 }
 
 function readRoutes(value: unknown): CniResult<readonly Route[]> {

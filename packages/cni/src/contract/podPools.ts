@@ -119,17 +119,23 @@ function readGroups(config: JsonObject): CniResult<readonly Group[]> {
   if (!byNamespace.ok) return byNamespace;
   const groups: Group[] = [];
   for (const [pattern, value] of Object.entries(byNamespace.value)) {
-    const field = `ipam.poolsByNamespace["${pattern}"]`;
-    const pools = readTexts(value, field);
+    const pools = readPoolList(value, `ipam.poolsByNamespace["${pattern}"]`);
     if (!pools.ok) return pools;
-    if (!isPoolList(pools.value ?? [])) return badField(field, poolList);
-    groups.push({ pattern, pools: pools.value ?? [] });
+    groups.push({ pattern, pools: pools.value });
   }
   return ok(groups);
 }
 
 /** What must be where `isPoolList` is false. */
 export const poolList = 'a list of one or more distinct lowercase pool names';
+
+/** Reads a field that must pass `isPoolList`. */
+export function readPoolList(value: unknown, field: string): CniResult<readonly string[]> {
+  const texts = readTexts(value, field);
+  if (!texts.ok) return texts;
+  if (texts.value !== undefined && isPoolList(texts.value)) return ok(texts.value);
+  return badField(field, poolList);
+}
 
 /** At least one name, all different, each that of a pool. */
 export function isPoolList(names: readonly string[]): boolean {

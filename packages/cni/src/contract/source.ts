@@ -1,6 +1,6 @@
 /** Where a wrong configuration comes from. Runtimes pass its content, but not its path. */
 import type { Files } from '@hedgerow/core/claims';
-import { isObject, type JsonObject } from './fields.ts';
+import { type JsonObject, parseObject } from './fields.ts';
 
 const confDir = '/etc/cni/net.d';
 const maxFileBytes = 65_536;
@@ -18,10 +18,5 @@ export function sourceOf(files: Files, { name }: JsonObject): string {
 
 function definesNetwork(files: Files, path: string, name: string): boolean {
   const read = files.readText(path, maxFileBytes);
-  try {
-    const parsed: unknown = typeof read === 'string' ? undefined : JSON.parse(read.text);
-    return isObject(parsed) && parsed.name === name;
-  } catch {
-    return false;
-  }
+  return typeof read !== 'string' && parseObject(read.text).name === name;
 }

@@ -15,10 +15,9 @@ export function atLeast(version: CniVersion, since: CniVersion): boolean {
   return supportedVersions.indexOf(version) >= supportedVersions.indexOf(since);
 }
 
-// What the plugin says of itself to who runs it without a verb, as the reference plugins do: Nomad reads a version there.
-
 /** The version of this program. `npm run release` sets it. */
 export const version = '0.1.0';
 
+/** What the plugin prints when it is run without a verb, as the reference plugins do: Nomad reads a version there. */
 export const about: string = `CNI hedgerow-ipam plugin v${version}
 CNI protocol versions supported: ${supportedVersions.join(', ')}`;

@@ -1,6 +1,6 @@
 /** One call of the driver: `create`, `setup NETNS`, `teardown NETNS` or `info`, JSON in and out, as netavark has it. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { isObject, type JsonObject } from '../contract/fields.ts';
+import { isObject, type JsonObject, parseObject } from '../contract/fields.ts';
 import { version } from '../contract/versions.ts';
 import { mainPlugin } from './chain.ts';
 import { setUp, tearDown } from './connect.ts';
@@ -35,7 +35,7 @@ function answer(port: DriverPort): Result<object | undefined> {
       `Unknown command ${JSON.stringify(verb)}. This program is a network driver that Podman runs.`,
     );
   if (isRootless(port)) return refuse('rootless', rootlessText);
-  const said = parse(port.readInput(maxInputBytes) ?? '');
+  const said = parseObject(port.readInput(maxInputBytes) ?? '');
   if (verb === 'create') return create(port, said);
   const connection = readConnection(said);
   if (!connection.ok) return connection;
@@ -55,17 +55,10 @@ const rootlessText =
   'Hedgerow does not support rootless containers: the addresses of this node are not valid in ' +
   'their private network. Run podman as root, or use a network with another driver.';
 
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-}
-
-// `create`: what `podman network create --driver hedgerow` asks for, checked, and as Podman is to keep it.
-
-/** Codes: those of `mainPlugin` and `callPlugin`, `subnet`, `ipam`. */
+/**
+ * Checks what `podman network create --driver hedgerow` asks for, and returns the network as Podman is to keep it.
+ * Codes: those of `mainPlugin` and `callPlugin`, `subnet`, `ipam`.
+ */
 function create(port: DriverPort, said: unknown): Result<JsonObject> {
   const network = readNetwork(said);
   if (!network.ok) return network;

@@ -1,6 +1,6 @@
 /** Calls CNI plugins as a container runtime does: https://www.cni.dev/docs/spec/#section-2-execution-protocol */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { isObject, type JsonObject } from '../contract/fields.ts';
+import { type JsonObject, parseObject } from '../contract/fields.ts';
 import type { PluginConfig } from './chain.ts';
 import type { DriverPort } from './port.ts';
 import { type Connection, textIn } from './said.ts';
@@ -31,7 +31,7 @@ export function callPlugin(
   if (path === undefined) return refuse('no-plugin', missingText(type));
   const variables = { CNI_COMMAND: verb, CNI_PATH: folders.join(':'), ...variablesOf(subject) };
   const { status, output } = port.run([path], variables, JSON.stringify(config));
-  const answer = parse(output);
+  const answer = parseObject(output);
   if (status === 0) return ok(answer);
   const said = [textIn(answer, 'msg'), textIn(answer, 'details')].filter((text) => text !== '');
   const why = said.join(': ') || `it exited with status ${status}`;
@@ -56,13 +56,4 @@ function missingText(type: string): string {
       ? 'install it with `hedgerow install --bin-dir /opt/cni/bin`'
       : 'install the standard CNI plugins (Debian: `apt install containernetworking-plugins`)';
   return `There is no plugin ${type} in ${folders.join(', ')}: ${from}.`;
-}
-
-function parse(output: string): JsonObject {
-  try {
-    const parsed: unknown = JSON.parse(output);
-    return isObject(parsed) ? parsed : {};
-  } catch {
-    return {};
-  }
 }

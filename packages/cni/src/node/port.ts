@@ -1,8 +1,8 @@
 /** The plugin's port on Node: for tests, and where no executable could be built. */
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
+import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
 import type { Port } from '../port.ts';
-import { maxNotesBytes } from '../verbs/add.ts';
 import { nodeFiles } from './files.ts';
 
 const chunkBytes = 65_536;

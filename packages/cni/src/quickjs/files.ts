@@ -7,8 +7,7 @@ import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
 import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/claims';
 
-// errno of Linux by number, the same on all its processors that matter here.
-
+/** errno of Linux by number, the same on all its processors that matter here. */
 const codes: Readonly<Record<number, FileErrorCode>> = {
   1: 'EPERM',
   2: 'ENOENT',

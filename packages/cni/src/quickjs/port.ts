@@ -1,8 +1,8 @@
 /** The plugin's port on QuickJS: what runs in the static executable. */
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
+import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
 import type { Port, PortTicket } from '../port.ts';
-import { maxNotesBytes } from '../verbs/add.ts';
 import { quickjsFiles } from './files.ts';
 
 /** Standard input that is too long is read to its end up to here, so that its writer sees no broken pipe. */

@@ -38,11 +38,12 @@ import type { Request, Verb } from './request.ts';
 import { bridgeAddresses, checkRouter } from './router.ts';
 import { type Waiting, waiter } from './waiter.ts';
 
-// After the ADD of a name: gives the agent a moment to tell other nodes, where the container may start next.
-
 const pauseMs = 2;
 
-/** Returns at once unless the name is new in a pool whose addresses follow names. */
+/**
+ * Gives the agent a moment to tell other nodes of a name, because its container may start there next. Returns at once unless the name
+ * is new in a pool whose addresses follow names.
+ */
 function announce(
   port: Port,
   { place, attachment, stickyName }: AttachContext,
@@ -195,10 +196,7 @@ function gatewayOf({ gateway }: IpamConfig): readonly Prefix[] {
   return [enclosingPrefix(gateway, gateway.family === 4 ? 32 : 128)];
 }
 
-// Tells the agent how long an ADD took, where it wants to know: one short write, or one open that fails.
-
-export { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
-
+/** Tells the agent how long an ADD took, where it wants to know: one short write, or one open that fails. */
 function noteAdd(
   { port, beganMs }: Pick<Request, 'port' | 'beganMs'>,
   place: RunPlace,
