@@ -56,7 +56,7 @@ it.each(pages.filter((page) => !page.endsWith('README.md')))('%s has the four pa
 });
 
 it('the plugin does not carry the catalogue', () => {
-  const plugin = globSync(['packages/cni/src/**/*.ts', 'packages/core/src/{claims,book}/*.ts'], {
+  const plugin = globSync(['packages/cni/src/**/*.ts', 'packages/core/src/{claims,book}/**/*.ts'], {
     cwd: root,
   });
   expect(plugin.length).toBeGreaterThan(50);

@@ -41,7 +41,7 @@ import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
 
 /** Operations that change something. */
-export const changes: ReadonlySet<string> = new Set([
+const changes: ReadonlySet<string> = new Set([
   'mkdir',
   'rmdir',
   'rename',

@@ -45,7 +45,7 @@ export function startOf(parts: Parts): Result<Start> {
 export const namesNote = 'names';
 
 /** A note that cannot be read is an empty table. */
-export function loadNames(notes: Notes): readonly NameBinding[] {
+function loadNames(notes: Notes): readonly NameBinding[] {
   const note = notes.note(namesNote);
   try {
     return bindingsShape.parse(JSON.parse((note.ok && note.value) || '[]'));
