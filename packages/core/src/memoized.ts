@@ -13,8 +13,6 @@ export function memoized<T>(most: number, compute: (text: string) => T): (text: 
   };
 }
 
-/** Cells, sets and proofs are never changed, and the same ones are asked about again and again: what follows from one is worked out once. */
-
 /** A map, weak or not. */
 interface Memory<K, T> {
   get(key: K): T | undefined;

@@ -170,11 +170,11 @@ function applyAcknowledged(estate: Estate, change: Change & { kind: 'acknowledge
   return ok({ ...estate, outbox });
 }
 
-// One more pool. Whoever owns the keystone adds it: one change gives the keystone's holding a new record, which names the pool,
-// and puts the whole pool into the reserve. So no two additions follow from the same state of things. A pool grows in the same way,
-// by the addresses that it did not have.
-
-/** Adds a pool. That it shares no address with others, and who wants it, is known to whoever proposes this. */
+/**
+ * Adds a pool, or the new addresses of a pool that grows. One change gives the keystone's holding a record that names the pool, and
+ * puts the addresses into the reserve, so no two additions follow from the same state. The proposer checks who requested the pool,
+ * and that it overlaps no other.
+ */
 function applyAddPool(estate: Estate, { record }: Pooling): Changed {
   const { body } = record;
   const { pool, prefix, version, owner } = body;

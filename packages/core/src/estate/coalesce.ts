@@ -4,7 +4,7 @@
  * Blocks in hold-down keep their records. Hold-down reports name them by these, and a census infers from a record of the kind
  * `reclaim` that its space may still be in hold-down.
  */
-import { covers, formatPrefix, halves, mergePrefixes, prefixOf } from '../address/index.ts';
+import { covers, formatPrefix, halves, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
 import type { NetworkId } from '../crypto/types.ts';
 import { maxPredecessors } from '../entries/entryShape.ts';
@@ -13,7 +13,7 @@ import type { RecordBody } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { toPublish } from './census.ts';
 import type { Changed, Coalescing } from './changes.ts';
-import { normalise, overlapping } from './holdings.ts';
+import { groupBy, mergedPrefixes, normalise, overlapping } from './holdings.ts';
 import { grantBody } from './pick.ts';
 import type { Estate, Holding } from './types.ts';
 
@@ -80,23 +80,6 @@ export function applyCoalesce(estate: Estate, { record }: Coalescing): Changed {
   return ok({ ...toPublish(estate, [record]), holdings: normalise(holdings) });
 }
 
-function mergedPrefixes(holdings: readonly Holding[]): readonly Prefix[] {
-  return mergePrefixes(holdings.map(({ prefix }) => prefixOf(prefix)));
-}
-
 function isInside({ prefix }: Holding, around: Prefix): boolean {
   return covers(around, prefixOf(prefix));
-}
-
-function groupBy(
-  holdings: readonly Holding[],
-  keyOf: (holding: Holding) => string,
-): ReadonlyMap<string, readonly Holding[]> {
-  const groups = new Map<string, Holding[]>();
-  for (const holding of holdings) {
-    const group = groups.get(keyOf(holding));
-    if (group === undefined) groups.set(keyOf(holding), [holding]);
-    else group.push(holding);
-  }
-  return groups;
 }

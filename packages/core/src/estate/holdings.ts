@@ -11,11 +11,13 @@ import {
   covers,
   formatPrefix,
   mergePrefixes,
+  overlaps,
   prefixOf,
   subtract,
   supernet,
 } from '../address/index.ts';
 import type { Cidr, Prefix } from '../address/types.ts';
+import { once } from '../memoized.ts';
 import type { Estate, Holding, Use } from './types.ts';
 
 /** Same record and use: the two could be halves of one piece. */
@@ -60,11 +62,7 @@ export function overlapping(
   pool: string,
   prefix: Prefix,
 ): readonly Holding[] {
-  return holdings.filter((holding) => {
-    if (holding.pool !== pool) return false;
-    const own = prefixOf(holding.prefix);
-    return covers(own, prefix) || covers(prefix, own);
-  });
+  return holdings.filter((each) => each.pool === pool && overlaps(prefixOf(each.prefix), prefix));
 }
 
 /** The holdings without `prefix`: what is left of a holding that contained it keeps its record. */
@@ -135,13 +133,19 @@ export function reserveBlocks(
 export function heldPrefixes({
   holdings,
 }: Pick<Estate, 'holdings'>): readonly Pick<Holding, 'pool' | 'prefix'>[] {
-  const byPool = new Map<string, Prefix[]>();
-  for (const { pool, prefix } of holdings) {
-    const list = byPool.get(pool);
-    if (list === undefined) byPool.set(pool, [prefixOf(prefix)]);
-    else list.push(prefixOf(prefix));
-  }
-  return [...byPool].flatMap(([pool, prefixes]) =>
-    mergePrefixes(prefixes).map((prefix) => ({ pool, prefix: formatPrefix(prefix) })),
+  return [...groupBy(holdings, ({ pool }) => pool)].flatMap(([pool, parts]) =>
+    mergedPrefixes(parts).map((prefix) => ({ pool, prefix: formatPrefix(prefix) })),
   );
+}
+
+/** The fewest prefixes that cover exactly these holdings. */
+export function mergedPrefixes(holdings: readonly Holding[]): readonly Prefix[] {
+  return mergePrefixes(holdings.map(({ prefix }) => prefixOf(prefix)));
+}
+
+/** `Map.groupBy`, which ES2023 lacks. */
+export function groupBy<T>(items: readonly T[], keyOf: (item: T) => string): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const item of items) once(groups, keyOf(item), (): T[] => []).push(item);
+  return groups;
 }

@@ -19,6 +19,7 @@ import type { Cidr, Prefix } from '../address/types.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
 import { maxPredecessors } from '../entries/entryShape.ts';
 import type { RecordBody } from '../entries/types.ts';
+import { once } from '../memoized.ts';
 import type { Pool } from '../pool/types.ts';
 import { exactReserveBlocks, ofUse, overlapping } from './holdings.ts';
 import type { Estate, Holding } from './types.ts';
@@ -28,14 +29,10 @@ const merged = new WeakMap<readonly Holding[], Map<string, readonly Prefix[]>>()
 
 /** The reserve of a pool as maximal aggregates, whatever records gave the parts. */
 function aggregates({ holdings }: Estate, pool: string): readonly Prefix[] {
-  const known = merged.get(holdings) ?? new Map<string, readonly Prefix[]>();
-  merged.set(holdings, known);
-  let prefixes = known.get(pool);
-  if (prefixes === undefined) {
-    prefixes = mergePrefixes(ofUse(holdings, pool, 'reserve').map((h) => prefixOf(h.prefix)));
-    known.set(pool, prefixes);
-  }
-  return prefixes;
+  const known = once(merged, holdings, () => new Map<string, readonly Prefix[]>());
+  return once(known, pool, () =>
+    mergePrefixes(ofUse(holdings, pool, 'reserve').map((h) => prefixOf(h.prefix))),
+  );
 }
 
 /** Smallest aggregate with at least the size of `length`; else the largest there is. */

@@ -2,46 +2,38 @@
 
 import { comparePrefix, overlaps, prefixOf } from '../address/index.ts';
 import type { Prefix } from '../address/types.ts';
+import { lowerBound } from './claimList.ts';
 import type { BaseRecord } from './types.ts';
 
-interface Region {
-  readonly prefix: Prefix;
+interface Entry {
+  readonly region: Prefix;
   readonly version: number;
 }
 
 /** The version that a base has at each address. */
 export class BaseVersions {
   /** Disjoint and in address order. */
-  readonly #pools = new Map<string, Region[]>();
+  readonly #pools = new Map<string, Entry[]>();
 
   constructor(records: readonly BaseRecord[]) {
     for (const { pool, version, owns } of records) {
       const regions = this.#pools.get(pool) ?? [];
       this.#pools.set(pool, regions);
-      for (const prefix of owns) regions.push({ prefix: prefixOf(prefix), version });
+      for (const prefix of owns) regions.push({ region: prefixOf(prefix), version });
     }
     for (const regions of this.#pools.values())
-      regions.sort((a, b) => comparePrefix(a.prefix, b.prefix));
+      regions.sort((a, b) => comparePrefix(a.region, b.region));
   }
 
   /** True if the base has this version, or a higher one, at any address of the prefix. */
   hasReached(pool: string, prefix: Prefix, version: number): boolean {
     const regions = this.#pools.get(pool) ?? [];
-    const reaches = (region: Region | undefined): boolean =>
-      region !== undefined && overlaps(region.prefix, prefix) && region.version >= version;
-    let [low, high] = [0, regions.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (comparePrefix((regions[middle] as Region).prefix, prefix) < 0) low = middle + 1;
-      else high = middle;
-    }
+    const reaches = (entry: Entry | undefined): boolean =>
+      entry !== undefined && overlaps(entry.region, prefix) && entry.version >= version;
+    let low = lowerBound(regions, prefix);
     if (reaches(regions[low - 1])) return true;
-    for (
-      let region = regions[low];
-      region && overlaps(region.prefix, prefix);
-      region = regions[++low]
-    )
-      if (reaches(region)) return true;
+    for (let entry = regions[low]; entry && overlaps(entry.region, prefix); entry = regions[++low])
+      if (reaches(entry)) return true;
     return false;
   }
 }

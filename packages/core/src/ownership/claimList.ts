@@ -37,7 +37,7 @@ export class ClaimList<R extends Claimant> {
   }
 
   add(region: Prefix, record: R): void {
-    const at = this.lowerBound(region);
+    const at = lowerBound(this.entries, region);
     const entry = this.entries[at];
     if (entry === undefined || comparePrefix(entry.region, region) !== 0) {
       this.entries.splice(at, 0, { region, records: [record] });
@@ -78,7 +78,7 @@ export class ClaimList<R extends Claimant> {
   private inside(region: Prefix, record: R): Overlap<R>[] {
     const found: Overlap<R>[] = [];
     let outermost: Prefix | undefined;
-    for (let at = this.lowerBound(region); at < this.entries.length; at += 1) {
+    for (let at = lowerBound(this.entries, region); at < this.entries.length; at += 1) {
       const entry = this.entries[at] as Entry<R>;
       if (!covers(region, entry.region)) break;
       if (outermost !== undefined && covers(outermost, entry.region)) continue;
@@ -91,24 +91,24 @@ export class ClaimList<R extends Claimant> {
   }
 
   private other(region: Prefix, record: R): R | undefined {
-    const entry = this.entries[this.lowerBound(region)];
+    const entry = this.entries[lowerBound(this.entries, region)];
     if (entry === undefined || comparePrefix(entry.region, region) !== 0) return undefined;
     return entry.records.find((each) => each !== record);
-  }
-
-  /** Index of the first region that is not before this one. */
-  private lowerBound(region: Prefix): number {
-    let low = 0;
-    let high = this.entries.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (comparePrefix((this.entries[middle] as Entry<R>).region, region) < 0) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 }
 
 function pair<R extends Claimant>(a: R, b: R): readonly [R, R] {
   return a.id < b.id ? [a, b] : [b, a];
+}
+
+/** The index of the first entry that does not sort before `region`. */
+export function lowerBound(sorted: readonly { region: Prefix }[], region: Prefix): number {
+  let low = 0;
+  let high = sorted.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (comparePrefix((sorted[middle] as { region: Prefix }).region, region) < 0) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }

@@ -1,5 +1,5 @@
-// Which records gave away the same addresses out of one predecessor. What a predecessor's followers
-// claim is only listed once two of them may overlap: honest owners never pay for it.
+// Which records granted the same addresses out of one predecessor, and which members may have them now. The claims of a
+// predecessor's followers are listed only once two of them may overlap, so honest owners never pay for it.
 import { comparePrefix, formatPrefix, mergePrefixes, sizeOf } from '../address/index.ts';
 import type { MemberId } from '../crypto/types.ts';
 import { ClaimList, type Overlap } from './claimList.ts';
@@ -94,8 +94,6 @@ export function compareText(a: string, b: string): number {
   if (a === b) return 0;
   return a < b ? -1 : 1;
 }
-
-// Who may have the addresses that somebody gave away more than once.
 
 /**
  * All records that came from a giver, at whatever distance, and still give addresses to their owner, on each branch.

@@ -21,8 +21,8 @@ export class Lists<K, T> {
     return list;
   }
 
-  takeAll(): readonly (readonly [K, readonly T[]])[] {
-    const all = [...this.lists];
+  takeAll(): readonly T[] {
+    const all = [...this.lists.values()].flat();
     this.lists.clear();
     return all;
   }

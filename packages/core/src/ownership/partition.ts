@@ -187,8 +187,6 @@ export function lead(waiters: readonly RecordState[], predecessor: RecordState):
   }
 }
 
-// The bits of a prefix, one by one, as the tree of a partition goes down along them.
-
 /** The value as 32-bit words, high word first: cheaper to take bits from than a bigint. */
 export function wordsOf(prefix: Prefix): readonly number[] {
   const { family, value } = prefix;

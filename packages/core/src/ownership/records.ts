@@ -133,7 +133,7 @@ export class Records {
   recheck(activate: (state: RecordState) => void, owner?: MemberId): void {
     const taken =
       owner === undefined || this.registerOf === undefined
-        ? this.uncertified.takeAll().flatMap(([, each]) => each)
+        ? this.uncertified.takeAll()
         : this.uncertified.take(owner);
     const waiting = taken.filter(([state]) => state.standing === 'pending');
     for (const [state, record] of waiting) this.witness(state, record);

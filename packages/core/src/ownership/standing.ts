@@ -70,8 +70,6 @@ export class Standing {
   }
 }
 
-// A view that begins anew with the records that it has: a ruling is rare, and may change what any of them means.
-
 /** What a view is made of besides its partitions. */
 interface Restarted {
   readonly standing: Standing;
@@ -79,7 +77,10 @@ interface Restarted {
   readonly suspects: ReadonlySet<RecordState>;
 }
 
-/** Puts all records in force into empty partitions, without those that fall because `stands` do. */
+/**
+ * Puts all records in force into empty partitions, without those that fall because `stands` do. A ruling is rare, and may change
+ * what any record means, so the view is rebuilt.
+ */
 export function restart(
   active: Iterable<RecordState>,
   partitions: Iterable<Partition>,

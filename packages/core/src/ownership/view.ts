@@ -37,26 +37,8 @@ import type {
   ViewChange,
 } from './types.ts';
 
-// Canonical bytes of a view: what two replicas with the same records must agree on, byte for byte.
-
+/** Starts the canonical bytes, on which two replicas with the same records must agree. */
 const tag = 'hedgerow/view/1';
-
-type Readable = Pick<OwnershipView, 'pools' | 'pieces' | 'disputes'>;
-
-/** CBOR (RFC 8949) of the pools in order of names, their pieces in address order, and all disputes. */
-function viewBytes(network: NetworkId, view: Readable): Uint8Array {
-  const pools = view.pools.map((pool) => {
-    const pieces = Array.from(view.pieces(pool), (piece) => {
-      const { prefix, version, owner, record, disputed } = piece;
-      return [prefix, version, owner, record, disputed];
-    });
-    return [pool, pieces];
-  });
-  const disputes = view.disputes().map(({ pool, prefix, records, signer }) => {
-    return [pool, prefix, records, signer];
-  });
-  return encode([tag, network, pools, disputes]);
-}
 
 /** What a view of one network begins with. */
 export interface ViewOptions {
@@ -279,8 +261,19 @@ class View implements OwnershipView {
     };
   }
 
+  /** CBOR (RFC 8949) of the pools in order of names, their pieces in address order, and all disputes. */
   canonicalBytes(): Uint8Array {
-    return viewBytes(this.network, this);
+    const pools = this.pools.map((pool) => {
+      const pieces = Array.from(this.pieces(pool), (piece) => {
+        const { prefix, version, owner, record, disputed } = piece;
+        return [prefix, version, owner, record, disputed];
+      });
+      return [pool, pieces];
+    });
+    const disputes = this.disputes().map(({ pool, prefix, records, signer }) => {
+      return [pool, prefix, records, signer];
+    });
+    return encode([tag, this.network, pools, disputes]);
   }
 
   /** Makes the map anew where it is not what it should be. */
@@ -324,10 +317,10 @@ class View implements OwnershipView {
   }
 }
 
-// The pieces of one owner, found from the records that give it something: it does not look at the pieces
-// of others, except between its own where it gave parts of a record away.
-
-/** In order of pools and addresses. */
+/**
+ * One owner's pieces, ordered by pool and address. The search starts from its records, so it visits the pieces of others only where
+ * the owner granted part of a record.
+ */
 function* piecesOf(owner: Owner): Generator<Ownership, void> {
   const records = [...owner.live].sort(
     (a, b) => compareText(a.partition.pool, b.partition.pool) || comparePrefix(a.prefix, b.prefix),

@@ -28,9 +28,6 @@ import { isOverrideValid, type Override, overrideVouches } from './override.ts';
 import { setText } from './quorum.ts';
 import type { RegisterBook, StopProof } from './types.ts';
 
-// By which Stops registers went from guardians to guardians: those of the last epochs of each owner. They prove to guardians that were missed
-// what they are to begin with; of epochs long before the latest nobody asks.
-
 /** A certificate, and where it can be read again. */
 interface Told {
   readonly certificate: Certificate;
@@ -51,7 +48,10 @@ const keptStops = 2;
 /** Hex digits that tell the Stops of one epoch apart. A longer piece of a text would keep the whole text in memory. */
 const markLength = 12;
 
-/** See the module. `latest` is the latest epoch of the owner that is known. */
+/**
+ * The Stops of each owner's last epochs. They prove to a guardian that missed a reconfiguration what it starts with; no guardian asks
+ * about older epochs. `latest` is the owner's latest known epoch.
+ */
 class KnownStops {
   private readonly network: NetworkId;
   private readonly stops = new Map<MemberId, readonly KnownStop[]>();

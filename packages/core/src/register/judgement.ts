@@ -1,4 +1,4 @@
-/** What an acceptor keeps, and how it words its answers. */
+/** What an acceptor keeps, how it words its answers, and the proof that freezes a register. */
 
 import type { MemberId } from '../crypto/types.ts';
 import type { Change } from '../estate/changes.ts';
@@ -78,9 +78,10 @@ export function refused<V, C>(
   };
 }
 
-// Proof that an owner contradicted itself: what freezes its register. A guardian that does so is left aside (see choice.ts).
-
-/** Do the two signatures prove that the owner proposed two cells under one ballot? */
+/**
+ * Do the two signatures prove that the owner proposed two cells under one ballot? That freezes its register. A guardian that
+ * contradicts itself is ignored instead (see choice.ts).
+ */
 export function isEquivocation<V, C>(
   rules: Rules<V, C>,
   owner: MemberId,

@@ -1,5 +1,5 @@
+/** Requests to the agent that served the page, as a function and as a hook. */
 import { useEffect, useState } from 'preact/hooks';
-/** Asks the agent that the page came from. */
 
 /** The answer of `GET path`, or undefined when there is none: the agent is gone, or refused. */
 export async function ask<T>(path: string): Promise<T | undefined> {
@@ -10,8 +10,6 @@ export async function ask<T>(path: string): Promise<T | undefined> {
     return undefined;
   }
 }
-
-// An answer of the agent as a part of the page.
 
 /** Who walks over the map by keys passes many places: only where somebody stays is asked. */
 const pauseMs = 120;

@@ -1,6 +1,6 @@
 /** What the agent tells as it happens. It is told everything anew after each pause, so nothing is ever missed. */
 
-import { enclosingPrefix, formatPrefix, prefixOf } from '@hedgerow/core/address';
+import { covers, enclosingPrefix, formatPrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { History } from '../../src/api/map/history.ts';
 import {
@@ -141,8 +141,6 @@ export class Feed {
   }
 }
 
-// What went from one member to another in a change. Pure.
-
 /** Addresses that have another owner now. */
 interface Move {
   readonly pool: string;
@@ -150,7 +148,7 @@ interface Move {
   readonly to: MemberId;
 }
 
-/** Pieces that were only cut or joined are none. `before`: without the change. */
+/** What a change moves from one member to another, starting at `before`. Splitting or merging a prefix is no move. */
 export function movesIn(before: Snapshot, { set, gone }: Change): readonly Move[] {
   const former = (gone.pieces ?? []).map((key) => ({
     ...placeOf(key),
@@ -159,7 +157,10 @@ export function movesIn(before: Snapshot, { set, gone }: Change): readonly Move[
   return Object.entries(set.pieces ?? {}).flatMap(([key, { owner }]) => {
     const { pool, prefix } = placeOf(key);
     const was = ownerAround(before, pool, prefix);
-    const parts = former.filter((each) => each.pool === pool && isWithin(each.prefix, prefix));
+    const whole = prefixOf(prefix);
+    const parts = former.filter(
+      (each) => each.pool === pool && covers(whole, prefixOf(each.prefix)),
+    );
     const isSame =
       was === owner || (was === undefined && parts.every((part) => part.owner === owner));
     return isSame ? [] : [{ pool, prefix, to: owner }];
@@ -179,9 +180,4 @@ function ownerAround(
     if (piece !== undefined) return piece.owner;
   }
   return undefined;
-}
-
-function isWithin(inner: string, outer: string): boolean {
-  const [one, other] = [prefixOf(inner), prefixOf(outer)];
-  return one.length >= other.length && enclosingPrefix(one, other.length).value === other.value;
 }

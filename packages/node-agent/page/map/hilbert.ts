@@ -20,13 +20,12 @@ interface Turtle {
   readonly v: readonly [number, number];
 }
 
-/** Host bits of a pool, and whether they come in pairs: where one is left over the pool is the first half of a square. */
-function startOf(pool: Prefix): { readonly length: number; readonly turtle: Turtle } {
+const unitSquare: Turtle = { x: 0, y: 0, u: [1, 0], v: [0, 1] };
+
+/** The prefix length of the unit square. A pool with an odd number of host bits is the first half of it. */
+function startLength(pool: Prefix): number {
   const isWhole = (bitsOf(pool.family) - pool.length) % 2 === 0;
-  return {
-    length: isWhole ? pool.length : pool.length - 1,
-    turtle: { x: 0, y: 0, u: [1, 0], v: [0, 1] },
-  };
+  return isWhole ? pool.length : pool.length - 1;
 }
 
 /** One of the four quarters, in the order of the curve. */
@@ -44,11 +43,10 @@ function half([x, y]: readonly [number, number]): readonly [number, number] {
 
 /** The place of a prefix of a pool, or of the pool itself. */
 export function rectOf(pool: Prefix, prefix: Prefix): Rect {
-  const { length, turtle } = startOf(pool);
   const bits = bitsOf(pool.family);
   const offset = prefix.value - pool.value;
-  let place = turtle;
-  let at = length;
+  let place = unitSquare;
+  let at = startLength(pool);
   for (; at + 2 <= prefix.length; at += 2) {
     place = quarter(place, Number((offset >> BigInt(bits - at - 2)) & 3n));
   }
@@ -72,12 +70,11 @@ function around({ x, y, u, v }: Turtle): Rect {
 /** The prefix of this length that lies there; undefined beside the pool. */
 export function prefixAt(pool: Prefix, x: number, y: number, length: number): Prefix | undefined {
   if (!isInside(rectOf(pool, pool), x, y)) return undefined;
-  const { length: first, turtle } = startOf(pool);
   const { family } = pool;
   const bits = bitsOf(family);
-  let place = turtle;
+  let place = unitSquare;
   let offset = 0n;
-  for (let at = first; at < length; at += 2) {
+  for (let at = startLength(pool); at < length; at += 2) {
     const quarters = [0, 1, 2, 3].map((each) => quarter(place, each));
     const found = quarters.findIndex((each) => isInside(around(each), x, y));
     const next = quarters[found];

@@ -1,5 +1,12 @@
 /** What one pool looks like, in the measures of the map. Pure. */
-import { comparePrefix, contains, type Prefix, prefixOf, splitInto } from '@hedgerow/core/address';
+import {
+  bitsOf,
+  comparePrefix,
+  overlaps,
+  type Prefix,
+  prefixOf,
+  splitInto,
+} from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { placeOf, type Snapshot } from '../../src/api/map/snapshot.ts';
 import { type Rect, rectOf } from './hilbert.ts';
@@ -92,13 +99,8 @@ function areaOf({ width, height }: Rect): number {
 }
 
 /** The areas that a prefix has a part in. */
-export function areasAt({ areas }: Scene, { family, value, length }: Prefix): readonly Area[] {
-  const first = { family, value };
-  return areas.filter(({ prefix }) =>
-    prefix.length <= length
-      ? contains(prefix, first)
-      : contains({ family, value, length }, { family, value: prefix.value }),
-  );
+export function areasAt({ areas }: Scene, place: Prefix): readonly Area[] {
+  return areas.filter(({ prefix }) => overlaps(prefix, place));
 }
 
 const cells = new WeakMap<Block, readonly Rect[]>();
@@ -107,7 +109,7 @@ const cells = new WeakMap<Block, readonly Rect[]>();
 export function cellsOf({ pool }: Scene, block: Block): readonly Rect[] {
   const known = cells.get(block);
   if (known !== undefined) return known;
-  const bits = block.prefix.family === 4 ? 32 : 128;
+  const bits = bitsOf(block.prefix.family);
   const made = Array.from(splitInto(block.prefix, bits), (address) => rectOf(pool, address));
   cells.set(block, made);
   return made;

@@ -2,21 +2,15 @@
 import { bitsOf, type Prefix } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
-import { areasAt, type Scene, usedBy } from '../map/scene.ts';
-import type { Choice } from '../types.ts';
+import { areasAt, usedBy } from '../map/scene.ts';
+import type { MapProps } from '../types.ts';
 import { nameOf } from '../words/names.ts';
 import { blockAt, blocksIn, ownersAt, placeText, sumText, useText } from '../words/place.ts';
 import { Age } from './age.tsx';
 import { Holders } from './holders.tsx';
 import { Swatch } from './swatch.tsx';
 
-interface Props {
-  readonly scene: Scene;
-  readonly snapshot: Snapshot;
-  readonly choice: Choice;
-  readonly onChoose: (choice: Choice) => void;
-  readonly isPast: boolean;
-}
+type Props = Pick<MapProps, 'scene' | 'snapshot' | 'choice' | 'onChoose' | 'isPast'>;
 
 /** So many owners are named. */
 const most = 8;

@@ -168,11 +168,7 @@ export class MapView {
   }
 
   #move({ x, y, k }: Transform, isAtOnce: boolean = stillness.matches): void {
-    const { width, height } = this.#size;
-    const edge: [[number, number], [number, number]] = [
-      [0, 0],
-      [width, height],
-    ];
+    const edge = this.#extent();
     const free = zoomIdentity.translate(x, y).scale(k);
     const to = this.#zoom.constrain()(free, edge, edge);
     if (isAtOnce) select(this.#canvas).call(this.#zoom.transform, to);
@@ -196,12 +192,15 @@ export class MapView {
   #lay(): void {
     const { scene } = this.#shown ?? {};
     if (scene === undefined) return;
-    const { width, height } = this.#size;
     this.#frame = frameOf(scene.pool, this.#size);
-    this.#zoom.scaleExtent([1, maxScale(scene, this.#frame)]).translateExtent([
-      [0, 0],
-      [width, height],
-    ]);
+    this.#zoom.scaleExtent([1, maxScale(scene, this.#frame)]).translateExtent(this.#extent());
     select(this.#canvas).call(this.#zoom.transform, zoomIdentity);
+  }
+
+  #extent(): [[number, number], [number, number]] {
+    return [
+      [0, 0],
+      [this.#size.width, this.#size.height],
+    ];
   }
 }

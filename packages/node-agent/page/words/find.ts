@@ -1,8 +1,9 @@
 /** Finds what somebody types: an address, a prefix, a member, or a container of this node. Pure. */
-import { bitsOf, contains, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
+import { contains, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
 import type { AddressReport } from '../../src/contract/addresses.ts';
+import { withLength } from '../../src/support/addresses.ts';
 
 /** Something that can be gone to. */
 export interface Found {
@@ -30,13 +31,11 @@ export function find(
 }
 
 function findPlace(words: string, { pools }: Pick<Snapshot, 'pools'>): readonly Found[] {
-  const parsed = parsePrefix(
-    words.includes('/') ? words : `${words}/${words.includes(':') ? 128 : 32}`,
-  );
+  const parsed = parsePrefix(withLength(words));
   if (!parsed.ok) return [];
   const { family, value, length } = parsed.value;
   const pool = Object.entries(pools).find(([, { prefix }]) =>
-    contains(prefixOf(prefix), { family, value }),
+    contains(prefixOf(prefix), parsed.value),
   );
   if (pool === undefined) return [{ title: words, about: 'not in any pool' }];
   const [name, { prefix }] = pool;
@@ -62,8 +61,7 @@ function findHeld(words: string, held: readonly AddressReport[]): readonly Found
       Object.values(report).some((each) => `${each}`.toLowerCase().includes(words)),
     )
     .map(({ address, pool, container, pod, network }) => {
-      const { family, value } = prefixOf(`${address}/${address.includes(':') ? 128 : 32}`);
-      const prefix = { family, value, length: bitsOf(family) };
+      const prefix = prefixOf(withLength(address));
       return { title: pod ?? container, about: `${address}, ${network}`, place: { pool, prefix } };
     });
 }

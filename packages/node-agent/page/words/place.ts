@@ -16,20 +16,12 @@ export function ownersAt(scene: Scene, place: Prefix): readonly MemberId[] {
 }
 
 /** The block there, or around it; undefined when the place is larger, or nobody said how it is used. */
-export function blockAt({ blocks }: Scene, { value, length }: Prefix): Block | undefined {
-  return blocks.find(({ prefix }) => {
-    const host = BigInt(bitsOf(prefix.family) - prefix.length);
-    return prefix.length <= length && value >> host === prefix.value >> host;
-  });
+export function blockAt({ blocks }: Scene, place: Prefix): Block | undefined {
+  return blocks.find(({ prefix }) => covers(prefix, place));
 }
 
 /** How a block is used. */
-export function useText({
-  use,
-  isClosed,
-  used,
-  size,
-}: Pick<Block, 'use' | 'isClosed' | 'used' | 'size'>): string {
+export function useText({ use, isClosed, used, size }: Block): string {
   if (use === 'reserve') return 'in reserve';
   if (use === 'resting') return 'in hold-down';
   return `${isClosed ? 'closed' : 'open'}, ${used} of ${size} in use`;

@@ -190,7 +190,7 @@ function isPipe(path: string): boolean {
 
 async function readKey(context: CommandContext, path: string): Promise<Result<AgentKey>> {
   const source = keySource(path);
-  const bytes = await bytesOf(context.io, path);
+  const bytes = await readKeyBytes(context.io, path);
   if (!bytes.ok) {
     const why = bytes.error.message;
     return refuse('key-file', `Cannot read the key in ${source}: ${why}. Nothing was changed.`);
@@ -201,7 +201,7 @@ async function readKey(context: CommandContext, path: string): Promise<Result<Ag
   return passphrase.ok ? open(passphrase.value) : passphrase;
 }
 
-async function bytesOf({ pipedKey, askSecret }: Io, path: string): Promise<Result<Buffer>> {
+async function readKeyBytes({ pipedKey, askSecret }: Io, path: string): Promise<Result<Buffer>> {
   try {
     const bytes = isStandardInput(path)
       ? ((await pipedKey?.()) ??

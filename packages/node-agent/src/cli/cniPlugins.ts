@@ -219,8 +219,12 @@ const users: Readonly<Record<Program, { readonly names: RegExp; readonly folder:
 /** Files that name it, without `but`, which goes away. What cannot be read counts as one that does not. */
 export function networksNeeding(
   program: Program,
-  { folder = users[program].folder, but }: { folder?: string | undefined; but?: string },
+  confDir: string | undefined,
+  but: string | undefined,
 ): readonly string[] {
+  // --conf-dir applies to CNI only: Podman keeps its networks elsewhere.
+  const named = program === 'hedgerow' ? undefined : confDir && resolve(confDir);
+  const folder = named ?? users[program].folder;
   return namesIn(folder)
     .map((file) => join(folder, file))
     .filter((path) => path !== but && users[program].names.test(textOf(path)));

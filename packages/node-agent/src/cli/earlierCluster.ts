@@ -11,6 +11,7 @@ import { addressesSeen, machineNamespaces, namespaceState } from '../host/leaks/
 import { decodeToken } from '../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../rundir/index.ts';
 import { checkUnused } from '../store/index.ts';
+import { listed } from '../support/text.ts';
 import type { CommandContext } from './commands/types.ts';
 
 /** An address that a container or a pod has now. */
@@ -109,11 +110,8 @@ export function insidePools(
 
 /** The first few addresses with their holders, and the number of the others. */
 export function liveText(live: readonly LiveAddress[]): string {
-  const named = live
-    .slice(0, mostNamed)
-    .map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
-  const more = live.length > mostNamed ? ` and ${live.length - mostNamed} more` : '';
-  return `${named.join(', ')}${more}`;
+  const named = live.map(({ address, holder }) => `${formatAddress(address)} (${holder})`);
+  return listed(named, mostNamed);
 }
 
 /** A state directory that has a member is checked elsewhere: `init` and `join` refuse it, and `memberIn` looks for its containers. */
@@ -125,14 +123,14 @@ function isExempt({ config, command }: Place): boolean {
 function liveAllocations(runDir: string): Result<readonly LiveAddress[]> {
   const place = runPlace(runDir, readBootId());
   if (place === undefined) return ok([]);
-  const listed = listAttachments(nodeFiles, place);
-  if (listed === 'ENOENT' || listed === 'ENOTDIR') return ok([]);
-  if (typeof listed === 'string') {
+  const found = listAttachments(nodeFiles, place);
+  if (found === 'ENOENT' || found === 'ENOTDIR') return ok([]);
+  if (typeof found === 'string') {
     const why = 'so addresses of an earlier cluster cannot be ruled out';
-    return refuse('run-directory', `Cannot read ${place.boot} (${listed}), ${why}. Run as root.`);
+    return refuse('run-directory', `Cannot read ${place.boot} (${found}), ${why}. Run as root.`);
   }
   return ok(
-    listed.flatMap(({ attachment, claims }) =>
+    found.flatMap(({ attachment, claims }) =>
       claims.flatMap(({ record, held }) => {
         if (record === undefined || held === undefined) return [];
         const { netns, sight } = record;

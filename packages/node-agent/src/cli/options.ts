@@ -33,10 +33,6 @@ function flagOf(spec: OptionSpec): Option {
   return option;
 }
 
-function collect(text: string, before: readonly string[] | undefined): readonly string[] {
-  return [...(before ?? []), text];
-}
-
 /** The options of a command line: those common to all commands may stand before the command too. */
 export function valuesOf(command: Command): Readonly<Record<string, unknown>> {
   const before = command.parent === null ? {} : valuesOf(command.parent);
@@ -61,4 +57,9 @@ export function configOf(command: Command, options: readonly OptionSpec[], io: I
 /** The name under which commander keeps an option. */
 export function camelCase(key: string): string {
   return key.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+}
+
+/** The parser of a repeatable flag. */
+export function collect(text: string, before: readonly string[] = []): readonly string[] {
+  return [...before, text];
 }

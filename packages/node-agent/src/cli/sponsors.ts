@@ -5,7 +5,7 @@ import type { Role } from '@hedgerow/core/entries';
 import { callAgent } from '../api/index.ts';
 import { promotionCommand } from '../contract/advice.ts';
 import type { MemberReport } from '../contract/members.ts';
-import { shortId } from '../support/text.ts';
+import { nameOrId } from '../support/text.ts';
 
 /** A busy sponsor may miss one request. */
 const tries = 3;
@@ -40,7 +40,7 @@ export async function checkSponsorAnswers(
       : '';
   return refuse(
     'not-allowed',
-    `This token would not work: no member that may admit a node as ${role} answers (${asked.map(nameOf).join(', ')}). ` +
+    `This token would not work: no member that may admit a node as ${role} answers (${asked.map(nameOrId).join(', ')}). ` +
       `Add --for with the id that "hedgerow key" prints on the new node${here}. Nothing was changed.`,
   );
 }
@@ -68,9 +68,5 @@ export function leaveWarning(
     .filter(Boolean)
     .join(' and ');
   const tokens = admits ? ' Once it has left, no token works.' : '';
-  return `${nameOf(own)} is the only member that may ${rights}.${tokens} To make ${nameOf(heir)} an operator, run "${promotionCommand(heir.member)}" there.`;
-}
-
-function nameOf({ name, member }: MemberReport): string {
-  return name || shortId(member);
+  return `${nameOrId(own)} is the only member that may ${rights}.${tokens} To make ${nameOrId(heir)} an operator, run "${promotionCommand(heir.member)}" there.`;
 }

@@ -15,3 +15,8 @@ export function validAddresses(texts: readonly string[]): readonly Address[] {
 export function familyOf(text: string): 4 | 6 {
   return text.includes(':') ? 6 : 4;
 }
+
+/** Writes a bare address as a prefix, and leaves a prefix as it is. */
+export function withLength(text: string): string {
+  return text.includes('/') ? text : `${text}/${bitsOf(familyOf(text))}`;
+}

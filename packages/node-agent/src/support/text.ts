@@ -65,3 +65,14 @@ export function printable<T>(report: T): T {
 export function printableText(text: string, colour: boolean): string {
   return text.replaceAll(hiddenButOurs, (found) => (colour && found.length > 1 ? found : instead));
 }
+
+/** A member's name, or its short id if it has announced none. */
+export function nameOrId({ name, member }: { name: string; member: MemberId }): string {
+  return name || shortId(member);
+}
+
+/** Lists the first `most` items and counts the rest: "a, b and 3 more". */
+export function listed(items: readonly string[], most: number = 6): string {
+  const more = items.length - most;
+  return `${items.slice(0, most).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}

@@ -3,7 +3,7 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Env, NodeState } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { checkpointLevel } from '@hedgerow/core/internal/levels';
-import { shortId } from '../../support/text.ts';
+import { listed, shortId } from '../../support/text.ts';
 
 /** What a running agent knows about the other members. */
 interface Known {
@@ -45,8 +45,7 @@ export function checkLevel(known: Known, level: number, change: string): Result<
   if (old.length + unknown.length === 0) return ok(undefined);
   const namesOf = (list: readonly MemberId[]): string => {
     const names = list.map((member) => members.get(member)?.name || shortId(member)).sort();
-    const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
-    return names.slice(0, maxNamed).join(', ') + more;
+    return listed(names, maxNamed);
   };
   const sentences = [
     `${change} needs this version of Hedgerow on every member: an older agent would stop following the cluster.`,

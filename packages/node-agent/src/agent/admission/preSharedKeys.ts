@@ -193,9 +193,9 @@ function storedKeys({ store }: State): Result<Stored> {
   if (!renewed.ok) return renewed;
   const ring = store.note(ringNote);
   if (!ring.ok) return ring;
-  const told = bytesOf(ring.value);
+  const told = decodeNote(ring.value);
   const read = told && readKeyRing(told, store.identity.network, verify);
-  return ok({ signed: read && { ...read, told }, renewed: bytesOf(renewed.value) });
+  return ok({ signed: read && { ...read, told }, renewed: decodeNote(renewed.value) });
 }
 
 /** Those that a node accepts with what its disk has. */
@@ -219,7 +219,7 @@ export function renewKey(state: State, psk: Uint8Array): Result<boolean> {
   return noted.ok ? ok(true) : noted;
 }
 
-function bytesOf(base64: string | undefined): Uint8Array | undefined {
+function decodeNote(base64: string | undefined): Uint8Array | undefined {
   return base64 === undefined ? undefined : Uint8Array.from(Buffer.from(base64, 'base64'));
 }
 

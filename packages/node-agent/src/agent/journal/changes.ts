@@ -6,7 +6,7 @@ import { poolProperties } from '@hedgerow/core/internal/pool';
 import type { Pool } from '@hedgerow/core/pool';
 import type { News } from '../../contract/journal.ts';
 import type { Status } from '../../contract/status.ts';
-import { shortId } from '../../support/text.ts';
+import { nameOrId, shortId } from '../../support/text.ts';
 
 /** Names of members, for people. */
 export type NameOf = (member: MemberId) => string;
@@ -82,7 +82,8 @@ function memberEntry(member: MemberId, message: string): News {
   return { level: 'info', code: 'member', message, member };
 }
 
-const memberOf = ({ member }: { readonly member: MemberId }): MemberId => member;
+/** The id of a peer. */
+export const memberOf = ({ member }: { readonly member: MemberId }): MemberId => member;
 
 /** Who was told to go is a member no more, though its agent may still be heard. */
 function membersOf({ peers }: Status): ReadonlyMap<MemberId, string> {
@@ -94,7 +95,7 @@ function membersOf({ peers }: Status): ReadonlyMap<MemberId, string> {
 function guardianNews(before: Status | undefined, { guardians }: Status): readonly News[] {
   if (before === undefined || before.guardians.members.join() === guardians.members.join())
     return [];
-  const names = guardians.connections.map(({ member, name }) => name || shortId(member));
+  const names = guardians.connections.map(nameOrId);
   const who = names.length === 0 ? 'this node itself' : names.join(', ');
   return [{ level: 'info', code: 'guardians', message: `guardians of this node: ${who}` }];
 }

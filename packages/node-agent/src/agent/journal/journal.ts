@@ -6,7 +6,7 @@ import type { Pool } from '@hedgerow/core/pool';
 import { RateLimiter } from '@libp2p/utils';
 import type { EntryCode, JournalEntry, News } from '../../contract/journal.ts';
 import type { PeerStatus, Status } from '../../contract/status.ts';
-import { changesBetween, type NameOf, poolNews, spaceNews } from './changes.ts';
+import { changesBetween, memberOf, type NameOf, poolNews, spaceNews } from './changes.ts';
 import { type Condition, conditionsOf } from './conditions.ts';
 
 /** How long a member may be without a name before it is told by its id. */
@@ -36,8 +36,6 @@ class Introductions {
     return sinceMs !== undefined && nowMs - sinceMs < patienceMs;
   }
 }
-
-const memberOf = ({ member }: { readonly member: MemberId }): MemberId => member;
 
 /** Entries that are kept. */
 const maxEntries = 1000;

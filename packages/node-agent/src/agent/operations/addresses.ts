@@ -14,7 +14,7 @@ import {
   prefixOf,
   sizeNumber,
 } from '@hedgerow/core/address';
-import { blockOf, bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
+import { bookPool, explainReserved, reservedReason } from '@hedgerow/core/book';
 import { blockState, defaultRunDir, keptLeft, restLeft } from '@hedgerow/core/claims';
 import { isFollowing, keptAt } from '@hedgerow/core/internal/names';
 import { holdDownLeftMs, isHoldDownExtended } from '@hedgerow/core/internal/recovery';
@@ -35,7 +35,7 @@ import type { Agent } from '../../contract/agent.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { isExcluded } from '../../host/routes/index.ts';
 import { type AddressPlace, nodeFiles } from '../../rundir/index.ts';
-import { placeOf, restMsOf } from '../runtime/assemble.ts';
+import { placeIn, placeOf, restMsOf } from '../runtime/assemble.ts';
 import { type Held, heldInForce } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
@@ -170,10 +170,6 @@ function locate({ pools }: Parts, text: string): Result<Located> {
   const address = parsed.value;
   const pool = pools.find(({ prefix }) => contains(prefixOf(prefix), address));
   return ok({ address, pool });
-}
-
-function placeIn(pool: Pool, address: Address): AddressPlace {
-  return { pool: pool.name, block: blockOf(bookPool(pool), address), address };
 }
 
 /** Who owns it by the view: information, also about this node itself. */

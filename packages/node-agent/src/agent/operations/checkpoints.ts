@@ -6,6 +6,7 @@ import { checkpointStatus } from '@hedgerow/core/internal/checkpoint';
 import type { CheckpointMethods, CheckpointReport } from '../../contract/checkpoints.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { namedIn } from '../status/peers.ts';
 import { type Binding, stopped } from './guard.ts';
 
 /** Binds this area's operations to an agent. */
@@ -66,7 +67,7 @@ function notOffered({ offered }: CheckpointReport): Result<never> {
 export function checkpointOf({ shell, env }: Pick<Parts, 'shell' | 'env'>): CheckpointReport {
   const { id, waitsFor, offered, ...counts } = checkpointStatus(shell.state, env);
   const named = (members: readonly MemberId[]): readonly NamedMember[] =>
-    members.map((member) => ({ member, name: env.replica.members.get(member)?.name ?? '' }));
+    members.map((member) => namedIn(env, member));
   return {
     ...counts,
     ...(id === '' ? {} : { id }),

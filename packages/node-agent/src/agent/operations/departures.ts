@@ -20,7 +20,7 @@ import type {
 import type { NamedMember } from '../../contract/members.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
 import { reportedSize } from '../status/mapReport.ts';
-import { silentFor } from '../status/peers.ts';
+import { namedIn, silentFor } from '../status/peers.ts';
 import { statusOf, withNames } from '../status/reports.ts';
 import { answeringMembers } from '../status/waiting.ts';
 import { findMember } from './findMember.ts';
@@ -100,13 +100,15 @@ function trustOf({ env }: Parts): Parameters<typeof isOrdered>[1] {
 function forgetReport(parts: Parts, member: MemberId): ForgetReport {
   const { env, shell, departures } = parts;
   const { view, registers } = env.replica;
-  const nameOf = (each: MemberId): string => env.replica.members.get(each)?.name ?? '';
   const end = departures.forgets.get(member);
   const isAsked = departures.forgets.has(member);
   const answers = answeringMembers(parts).get(member);
+  const waits = waitingOf(shell.state, env).find(
+    (waiting) => waiting.code === 'forget' && waiting.member === member,
+  );
+  const message = end?.message ?? waits?.message;
   return {
-    member,
-    name: nameOf(member),
+    ...namedIn(env, member),
     isGone: registers.isGone(member),
     isConnected: shell.state.peers.get(member)?.connected === true,
     lastHeardMs: silentFor(parts, member),
@@ -119,8 +121,8 @@ function forgetReport(parts: Parts, member: MemberId): ForgetReport {
     })),
     restMs: shell.state.tuning.forgetRestMs,
     state: end?.outcome ?? (isAsked ? 'running' : 'none'),
-    ...messageOf(parts, member, end?.message),
-    ...(end?.heir === undefined ? {} : { heir: { member: end.heir, name: nameOf(end.heir) } }),
+    ...(message === undefined ? {} : { message: withNames(parts, message) }),
+    ...(end?.heir === undefined ? {} : { heir: namedIn(env, end.heir) }),
   };
 }
 
@@ -133,19 +135,6 @@ function triedOf(
   const atMs = shell.state.knocks.get(member);
   const tried = atMs === undefined ? {} : { triedMs: Math.round(env.nowMs - atMs) };
   return { isRevoked: true, ...tried };
-}
-
-/** How it ended, or what it waits for. */
-function messageOf(
-  parts: Parts,
-  member: MemberId,
-  end: string | undefined,
-): { readonly message?: string } {
-  const waits = waitingOf(parts.shell.state, parts.env).find(
-    (waiting) => waiting.code === 'forget' && waiting.member === member,
-  );
-  const message = end ?? waits?.message;
-  return message === undefined ? {} : { message: withNames(parts, message) };
 }
 
 /** See `Agent.leave`. */

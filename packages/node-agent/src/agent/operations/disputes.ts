@@ -12,6 +12,7 @@ import type {
 } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { namedIn } from '../status/peers.ts';
 import { findMember } from './findMember.ts';
 import type { Binding } from './guard.ts';
 import { checkAuthority } from './members.ts';
@@ -61,19 +62,15 @@ function reportOf(
   return {
     pool,
     prefix,
-    signer: namedIn(parts, signer),
+    signer: namedIn(parts.env, signer),
     taken: namesOf(parts, having),
     alsoGiven: namesOf(parts, given),
     ...(alarm === undefined ? {} : { since: alarm.time }),
   };
 }
 
-function namedIn({ env }: Parts, member: MemberId): NamedMember {
-  return { member, name: env.replica.members.get(member)?.name ?? '' };
-}
-
 function namesOf(parts: Parts, members: readonly MemberId[]): readonly NamedMember[] {
-  return [...new Set(members)].map((member) => namedIn(parts, member));
+  return [...new Set(members)].map((member) => namedIn(parts.env, member));
 }
 
 /** See `Agent.planRuling`. */
@@ -122,7 +119,7 @@ function refuseUndecided(
   [loser, winner]: readonly [Contender, Contender],
 ): Result<never> {
   const [one, other] = [loser.owner, winner.owner].map((member) => {
-    return namedIn(parts, member).name || member;
+    return namedIn(parts.env, member).name || member;
   });
   return refuse(
     'undecided',

@@ -20,6 +20,7 @@ import { openState } from '../../store/index.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { calledEachSecond, renewKey } from '../admission/preSharedKeys.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { namedIn } from '../status/peers.ts';
 import { findMember } from './findMember.ts';
 import type { Binding } from './guard.ts';
 
@@ -47,8 +48,7 @@ function listMembers({ env, shell, state }: Parts): readonly MemberReport[] {
     const set = registers.latest(member);
     return [
       {
-        member,
-        name: members.get(member)?.name ?? '',
+        ...namedIn(env, member),
         role,
         connected: member === state.key.member || shell.state.peers.get(member)?.connected === true,
         isGone: registers.isGone(member),
@@ -68,19 +68,17 @@ function planRevocation(parts: Parts, text: string): Result<RevocationPlan> {
   const found = findMember(parts, text);
   if (!found.ok) return found;
   const member = found.value;
-  const { admissions, members } = parts.env.replica;
+  const { admissions } = parts.env.replica;
   if (admissions.isRevoked(member)) {
     return refuse('revoked', `${member} was already revoked; nothing was changed.`);
   }
   const { network } = parts.state.store.identity;
-  const nameOf = (each: MemberId): string => members.get(each)?.name ?? '';
   const admitted = admissions
     .signedBy(member)
     .flatMap((entry) => (entry.type === 'admission' ? [entry.body] : []));
   return ok({
-    member,
-    name: nameOf(member),
-    admitted: admitted.map((body) => ({ member: body.member, name: nameOf(body.member) })),
+    ...namedIn(parts.env, member),
+    admitted: admitted.map((body) => namedIn(parts.env, body.member)),
     // What it signed ends with it: those that it let in stay by the word of the authority.
     admissions: admitted.map((body) => ({ ...body, sequence: 1 })),
     revocation: { network, member, sequence: 1 },
@@ -250,26 +248,19 @@ function callLacking({ shell, rollCall }: Parts, lacking: KeyChangeReport['lacki
 
 /** Who would be shut out, and what to do about it. */
 function lackingText(lacking: KeyChangeReport['lacking']): string {
-  const [started, never] = [true, false].map((has) =>
-    lacking.filter(({ name }) => (name !== '') === has).map(({ name, member }) => name || member),
-  ) as [string[], string[]];
-  const told = [
-    ...(started.length === 0
-      ? []
-      : [
-          `No confirmation of the new key from ${started.join(', ')}, which would be locked out: start the nodes that are off, or forget them.`,
-        ]),
-    ...(never.length === 0
-      ? []
-      : [
-          `${never.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
-        ]),
+  const started = lacking.map(({ name }) => name).filter(Boolean);
+  const never = lacking.filter(({ name }) => name === '').map(({ member }) => member);
+  const sentences = [
+    started.length > 0 &&
+      `No confirmation of the new key from ${started.join(', ')}, which would be locked out: start the nodes that are off, or forget them.`,
+    never.length > 0 &&
+      `${never.join(', ')} was admitted but has never started: start it, or remove it with "hedgerow member revoke".`,
   ];
-  return told.join(' ');
+  return sentences.filter(Boolean).join(' ');
 }
 
 function keyReport({ preSharedKeys, env, state }: Parts): KeyChangeReport {
-  const { members, admissions, registers } = env.replica;
+  const { admissions, registers } = env.replica;
   const lacking = admissions
     .members()
     .filter(
@@ -280,7 +271,7 @@ function keyReport({ preSharedKeys, env, state }: Parts): KeyChangeReport {
     );
   return {
     keys: preSharedKeys.keys.length,
-    lacking: lacking.map((member) => ({ member, name: members.get(member)?.name ?? '' })),
+    lacking: lacking.map((member) => namedIn(env, member)),
   };
 }
 

@@ -11,12 +11,14 @@ import {
   positionOf,
   stageOf,
 } from '@hedgerow/core/internal/fence';
-import { decode, encode } from 'cborg';
+import { encode } from 'cborg';
 import * as z from 'zod';
 import type { MigrationStep } from '../../contract/migrations.ts';
 import { addressesSeen } from '../../host/leaks/index.ts';
+import { listed } from '../../support/text.ts';
 import { outdatedMembers } from '../admission/levels.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { decodeAnswer } from '../status/about.ts';
 import { askNode } from '../status/nodes.ts';
 import { holdStrays } from './strays.ts';
 
@@ -159,11 +161,7 @@ async function look(parts: Parts): Promise<Answer> {
 async function ask(parts: Parts, member: MemberId): Promise<Answer | undefined> {
   if (member === parts.shell.state.member) return look(parts);
   const bytes = await parts.transport.askToLook(member);
-  try {
-    return bytes && shape.parse(decode(bytes, { strict: true }));
-  } catch {
-    return undefined;
-  }
+  return bytes && decodeAnswer(shape, bytes);
 }
 
 /** Codes: `not-imported`, `blind`, and those of the step itself. */
@@ -192,9 +190,8 @@ export async function checkEnd(
     return unseen === '' ? [] : [`${member} (${unseen})`];
   });
   if (blind.length === 0 || ignoreBlind) return ok(undefined);
-  const more = blind.length > mostNamed ? ` and ${blind.length - mostNamed} more` : '';
   return refuse(
     'blind',
-    `Cannot check for containers of the old allocator of pool ${pool} on ${blind.slice(0, mostNamed).join(', ')}${more}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those nodes yourself, add \`ignoreBlind\`. The migration stays open.`,
+    `Cannot check for containers of the old allocator of pool ${pool} on ${listed(blind, mostNamed)}. Their addresses could be allocated twice. Run "hedgerow doctor" there, and repeat this command. If you have checked those nodes yourself, add \`ignoreBlind\`. The migration stays open.`,
   );
 }

@@ -2,9 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import {
-  bitsOf,
   contains,
-  enclosingPrefix,
   formatPrefix,
   mergePrefixes,
   overlaps,
@@ -30,6 +28,7 @@ import type {
   MigrationReport,
   MigrationStep,
 } from '../../contract/migrations.ts';
+import { single } from '../../support/addresses.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { migrationOf, migrationsOf } from '../status/migrations.ts';
 import { withNames } from '../status/reports.ts';
@@ -264,7 +263,7 @@ function readAddresses(
     const address = parseAddress(text);
     if (!address.ok) return refuse('bad-option', `held: ${address.error.message}`);
     if (pool !== undefined && !contains(pool, address.value)) return outside(text, pool);
-    addresses.push(enclosingPrefix(address.value, bitsOf(address.value.family)));
+    addresses.push(single(address.value));
   }
   return ok(addresses);
 }

@@ -53,6 +53,7 @@ import type {
   PoolPlan,
   PoolReport,
 } from '../../contract/pools.ts';
+import { isGiven } from '../../host/routes/index.ts';
 import { suggest } from '../../support/suggest.ts';
 import { addressCount } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
@@ -207,14 +208,6 @@ function keptIn({ runDirectory }: Parts, pool: Pool): readonly AddressReport[] {
   });
 }
 
-/** True for an address that containers may get. */
-function isGiven(pool: Pool, text: string): boolean {
-  const book = bookPool(pool);
-  const address = parseAddress(text);
-  if (!address.ok || !contains(book.prefix, address.value)) return false;
-  return reservedReason(book, blockOf(book, address.value), address.value) === undefined;
-}
-
 /** What would not be excluded any more, and is nobody's: the pool was made without it. */
 function ownerless(parts: Parts, before: Pool, after: Pool): readonly Prefix[] {
   const { genesis, env } = parts;
@@ -264,7 +257,8 @@ function droppedWarnings(before: Pool, after: Pool, changes: readonly string[]):
 
 /** Containers that run use the gateway that they were told, whatever the pool says later. */
 function warningsOf({ name, gateway = 'none' }: PoolReport, next: Pool): readonly string[] {
-  if (gateway === 'none' || !isGiven(next, gateway)) return [];
+  const address = parseAddress(gateway);
+  if (!address.ok || !isGiven(next, address.value)) return [];
   return [
     `${gateway} was the gateway, and running containers still use it. Until they have stopped, prevent its allocation with "hedgerow pool set ${name} exclude+=${gateway}".`,
   ];
@@ -281,10 +275,7 @@ function planAddition(parts: Parts, text: string, writer: MemberId): Result<Addi
   const allowed = checkAuthority(parts.env, writer);
   if (!allowed.ok) return allowed;
   if (parts.pools.some((each) => isSame(each, pool, isSized))) {
-    return refuse(
-      'same',
-      `Pool ${pool.name} (${pool.prefix}) already exists. Nothing was changed.`,
-    );
+    return unchanged('same', `Pool ${pool.name} (${pool.prefix}) already exists.`);
   }
   const sound = checkPools([...parts.pools, pool]);
   if (!sound.ok) {

@@ -4,10 +4,11 @@
  * The node holds them and takes back its import, so that `end` refuses.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { bitsOf, contains, enclosingPrefix, type Prefix, prefixOf } from '@hedgerow/core/address';
-import { blockOf, bookPool } from '@hedgerow/core/book';
+import { contains, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { type FenceStep, isStating, minus, stageOf } from '@hedgerow/core/internal/fence';
 import { addressesSeen } from '../../host/leaks/index.ts';
+import { single } from '../../support/addresses.ts';
+import { placeIn } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** How soon this node notices the end, and looks for the last time. Milliseconds. */
@@ -68,9 +69,8 @@ async function straysIn(
   return addresses.flatMap(({ address, text }) => {
     const has = (prefix: Prefix): boolean => contains(prefix, address);
     if (text === pool.gateway || !range.some(has) || known.some(has)) return [];
-    const place = { pool: name, block: blockOf(bookPool(pool), address), address };
-    if (parts.runDirectory.isAllocated(place)) return [];
-    return [enclosingPrefix(address, bitsOf(address.family))];
+    if (parts.runDirectory.isAllocated(placeIn(pool, address))) return [];
+    return [single(address)];
   });
 }
 

@@ -16,6 +16,7 @@ import {
 import type { KnownToken, State, Store, TokenUse } from '../../store/index.ts';
 import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { namedIn } from '../status/peers.ts';
 import type { Binding } from './guard.ts';
 import { whyUnheard } from './members.ts';
 
@@ -205,7 +206,7 @@ function reportOf(
   const read = decodeInvitation(signed);
   if (read === undefined) return [];
   const { role, expiresAtMs, uses, member } = read.invitation;
-  const { admissions, members: announced } = parts.env.replica;
+  const { admissions } = parts.env.replica;
   const isVoid =
     !admissions.mayAdmit(read.issuer, role) ||
     (member !== undefined && admissions.isRevoked(member));
@@ -219,7 +220,7 @@ function reportOf(
       state: isRevoked || admissions.isRevoked(id) ? 'revoked' : isVoid ? 'void' : ended,
       ...(uses === undefined ? {} : { uses: uses.most }),
       ...(member === undefined ? {} : { member }),
-      joined: members.map((each) => ({ member: each, name: announced.get(each)?.name ?? '' })),
+      joined: members.map((each) => namedIn(parts.env, each)),
       acceptedBy: uses === undefined ? sponsorsOf(parts, role) : [uses.counter],
     },
   ];

@@ -2,15 +2,18 @@
 
 import { EventEmitter } from 'node:events';
 import { ok, type Result } from '@hedgerow/core';
+import type { Address } from '@hedgerow/core/address';
+import { blockOf, bookPool } from '@hedgerow/core/book';
 import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { createNode, type Env, type Input } from '@hedgerow/core/cluster';
 import type { Pool } from '@hedgerow/core/pool';
-import type { Replica, Update } from '@hedgerow/core/replica';
+import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import { type Log, silent } from '../../contract/log.ts';
 import { nodeName } from '../../host/machine/told.ts';
 import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
+  type AddressPlace,
   createRunDirectory,
   nodeFiles,
   type RunDirectory,
@@ -196,8 +199,7 @@ function createEnv({ key }: State, replica: Replica): Env {
   };
 }
 
-/** Updates on the wire and on disk are bytes; the plain kind exists in simulations only. */
-export function bytesOf(update: Update): Uint8Array {
-  if (update instanceof Uint8Array) return update;
-  throw new Error('a plain update in a live agent');
+/** Where the run directory keeps an address of the pool. */
+export function placeIn(pool: Pool, address: Address): AddressPlace {
+  return { pool: pool.name, block: blockOf(bookPool(pool), address), address };
 }

@@ -7,6 +7,7 @@ import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
 import { decodeToken } from '../../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../../rundir/index.ts';
 import { checkUnused, damagedState, moveState, openState, setAside } from '../../store/index.ts';
+import { listed } from '../../support/text.ts';
 import { endOf, type MemberEnd } from '../runtime/memberEnd.ts';
 import { type Born, bornIn } from './born.ts';
 import { type JoinOptions, joinCluster } from './joinCluster.ts';
@@ -106,14 +107,12 @@ export function finishReplacing(stateDir: string): Result<void> {
 }
 
 function inUseText(end: End, living: readonly string[]): string {
-  const named = living.slice(0, mostNamed).join(', ');
-  const more = living.length > mostNamed ? ` and ${living.length - mostNamed} more` : '';
   const what = end === 'left' ? 'has left its cluster' : 'was forgotten by its cluster';
   const why =
     end === 'damaged'
       ? "This node's database is damaged, and its containers still use addresses that a new member would not own"
       : `This node ${what}, and its containers still use addresses that other nodes now own`;
-  return `${why}: ${named}${more}. Stop them, then repeat this command. Nothing was changed.`;
+  return `${why}: ${listed(living, mostNamed)}. Stop them, then repeat this command. Nothing was changed.`;
 }
 
 // Which containers of this boot hold addresses and may live: read from the run directory, without an agent.
@@ -133,12 +132,12 @@ export function livingHere({
 }: RunPlaceOptions): readonly string[] {
   const place = runPlace(runDir, bootId);
   if (place === undefined) return [];
-  const listed = listAttachments(nodeFiles, place);
+  const found = listAttachments(nodeFiles, place);
   // No agent has run on this boot.
-  if (listed === 'ENOENT' || listed === 'ENOTDIR') return [];
-  if (typeof listed === 'string')
-    return [`unknown containers (cannot read ${place.boot}: ${listed})`];
-  return listed.flatMap(({ attachment, claims }) => {
+  if (found === 'ENOENT' || found === 'ENOTDIR') return [];
+  if (typeof found === 'string')
+    return [`unknown containers (cannot read ${place.boot}: ${found})`];
+  return found.flatMap(({ attachment, claims }) => {
     const mayLive = claims.some(
       ({ record }) =>
         record !== undefined && namespaceState(machineNamespaces, record.netns) !== 'gone',

@@ -90,14 +90,10 @@ function usableIn(pool: Pool | undefined, prefix: string, size: number): number 
 
 /** Reads what a member told; undefined when it is anything else. */
 export function readAbout(bytes: Uint8Array): Heard | undefined {
-  try {
-    const parsed = shape.safeParse(decode(bytes, { strict: true }));
-    if (!parsed.success) return undefined;
-    const [told, upMs, wallMs, pools] = parsed.data;
-    return { version: told, upMs, wallMs, pools: pools.map(poolOf) };
-  } catch {
-    return undefined;
-  }
+  const answer = decodeAnswer(shape, bytes);
+  if (answer === undefined) return undefined;
+  const [told, upMs, wallMs, pools] = answer;
+  return { version: told, upMs, wallMs, pools: pools.map(poolOf) };
 }
 
 function poolOf([pool, used, free, rows]: z.infer<typeof shape>[3][number]): PoolUse {
@@ -108,4 +104,13 @@ function poolOf([pool, used, free, rows]: z.infer<typeof shape>[3][number]): Poo
     return [use === 'closed' ? { ...block, use: 'committed', closed: true } : { ...block, use }];
   });
   return { pool, used, free, blocks };
+}
+
+/** Decodes a member's CBOR answer. Returns undefined if it is malformed. */
+export function decodeAnswer<T>(schema: z.ZodType<T>, bytes: Uint8Array): T | undefined {
+  try {
+    return schema.parse(decode(bytes, { strict: true }));
+  } catch {
+    return undefined;
+  }
 }

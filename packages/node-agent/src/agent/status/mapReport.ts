@@ -46,13 +46,11 @@ function shareOf(pool: Prefix, member: MemberId, name: string, addresses: bigint
   return {
     member,
     name,
-    addresses: Number(addresses > cap ? cap : addresses),
+    addresses: Math.min(Number(addresses), Number.MAX_SAFE_INTEGER),
     // Six digits are enough for people, and bigint division keeps them exact for /8 and /64 alike.
     share: addresses === whole ? 1 : Number((addresses * 1_000_000n) / whole) / 1_000_000,
   };
 }
-
-const cap = BigInt(Number.MAX_SAFE_INTEGER);
 
 /** Addresses in a prefix, at most 2^53 - 1: the size that reports show. */
 export function reportedSize(cidr: string): number {

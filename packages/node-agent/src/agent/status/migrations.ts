@@ -19,6 +19,7 @@ import type { MigratingMember, MigrationReport } from '../../contract/migrations
 import { addressesOfHost } from '../../host/leaks/index.ts';
 import { toldIn } from '../../host/routes/index.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { namedIn } from './peers.ts';
 
 type Known = Pick<Parts, 'env' | 'shell'>;
 
@@ -55,8 +56,7 @@ export function migrationOf({ env, shell }: Known, pool: string): MigrationRepor
     fenced: fenced.map(formatPrefix),
     fencedAddresses: Math.min(size, Number.MAX_SAFE_INTEGER),
     members: [...new Set([...members(), ...fence.held.keys()])].map((member) => ({
-      member,
-      name: env.replica.members.get(member)?.name ?? '',
+      ...namedIn(env, member),
       isGone: hasDeparted(member),
       ...progressOf(fence, member),
       ...(prefix && heldByHost({ env, shell }, prefix, fence, member)),

@@ -1,14 +1,12 @@
 /** All members, as this node knows them, with what the connected ones say of themselves when they are asked. */
 import type { MemberId } from '@hedgerow/core/crypto';
-import { decode, encode } from 'cborg';
+import { encode } from 'cborg';
 import * as z from 'zod';
 import type { NodeAlarm, NodeReport, NodeTold } from '../../contract/status.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { readAbout, toldOf } from './about.ts';
+import { decodeAnswer, readAbout, toldOf } from './about.ts';
 import { isApart } from './peers.ts';
 import { statusOf } from './reports.ts';
-
-const cap = BigInt(Number.MAX_SAFE_INTEGER);
 
 /** Asks all at once, for a second at most. This node comes first, then the others by name. */
 export async function nodesOf(parts: Parts): Promise<readonly NodeReport[]> {
@@ -33,7 +31,7 @@ async function reportOf(parts: Parts, member: MemberId): Promise<NodeReport> {
   const owned = pools.flatMap((pool) => {
     const addresses = view.shares(pool.name).get(member) ?? 0n;
     if (addresses === 0n) return [];
-    return [{ pool: pool.name, addresses: Number(addresses > cap ? cap : addresses) }];
+    return [{ pool: pool.name, addresses: Math.min(Number(addresses), Number.MAX_SAFE_INTEGER) }];
   });
   const state = stateOf(parts, member);
   const isSelf = member === shell.state.member;
@@ -92,13 +90,7 @@ export function encodeAlarms(alarms: readonly NodeAlarm[]): Uint8Array {
 
 /** Undefined for malformed bytes. */
 export function readAlarms(bytes: Uint8Array): readonly NodeAlarm[] | undefined {
-  try {
-    return shape
-      .parse(decode(bytes, { strict: true }))
-      .map(([code, message]) => ({ code, message }));
-  } catch {
-    return undefined;
-  }
+  return decodeAnswer(shape, bytes)?.map(([code, message]) => ({ code, message }));
 }
 
 /** The alarms of a member; undefined if it is unknown, unreachable, or of a release that does not report them. */

@@ -1,6 +1,7 @@
-/** What this node knows about its contact with another member. */
+/** What this node knows about another member: its name, and the contact with it. */
 import { seemsAlive } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
+import type { NamedMember } from '../../contract/members.ts';
 import type { Parts } from '../runtime/parts.ts';
 
 /** True for a member of a large cluster that this node neither stays connected to nor has failed to reach. It may be alive or not. */
@@ -21,4 +22,9 @@ export function silentFor(
   const { lastHeardMs, lostAtMs = lastHeardMs } = shell.state.peers.get(member) ?? {};
   if (lastHeardMs === undefined || lostAtMs === undefined) return null;
   return Math.round(env.nowMs - Math.max(lastHeardMs, lostAtMs));
+}
+
+/** A member with its announced name, which is empty until it has started. */
+export function namedIn({ replica }: Parts['env'], member: MemberId): NamedMember {
+  return { member, name: replica.members.get(member)?.name ?? '' };
 }

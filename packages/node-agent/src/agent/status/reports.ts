@@ -44,7 +44,7 @@ import { listenOf } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { reportedSize } from './mapReport.ts';
 import { migrationsInForce } from './migrations.ts';
-import { isApart, silentFor } from './peers.ts';
+import { isApart, namedIn, silentFor } from './peers.ts';
 import { dialsOf, whileDialling, withCounts } from './waiting.ts';
 import { membershipWarnings } from './warnings.ts';
 
@@ -174,8 +174,7 @@ function guardianStatus({ shell, env }: Parts): GuardianStatus {
   const { epoch, members, quorum, reachable } = guardiansOf(shell.state);
   const { member: self, peers } = shell.state;
   const connections = members.map((member) => ({
-    member,
-    name: env.replica.members.get(member)?.name ?? '',
+    ...namedIn(env, member),
     connected: member === self || peers.get(member)?.connected === true,
   }));
   return { epoch, members, quorum, reachable, connections };

@@ -16,7 +16,7 @@ import { forcedReleaseCommand, promotionCommand, twoKeysWarning } from '../../co
 import type { ForeignStatus } from '../../contract/status.ts';
 import type { NamedClaim } from '../../host/leaks/claimList.ts';
 import { toldIn } from '../../host/routes/index.ts';
-import { shortId } from '../../support/text.ts';
+import { listed, shortId } from '../../support/text.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { hostsInPools } from '../runtime/poolsHere.ts';
 
@@ -90,10 +90,9 @@ function conflictText({ address, mac, device, container }: ForeignStatus): strin
 
 function withheldText(pool: string, machines: readonly ForeignStatus[]): string {
   const named = machines.slice(0, maxNamed);
-  const list = named.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
-  const more = machines.length > maxNamed ? ` and ${machines.length - maxNamed} more` : '';
+  const list = machines.map(({ address, mac, device }) => `${address} (${mac} on ${device})`);
   return (
-    `pool ${pool} has addresses that other machines use: ${list.join(', ')}${more}. This node does not allocate them. ` +
+    `pool ${pool} has addresses that other machines use: ${listed(list, maxNamed)}. This node does not allocate them. ` +
     `An address is usable 24 h after its last answer or, if its machine is gone, after \`${forcedReleaseCommand}\`. ` +
     `To exclude them on all nodes, run: hedgerow pool set ${pool} ${named.map(({ address }) => `exclude+=${address}`).join(' ')}`
   );
@@ -116,10 +115,10 @@ interface HostHere {
   readonly prefix: Prefix;
 }
 
+type Known = Pick<Parts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>;
+
 /** One sentence for each container. */
-export function sharedWithHosts(
-  parts: Pick<Parts, 'pools' | 'env' | 'state' | 'shell' | 'runDirectory'>,
-): readonly string[] {
+export function sharedWithHosts(parts: Known): readonly string[] {
   const hosts = hostsHere(parts);
   if (hosts.length === 0) return [];
   const shared = parts.runDirectory.addresses((_, prefix) =>
@@ -134,12 +133,7 @@ export function sharedWithHosts(
   });
 }
 
-function hostsHere({
-  pools,
-  env,
-  state,
-  shell,
-}: Pick<Parts, 'pools' | 'env' | 'state' | 'shell'>): readonly HostHere[] {
+function hostsHere({ pools, env, state, shell }: Known): readonly HostHere[] {
   const { registers } = env.replica;
   const others = hostsInPools({ pools, env }).filter(
     ([member]) => member !== state.key.member && !registers.isGone(member),

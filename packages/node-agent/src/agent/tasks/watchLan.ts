@@ -3,7 +3,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { type Address, contains, formatAddress, prefixOf } from '@hedgerow/core/address';
-import { blockOf, bookPool } from '@hedgerow/core/book';
 import { blockState } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressHolder } from '../../contract/addresses.ts';
@@ -21,7 +20,7 @@ import {
 } from '../../host/lan/index.ts';
 import { isGiven } from '../../host/routes/index.ts';
 import { nodeFiles } from '../../rundir/index.ts';
-import { placeOf as runPlaceOf } from '../runtime/assemble.ts';
+import { placeIn, placeOf } from '../runtime/assemble.ts';
 import {
   type Foreign,
   type HostFindings,
@@ -73,7 +72,7 @@ export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
     block(effect, run) {
       const { type, pool, prefix } = effect;
       const isOpen = (): boolean =>
-        blockState(nodeFiles, runPlaceOf(parts), pool, prefixOf(prefix)) === 'open';
+        blockState(nodeFiles, placeOf(parts), pool, prefixOf(prefix)) === 'open';
       if (type !== 'publishBlock' && type !== 'reopenBlock')
         return gate.close(`${pool} ${prefix}`, run, isOpen);
       const waits = type === 'publishBlock' && links.some((link) => link.pool === pool);
@@ -145,17 +144,13 @@ function standings(parts: Parts): (pool: string, address: Address) => Standing {
     const pool = pools.find((each) => each.name === name);
     if (pool === undefined || !isGiven(pool, address) || isMigrating(parts.env, name, address))
       return 'other';
-    return parts.runDirectory.isAllocated(placeOf(pool, address)) ? 'allocated' : 'free';
+    return parts.runDirectory.isAllocated(placeIn(pool, address)) ? 'allocated' : 'free';
   };
-}
-
-function placeOf(pool: Pool, address: Address): Parameters<Parts['runDirectory']['holder']>[0] {
-  return { pool: pool.name, block: blockOf(bookPool(pool), address), address };
 }
 
 function holderOf(parts: Parts, name: string, address: Address): AddressHolder | undefined {
   const pool = parts.pools.find((each) => each.name === name);
-  return pool && parts.runDirectory.holder(placeOf(pool, address));
+  return pool && parts.runDirectory.holder(placeIn(pool, address));
 }
 
 /** Tells plugins first, then the database and the log. */

@@ -195,7 +195,7 @@ function droppedNameText({ address, pool, wasInUse }: DroppedName): string {
 /** Text of `addr gc`. */
 function gcText({ dryRun, leaks, swept }: GcReport): string {
   const freed = leaks.filter(({ state }) => state === (dryRun ? 'due' : 'freed')).length;
-  const words = `${freed} ${freed === 1 ? 'address' : 'addresses'} of containers that are gone`;
+  const words = `${plural(freed, 'address')} of containers that are gone`;
   const head = dryRun ? `would release ${words}` : `released ${words}`;
   const rest = dryRun
     ? ''

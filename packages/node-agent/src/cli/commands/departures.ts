@@ -5,7 +5,7 @@ import type { GiveUpOrder } from '@hedgerow/core/entries';
 import { identityOf, notForgotten, refusal } from '@hedgerow/core/internal/diagnostics';
 import { callAgent, type Encoded } from '../../api/index.ts';
 import type { ForgetReport, LeaveReport } from '../../contract/departures.ts';
-import { addressCount, plural, shortId, timeText } from '../../support/text.ts';
+import { addressCount, nameOrId, plural, shortId, timeText } from '../../support/text.ts';
 import { confirm, say } from '../answer.ts';
 import { badTimeout, waitFor } from '../ask.ts';
 import { authorityOf, inText, orderOf, withAuthorityKey } from '../authority.ts';
@@ -135,8 +135,7 @@ const forget: CommandSpec = {
     if (!plans.ok) return plans;
     const [first] = plans.value;
     const runs = plans.value.find(({ isConnected, isGone }) => isConnected && !(unsafe && isGone));
-    if (runs !== undefined)
-      return refusal('connected', 'forget', { member: runs.name || shortId(runs.member) });
+    if (runs !== undefined) return refusal('connected', 'forget', { member: nameOrId(runs) });
     const { member } = first;
     // Before anybody is asked, since a key that is not there ends it.
     const orders = unsafe
@@ -153,7 +152,7 @@ const forget: CommandSpec = {
     if (unsafe || !first.isGone) {
       const isNow = now && late.length < plans.value.length;
       io.err(unsafe ? unsafePlanText(plans.value, isNow) : forgetPlanText(first, isNow));
-      const meant = yes ? ok(undefined) : await confirm(io, wordOf(plans.value));
+      const meant = yes ? ok(undefined) : await confirm(io, plans.value.map(nameOrId).join(' '));
       if (!meant.ok) return meant;
     }
     const asked = { member, now, ...orders.value };
@@ -184,9 +183,7 @@ async function checkOperator({ config }: CommandContext, lost: string): Promise<
     keys.value.authorities.some(({ key }) => key === self)
   )
     return ok(undefined);
-  const operators = able
-    .filter(({ member }) => member !== lost)
-    .map(({ name, member }) => name || shortId(member));
+  const operators = able.filter(({ member }) => member !== lost).map(nameOrId);
   const why = notForgotten('not-operator', { operators });
   return refuse('refused', `The member was not forgotten: ${why}. Nothing was changed.`);
 }
@@ -220,10 +217,6 @@ async function plansOf(
   return first === undefined
     ? refuse('usage', 'Name a member: "hedgerow member ls" lists them.')
     : ok([first, ...others]);
-}
-
-function wordOf(reports: Reports): string {
-  return reports.map(({ name, member }) => name || shortId(member)).join(' ');
 }
 
 async function untilDone(
@@ -357,7 +350,7 @@ async function confirmLeave(
   const node = nodes.value.find((each) => each.member === (member ?? status.value.member));
   const used = node?.told?.pools.reduce((sum, pool) => sum + pool.used, 0) ?? 0;
   if (node === undefined || used === 0) return ok(undefined);
-  const who = node.name || shortId(node.member);
+  const who = nameOrId(node);
   io.err(
     `Containers on ${who} use ${plural(used, 'address')}. Once it leaves, no container can start there, and it finishes only when ` +
       `these have stopped. This cannot be undone: the machine can return only as a new member.${lost === undefined ? '' : ` Also, ${lost}`}`,

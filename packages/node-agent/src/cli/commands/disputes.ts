@@ -2,7 +2,7 @@
 import { callAgent } from '../../api/index.ts';
 import type { DisputesReport, RulingPlan } from '../../contract/disputes.ts';
 import type { NamedMember } from '../../contract/members.ts';
-import { plural, shortId } from '../../support/text.ts';
+import { nameOrId, plural } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { show } from '../ask.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
@@ -18,7 +18,7 @@ export function disputesText({ disputes, total, waitsFor }: DisputesReport): str
   const rows = disputes.map(({ pool, prefix, signer, taken, alsoGiven, since = '' }) => [
     prefix,
     pool,
-    nameOf(signer),
+    nameOrId(signer),
     since.slice(0, 'yyyy-mm-ddThh:mm'.length).replace('T', ' '),
     namesOf(taken) || 'none',
     namesOf(alsoGiven),
@@ -40,13 +40,9 @@ function waitsText(members: readonly NamedMember[]): string {
 }
 
 function namesOf(members: readonly NamedMember[]): string {
-  const names = members.slice(0, maxNamed).map(nameOf);
+  const names = members.slice(0, maxNamed).map(nameOrId);
   const more = members.length > maxNamed ? [`${members.length - maxNamed} more`] : [];
   return [...names, ...more].join(', ');
-}
-
-function nameOf({ member, name }: NamedMember): string {
-  return name || shortId(member);
 }
 
 const group = 'dispute';

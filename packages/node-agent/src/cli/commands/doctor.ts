@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { refuse } from '@hedgerow/core';
 import { alreadySaid, say } from '../answer.ts';
+import { collect } from '../options.ts';
 import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandSpec } from './types.ts';
 
@@ -20,10 +21,6 @@ export const doctor: CommandSpec = {
   usage: 'doctor',
   help: 'check this host: agent, directories, ports, clocks, forwarding, firewall, routes, CNI plugin and networks',
   setUp: (command) => {
-    const collect = (text: string, before: readonly string[] = []): readonly string[] => [
-      ...before,
-      text,
-    ];
     command
       .option(
         '--bin-dir <dir>',

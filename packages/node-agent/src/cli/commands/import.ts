@@ -14,6 +14,7 @@ import type {
 } from '../../integrations/import/index.ts';
 import { say } from '../answer.ts';
 import { withAuthorityKey } from '../authority.ts';
+import { collect } from '../options.ts';
 import { placeFile } from '../placeFile.ts';
 import { changePool } from './pools.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
@@ -45,7 +46,7 @@ const importHostLocal: CommandSpec = {
     cniOptions(command).option(
       '--subnet <cidr>',
       "this node's subnet, where the file has none (flannel, Calico's usePodCidr); repeat it for a second family",
-      (subnet: string, earlier: readonly string[] = []) => [...earlier, subnet],
+      collect,
     );
   },
   run: (context) => importCni(context, 'host-local'),
@@ -104,7 +105,7 @@ function commonOptions(command: Command): Command {
     .option(
       '--ignore-network <name>',
       'confirm that this other network, which import names, does not allocate in the fenced range; repeatable',
-      (name: string, earlier: readonly string[] = []) => [...earlier, name],
+      collect,
     )
     .option('--undo', 'return the network to the old allocator on this node')
     .option(

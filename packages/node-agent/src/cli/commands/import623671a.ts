@@ -10,6 +10,7 @@ import type {
   Places,
 } from '../../integrations/release623671a/index.ts';
 import { fileErrorText } from '../../support/fileErrorText.ts';
+import { plural } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { nodeOptions } from '../config/index.ts';
 import { givenToken, tokenOptions, untilJoined, waitMsOf, waitOption } from '../joining.ts';
@@ -197,5 +198,5 @@ Start its agent as before, with all the options that it had.`;
 }
 
 function usageText(addresses: number, blocks: number): string {
-  return `${addresses} live ${addresses === 1 ? 'address' : 'addresses'} in ${blocks} ${blocks === 1 ? 'block' : 'blocks'}`;
+  return `${plural(addresses, 'live address')} in ${plural(blocks, 'block')}`;
 }

@@ -92,7 +92,7 @@ const uninstall: CommandSpec = {
     const network = places.value.find(({ program }) => program === undefined);
     const removed: string[] = [];
     for (const { to, program } of places.value.filter(({ to }) => existsSync(to)).reverse()) {
-      const needing = program === undefined ? [] : needingIt(program, confDir, network?.to);
+      const needing = program === undefined ? [] : networksNeeding(program, confDir, network?.to);
       if (needing.length > 0) {
         context.io.err(
           `kept ${to}: ${needing.join(', ')} ${needing.length > 1 ? 'need' : 'needs'} it`,
@@ -158,15 +158,6 @@ function flags(command: Command, conf: string): void {
       'network configuration directory of the runtime, such as /etc/cni/net.d',
     )
     .option('--conf <file>', conf);
-}
-
-function needingIt(
-  program: keyof typeof programs,
-  confDir: string | undefined,
-  but: string | undefined,
-): readonly string[] {
-  const folder = program === 'hedgerow' ? undefined : confDir && resolve(confDir);
-  return networksNeeding(program, { folder, ...(but === undefined ? {} : { but }) });
 }
 
 /** In the order in which they are put there. `needsPlugin`: a network alone is not enough. */

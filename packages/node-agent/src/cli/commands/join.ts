@@ -1,7 +1,8 @@
 /** `hedgerow join` and `rejoin`: make this node a member. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
+import type { NetworkId } from '@hedgerow/core/crypto';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
+import type { Born } from '../../agent/index.ts';
 import { callAgent } from '../../api/index.ts';
 import type { Status } from '../../contract/status.ts';
 import type { DamagedState } from '../../store/index.ts';
@@ -16,11 +17,6 @@ interface Flags {
   readonly ifNeeded?: boolean;
   readonly wait: string;
   readonly tokenFile?: string;
-}
-
-interface Member {
-  readonly member: MemberId;
-  readonly network: NetworkId;
 }
 
 /** Needs a member that answers at the token's addresses. */
@@ -61,7 +57,7 @@ export const join: CommandSpec = {
 };
 
 /** Says that this node is a member from now on, and how it is started. */
-function sayJoined(context: CommandContext, born: Member): Result<unknown> {
+function sayJoined(context: CommandContext, born: Born): Result<unknown> {
   const { start, routes } = startAdvice(context.command, surroundingsOf(context.io.env));
   return say(
     context,
@@ -80,7 +76,7 @@ Start it:  ${start}
  * By the word of the agent, or of the state directory while that is stopped. One that has left is none: whoever says `join` once
  * more wants it back.
  */
-export async function memberHere({ config }: CommandContext): Promise<Result<Member | undefined>> {
+export async function memberHere({ config }: CommandContext): Promise<Result<Born | undefined>> {
   const status = await callAgent(config.run, 'GET /v1/status');
   if (status.ok) {
     const isRevoked = status.value.alarms.some(({ code }) => code === 'revoked');
@@ -97,7 +93,7 @@ const revokedText: string =
   'and run "hedgerow join" with a new token. Nothing was changed.';
 
 /** A token that is at hand must be of the same cluster: else somebody thinks that this node is elsewhere. */
-async function sayKnown(context: CommandContext, known: Member): Promise<Result<unknown>> {
+async function sayKnown(context: CommandContext, known: Born): Promise<Result<unknown>> {
   const { command, io } = context;
   const { member, network } = known;
   const token = await givenToken(command, io);
@@ -139,7 +135,7 @@ export const rejoin: CommandSpec = {
     const { config, command, io } = context;
     const waitMs = waitMsOf(command);
     if (!waitMs.ok) return waitMs;
-    const { wait, tokenFile } = command.opts<{ wait: string; tokenFile?: string }>();
+    const { wait, tokenFile } = command.opts<Flags>();
     const token = await givenToken(command, io);
     const usable = await checkToken(token, waitMs.value > 0);
     if (!usable.ok) return usable;
@@ -197,10 +193,7 @@ function sayRunning(context: CommandContext, { member, network, alarms }: Status
   return refusal('agent-runs', 'rejoin', { detail: end.message });
 }
 
-function sayWell(
-  context: CommandContext,
-  { member, network }: Pick<Status, 'member' | 'network'>,
-): Result<unknown> {
+function sayWell(context: CommandContext, { member, network }: Born): Result<unknown> {
   return say(
     context,
     { member, network },

@@ -11,7 +11,7 @@ import type {
   MemberReport,
   RevocationPlan,
 } from '../../contract/members.ts';
-import { shortId } from '../../support/text.ts';
+import { nameOrId, shortId } from '../../support/text.ts';
 import { confirm, orUnchanged, say } from '../answer.ts';
 import { show } from '../ask.ts';
 import {
@@ -53,9 +53,7 @@ const memberRevoke: CommandSpec = {
     if (!plan.ok) return plan;
     io.err(revocationPlanText(plan.value));
     const { yes = false } = command.opts<{ yes?: boolean }>();
-    const meant = yes
-      ? ok(undefined)
-      : await confirm(io, plan.value.name || shortId(plan.value.member));
+    const meant = yes ? ok(undefined) : await confirm(io, nameOrId(plan.value));
     if (!meant.ok) return meant;
     const { signAdmission, signRevocation } = await import('@hedgerow/core/entries');
     const { admissions, revocation } = plan.value;
@@ -158,7 +156,7 @@ export function membersText(members: readonly MemberReport[]): string {
 
 /** What `member revoke` says before it asks. */
 export function revocationPlanText({ member, name, admitted }: RevocationPlan): string {
-  const others = admitted.map((each) => each.name || shortId(each.member)).join(', ');
+  const others = admitted.map(nameOrId).join(', ');
   return [
     `Revoke ${name || '?'} (${shortId(member)}): all members will refuse its connections, and its key can never join again.`,
     'Its containers keep their addresses, and it keeps its address space. To reclaim the space, power it off, then run "hedgerow forget".',
@@ -197,7 +195,7 @@ export function votedText({ vote, voted, needed }: AuthoritiesPlan, voter: strin
 
 /** What `key rotate` says. */
 export function keyChangeText({ keys, lacking }: KeyChangeReport): string {
-  const names = lacking.map(({ name, member }) => name || shortId(member)).join(', ');
+  const names = lacking.map(nameOrId).join(', ');
   if (keys === 1) {
     const out =
       names === ''

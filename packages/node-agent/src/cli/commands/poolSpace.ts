@@ -18,7 +18,7 @@ import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { hostWarnings, strandingNotes } from '../poolWarnings.ts';
 import { poolsText } from './pools.ts';
-import type { CommandSpec } from './types.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
 
 interface Flags {
   readonly timeout: string;
@@ -89,15 +89,7 @@ export const poolAdd: CommandSpec = {
     }
     // It is there, or another pool has its name or addresses.
     if (last.error.code !== 'same') return last;
-    const pools = await callAgent(config.run, 'GET /v1/pools');
-    if (!pools.ok) return pools;
-    const added = pools.value.filter(({ name }) => name === pool.name);
-    say(
-      context,
-      added[0],
-      () => `Added the pool. Other nodes learn of it by gossip:\n${poolsText(added)}`,
-    );
-    return ok(undefined);
+    return showPool(context, pool.name, 'Added the pool.');
   },
 };
 
@@ -120,7 +112,7 @@ export const poolGrow: CommandSpec = {
   },
   async run(context) {
     const { config, command, io } = context;
-    const { timeout, yes = false } = command.opts<{ timeout: string; yes?: boolean }>();
+    const { timeout, yes = false } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
     const signer = await authorityOf(context);
@@ -139,16 +131,7 @@ export const poolGrow: CommandSpec = {
       if (!meant.ok) return meant;
     }
     const grown = await grow(config, signer.value, plan.value, timeoutMs);
-    if (!grown.ok) return grown;
-    const pools = await callAgent(config.run, 'GET /v1/pools');
-    if (!pools.ok) return pools;
-    const now = pools.value.filter(({ name }) => name === pool);
-    say(
-      context,
-      now[0],
-      () => `The pool has grown. Other nodes learn of it by gossip:\n${poolsText(now)}`,
-    );
-    return ok(undefined);
+    return grown.ok ? showPool(context, pool, 'The pool has grown.') : grown;
   },
 };
 
@@ -192,4 +175,16 @@ export async function grow(
     'timeout',
     `Pool ${name} has not grown to ${prefix} yet: it waits ${last.value.waits}. The request stays active. Run the same command again to keep waiting.`,
   );
+}
+
+async function showPool(
+  context: CommandContext,
+  name: string,
+  news: string,
+): Promise<Result<void>> {
+  const pools = await callAgent(context.config.run, 'GET /v1/pools');
+  if (!pools.ok) return pools;
+  const named = pools.value.filter((pool) => pool.name === name);
+  const text = `${news} Other nodes learn of it by gossip:\n${poolsText(named)}`;
+  return say(context, named[0], () => text);
 }

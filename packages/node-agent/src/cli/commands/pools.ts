@@ -11,7 +11,7 @@ import {
 import { callAgent } from '../../api/index.ts';
 import type { PoolPlan, PoolRemainder, PoolReport } from '../../contract/pools.ts';
 import type { NodeReport } from '../../contract/status.ts';
-import { plural, shortId } from '../../support/text.ts';
+import { nameOrId, plural } from '../../support/text.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
 import { table } from '../text/terminal.ts';
@@ -176,13 +176,12 @@ function seldomLine(pool: PoolReport): readonly string[] {
 function remainderLines({ remaining }: ListedPool): readonly string[] {
   if (remaining === undefined) return [];
   const { used, nodes, uncounted } = remaining;
-  const nameOf = ({ member, name }: (typeof uncounted)[number]): string => name || shortId(member);
-  const where = nodes.map((node) => `${node.used} on ${nameOf(node)}`).join(', ');
+  const where = nodes.map((node) => `${node.used} on ${nameOrId(node)}`).join(', ');
   const left = `${plural(used, 'address')} still in use${where && `: ${where}`}`;
   if (uncounted.length === 0) return [left];
   return [
     left,
-    `not counted, because this node has no reply from them: ${uncounted.map(nameOf).join(', ')}`,
+    `not counted, because this node has no reply from them: ${uncounted.map(nameOrId).join(', ')}`,
   ];
 }
 

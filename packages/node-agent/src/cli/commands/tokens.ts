@@ -6,7 +6,7 @@ import { callAgent, type TokenRequest } from '../../api/index.ts';
 import type { MemberReport } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';
 import type { TokenWish } from '../../identity/token/index.ts';
-import { shortId } from '../../support/text.ts';
+import { nameOrId, shortId } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { show, waitFor } from '../ask.ts';
 import { admission, countingAuthority, publish, withAuthorityKey } from '../authority.ts';
@@ -36,7 +36,7 @@ async function roleOutcome(
   role: Role,
   isByAuthority: boolean,
 ): Promise<string> {
-  const who = before.name || shortId(before.member);
+  const who = nameOrId(before);
   if (before.role === role) return `${who} already has the role ${role}.`;
   if (!isByAuthority)
     return `warning: ${who} keeps the role ${before.role}. To make it ${role}, repeat the command with --authority-key FILE.`;
@@ -219,18 +219,14 @@ function wishOf({ ttl, uses, for: member, role }: Flags, maxTtlMs: number): Resu
   });
 }
 
-function bodyOf({ ttlMs = 0, ...wish }: TokenWish): TokenRequest {
-  return { ...wish, ttlSeconds: Math.floor(ttlMs / 1000) };
-}
-
 /** What the agent is asked for, and what is published once it has said yes. */
 interface Asked {
   readonly body: TokenRequest;
   readonly admissions: readonly SignedEntry[];
 }
 
-function asking(wish: TokenWish): Asked {
-  return { body: bodyOf(wish), admissions: [] };
+function asking({ ttlMs = 0, ...wish }: TokenWish): Asked {
+  return { body: { ...wish, ttlSeconds: Math.floor(ttlMs / 1000) }, admissions: [] };
 }
 
 /** The invitation, signed here. What an authority says of one member needs no sponsor, who might not be there any more. */

@@ -179,7 +179,7 @@ function canonicalList(
 }
 
 function endpointOf(text: string): string | undefined {
-  if (text === '' || (truthOf(text) === false && text !== '0')) return undefined;
+  if (text === '' || unlessOff(text) === undefined) return undefined;
   return text.replace(/^http:\/\/(.*?)\/?$/i, '$1');
 }
 

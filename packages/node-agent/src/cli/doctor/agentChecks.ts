@@ -1,4 +1,4 @@
-/** The agent, its directories, and how it reaches the others. */
+/** Checks of the agent: its service, directories, ports, peers, clocks and operators. */
 
 import type { Status } from '../../contract/status.ts';
 import { plural, timeText } from '../../support/text.ts';

@@ -1,10 +1,7 @@
 /** A migration for people: what is fenced, why, and what to run next. */
 import type { MigratingMember, MigrationReport } from '../../contract/migrations.ts';
-import { amount, shortId } from '../../support/text.ts';
+import { amount, listed, nameOrId } from '../../support/text.ts';
 import { table } from './terminal.ts';
-
-/** Of a longer list only so many are printed. */
-const maxListed = 6;
 
 const stages: Readonly<Record<MigratingMember['stage'], string>> = {
   none: 'not imported',
@@ -45,7 +42,7 @@ function rowOf(member: MigratingMember, isOpen: boolean): readonly string[] {
     ...(held.length === 0 ? [] : [`old containers hold ${listed(held)}`]),
     ...(heldByHost === undefined ? [] : [`its host has ${listed(heldByHost)}`]),
   ];
-  return [nameOf(member), facts.join('; ')];
+  return [nameOrId(member), facts.join('; ')];
 }
 
 function heldByContainers({ held, heldByHost }: MigratingMember): readonly string[] {
@@ -55,7 +52,7 @@ function heldByContainers({ held, heldByHost }: MigratingMember): readonly strin
 function adviceFor({ pool, state, members }: MigrationReport): readonly string[] {
   const end = `"hedgerow migration end ${pool}" on an operator node`;
   const names = (matches: (member: MigratingMember) => boolean): string =>
-    listed(members.filter(matches).map(nameOf));
+    listed(members.filter(matches).map(nameOrId));
   const unconfirmed = names(({ isConfirmed, isGone }) => !isConfirmed && !isGone);
   const behind = names(({ stage, isGone }) => stage !== 'imported' && !isGone);
   const resumed = names(({ stage, held }) => stage === 'importing' && held.length > 0);
@@ -85,13 +82,4 @@ function adviceFor({ pool, state, members }: MigrationReport): readonly string[]
     [state === 'ended' && gone !== '', `If the containers of ${gone} have ended, run ${end}.`],
   ];
   return lines.filter(([applies]) => applies).map(([, line]) => line);
-}
-
-function nameOf({ member, name }: MigratingMember): string {
-  return name || shortId(member);
-}
-
-function listed(items: readonly string[]): string {
-  const more = items.length - maxListed;
-  return `${items.slice(0, maxListed).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

@@ -8,16 +8,18 @@ const maxRows = 20;
 
 const order = ['gone', 'silent', 'here', 'connected', 'apart'];
 
+type Known = Pick<Status, 'peers' | 'member' | 'name'>;
+
 /** The members of a cluster, with how each uses its addresses as far as this node can know. */
 export function nodesText(
-  { peers, member, name }: Pick<Status, 'peers' | 'member' | 'name'>,
+  status: Known,
   nodes: readonly NodeReport[] | undefined,
   { colour }: Screen,
 ): string {
-  const all = nodes ?? plainNodes({ peers, member, name });
+  const all = nodes ?? plainNodes(status);
   const sorted = [...all].sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state));
   const rows = sorted.slice(0, maxRows).map((node) => {
-    const peer = peers.find((each) => each.member === node.member);
+    const peer = status.peers.find((each) => each.member === node.member);
     const { version = '', upMs } = node.told ?? {};
     return [
       node.name || '?',
@@ -37,11 +39,7 @@ export function nodesText(
 }
 
 /** What an agent of an older version tells: who is heard. */
-function plainNodes({
-  peers,
-  member,
-  name,
-}: Pick<Status, 'peers' | 'member' | 'name'>): readonly NodeReport[] {
+function plainNodes({ peers, member, name }: Known): readonly NodeReport[] {
   const plain = { zone: '', dial: [], owned: [] };
   const others = peers.map((peer): NodeReport => {
     const unheard = peer.apart === true ? 'apart' : 'silent';
@@ -56,7 +54,7 @@ function totalText(nodes: readonly NodeReport[]): string {
   if (told.length === 0) return '';
   const used = told.reduce((sum, node) => sum + (usedBy(node)?.used ?? 0), 0);
   const where = told.length === nodes.length ? '' : ` on the ${told.length} that reported`;
-  return `, ${used} ${used === 1 ? 'address' : 'addresses'} in use${where}`;
+  return `, ${plural(used, 'address')} in use${where}`;
 }
 
 function stateText({ state }: NodeReport, peer: PeerStatus | undefined, colour: boolean): string {

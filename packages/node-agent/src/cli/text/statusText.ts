@@ -10,7 +10,15 @@ import type {
   Status,
   StatusAdvice,
 } from '../../contract/status.ts';
-import { addressCount, amount, plural, shortId, timeText } from '../../support/text.ts';
+import {
+  addressCount,
+  amount,
+  listed,
+  nameOrId,
+  plural,
+  shortId,
+  timeText,
+} from '../../support/text.ts';
 import { migrationText } from './migrationText.ts';
 import { nodesText } from './nodesText.ts';
 import { scatteredText, strandedText } from './scattered.ts';
@@ -233,10 +241,9 @@ export function checkpointText(report: CheckpointReport | undefined): readonly s
     ];
   if (id !== undefined) return [`checkpoint  ${own}`];
   if (entries < dueAt || waitsFor.length === 0) return [];
-  const names = waitsFor.map(({ member, name }) => name || shortId(member)).sort();
-  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
+  const names = waitsFor.map(nameOrId).sort();
   return [
-    `checkpoint  the first one waits for ${plural(names.length, 'member')} to be upgraded: ${names.slice(0, maxNamed).join(', ')}${more}`,
+    `checkpoint  the first one waits for ${plural(names.length, 'member')} to be upgraded: ${listed(names, maxNamed)}`,
   ];
 }
 

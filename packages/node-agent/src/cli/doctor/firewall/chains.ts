@@ -3,6 +3,7 @@
  * as a port or an interface, so the prediction can be uncertain.
  */
 import { covers, overlaps, type Prefix, parsePrefix } from '@hedgerow/core/address';
+import { withLength } from '../../../support/addresses.ts';
 
 /** Whether a condition holds for all such packets, for none, or for some. */
 export type Match = 'yes' | 'no' | 'maybe';
@@ -72,10 +73,6 @@ function matchOf(condition: Condition, pool: Prefix): Match {
   if (parsed.some((one) => one.ok && covers(one.value, pool))) return negated('yes', condition.not);
   if (parsed.some((one) => !one.ok || overlaps(one.value, pool))) return 'maybe';
   return negated('no', condition.not);
-}
-
-function withLength(text: string): string {
-  return text.includes('/') ? text : `${text}/${text.includes(':') ? 128 : 32}`;
 }
 
 function negated(match: 'yes' | 'no', not: boolean): Match {
