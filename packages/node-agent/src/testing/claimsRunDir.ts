@@ -41,13 +41,7 @@ import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
 
 /** Operations that change something. */
-const changes: ReadonlySet<string> = new Set([
-  'mkdir',
-  'rmdir',
-  'rename',
-  'unlink',
-  'symlink',
-]);
+const changes: ReadonlySet<string> = new Set(['mkdir', 'rmdir', 'rename', 'unlink', 'symlink']);
 
 /** What a simulated container attaches. */
 function attachmentOf(container: string): Attachment {

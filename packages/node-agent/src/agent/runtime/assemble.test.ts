@@ -2,11 +2,12 @@ import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { must } from '@hedgerow/core';
+import { bytesOf } from '@hedgerow/core/replica';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { openState, type State } from '../../store/index.ts';
 import { createTasks } from '../createAgent.ts';
 import { initCluster } from '../setup/initCluster.ts';
-import { assemble, bytesOf, placeOf, restMsOf } from './assemble.ts';
+import { assemble, placeOf, restMsOf } from './assemble.ts';
 import type { Parts } from './parts.ts';
 
 const bootId = '01234567-89ab-cdef-0123-456789abcdef';
