@@ -1,5 +1,6 @@
 import { addressCommands } from './addresses.ts';
 import { agent } from './agent.ts';
+import { authorityCommands } from './authority.ts';
 import { checkpointCommands } from './checkpoints.ts';
 import { controller } from './controller.ts';
 import { departureCommands } from './departures.ts';
@@ -12,7 +13,7 @@ import { init } from './init.ts';
 import { installCommands } from './install.ts';
 import { join, rejoin } from './join.ts';
 import { kubernetesCommands } from './kubernetes.ts';
-import { authorityCommands, keyCommands, memberCommands } from './members.ts';
+import { keyCommands, memberCommands } from './members.ts';
 import { migrationCommands } from './migrations.ts';
 import { poolAdd, poolGrow } from './poolSpace.ts';
 import { poolCommands } from './pools.ts';

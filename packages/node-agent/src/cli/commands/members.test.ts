@@ -1,14 +1,8 @@
 import { expect, test } from 'vitest';
 import type { RevocationPlan } from '../../contract/members.ts';
 import type { TokenReport } from '../../contract/tokens.ts';
-import {
-  authoritiesText,
-  keyChangeText,
-  membersText,
-  revocationPlanText,
-  revokedText,
-  votedText,
-} from './members.ts';
+import { authoritiesText, votedText } from './authority.ts';
+import { keyChangeText, membersText, revocationPlanText, revokedText } from './members.ts';
 import { tokensText } from './tokens.ts';
 
 const birch = { member: 'Kb', name: 'birch' };

@@ -1,0 +1,141 @@
+// `hedgerow authority`: the offline keys that control membership.
+import { type Result, refuse } from '@hedgerow/core';
+import { callAgent } from '../../api/index.ts';
+import { twoKeysWarning } from '../../contract/advice.ts';
+import type { AuthoritiesPlan, AuthoritiesReport } from '../../contract/members.ts';
+import { orUnchanged, say } from '../answer.ts';
+import { show } from '../ask.ts';
+import {
+  authorityOf,
+  newPassphrase,
+  passphraseOf,
+  passphraseOption,
+  publish,
+  withAuthorityKey,
+} from '../authority.ts';
+import { table } from '../text/terminal.ts';
+import { key } from './members.ts';
+import type { CommandSpec } from './types.ts';
+
+/** Text of `authority ls`. */
+export function authoritiesText({ authorities }: AuthoritiesReport): string {
+  return table(
+    authorities.map(({ key, admitted }) => [
+      key,
+      admitted === 0 ? '' : `${admitted} admitted by this key only`,
+    ]),
+  );
+}
+
+/** What `authority set` says once this voter has voted. */
+export function votedText({ vote, voted, needed }: AuthoritiesPlan, voter: string): string {
+  const missing = needed - new Set([...voted, voter]).size;
+  const { authorities } = vote;
+  if (missing <= 0) return `The authorities are now: ${authorities.join(', ')}`;
+  return (
+    `Your vote is recorded. The change takes effect when ${missing} more of the current authorities run:\n` +
+    `  hedgerow authority set ${authorities.join(' ')} --authority-key FILE`
+  );
+}
+
+const needsFile = refuse(
+  'usage',
+  'This command writes a key file, so it needs a path instead of -. It needs no agent: run it where the key is kept.',
+);
+
+/** `hedgerow authority ls` */
+const authorityLs: CommandSpec = {
+  group: 'authority',
+  usage: 'ls',
+  help: 'list the authority keys, and how many members depend on each for their admission',
+  run: (context) =>
+    show(context, callAgent(context.config.run, 'GET /v1/authorities'), authoritiesText),
+};
+
+/** `hedgerow authority create` */
+const authorityCreate: CommandSpec = {
+  group: 'authority',
+  usage: 'create <file>',
+  help: 'create an authority key and print its public key; `authority set` activates it',
+  async run(context) {
+    if (context.command.args[0] === '-') return needsFile;
+    const { createKey, writeKey } = await import('../../identity/keys/index.ts');
+    const key = createKey();
+    const written = writeKey(context.command.args[0] ?? '', key);
+    return written.ok ? say(context, { key: key.member }, (made) => made.key) : written;
+  },
+};
+
+/** `hedgerow authority seal` */
+const authoritySeal: CommandSpec = {
+  group: 'authority',
+  usage: 'seal <file>',
+  help: 'encrypt an authority key with a passphrase, or change its passphrase',
+  setUp: (command) => {
+    passphraseOption(command);
+    command.option(
+      '--new-passphrase-file <file>',
+      'read the new passphrase from the first line of this file',
+    );
+  },
+  async run(context) {
+    const path = context.command.args[0] ?? '';
+    if (path === '-') return needsFile;
+    const { loadAuthorityKey, sealKey } = await import('../../identity/keys/index.ts');
+    const former = await passphraseOf(context, path);
+    if (!former.ok) return former;
+    const key = loadAuthorityKey(path, former.value);
+    if (!key.ok) return key;
+    const passphrase = await newPassphrase(context);
+    if (!passphrase.ok) return passphrase;
+    const sealed = sealKey(path, key.value, passphrase.value);
+    if (!sealed.ok) return sealed;
+    return say(
+      context,
+      { key: key.value.member, file: path },
+      ({ file }) => `${file} is now encrypted. The key cannot be recovered without the passphrase.`,
+    );
+  },
+};
+
+/** `hedgerow authority set` */
+const authoritySet: CommandSpec = {
+  group: 'authority',
+  usage: 'set <key...>',
+  help: 'vote to replace the authorities with these keys; a majority of the current authorities must vote',
+  setUp: (command) =>
+    withAuthorityKey(
+      command,
+      'key of the authority that votes (default: authority.key in the state directory)',
+    ),
+  async run(context): Promise<Result<unknown>> {
+    const { config, command } = context;
+    const signer = await authorityOf(context);
+    if (!signer.ok) return signer;
+    const voter = signer.value.member;
+    const query = { keys: command.args.join(','), voter };
+    const plan = await callAgent(config.run, 'GET /v1/authorities/vote', query);
+    if (!plan.ok) return orUnchanged(context, plan);
+    const { signAdmission, signAuthorities, signProperties, signRevocation, signRuling } =
+      await import('@hedgerow/core/entries');
+    const { vote, admissions, revocations, properties, rulings } = plan.value;
+    const published = await publish(config, [
+      ...admissions.map((body) => signAdmission(signer.value, body)),
+      ...revocations.map((body) => signRevocation(signer.value, body)),
+      ...properties.map((body) => signProperties(signer.value, body)),
+      ...rulings.map((body) => signRuling(signer.value, body)),
+      signAuthorities(signer.value, vote),
+    ]);
+    if (!published.ok) return published;
+    if (vote.authorities.length === 2) context.io.err(`warning: ${twoKeysWarning}.`);
+    return say(context, plan.value, (told) => votedText(told, voter));
+  },
+};
+
+/** The `authority` commands, in the order of the help. */
+export const authorityCommands: readonly CommandSpec[] = [
+  authorityLs,
+  authorityCreate,
+  authoritySeal,
+  authoritySet,
+];

@@ -1,0 +1,109 @@
+import { ok, type Result } from '@hedgerow/core';
+import { callAgent } from '../../api/index.ts';
+import type { LossReport } from '../../contract/addresses.ts';
+import { plural } from '../../support/text.ts';
+import { confirm, say } from '../answer.ts';
+import type { CommandContext, CommandSpec } from './types.ts';
+
+// `hedgerow run-dir accept-loss`: the operator's word that no container lives which had an address before.
+
+const word = 'accept-loss';
+
+/** Who answers: the agent, or its state directory while it is stopped. */
+interface Source {
+  report(): Promise<Result<LossReport>>;
+  accept(ignoreBlind: boolean): Promise<Result<LossReport>>;
+  close(): void;
+}
+
+/** Says what was lost, asks, and has it used again. */
+export const acceptLoss: CommandSpec = {
+  group: 'run-dir',
+  usage: 'accept-loss',
+  help: 'reuse blocks whose allocation records were lost; confirms that no container still uses them',
+  setUp: (command) => {
+    command.option('--yes', 'do not ask for confirmation');
+    command.option(
+      '--ignore-blind',
+      'proceed even if some network namespaces cannot be checked for such containers',
+    );
+  },
+  async run(context) {
+    const source = await sourceOf(context);
+    if (!source.ok) return source;
+    try {
+      return await accept(context, source.value);
+    } finally {
+      source.value.close();
+    }
+  },
+};
+
+async function accept(context: CommandContext, source: Source): Promise<Result<unknown>> {
+  const { command, io } = context;
+  const plan = await source.report();
+  if (!plan.ok) return plan;
+  const { yes = false, ignoreBlind = false } = command.opts<{
+    yes?: boolean;
+    ignoreBlind?: boolean;
+  }>();
+  const { lost, inUse, unseen } = plan.value;
+  if (lost.length > 0 && inUse === undefined && (unseen === undefined || ignoreBlind)) {
+    io.err(lossPlanText(plan.value));
+    const meant = yes ? ok(undefined) : await confirm(io, word);
+    if (!meant.ok) return meant;
+  }
+  const accepted = await source.accept(ignoreBlind);
+  return accepted.ok ? say(context, accepted.value, acceptedLossText) : accepted;
+}
+
+async function sourceOf({ config }: CommandContext): Promise<Result<Source>> {
+  const first = await callAgent(config.run, 'GET /v1/run-dir/loss');
+  if (first.ok || first.error.code !== 'agent-down') {
+    return ok({
+      report: async () => first,
+      accept: (ignoreBlind) =>
+        callAgent(config.run, 'POST /v1/run-dir/loss', ignoreBlind ? { ignoreBlind } : {}),
+      close: () => undefined,
+    });
+  }
+  const { openLoss } = await import('../../agent/index.ts');
+  const opened = openLoss({ stateDir: config.state, runDir: config.run });
+  if (!opened.ok) return opened;
+  const { loss, close } = opened.value;
+  return ok({ report: async () => ok(await loss.report()), accept: loss.accept, close });
+}
+
+/** Blocks that are listed one by one. */
+const maxRows = 8;
+
+/** What the operator vouches for. */
+function lossPlanText({ lost }: LossReport): string {
+  const rows = lost.slice(0, maxRows).map(({ pool, prefix, lost: what }) => {
+    return `  ${pool}  ${prefix}${what === 'record' ? '  allocated to an unknown container' : ''}`;
+  });
+  const more = lost.length - rows.length;
+  return [
+    'The run directory has lost the allocation records of these blocks:',
+    ...rows,
+    ...(more > 0 ? [`  and ${plural(more, 'more block')}`] : []),
+    'To use them again, you confirm that no container on this node still has an address from before the loss. This is true',
+    'after you stop all containers, or after a restart of a node that is itself a container. Stop any such container',
+    'first, or its address can be allocated twice.',
+  ].join('\n');
+}
+
+/** What came of it. */
+function acceptedLossText({ lost }: LossReport): string {
+  if (lost.length === 0) return 'The run directory has lost nothing; nothing was changed.';
+  const addresses = lost.filter(({ lost: what }) => what === 'record');
+  const blocks = lost.filter(({ lost: what }) => what !== 'record');
+  return [...againText(blocks, 'block'), ...againText(addresses, 'address')].join('\n');
+}
+
+function againText(lost: LossReport['lost'], noun: string): readonly string[] {
+  if (lost.length === 0) return [];
+  const names = lost.slice(0, maxRows).map(({ prefix }) => prefix);
+  const more = lost.length > maxRows ? ', ...' : '';
+  return [`${plural(lost.length, noun)} may be used again: ${names.join(', ')}${more}.`];
+}
