@@ -14,7 +14,6 @@ import {
   withAuthorityKey,
 } from '../authority.ts';
 import { table } from '../text/terminal.ts';
-import { key } from './members.ts';
 import type { CommandSpec } from './types.ts';
 
 /** Text of `authority ls`. */

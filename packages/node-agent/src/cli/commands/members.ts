@@ -54,7 +54,7 @@ const memberRevoke: CommandSpec = {
 export const memberCommands: readonly CommandSpec[] = [memberLs, memberRevoke];
 
 /** Prints the member id that this node has, or will have. */
-export const key: CommandSpec = {
+const key: CommandSpec = {
   usage: 'key',
   help: 'print the member id of this node, and create its key if it has not joined yet; the subcommands manage the pre-shared key',
   async run(context) {

@@ -1,11 +1,10 @@
+// `hedgerow run-dir accept-loss`: the operator confirms that no container still uses an address of a lost run directory.
 import { ok, type Result } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import type { LossReport } from '../../contract/addresses.ts';
 import { plural } from '../../support/text.ts';
 import { confirm, say } from '../answer.ts';
 import type { CommandContext, CommandSpec } from './types.ts';
-
-// `hedgerow run-dir accept-loss`: the operator's word that no container lives which had an address before.
 
 const word = 'accept-loss';
 
