@@ -55,7 +55,7 @@ function parsePod(text: string): string | undefined {
 /** `stickyName`: gets its address again where the pool keeps addresses for names. */
 type Names = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;
 
-/** `ipam.stickyName` goes before what the runtime tells: whoever writes it knows that the container comes back. */
+/** `ipam.stickyName` takes precedence over the runtime's name, and always counts as a lasting name. */
 export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   const ipam = readObject(config.ipam, 'ipam');
   const said = ipam.ok ? readText(ipam.value.stickyName, 'ipam.stickyName') : ipam;

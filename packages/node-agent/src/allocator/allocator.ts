@@ -60,7 +60,7 @@ interface Missing {
 /** So long after the last one that came nothing more is to be expected. Milliseconds. */
 const patienceMs = 2_000;
 
-/** Has blocks of certain addresses opened on this machine before anybody claims these. See `Allocator.prepare`. */
+/** Asks the agent to open the blocks of these addresses before they are allocated. See `Allocator.prepare`. */
 async function prepare(ground: Ground, addresses: readonly string[]): Promise<void> {
   const { files } = ground.host;
   const missing = new Map<string, Missing>();

@@ -74,7 +74,7 @@ export function allocationOf(pool: OpenPool, address: Parameters<typeof ipEntry>
 /** Where there is no user id nobody else can have written the run directory either. */
 const noUser = -1;
 
-/** This machine, as whoever claims addresses needs it. Files and clocks of Node. */
+/** The file system and clocks that allocation uses on Node. */
 export const nodeHost: Host = {
   files: nodeFiles,
   wallMs: Date.now,

@@ -147,7 +147,7 @@ function tokenIn(file: string, io: Io): Result<string> {
 }
 
 // An agent that brings its node back: `--rejoin FILE`. Once the cluster has forgotten the node and no container here has an address
-// of it any more, the agent ends, and its next start joins as a new member. So whoever starts agents has nothing else to do.
+// of it any more, the agent ends, and its next start joins as a new member. The service manager only has to restart it.
 
 /** Between two looks at the containers of a node that was forgotten. */
 const lookMs = 2_000;

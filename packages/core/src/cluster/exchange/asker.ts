@@ -271,8 +271,8 @@ export function donorGone({ state, env }: Turn, member: MemberId): void {
 
 /**
  * A donor says that the two count different grants. This node's answer decides who is right. Example: the donor says
- * that 7 grants were acknowledged. Does this node know of 7, then the donor answered an old request. Does it know of
- * 5, then it says so, and that proves to the donor that this node's disk went back in time.
+ * that 7 grants were acknowledged. If this node knows of 7, the donor answered an old request. If it knows of
+ * only 5, it reports that, which proves to the donor that this node's disk was rolled back.
  *
  * False while the donor is not known to be right: nothing else is asked for until then.
  */

@@ -325,8 +325,8 @@ function onGossip(turn: Turn, input: Extract<Input, { type: 'gossip' }>): void {
 }
 
 /**
- * An honest neighbour may know of an admission before this node does: only what is damaged is its fault. Somebody who
- * was taken out is none.
+ * An honest peer may learn of an admission before this node does, so only a malformed update counts against it.
+ * A revoked member is not an honest peer.
  */
 function judge(
   turn: Turn,

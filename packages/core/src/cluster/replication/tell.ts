@@ -3,8 +3,8 @@ import type { Update } from '../../replica/types.ts';
 import { connectedPeers, inCompanySinceMs } from '../members/index.ts';
 import { isLargeCluster, type NodeState, send, sliceOf, type Turn } from '../state/index.ts';
 
-// What this node publishes goes to everybody by gossip, and what it published while it was alone goes with that. Example: a newcomer announces
-// itself before it has met anybody. Nobody could take what it says next without that, and all would have to ask for the beginning of its log.
+// A node gossips each entry together with those that it published while it had no peers, such as a new member's announcement.
+// Otherwise no peer could accept the later entry without first requesting the start of the log.
 
 /** Who has just met somebody mostly publishes something soon. What it published before waits so long for that. Milliseconds. */
 const greetingMs = 1_000;

@@ -8,7 +8,7 @@ import type { Checker, Machine } from '../contract/index.ts';
 import { isSecondPod } from './handedOver.ts';
 
 /**
- * S9: what a pool excludes is given to nobody any more.
+ * S9: no node allocates an address that its pool excludes.
  * Looks at each address when a container gets it. While the agent is down plugins know what it knew.
  */
 export function notExcluded(): Checker {

@@ -203,8 +203,8 @@ export const slander: FaultEvent = fault('slander', (cluster, [pick, which, kind
   return `${liar.name} slanders ${about.name} to ${target.name}: ${message.type}`;
 });
 
-// What somebody says that names itself the heir of a member that lives. Whoever owned everything at first, the node that ran
-// `init`, can no more do that than others: only an authority gives members up.
+// Messages of a member that falsely claims to be a running member's heir. Only an authority can force-forget members,
+// so this must fail for the founder too.
 
 /** Orders that nobody gave: the liar's own, and a true one that was made out for somebody else. */
 function ordersOf(liar: Machine, victim: Machine): readonly GiveUpOrder[] {

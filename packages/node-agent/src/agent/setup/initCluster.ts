@@ -150,9 +150,8 @@ function withFounder(
   return [{ member, prefixes: [...own, ...prefixes] }, ...others];
 }
 
-// A cluster that is made before anybody can say whether it is the one: several machines may found at once, and each may be killed
-// at any moment. It waits in a folder of the state directory, where it counts for nothing, until the token that all others get
-// is known to be its own.
+// Several machines may found a cluster at once, and each may be killed at any moment. Each keeps its cluster inactive in a
+// subfolder of the state directory until it knows that the other machines receive its token.
 
 /** Where the state of such a cluster is. */
 export function foundingPath(stateDir: string): string {

@@ -71,8 +71,8 @@ export function answeringMembers({
   return answering;
 }
 
-// Many things that are waited for, for one reason, as one. Space goes in a hundred pieces and more when a node leaves, a power
-// of two each, and has as many routes: nobody reads them one by one.
+// Combines waiting entries that have the same cause. When a node leaves, its space can move in over a hundred prefixes,
+// each with its own route.
 
 /** So many of a kind are told one by one. */
 const maxTold = 3;

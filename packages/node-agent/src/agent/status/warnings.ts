@@ -105,8 +105,8 @@ function proxyText({ pool, device, mac }: ArpProxy): string {
   );
 }
 
-// Says which containers of this node have the address of a member's host. New ones never get it, but these were there
-// before anybody knew of that host; only whoever runs them can end it.
+// Lists this node's containers that have the address of a member's host. They started before the agent knew of that host,
+// and only an operator can stop them.
 
 /** Of a host in a block of this node. */
 interface HostHere {

@@ -387,7 +387,7 @@ function progress({ config, io }: CommandContext): () => Promise<Result<LeaveRep
   };
 }
 
-// Waits for an agent that is about to end: whoever starts another one right after must not find it.
+// Waits until the agent has exited, so that the caller can start another one at once.
 
 /** True once nothing answers in the run directory and nobody has the state directory open; false when time is up. */
 async function untilEnded(

@@ -124,7 +124,7 @@ function endpointOf(
   return { host: here ?? host, port: Number(port) };
 }
 
-/** Tries whether somebody listens, without a word to whoever does. Why there is no connection, in words; undefined where there is one. */
+/** Opens a connection and sends nothing. Resolves to the reason for a failure, or undefined on success. */
 function tryConnect(host: string, port: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: timeoutMs });

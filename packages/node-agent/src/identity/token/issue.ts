@@ -53,7 +53,7 @@ export function tokenText(contents: JoinToken): Result<string> {
 
 const loopback = /^\/(ip4\/127\.|ip6\/::1\/|dns[46]?\/localhost\/)/;
 
-/** What is doubtful about a token, for whoever just made it. One sentence when nobody but this host can use it. */
+/** Warns if only this host can use the token. */
 export function tokenWarnings(text: string): readonly string[] {
   const token = decodeToken(text);
   if (!token.ok || !token.value.dial.every((address) => loopback.test(address))) return [];
