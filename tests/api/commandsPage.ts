@@ -28,7 +28,7 @@ export function program(): Command {
 const head = `<!-- Written by \`npm run api\` from the table of commands. -->
 # Commands
 
-\`hedgerow help COMMAND\` prints the same text. Options that all commands accept may also precede the command:
+\`hedgerow help COMMAND\` describes one command. Options that all commands accept may also precede the command:
 \`hedgerow --json status\`.
 
 With \`--json\`, a command prints exactly one JSON document on standard output: its result, or an error as
@@ -36,7 +36,17 @@ With \`--json\`, a command prints exactly one JSON document on standard output: 
 change. Warnings, progress and prompts go to standard error. \`status --watch\` and \`events\` print one document per line.
 
 Identify a member by its name, its id or a prefix of its id, as \`status\`, \`map\` and \`member ls\` show them.
+In place of a token or the file of \`--authority-key\`, \`-\` reads standard input. See the [input formats](input-formats.md) for times and addresses.
 `;
+
+/** Phrases that the help repeats, and that the head of the page covers. */
+const repeated = [
+  /; - reads the key from standard input/,
+  /; pass - to read the token from standard input/,
+  / \(name, id or id prefix\)/,
+  /, such as \d+[smhd] or \d+[smhd]/,
+  /, as HOST:PORT or a multiaddr/,
+];
 
 const configuration = `The command line overrides the environment, which overrides the configuration file. That file is
 \`--config FILE\`, \`HEDGEROW_CONFIG\`, or \`${defaultConfigFile}\`, which is optional. Its format is YAML:
@@ -48,7 +58,7 @@ listen: [/ip4/0.0.0.0/tcp/4710]
 \`\`\`
 
 Each key has the meaning and default of the option of that name, and a variable such as \`${variableOf('log-level')}\` for \`log-level\`.
-See also the [input formats](input-formats.md). The keys are ${allOptions.map(({ key }) => code(key)).join(', ')}.
+The keys are ${allOptions.map(({ key }) => code(key)).join(', ')}.
 
 Other options, such as \`--yes\`, \`--adopt\` or \`--alone\`, apply to one invocation and are accepted only on the command line.
 `;
@@ -84,7 +94,7 @@ function entry(command: Command, rows: readonly Row[], shared: readonly Row[]): 
     const dots = each.variadic ? '...' : '';
     return each.required ? `<${each.name()}${dots}>` : `[${each.name()}${dots}]`;
   });
-  const help = withoutPoolKeys(command.description()).replace(/\.$/, '');
+  const help = shortened(command.description()).replace(/\.$/, '');
   const isShared = (row: Row): boolean => shared.some((other) => isSame(row, other));
   const named = rows.filter(isShared).map(([flags]) => flags.replace(/ <.*>/, ''));
   const own = rows.filter((row) => !isShared(row));
@@ -113,7 +123,11 @@ function isSame(row: Row, other: Row): boolean {
 function rowOf({ flags, description, defaultValue }: Option): Row {
   const [, what = description, standard = defaultValue] =
     /^(.*) \(default: (.*)\)$/.exec(description) ?? [];
-  return [code(flags), withoutPoolKeys(what), codeOf(standard)];
+  return [code(flags), shortened(what), codeOf(standard)];
+}
+
+function shortened(help: string): string {
+  return repeated.reduce((text, phrase) => text.replace(phrase, ''), withoutPoolKeys(help));
 }
 
 /** Replaces the help's list of `key=FORM (meaning)` with a link to the table that has them. */

@@ -62,7 +62,7 @@ export const sections: readonly { heading: string; intro: string; entries: Rende
   {
     heading: 'Refusals between nodes',
     intro:
-      'A donor refuses a request for space for one of these reasons. The requester shows the message under the waiting code `space`.',
+      'A donor refuses a request for space for one of these reasons. The requester shows the message under the waiting code `space`, and asks other members.',
     entries: rendered(grantRefusals, grantRefusalExamples),
   },
 ];
@@ -74,23 +74,20 @@ const head = `# Diagnostics
 
 ${note}
 
-\`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) use these codes. Each links to its runbook.
+\`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) use these codes. Each links to its impact and steps.
 [The full catalogue](../../tests/api/messages.md) has every cause, with its arguments and a sample message.
 
 In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`code\`, \`cause\`, \`args\`, \`message\`, \`title\`, \`severity\`,
 \`impact\`, \`steps\` and \`runbook\`. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
 \`args\` holds their ids. The severity is \`critical\` (act now), \`warning\` (act if it lasts) or \`info\` (normally no action).`;
 
-/** An impact that all codes share stands once, above the table. */
+/** The impact and the steps are left to the runbook. */
 function codeTable(entries: readonly Rendered[]): string {
-  const [first, ...others] = new Set(entries.map(({ impact }) => impact));
-  const isShared = others.length === 0;
-  const rows = entries.map(({ code, title, severity, impact, runbook }) => {
+  const rows = entries.map(({ code, title, severity, runbook }) => {
     const link = posix.relative('docs/reference', runbook);
-    return `| [\`${code}\`](${link}) | ${severity} | ${title}.${isShared ? '' : ` ${impact}`} |`;
+    return `| [\`${code}\`](${link}) | ${severity} | ${title}. |`;
   });
-  const lead = isShared ? [`${first}\n`] : [];
-  return [...lead, '| code | severity | meaning |', '| --- | --- | --- |', ...rows].join('\n');
+  return ['| code | severity | meaning |', '| --- | --- | --- |', ...rows].join('\n');
 }
 
 function entryText({ code, title, severity, impact, steps, runbook, samples }: Rendered): string {
