@@ -52,7 +52,8 @@ export async function createLan(cleanup: Cleanup): Promise<Lan> {
   };
 }
 
-async function addNamespace(name: string, cleanup: Cleanup): Promise<Namespace> {
+/** Adds a namespace that has only loopback. */
+export async function addNamespace(name: string, cleanup: Cleanup): Promise<Namespace> {
   await mustRun('ip', ['netns', 'add', name]);
   cleanup.add(`namespace ${name}`, () => removeNamespace(name));
   const made = { name, path: `/var/run/netns/${name}`, enter: ['ip', 'netns', 'exec', name] };

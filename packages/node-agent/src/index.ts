@@ -73,6 +73,7 @@ export type {
   Status,
   StatusAdvice,
   StatusAlarm,
+  TunnelStatus,
 } from './contract/status.ts';
 export type { TokenReport } from './contract/tokens.ts';
 export type { TokenWish } from './identity/token/index.ts';

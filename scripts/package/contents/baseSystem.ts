@@ -14,6 +14,7 @@ import type { Part } from './parts.ts';
 const programs: Readonly<Record<string, string>> = {
   'bin/dash': 'bin/dash',
   'bin/ip': 'usr/bin/ip',
+  'sbin/bridge': 'usr/bin/bridge',
   'usr/sbin/nft': 'usr/bin/nft',
 };
 

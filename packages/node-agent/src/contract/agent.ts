@@ -34,8 +34,14 @@ export interface AgentOptions {
   readonly zone?: string;
   /** Addresses of this host that other nodes use as the next hop for its pods. Default: taken from the interfaces. */
   readonly nodeAddresses?: readonly string[];
-  /** `host-gw`: keep a kernel route for each remote prefix. */
-  readonly routes?: 'none' | 'host-gw';
+  /** `host-gw`: keep a kernel route for each remote prefix. `vxlan`: the same through a tunnel. `export`: list this node's blocks in `exportTable`. */
+  readonly routes?: 'none' | 'host-gw' | 'vxlan' | 'export';
+  /** The UDP port of `vxlan`, the same on all members. Default: 4710. */
+  readonly tunnelPort?: number;
+  /** The MTU of the tunnel device. Default: the uplink's, less the headers. */
+  readonly tunnelMtu?: number;
+  /** The kernel routing table of `export`. Default: 104. */
+  readonly exportTable?: number;
   readonly tuning?: Partial<Tuning>;
   /** The cooldown: the time before a released address is allocated again. Default: 30 s. */
   readonly restMs?: number;

@@ -27,7 +27,9 @@ export interface Status {
   /** Multiaddrs on which the agent listens. */
   readonly listen: readonly string[];
   /** Whether the agent writes routes to the containers of other nodes. */
-  readonly routes: 'none' | 'host-gw';
+  readonly routes: 'none' | 'host-gw' | 'vxlan' | 'export';
+  /** Present with `routes: vxlan`. */
+  readonly tunnel?: TunnelStatus;
   /** `stopped` is reported only by an embedded agent after it has stopped. */
   readonly state: Phase | 'stopped';
   readonly pools: readonly PoolStatus[];
@@ -249,6 +251,8 @@ export interface NodeReport {
   readonly state: 'here' | 'connected' | 'silent' | 'gone' | 'apart';
   /** The multiaddrs that it advertises. */
   readonly dial: readonly string[];
+  /** The host addresses through which its containers are reached. Agents of earlier releases do not report it. */
+  readonly nodeAddresses?: readonly string[];
   /** How many addresses it owns in each pool, according to this node. Capped at 2^53 - 1. */
   readonly owned: readonly { readonly pool: string; readonly addresses: number }[];
   /** The status that it just reported. Absent if it did not reply. */
@@ -263,6 +267,18 @@ export interface NodeTold {
   /** How far its clock is ahead of this node's; negative if it is behind. The error is at most half the round-trip time. */
   readonly clockAheadMs: number;
   readonly pools: readonly PoolUse[];
+}
+
+/** The VXLAN device of a node. */
+export interface TunnelStatus {
+  /** Its name, which is the same on all members. */
+  readonly device: string;
+  /** The UDP port. */
+  readonly port: number;
+  /** Its pool addresses, at most one per family. */
+  readonly addresses: readonly string[];
+  /** Present if the agent cannot limit the port to members. Contains the rule to add. */
+  readonly warning?: string;
 }
 
 /** How a member uses its part of a pool. */

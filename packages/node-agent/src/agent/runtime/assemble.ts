@@ -25,9 +25,10 @@ import { createRollCall, PreSharedKeys } from '../admission/preSharedKeys.ts';
 import { Journal } from '../journal/journal.ts';
 import { CheckedVotes } from './checkedVotes.ts';
 import { type HostFindings, loadFindings } from './findings.ts';
-import { openRoutes, openTransport } from './network.ts';
+import { openTransport } from './network.ts';
 import type { Parts, StoredNode } from './parts.ts';
 import { createPoolFiles, poolsHere } from './poolsHere.ts';
+import { openRoutes } from './routing.ts';
 import { Shell } from './shell.ts';
 import { createLateStore, openSet, storedGenesis } from './storedSet.ts';
 import type { Tasks } from './tasks.ts';
@@ -61,7 +62,7 @@ export async function assemble(
     rollCall: createRollCall(transport, env.replica),
     runDirectory: runDirectory.value,
     poolFiles: createPoolFiles(() => parts),
-    ...openRoutes({ ...node, transport }, () => tasks.host),
+    ...openRoutes(node, () => parts),
     ...openJournal(log),
     startedMs: performance.now(),
     departures: { forgets: new Map(), own: 'no' },

@@ -11,7 +11,7 @@ import * as z from 'zod';
 import type { Log } from '../../contract/log.ts';
 import type { ForeignStatus } from '../../contract/status.ts';
 import { formatMachines, type Machine, parseMachines } from '../../host/lan/index.ts';
-import { type Neighbourhood, neighbourhood } from '../../host/routes/index.ts';
+import { type Neighbourhood, neighbourhood, tunnelDevice } from '../../host/routes/index.ts';
 import type { State } from '../../store/index.ts';
 
 const heldNote = 'held-addresses';
@@ -28,7 +28,13 @@ export interface HostFindings {
 
 /** The findings that an agent starts with. */
 export async function loadFindings(state: State, log: Log, bootId: string): Promise<HostFindings> {
-  const near = await neighbourhood().catch(() => ({ networks: [], addresses: [], routers: [] }));
+  const tunnel = tunnelDevice(state.store.identity.network);
+  const near = await neighbourhood(tunnel).catch(() => ({
+    networks: [],
+    addresses: [],
+    routers: [],
+    tunnel,
+  }));
   return { near, foreign: loadForeign(state, log), held: loadHeld(state, log, bootId) };
 }
 

@@ -1,29 +1,14 @@
-/** What an agent has of the network: its transport, and the routes of its host. */
+/** What an agent has of the network: its transport. */
 
 import { isLargeCluster, type Message } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
-import {
-  areSame,
-  createNextHops,
-  createRoutes,
-  desiredRoutes,
-  hostNetworks,
-  onlyRouted,
-  type RouteProblem,
-  tableOf,
-} from '../../host/routes/index.ts';
 import type { RunDirectory } from '../../rundir/index.ts';
-import {
-  createTransport,
-  defaultListen,
-  ownAddresses,
-  type Transport,
-} from '../../transport/index.ts';
+import { createTransport, defaultListen, type Transport } from '../../transport/index.ts';
 import { createAllowance, tellRevoked } from '../admission/access.ts';
 import { answerJoin, whyNot } from '../admission/answerJoin.ts';
 import type { Parts, StoredNode } from './parts.ts';
-import type { RequestHandlers, Tasks } from './tasks.ts';
+import type { RequestHandlers } from './tasks.ts';
 
 /** Where the agent listens, as the operator wants it. */
 export function listenOf({ listen }: Pick<AgentOptions, 'listen'>): readonly string[] {
@@ -97,39 +82,6 @@ export async function openTransport(
     },
   });
   return transport;
-}
-
-/** The routes to the prefixes of other members, if this agent writes any. */
-export function openRoutes(
-  { options, state, env: { replica }, transport }: StoredNode & Pick<Parts, 'transport'>,
-  host: () => Tasks['host'],
-): Pick<Parts, 'routes' | 'routeProblems'> {
-  if (options.routes !== 'host-gw') return { routes: undefined, routeProblems: () => [] };
-  let problems: readonly RouteProblem[] = [];
-  const hops = createNextHops();
-  const pools = () => [...replica.pools.current.values()];
-  const routes = createRoutes({
-    table: tableOf(pools),
-    desired: async () => {
-      const networks = await hostNetworks();
-      if (!areSame(networks, host().near().networks)) host().look();
-      const here = { own: ownAddresses(), connected: transport.remoteAddresses(), networks };
-      const { view, members, admissions } = replica;
-      hops.keep(members);
-      const wanted = desiredRoutes(
-        view,
-        members,
-        state.key.member,
-        (member, told) => hops.choose(member, told, here),
-        (owner) => admissions.isAdmitted(owner),
-      );
-      return onlyRouted(wanted, pools(), networks);
-    },
-    onProblems: (found) => {
-      problems = found;
-    },
-  });
-  return { routes, routeProblems: () => problems };
 }
 
 /** The blocks that a survey, or a request for a requested address, is about. */

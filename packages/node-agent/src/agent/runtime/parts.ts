@@ -10,7 +10,8 @@ import type { Versioned } from '@hedgerow/core/register';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
 import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';
-import type { RouteProblem, Routes } from '../../host/routes/index.ts';
+import type { TunnelStatus } from '../../contract/status.ts';
+import type { Route, RouteProblem, Routes } from '../../host/routes/index.ts';
 import type { RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
@@ -52,6 +53,7 @@ export interface Parts extends StoredNode {
   readonly rollCall: RollCall;
   readonly runDirectory: RunDirectory;
   readonly routes: Routes | undefined;
+  readonly tunnel?: Tunnel;
   readonly events: EventEmitter<AgentEvents>;
   readonly journal: Journal;
   /** By the clock of this process. */
@@ -85,4 +87,14 @@ interface Departures {
   /** By member; undefined while it runs. */
   readonly forgets: Map<MemberId, Forgotten | undefined>;
   own: LeaveReport['state'];
+}
+
+/** The tunnel of a running agent. */
+export interface Tunnel {
+  /** The family of the outer packets: IPv4, unless this node has only IPv6 node addresses. */
+  family(): 4 | 6;
+  route(prefix: string, member: string, host: string): Route;
+  /** Prepares the kernel for these routes. */
+  sync(routes: readonly Route[]): Promise<void>;
+  status(): TunnelStatus;
 }

@@ -1,9 +1,11 @@
 /** Checks the options of `createAgent`, whose caller may have no type checker. */
+
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import { defaultTuning } from '@hedgerow/core/cluster';
 import { maxOfflineBlocks } from '@hedgerow/core/internal/defaults';
 import { forgetAfterProblem } from '../../contract/advice.ts';
 import type { AgentOptions } from '../../contract/agent.ts';
+import { routeModes, routingLimits } from '../../contract/routing.ts';
 import { checkAbsolute } from '../../support/absolute.ts';
 
 const optionKinds: OptionKinds<AgentOptions> = {
@@ -16,6 +18,9 @@ const optionKinds: OptionKinds<AgentOptions> = {
   zone: 'a text?',
   nodeAddresses: 'a list of texts?',
   routes: 'a text?',
+  tunnelPort: 'a number?',
+  tunnelMtu: 'a number?',
+  exportTable: 'a number?',
   tuning: 'an object?',
   restMs: 'a number?',
   offlineBlocks: 'a number?',
@@ -39,6 +44,8 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   if (!forgetAfter.ok) return forgetAfter;
   const offline = checkOfflineBlocks(options);
   if (!offline.ok) return offline;
+  const routing = checkRouting(options);
+  if (!routing.ok) return routing;
   for (const name of ['probeAddresses', 'holdDownProbe'] as const) {
     const mode = options[name] ?? 'off';
     if (mode !== 'on' && mode !== 'off')
@@ -47,6 +54,24 @@ export function checkAgentOptions(options: AgentOptions): Result<unknown> {
   const { stateDir, runDir } = options;
   const state = checkAbsolute('stateDir', stateDir);
   return state.ok && runDir !== undefined ? checkAbsolute('runDir', runDir) : state;
+}
+
+function checkRouting(options: AgentOptions): Result<void> {
+  const { routes = 'none' } = options;
+  if (!routeModes.includes(routes))
+    return refuse(
+      'bad-option',
+      `routes is "${routes}", but must be one of ${routeModes.join(', ')}.`,
+    );
+  for (const [name, [min, max]] of Object.entries(routingLimits)) {
+    const value = options[name as keyof typeof routingLimits] ?? min;
+    if (!Number.isInteger(value) || value < min || value > max)
+      return refuse(
+        'bad-option',
+        `${name} is ${value}, but must be a whole number from ${min} to ${max}.`,
+      );
+  }
+  return ok(undefined);
 }
 
 function checkOfflineBlocks({ offlineBlocks = 0, tuning }: AgentOptions): Result<void> {

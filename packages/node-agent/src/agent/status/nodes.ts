@@ -27,7 +27,7 @@ export async function nodesOf(parts: Parts): Promise<readonly NodeReport[]> {
 async function reportOf(parts: Parts, member: MemberId): Promise<NodeReport> {
   const { env, pools, shell } = parts;
   const { members, view } = env.replica;
-  const { name = '', zone = '', dial = [] } = members.get(member) ?? {};
+  const { name = '', zone = '', dial = [], nodeAddresses = [] } = members.get(member) ?? {};
   const owned = pools.flatMap((pool) => {
     const addresses = view.shares(pool.name).get(member) ?? 0n;
     if (addresses === 0n) return [];
@@ -36,7 +36,7 @@ async function reportOf(parts: Parts, member: MemberId): Promise<NodeReport> {
   const state = stateOf(parts, member);
   const isSelf = member === shell.state.member;
   const told = isSelf ? { ...toldOf(parts), clockAheadMs: 0 } : await askNode(parts, member);
-  const known = { member, name, zone, state, dial, owned };
+  const known = { member, name, zone, state, dial, nodeAddresses, owned };
   return told === undefined ? known : { ...known, told };
 }
 

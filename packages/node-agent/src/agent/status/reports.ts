@@ -78,6 +78,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     upMs: Math.round(performance.now() - parts.startedMs),
     listen: listenOf(parts.options),
     routes: parts.options.routes ?? 'none',
+    ...(parts.tunnel && { tunnel: parts.tunnel.status() }),
     state: phaseOf(node, others + 1),
     pools: pools.map((pool) => poolStatus(parts, pool)),
     guardians: guardianStatus(parts),
@@ -226,7 +227,7 @@ function waitingForUnclaimed({ env, tasks, pools }: Parts): Status['waiting'] {
 }
 
 function forwarding({ options, pools }: Parts): Status['waiting'] {
-  if (options.routes !== 'host-gw') return [];
+  if ((options.routes ?? 'none') === 'none') return [];
   const routed = pools.filter(({ routes }) => routes !== 'none');
   return forwardingProblems(routed);
 }

@@ -12,6 +12,7 @@ import { pruneTokens } from '../operations/tokens.ts';
 import { noteEnd, onLeft } from '../runtime/memberEnd.ts';
 import { learnPeers } from '../runtime/network.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { followOwnSpace } from '../runtime/routing.ts';
 import type { ShellPorts, StoragePorts } from '../runtime/shell.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { type Start, storeOfflineMarks } from '../setup/start.ts';
@@ -75,6 +76,7 @@ function storagePorts(parts: Parts, onRegisterWrite: () => void): StoragePorts {
 function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
   const { transport, runDirectory, log, events } = parts;
   const { telling, hints, lan, names } = parts.tasks;
+  const updateRoutes = followOwnSpace(parts);
   let isPruningDue = false;
   return {
     ...storagePorts(parts, onRegisterWrite),
@@ -108,6 +110,7 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
       isPruningDue = false;
       telling.soon();
       hints.look();
+      updateRoutes();
     },
     fail: (error) => {
       log.error(

@@ -1,8 +1,9 @@
 /**
- * Probes the addresses of a forgotten member before their hold-down ends: on the links of this host, and with `host-gw` through a
+ * Probes the addresses of a forgotten member before their hold-down ends: on the links of this host, and with `host-gw` or `vxlan` through a
  * temporary route to the former owner. The reducer releases the blocks that were silent, and none if the probe failed.
  */
 
+import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import {
   contains,
@@ -30,6 +31,7 @@ import {
   routedAsExpected,
   targetOf,
 } from '../../host/lan/index.ts';
+import type { Route } from '../../host/routes/index.ts';
 import {
   isExcluded,
   type Neighbourhood,
@@ -195,7 +197,8 @@ function resultText({ targets, answered, ways, failure }: Subject): string {
 
 async function probeAll(round: Round): Promise<void> {
   const { parts, pool, subjects } = round;
-  const isRouted = parts.routes !== undefined && pool.routes !== 'none';
+  const isRouted =
+    parts.routes !== undefined && parts.options.routes !== 'export' && pool.routes !== 'none';
   const near = await neighbourhood().catch((error: Error) => {
     // Without `ip`, a pool that is neither routed nor on a link still needs no probe.
     const cidrs = Object.values(networkInterfaces()).flatMap((all = []) => all);
@@ -255,8 +258,8 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
     const former = [...(hosts[prefix] ?? []), ...(hosts[record] ?? [])];
     if (former.length === 0 && subject.ways.size === 0 && targets.length > 0)
       subject.failure ??= `the host of the former owner of ${prefix} is unknown, so it cannot be probed`;
-    const hops = former.flatMap((told) => hopOf(told, prefix, near) ?? []);
-    const wanted = { routes: hops.map((via) => ({ prefix, via })), unroutable: [] };
+    const routes = former.flatMap((told) => routeTo(parts, told, prefix, near) ?? []);
+    const wanted = { routes, unroutable: [] };
     return { routes: onlyRouted(wanted, [pool], near.networks).routes, targets };
   });
   try {
@@ -276,6 +279,26 @@ async function probeFormerHosts(round: Round, near: Neighbourhood): Promise<void
   } finally {
     await parts.routes?.setTemporary([]);
   }
+}
+
+/** Throws if the tunnel cannot carry the probe or its answer. */
+function routeTo(
+  { tunnel }: Parts,
+  told: readonly string[],
+  prefix: string,
+  near: Neighbourhood,
+): Route | undefined {
+  if (tunnel === undefined) {
+    const via = hopOf(told, prefix, near);
+    return via === undefined ? undefined : { prefix, via };
+  }
+  const family = tunnel.family();
+  const host = told.find((text) => isIP(text) === family);
+  const member = told.find((text) => isIP(text) === 0);
+  if (host === undefined || member === undefined) return undefined;
+  if (!tunnel.status().addresses.some((address) => isIP(address) === prefixOf(prefix).family))
+    throw new Error(`the tunnel device has no address from which to probe ${prefix}`);
+  return tunnel.route(prefix, member, host);
 }
 
 /** The first of a host's addresses that can be the next hop for this prefix. */
@@ -307,7 +330,7 @@ const shape = z.record(z.string(), z.array(z.array(z.string())));
 /** A block in hold-down passes on when its heir is forgotten too. */
 const mostOwners = 4;
 
-/** For each record in hold-down, the node addresses of its former owners, latest first. For the prefix of a handover, those of its target. */
+/** For each record in hold-down, the node addresses and then the id of each former owner, latest first. For the prefix of a handover, those of its target. */
 type FormerHosts = Readonly<Record<RecordId, readonly (readonly string[])[]>>;
 
 /** Returns a function that brings the stored list up to date, and returns it. */
@@ -327,7 +350,7 @@ function trackFormerHosts({ state, shell, env, log }: Parts): () => FormerHosts 
     for (const { prefix, record, use, promisedTo } of held) {
       // If the target is forgotten, the address gets a hold-down, and no record names that host.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
-      const targets = target ? [target.nodeAddresses] : known[prefix];
+      const targets = target ? [[...target.nodeAddresses, target.member]] : known[prefix];
       if (targets !== undefined) next[prefix] = targets;
       if (use !== 'resting') continue;
       if (known[record] === undefined) transfers ??= transfersIn(env.replica);
@@ -365,7 +388,7 @@ function hostsOf(
   while (entry !== undefined && hosts.length < mostOwners) {
     const proof = entry.certificate && decodeProof(entry.certificate);
     const owner = proof?.ok ? replica.members.get(proof.value.owner) : undefined;
-    if (owner !== undefined) hosts.push(owner.nodeAddresses);
+    if (owner !== undefined) hosts.push([...owner.nodeAddresses, owner.member]);
     entry = transfers?.get(entry.body.predecessors[0] ?? '');
   }
   return hosts;

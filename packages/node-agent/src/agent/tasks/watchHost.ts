@@ -13,13 +13,13 @@ import {
   type Neighbourhood,
   neighbourhood,
   overlapWarnings,
-  removeLeftRoutes,
   strayWarnings,
   toldIn,
 } from '../../host/routes/index.ts';
 import { databasePath } from '../../store/index.ts';
 import { noteBlind } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { endRouting } from '../runtime/routing.ts';
 import type { Tasks } from '../runtime/tasks.ts';
 import { sharedWithHosts, vmWarnings } from '../status/warnings.ts';
 import { every } from './schedule.ts';
@@ -74,7 +74,7 @@ export function watchHost(parts: Parts, near: Neighbourhood): Tasks['host'] {
     warnings: () => watch.warnings,
     look: () => watch.isRunning && lookNow(),
     start() {
-      if (parts.options.routes !== 'host-gw') void removeLeft(parts);
+      if (parts.routes === undefined) void removeLeft(parts);
       void lookNow();
       watch.isRunning = true;
       parts.events.on('pools', lookNow);
@@ -110,9 +110,10 @@ function lostState({ options: { stateDir } }: Parts): readonly string[] {
   ];
 }
 
-async function removeLeft({ pools, log }: Parts): Promise<void> {
+async function removeLeft(parts: Parts): Promise<void> {
+  const { log } = parts;
   try {
-    const routes = await removeLeftRoutes(pools);
+    const routes = await endRouting(parts);
     if (routes > 0) log.info({ routes }, 'removed the routes that an earlier start had written');
   } catch (error) {
     log.debug({ problem: String(error) }, 'cannot list the routes of an earlier start');
@@ -122,7 +123,7 @@ async function removeLeft({ pools, log }: Parts): Promise<void> {
 /** What is wrong between the pools and the networks of this host; undefined where it cannot be looked at. */
 async function look(parts: Parts, watch: Watch): Promise<readonly string[] | undefined> {
   try {
-    const near = await neighbourhood();
+    const near = await neighbourhood(watch.near.tunnel);
     const routes = await hostRoutes();
     watch.near = near;
     noteBlind(parts, 'networks', undefined);

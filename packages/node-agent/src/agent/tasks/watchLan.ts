@@ -80,6 +80,8 @@ export function watchLan(parts: Parts, initial: HostFindings): Tasks['lan'] {
       const looks = Promise.all([
         parts.tasks.kernel.look(true),
         waits && inTime(parts, look(true)),
+        // If the agent died in between, containers would start in a block that is never announced.
+        parts.options.routes === 'export' && parts.routes?.settled(),
       ]);
       gate.open(`${pool} ${prefix}`, run, looks);
     },

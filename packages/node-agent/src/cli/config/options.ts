@@ -3,6 +3,7 @@
  * cannot differ. An option `log-level` is the flag `--log-level`, the variable HEDGEROW_LOG_LEVEL
  * and the key `log-level` of the file.
  */
+
 import { defaultRunDir } from '@hedgerow/core/claims';
 import type { Tuning } from '@hedgerow/core/cluster';
 import {
@@ -14,6 +15,12 @@ import { poolSettings, settingsHelp } from '@hedgerow/core/internal/pool';
 import { durationText, highestWatermarks } from '@hedgerow/core/pool';
 import * as z from 'zod';
 import type { AgentOptions } from '../../contract/agent.ts';
+import {
+  defaultExportTable,
+  defaultTunnelPort,
+  routeModes,
+  routingLimits,
+} from '../../contract/routing.ts';
 import { defaultListen } from '../../transport/agentAddress.ts';
 import { defaultStateDir } from './places.ts';
 import * as types from './values.ts';
@@ -25,7 +32,7 @@ type Optional = 'probeAddresses' | 'holdDownProbe' | 'forgetAfterMs' | 'offlineB
 /** All options, with defaults filled in. An empty string or list leaves the choice to the agent. */
 export interface Config
   extends Required<Pick<AgentOptions, Defaulted>>,
-    Pick<AgentOptions, Optional> {
+    Pick<AgentOptions, Optional | keyof typeof routingLimits> {
   readonly state: string;
   readonly run: string;
   readonly logLevel: types.LogLevel;
@@ -201,12 +208,36 @@ export const daemonOptions: readonly OptionSpec[] = [
   },
   {
     key: 'routes',
-    ...types.single('mode', z.enum(['none', 'host-gw'])),
+    ...types.single('mode', z.enum(routeModes)),
     spelling: (text) => (types.truthOf(text) === false ? 'none' : text.toLowerCase()),
-    help: 'none, or host-gw to install a route to each prefix of another node',
+    help: 'how containers of other nodes are reached: none, host-gw (routes on one link), vxlan (an unencrypted tunnel across subnets), or export (a kernel table for a BGP daemon)',
     default: 'none',
     field: 'routes',
     agent: 'routes',
+  },
+  {
+    key: 'tunnel-port',
+    ...types.count(...routingLimits.tunnelPort),
+    help: 'with routes vxlan: the UDP port, the same on all nodes',
+    otherwise: String(defaultTunnelPort),
+    field: 'tunnelPort',
+    agent: 'tunnelPort',
+  },
+  {
+    key: 'tunnel-mtu',
+    ...types.count(...routingLimits.tunnelMtu),
+    help: 'with routes vxlan: the MTU of the tunnel device',
+    otherwise: "the uplink's MTU less the headers",
+    field: 'tunnelMtu',
+    agent: 'tunnelMtu',
+  },
+  {
+    key: 'export-table',
+    ...types.count(...routingLimits.exportTable),
+    help: 'with routes export: the kernel table that lists the blocks of this node',
+    otherwise: String(defaultExportTable),
+    field: 'exportTable',
+    agent: 'exportTable',
   },
   {
     key: 'preserve-source',

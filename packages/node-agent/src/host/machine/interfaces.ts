@@ -19,7 +19,7 @@ export interface Interfaces {
 
 /** Names that no administrator gives to a link between hosts. */
 const containerNames =
-  /^(docker|veth|cali|cilium|lxc|flannel|cni|cbr|kube-|nodelocaldns|podman|virbr|vnet|weave|vxlan\.calico|tunl\d|br-[0-9a-f]{12}$)/;
+  /^(docker|veth|cali|cilium|lxc|flannel|cni|cbr|kube-|nodelocaldns|podman|virbr|vnet|weave|hedgerow[0-9a-f]{6}$|vxlan\.calico|tunl\d|br-[0-9a-f]{12}$)/;
 /** What hangs on a bridge of containers or virtual machines. */
 const guestPorts = /^(veth|vnet|tap|lxc|cali|fwpr|vxlan|dummy)/;
 

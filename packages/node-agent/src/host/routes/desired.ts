@@ -52,6 +52,7 @@ export function desiredRoutes(
   self: MemberId,
   hopTo: HopTo = (_member, [first]) => first,
   isMember: (owner: MemberId) => boolean = () => true,
+  tunnel?: { readonly family: 4 | 6; route(prefix: string, owner: MemberId, host: string): Route },
 ): DesiredRoutes {
   const routes: Route[] = [];
   const unroutable: Unroutable[] = [];
@@ -61,12 +62,13 @@ export function desiredRoutes(
     const addresses = members.get(owner)?.nodeAddresses;
     for (const prefix of mergePrefixes(pieces.map((piece) => prefixOf(piece.prefix)))) {
       const text = formatPrefix(prefix);
-      const told = (addresses ?? []).filter((address) => isIP(address) === prefix.family);
+      const family = tunnel?.family ?? prefix.family;
+      const told = (addresses ?? []).filter((address) => isIP(address) === family);
       const via = isMember(owner) ? hopTo(owner, told) : undefined;
-      if (via !== undefined) routes.push({ prefix: text, via });
+      if (via !== undefined) routes.push(tunnel?.route(text, owner, via) ?? { prefix: text, via });
       else if (isMember(owner)) {
         const unheard = `${owner} has not announced its host address yet`;
-        const reason = addresses === undefined ? unheard : noHop(owner, prefix.family, told);
+        const reason = addresses === undefined ? unheard : noHop(owner, family, told);
         const unannounced = addresses === undefined ? { isUnannounced: true as const } : {};
         unroutable.push({ prefix: text, owner, reason, ...unannounced });
       } else {
@@ -108,7 +110,7 @@ export function onlyRouted(
     return !networks.some((network) => isThere(network, prefix, pool, via));
   };
   return {
-    routes: routes.filter(({ prefix, via }) => isRouted(prefix, via)),
+    routes: routes.filter(({ prefix, via, tunnel }) => isRouted(prefix, tunnel?.host ?? via)),
     unroutable: unroutable.filter(({ prefix }) => isRouted(prefix)),
   };
 }

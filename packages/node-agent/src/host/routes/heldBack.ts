@@ -37,13 +37,16 @@ export interface Neighbourhood {
   /** All of this host, those without a network too. */
   readonly addresses: readonly Address[];
   readonly routers: readonly Address[];
+  /** This cluster's tunnel device. Its addresses are allocations, and do not count as the host's. */
+  readonly tunnel?: string | undefined;
 }
 
 /** Asks iproute2. Rejects when that cannot tell. */
-export async function neighbourhood(): Promise<Neighbourhood> {
+export async function neighbourhood(tunnel?: string): Promise<Neighbourhood> {
   const [places, routers] = await Promise.all([hostPlaces(), hostRouters()]);
   const networks = places.filter(({ prefix }) => prefix.length < bitsOf(prefix.family));
-  return { networks, addresses: places.map(({ address }) => address), routers };
+  const addresses = places.flatMap(({ device, address }) => (device === tunnel ? [] : address));
+  return { networks, addresses, routers, tunnel };
 }
 
 /**
@@ -54,7 +57,9 @@ export function withNewest(
   near: Neighbourhood,
   found: NodeJS.Dict<readonly NetworkInterfaceInfo[]> = networkInterfaces(),
 ): Neighbourhood {
-  const infos = Object.values(found).flatMap((all = []) => all);
+  const infos = Object.entries(found).flatMap(([name, all = []]) =>
+    name === near.tunnel ? [] : all,
+  );
   const newest = infos.flatMap(({ address, scopeid }) =>
     scopeid ? [] : validAddresses([address]),
   );

@@ -1,3 +1,4 @@
+export { blackholeTable, syncBlackholes } from './blackholes.ts';
 export { desiredRoutes, isPodBridge, onlyRouted } from './desired.ts';
 export {
   isExcluded,
@@ -10,12 +11,21 @@ export {
   withNewest,
   withoutHosts,
 } from './heldBack.ts';
-export { removeLeftRoutes, tableOf } from './kernel.ts';
+export { type Route, tableOf } from './kernel.ts';
 export { areSame, type HostNetwork, hostNetworks, hostRoutes } from './networks.ts';
 export { createNextHops } from './nextHop.ts';
 export { overlapWarnings } from './overlaps.ts';
 export { createPresence } from './presence.ts';
 export { preserveSources } from './preserveSources.ts';
+export { removeRouting, removeTunnel } from './removal.ts';
 export { createRoutes, type RouteProblem, type Routes } from './routes.ts';
-export { runIp } from './runIp.ts';
+export { runIp, skipUnchanged } from './runIp.ts';
 export { strayWarnings } from './strays.ts';
+export {
+  syncDevice,
+  syncPeers,
+  type TunnelSettings,
+  throughTunnel,
+  tunnelDevice,
+} from './tunnel.ts';
+export { filterAdvice, writeFilter } from './tunnelFilter.ts';

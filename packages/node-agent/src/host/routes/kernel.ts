@@ -71,7 +71,8 @@ export function parseRoutes(json: string, bits: number): readonly Route[] {
 function batchLine({ action, route }: RouteChange): string {
   const via = action === 'delete' && route.via === '' ? '' : ` via ${route.via}`;
   const verb = action === 'delete' ? 'del' : action;
-  return `route ${verb} ${route.prefix}${via} proto ${routeProtocol}`;
+  const device = route.tunnel === undefined ? '' : ` dev ${route.tunnel.device} onlink`;
+  return `route ${verb} ${route.prefix}${via}${device} proto ${routeProtocol}`;
 }
 
 /** `ip -force -batch` names each failed line after what the kernel said of it. */
@@ -129,4 +130,6 @@ export async function removeLeftRoutes(
 export interface Route {
   readonly prefix: string;
   readonly via: string;
+  /** If it leads through a VXLAN device: the host and the MAC address that `via` stands for. */
+  readonly tunnel?: { readonly device: string; readonly host: string; readonly mac: string };
 }

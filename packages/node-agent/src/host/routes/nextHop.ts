@@ -28,11 +28,15 @@ export interface NextHops {
 /** Knows of no connection at first. */
 export function createNextHops(): NextHops {
   const worked = new Map<string, string>();
+  const connectedHosts = new WeakMap<Surroundings, ReadonlySet<string>>();
   return {
-    choose(member, told, { own, networks, connected }) {
+    choose(member, told, surroundings) {
+      const { own, networks, connected } = surroundings;
+      const hosts = connectedHosts.get(surroundings) ?? new Set([...connected.values()].flat());
+      connectedHosts.set(surroundings, hosts);
       const now = connected.get(member) ?? [];
       const isOfAnother = (address: string): boolean =>
-        !now.includes(address) && [...connected.values()].some((hosts) => hosts.includes(address));
+        !now.includes(address) && hosts.has(address);
       const key = `${member} ${told[0]?.includes(':') === true ? 6 : 4}`;
       // An interface without a cable has addresses too, which `own` may lack.
       const here = new Set([...own, ...networks.map(({ address }) => formatAddress(address))]);

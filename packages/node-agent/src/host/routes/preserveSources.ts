@@ -112,7 +112,9 @@ export function preserveSources({ network, pools, isOn, warn }: Options): Keeper
 }
 
 /** `failure` is the first line of the error. The rules are an argument, because nft cannot open Node's input socket as a file. */
-async function runNft(rules: string): Promise<{ output: string; failure: string | undefined }> {
-  const { error, stdout, stderr } = await runProgram('nft', [rules], { timeout: 30_000 });
+export async function runNft(
+  ...rules: readonly string[]
+): Promise<{ output: string; failure: string | undefined }> {
+  const { error, stdout, stderr } = await runProgram('nft', rules, { timeout: 30_000 });
   return { output: stdout, failure: error ? (stderr || error.message).split('\n')[0] : undefined };
 }

@@ -21,6 +21,10 @@ interface RoutesOptions {
   readonly desired: () => DesiredRoutes | Promise<DesiredRoutes>;
   /** All that is in it and not desired goes. */
   readonly table?: RouteTable;
+  /** Run in each round before the routes are written. One that rejects is reported, and stops nothing else. */
+  readonly steps?: readonly ((routes: readonly Route[]) => Promise<unknown>)[];
+  /** Undoes the steps, for `remove`. */
+  readonly cleanUp?: () => Promise<unknown>;
   /** Told after each round what cannot be routed, and why; empty when all is well. */
   readonly onProblems?: (problems: readonly RouteProblem[]) => void;
   /** Least time between two rounds. */
@@ -72,12 +76,11 @@ export function createRoutes(options: RoutesOptions): Routes {
 }
 
 function startRounds(options: RoutesOptions): Omit<Routes, 'setTemporary'> {
-  const table = options.table ?? createRouteTable();
-  const minGapMs = options.minGapMs ?? 20;
-  const repairMs = options.repairMs ?? 30_000;
+  const { table = createRouteTable(), minGapMs = 20, repairMs = 30_000 } = options;
   let stopped = false;
   let timer: NodeJS.Timeout | undefined;
   let running: Promise<void> | undefined;
+  let removal: Promise<void> | undefined;
   let again = false;
   let waiters: (() => void)[] = [];
 
@@ -85,7 +88,7 @@ function startRounds(options: RoutesOptions): Omit<Routes, 'setTemporary'> {
     const served = waiters;
     waiters = [];
     again = false;
-    const problems = await reconcile(table, options.desired);
+    const problems = await reconcile(table, options.desired, options.steps);
     options.onProblems?.(problems);
     for (const done of served) done();
   }
@@ -112,7 +115,7 @@ function startRounds(options: RoutesOptions): Omit<Routes, 'setTemporary'> {
   async function stop(): Promise<void> {
     stopped = true;
     clearTimeout(timer);
-    await running;
+    await (removal ?? running);
     for (const done of waiters) done();
     waiters = [];
   }
@@ -126,10 +129,11 @@ function startRounds(options: RoutesOptions): Omit<Routes, 'setTemporary'> {
       return done;
     },
     stop,
-    async remove() {
-      await stop();
-      running = reconcile(table, () => ({ routes: [], unroutable: [] })).then(options.onProblems);
-      await running;
+    remove() {
+      const none = (): DesiredRoutes => ({ routes: [], unroutable: [] });
+      const steps = options.cleanUp && [options.cleanUp];
+      removal = stop().then(() => reconcile(table, none, steps).then(options.onProblems));
+      return removal;
     },
   };
 }
@@ -138,11 +142,16 @@ function startRounds(options: RoutesOptions): Omit<Routes, 'setTemporary'> {
 async function reconcile(
   table: RouteTable,
   desired: RoutesOptions['desired'],
+  steps: RoutesOptions['steps'] = [],
 ): Promise<readonly RouteProblem[]> {
-  let problems: readonly RouteProblem[] = [];
+  let problems: RouteProblem[] = [];
   try {
     const { routes, unroutable } = await desired();
     problems = unroutable.map(({ prefix, reason }) => ({ prefix, reason }));
+    for (const step of steps)
+      await step(routes).catch(({ message }: Error) =>
+        problems.push({ prefix: '', reason: message, isRefused: true }),
+      );
     const awaited = unroutable.flatMap((each) => (each.isUnannounced ? prefixOf(each.prefix) : []));
     const changes = routeChanges(await table.list(), routes).filter(
       ({ action, route }) =>
@@ -186,10 +195,13 @@ function explain({ change, reason }: FailedChange): RouteProblem {
       reason: `another program has a route to ${prefix}; remove it so that the agent can install its own`,
     };
   }
-  if (/invalid gateway|unreachable|No route to host/i.test(reason)) {
+  if (
+    change.route.tunnel === undefined &&
+    /invalid gateway|unreachable|No route to host/i.test(reason)
+  ) {
     return {
       prefix,
-      reason: `next hop ${via} is not on a network of this host (${reason}); host-gw needs all nodes on one link`,
+      reason: `next hop ${via} is not on a network of this host (${reason}); host-gw needs all nodes on one link, and vxlan does not`,
     };
   }
   return { prefix, reason: `route via ${via} refused: ${reason}`, isRefused: true };

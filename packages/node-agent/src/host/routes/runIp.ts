@@ -15,11 +15,15 @@ export interface IpOutput {
 }
 
 /** Starts `ip`; rejects when it is missing or takes longer than 10 s. */
-export async function runIp(args: readonly string[], input: string): Promise<IpOutput> {
-  const { error, ...output } = await runProgram('ip', args, { input, timeout: 10_000 });
+export async function runIp(
+  args: readonly string[],
+  input: string,
+  program = 'ip',
+): Promise<IpOutput> {
+  const { error, ...output } = await runProgram(program, args, { input, timeout: 10_000 });
   const status = error === null ? 0 : error.code;
   if (typeof status === 'number') return { ...output, status };
-  throw new Error(`cannot run ip (iproute2): ${error?.message ?? status}`);
+  throw new Error(`cannot run ${program} (iproute2): ${error?.message ?? status}`);
 }
 
 /** What the files of the kernel do not tell, like the protocol of a route, is seen after this time. Milliseconds. */
@@ -76,4 +80,39 @@ function read(table: string): string {
 export function rowsOf<Row>(json: string): readonly Row[] {
   const rows: unknown = json.trim() === '' ? [] : JSON.parse(json);
   return Array.isArray(rows) ? rows : [];
+}
+
+/** The rows of a `show` command of `ip` or `bridge`, never from the cache. Rejects if it fails. */
+export async function ipRows<Row>(command: string, program = 'ip'): Promise<readonly Row[]> {
+  const { status, stdout, stderr } = await runIp(['-json', ...command.split(' ')], '', program);
+  if (status !== 0) throw new Error(`${program} ${command}: ${stderr.trim()}`);
+  return rowsOf(stdout);
+}
+
+/** Runs all commands in one process, and then rejects with the first that failed. */
+export async function runBatch(
+  lines: readonly string[],
+  program = 'ip',
+  flags: readonly string[] = [],
+): Promise<void> {
+  if (lines.length === 0) return;
+  const args = [...flags, '-force', '-batch', '-'];
+  const { status, stderr } = await runIp(args, `${lines.join('\n')}\n`, program);
+  if (status === 0) return;
+  const line = lines[Number(/Command failed -:(\d+)/.exec(stderr)?.[1]) - 1] ?? '-batch';
+  throw new Error(`${program} ${line}: ${stderr.split('\n')[0]}`);
+}
+
+/** Returns a function that runs `work`, unless it began and succeeded with the same inputs less than `ageMs` ago. */
+export function skipUnchanged(
+  ageMs: number,
+): (inputs: unknown, work: () => Promise<void>) => Promise<void> {
+  let last: { readonly key: string; readonly atMs: number } | undefined;
+  return async (inputs, work) => {
+    const now = { key: JSON.stringify(inputs), atMs: performance.now() };
+    if (last?.key === now.key && now.atMs - last.atMs < ageMs) return;
+    last = undefined;
+    await work();
+    last = now;
+  };
 }

@@ -1,0 +1,65 @@
+/**
+ * The pool addresses of the tunnel device, one per family. With them, replies to the host itself return through the tunnel.
+ * They are allocated like a container's: the device gets one only after its claim, and loses it before its release.
+ */
+import { isIP } from 'node:net';
+import { must } from '@hedgerow/core';
+import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
+import { defaultRunDir } from '@hedgerow/core/claims';
+import type { Pool } from '@hedgerow/core/pool';
+import { allocate } from '../../allocator/allocate.ts';
+import { type Ground, nodeHost } from '../../allocator/ground.ts';
+import { list, release } from '../../allocator/held.ts';
+import type { Held } from '../../contract/allocator.ts';
+import { familyOf } from '../../support/addresses.ts';
+import type { Parts } from './parts.ts';
+
+function groundOf({ options, bootId }: Parts): Ground {
+  const host = { ...nodeHost, bootId: () => bootId };
+  const root = options.runDir ?? defaultRunDir;
+  return { host, root, network: 'hedgerow-tunnel', isAdopting: false };
+}
+
+function claimed(parts: Parts): readonly Held[] {
+  const held = list(groundOf(parts));
+  return held.ok ? held.value : [];
+}
+
+/** The pools that the device may have an address of. It must not keep a block from draining. */
+function usablePools({ pools, shell: { state } }: Parts): readonly Pool[] {
+  if (state.isLeaving || state.quarantined) return [];
+  return pools.filter((pool) => pool.routes !== 'none' && !pool.disabled);
+}
+
+/** The addresses that the device should have now. Allocates those that are missing, without waiting for space. */
+export async function tunnelAddresses(
+  parts: Parts,
+): Promise<{ readonly addresses: readonly string[]; readonly isComplete: boolean }> {
+  const { register, booted } = parts.shell.state;
+  const pools = usablePools(parts);
+  // A claim outside this member's blocks is left from an earlier member of this machine.
+  const isOwned = ({ address }: Held): boolean =>
+    register.value.estate.holdings.some(
+      ({ use, prefix }) =>
+        use === 'committed' && contains(prefixOf(prefix), must(parseAddress(address))),
+    );
+  const held = claimed(parts);
+  const addresses = held
+    .filter((each) => isOwned(each) && pools.some(({ name }) => name === each.pool))
+    .map(({ address }) => address);
+  const isServed = ({ prefix }: Pool): boolean =>
+    addresses.some((address) => isIP(address) === familyOf(prefix));
+  for (const pool of booted ? pools : []) {
+    if (isServed(pool) || held.some((each) => each.pool === pool.name)) continue;
+    const wish = { attachment: `tunnel-${pool.name}`, pools: [pool.name], waitMs: 0 };
+    const allocated = await allocate(groundOf(parts), wish);
+    if (allocated.ok) addresses.push(...allocated.value.map(({ address }) => address));
+  }
+  return { addresses, isComplete: pools.every(isServed) };
+}
+
+/** Releases all but `kept`. Call it only when the device no longer has the others. */
+export function releaseTunnelAddresses(parts: Parts, kept: readonly string[] = []): void {
+  for (const { address, attachment } of claimed(parts))
+    if (!kept.includes(address)) release(groundOf(parts), { attachment });
+}

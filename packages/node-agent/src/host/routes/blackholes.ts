@@ -1,0 +1,73 @@
+/**
+ * Blackhole routes for a node's own space, so that a packet to a free address does not return to the router.
+ *
+ * In the main table they would hide the wider route of a container bridge, which may appear while the agent is down. So they have a
+ * table of their own, and two rules per pool rank it after all routes of the main table but the default route.
+ */
+import { covers, prefixOf } from '@hedgerow/core/address';
+import { routeProtocol } from './kernel.ts';
+import { ipRows, runBatch } from './runIp.ts';
+
+/** The table of the modes that export nothing. */
+export const blackholeTable = 4710;
+
+interface Row {
+  readonly dst?: string;
+  readonly dstlen?: number;
+  readonly table?: string;
+  readonly protocol?: string;
+}
+
+/** Makes `prefixes` in `table` our only blackholes inside these pools. Rejects if the kernel refuses. */
+export async function syncBlackholes(
+  pools: readonly string[],
+  table: number,
+  prefixes: readonly string[],
+): Promise<void> {
+  for (const [family, bits] of [
+    [4, 32],
+    [6, 128],
+  ] as const) {
+    const own = pools.filter((pool) => prefixOf(pool).family === family);
+    if (own.length === 0) continue;
+    const list = async (command: string, lineOf: typeof routeLine): Promise<readonly string[]> =>
+      (await ipRows<Row>(`-${family} -N -details ${command}`)).flatMap((row) => {
+        const { dst = 'default', dstlen = bits } = row;
+        if (dst === 'default' || Number(row.protocol) !== routeProtocol) return [];
+        const prefix = dst.includes('/') ? dst : `${dst}/${dstlen}`;
+        return own.some((pool) => isIn(pool, prefix)) ? lineOf(prefix, Number(row.table)) : [];
+      });
+    const present = new Set([
+      ...(await list('route show table all type blackhole', routeLine)),
+      ...(await list('rule show', ruleLine)),
+    ]);
+    const wanted = new Set(
+      own.flatMap((pool) => {
+        const routes = prefixes.flatMap((each) => (isIn(pool, each) ? routeLine(each, table) : []));
+        if (routes.length === 0) return [];
+        return [...routes, ruleLine(pool, mainTable), ruleLine(pool, table)];
+      }),
+    );
+    const added = [...wanted].filter((line) => !present.has(line));
+    // The rule for the main table comes first and goes last, so that live containers are never hidden.
+    const stale = [...present].filter((line) => !wanted.has(line)).reverse();
+    const deleted = stale.map((line) => line.replace(' add ', ' delete '));
+    await runBatch([...added, ...deleted], 'ip', [`-${family}`]);
+  }
+}
+
+const mainTable = 254;
+
+function isIn(pool: string, prefix: string): boolean {
+  return covers(prefixOf(pool), prefixOf(prefix));
+}
+
+function routeLine(prefix: string, table: number): string {
+  return `route add blackhole ${prefix} table ${table} proto ${routeProtocol}`;
+}
+
+/** The kernel's own rule for the main table has priority 32766. */
+function ruleLine(pool: string, table: number): string {
+  const rank = table === mainTable ? 'suppress_prefixlength 0 priority 32764' : 'priority 32765';
+  return `rule add to ${pool} table ${table} ${rank} protocol ${routeProtocol}`;
+}

@@ -1,0 +1,151 @@
+/**
+ * The VXLAN device of a cluster, with a forwarding entry and permanent neighbour entries for each member that a route leads to.
+ * MAC addresses and next hops follow from member ids, so the device learns and floods nothing, and works while agents are down.
+ */
+import { createHash } from 'node:crypto';
+import type { Route } from './kernel.ts';
+import { ipRows, runBatch } from './runIp.ts';
+
+/** What the device is made of. */
+export interface TunnelSettings {
+  /** The cluster id. */
+  readonly network: string;
+  readonly self: string;
+  readonly port: number;
+  readonly mtu?: number | undefined;
+  /** The family of the outer packets. */
+  readonly family: 4 | 6;
+  /** This host's addresses, the uplink's first. */
+  readonly hosts: readonly string[];
+  /** The source of the outer packets, if this host has that address. Otherwise the kernel chooses. */
+  readonly source?: string | undefined;
+  /** The pool addresses of the device. */
+  readonly addresses: readonly string[];
+}
+
+interface LinkRow {
+  readonly ifname: string;
+  readonly ifalias?: string;
+  readonly address?: string;
+  readonly mtu: number;
+  readonly flags: readonly string[];
+  readonly addr_info: readonly { local: string; prefixlen: number; scope: string }[];
+}
+
+/** The outer IP, UDP and VXLAN headers and the inner Ethernet header, in bytes. */
+const overhead = { 4: 50, 6: 70 } as const;
+
+/** The name of a cluster's device and of its nftables table: `hedgerow` and the VXLAN id in hexadecimal. */
+export function tunnelDevice(network: string): string {
+  return `hedgerow${network.replace(/^sha256:/, '').slice(0, 6)}`;
+}
+
+/** The VXLAN id, by which clusters share a port. */
+export function tunnelId(network: string): number {
+  return Number.parseInt(tunnelDevice(network).slice(-6), 16);
+}
+
+function digestOf(text: string): Buffer {
+  return createHash('sha256').update(text).digest();
+}
+
+/** All members must compute the same address, so this is part of the protocol. */
+function macOf(member: string): string {
+  return `02${digestOf(member).toString('hex', 0, 5).replace(/../g, ':$&')}`;
+}
+
+/**
+ * Sends the routes through the tunnel. A next hop only selects a neighbour entry, and is in no packet. It is not the host's address,
+ * which a replaced machine shares with its predecessor. `taken` has the hops that other routes of the device use.
+ */
+export function throughTunnel(
+  network: string,
+  taken: Map<string, string> = new Map(),
+): (prefix: string, member: string, host: string) => Route {
+  const device = tunnelDevice(network);
+  return (prefix, member, host) => {
+    for (let seed = member; ; seed += '+') {
+      const digest = digestOf(seed);
+      const groups = [0, 2].map((at) => (digest.readUInt16BE(at) | 0x8000).toString(16));
+      const via = prefix.includes(':')
+        ? `fe80::${groups.join(':')}`
+        : `240.${digest.subarray(0, 3).join('.')}`;
+      if ((taken.get(via) ?? member) !== member) continue;
+      taken.set(via, member);
+      return { prefix, via, tunnel: { device, host, mac: macOf(member) } };
+    }
+  };
+}
+
+/** Creates or corrects the device and its addresses. `protect` runs before the port opens. Rejects if the kernel refuses. */
+export async function syncDevice(
+  settings: TunnelSettings,
+  protect: () => Promise<void>,
+): Promise<void> {
+  const { network, port, family, hosts, source, addresses } = settings;
+  const [device, mac] = [tunnelDevice(network), macOf(settings.self)];
+  const links = await ipRows<LinkRow>('address show');
+  const linkWith = (address: string | undefined): LinkRow | undefined =>
+    links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
+  const local = linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];
+  const kind = `vxlan id ${tunnelId(network)} local ${local} dstport ${port} nolearning`;
+  const found = links.find(({ ifname }) => ifname === device);
+  // The kernel cannot change most of these settings, and does not report all of them. The alias records them.
+  const kept = found?.ifalias === kind && found.address === mac ? found : undefined;
+  if (kept === undefined) {
+    if (found !== undefined) await runBatch([`link delete ${device}`]);
+    // udev replaces a MAC address that the creating call did not set.
+    await runBatch([
+      `link add ${device} address ${mac} type ${kind}`,
+      `link set ${device} alias "${kind}"`,
+    ]);
+  }
+  await protect();
+  const uplink = hosts.map(linkWith).find((link) => link !== undefined && link.ifname !== 'lo');
+  const mtu = settings.mtu ?? Math.max(1280, (uplink?.mtu ?? 1500) - overhead[family]);
+  const present = kept?.addr_info.filter(({ scope }) => scope === 'global') ?? [];
+  await runBatch([
+    ...(kept?.mtu === mtu && kept.flags.includes('UP') ? [] : [`link set ${device} mtu ${mtu} up`]),
+    ...addresses
+      .filter((address) => !present.some((each) => each.local === address))
+      .map((each) => `address add ${each} dev ${device}${each.includes(':') ? ' nodad' : ''}`),
+    ...present
+      .filter((each) => !addresses.includes(each.local))
+      .map((each) => `address delete ${each.local}/${each.prefixlen} dev ${device}`),
+  ]);
+}
+
+/** Makes the forwarding and neighbour entries those that the routes need, with at most four processes. */
+export async function syncPeers(network: string, routes: readonly Route[]): Promise<void> {
+  const dev = `dev ${tunnelDevice(network)}`;
+  const peers = routes.flatMap(({ via, tunnel }) => (tunnel ? [{ via, ...tunnel }] : []));
+  const entries = await ipRows<{ mac: string; dst: string }>(`fdb show ${dev}`, 'bridge');
+  const forwarding = entryChanges(
+    'fdb',
+    new Map(entries.map(({ mac, dst }) => [mac, dst])),
+    new Map(peers.map(({ mac, host }) => [mac, host])),
+    (host) => `${dev} dst ${host} self permanent`,
+  );
+  const known = await ipRows<{ dst: string; lladdr: string }>(`neigh show ${dev} nud permanent`);
+  const neighbours = entryChanges(
+    'neigh',
+    new Map(known.map(({ dst, lladdr }) => [dst, lladdr])),
+    new Map(peers.map(({ via, mac }) => [via, mac])),
+    (mac) => `${dev} lladdr ${mac} nud permanent`,
+  );
+  await runBatch(forwarding, 'bridge').finally(() => runBatch(neighbours));
+}
+
+function entryChanges(
+  object: string,
+  present: ReadonlyMap<string, string>,
+  wanted: ReadonlyMap<string, string>,
+  wordsOf: (value: string) => string,
+): readonly string[] {
+  const lines: string[] = [];
+  for (const [key, value] of wanted)
+    if (present.get(key) !== value) lines.push(`${object} replace ${key} ${wordsOf(value)}`);
+  for (const [key, value] of present)
+    if (!wanted.has(key)) lines.push(`${object} delete ${key} ${wordsOf(value)}`);
+  return lines;
+}

@@ -1,0 +1,33 @@
+/** Limits a cluster's tunnel to the host addresses of its members. VXLAN authenticates nothing, so a forged source address still passes. */
+import { isIP } from 'node:net';
+import { runNft } from './preserveSources.ts';
+import { tunnelDevice, tunnelId } from './tunnel.ts';
+
+/** Replaces the table in one transaction. It drops only packets with this cluster's VXLAN id. Resolves to the failure, if any. */
+export async function writeFilter(
+  network: string,
+  port: number,
+  hosts: readonly string[],
+): Promise<string | undefined> {
+  const table = `inet ${tunnelDevice(network)}`;
+  const rule = `add rule ${table} input udp dport ${port} @th,96,24 ${tunnelId(network)}`;
+  const accepts = Object.entries({ ip: 4, ip6: 6 }).flatMap(([ip, family]) => {
+    // Each address is an argument of its own, because the kernel limits one argument to 128 KiB.
+    const members = hosts.filter((host) => isIP(host) === family).map((host) => `${host},`);
+    return members.length === 0 ? [] : [`${rule} ${ip} saddr {`, ...members, '} accept;'];
+  });
+  const { failure } = await runNft(
+    `add table ${table}; delete table ${table}; add table ${table};`,
+    `add chain ${table} input { type filter hook input priority 0; };`,
+    ...accepts,
+    `${rule} drop`,
+  );
+  return failure;
+}
+
+/** The rule that an operator must add where the agent cannot. */
+export function filterAdvice(port: number, family: 4 | 6, hosts: readonly string[]): string {
+  const rule = `${family === 4 ? 'iptables' : 'ip6tables'} -I INPUT -p udp --dport ${port}`;
+  const members = hosts.length > 0 && hosts.length <= 32 ? hosts.join() : 'ADDRESSES-OF-MEMBERS';
+  return `Install nftables, or run this at each boot and when members change: ${rule} -j DROP && ${rule} -s ${members} -j ACCEPT`;
+}
