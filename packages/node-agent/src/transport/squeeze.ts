@@ -20,10 +20,21 @@ const mostGrowth = 64;
 /** Little memory for each call, which takes most of the time of a short message. */
 const pace = { windowBits: 13, memLevel: 5, level: 4 } as const;
 
-interface Inflated {
+/** What zlib returns with `info: true`, which its types do not cover. */
+interface ZlibResult {
   readonly buffer: Uint8Array;
-  /** How much of the input it read. */
-  readonly engine: { readonly bytesWritten: number };
+  /** `bytesWritten` is how much of the input it read. */
+  readonly engine: { readonly bytesWritten: number; _outBuffer: unknown };
+}
+
+/**
+ * Removes the engine's reference to its output. Only a full garbage collection frees an engine, so a burst of messages would
+ * otherwise hold tens of megabytes, which the C library then keeps.
+ */
+function detached(returned: unknown): ZlibResult {
+  const result = returned as ZlibResult;
+  result.engine._outBuffer = null;
+  return result;
 }
 
 /** See the head of this file. */
@@ -38,7 +49,8 @@ export class Squeezer {
   squeeze(bytes: Uint8Array): Uint8Array {
     if (bytes.length < leastBytes) return framed(plain, bytes);
     const dictionary = this.#dictionary;
-    const small = deflateRawSync(bytes, { ...pace, dictionary, ...room(bytes.length) });
+    const options = { ...pace, dictionary, info: true, ...room(bytes.length) };
+    const small = detached(deflateRawSync(bytes, options)).buffer;
     const isWorth = small.length < bytes.length && small.length * mostGrowth >= bytes.length;
     return isWorth ? framed(deflated, small) : framed(plain, bytes);
   }
@@ -52,8 +64,7 @@ export class Squeezer {
     const dictionary = this.#dictionary;
     const options = { dictionary, maxOutputLength, info: true, ...room(3 * bytes.length) };
     try {
-      // Its type does not know of `info` (node:zlib, "Convenience methods").
-      const inflated = inflateRawSync(bytes, options) as unknown as Inflated;
+      const inflated = detached(inflateRawSync(bytes, options));
       // What follows the end would make a thousand frames of one message.
       return inflated.engine.bytesWritten === bytes.length ? inflated.buffer : undefined;
     } catch {
