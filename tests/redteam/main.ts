@@ -35,7 +35,8 @@ for (const [who, name] of trials) {
   try {
     const stand = await createStand(cleanup);
     const identity = who === 'member' ? { identity: must(await comeIn(stand.order.token)) } : {};
-    const assault = { names: [name], seconds, adds: 15, ...identity };
+    // The baseline must last seconds: the median of a few ADDs depends on where the scheduler has just put the busy process.
+    const assault = { names: [name], seconds, adds: 240, ...identity };
     const outcome = await tryAttack(cleanup, stand, assault);
     const at = rows.length;
     const row = { ...outcome, who, seconds, idleMb: stand.idle.residentMb };
