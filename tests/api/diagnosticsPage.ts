@@ -74,14 +74,14 @@ const head = `# Diagnostics
 
 ${note}
 
-\`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) use these codes. Each links to its impact and steps.
-[The full catalogue](../../tests/api/messages.md) has every cause, with its arguments and a sample message.
+\`hedgerow status\`, the log, the live map and the [alert rules](../monitoring/alerts.yaml) use these codes. Each links to its runbook.
+[The full catalogue](../../tests/api/messages.md) has the impact and causes of each, with arguments and sample messages.
 
 In \`hedgerow status --json\`, each entry of \`alarms\` and \`waiting\` has \`code\`, \`cause\`, \`args\`, \`message\`, \`title\`, \`severity\`,
 \`impact\`, \`steps\` and \`runbook\`. Match on \`code\`: the wording may change, and new codes and causes may be added. Messages name members;
 \`args\` holds their ids. The severity is \`critical\` (act now), \`warning\` (act if it lasts) or \`info\` (normally no action).`;
 
-/** The impact and the steps are left to the runbook. */
+/** The impact and the steps are left to the runbooks and the full catalogue. */
 function codeTable(entries: readonly Rendered[]): string {
   const rows = entries.map(({ code, title, severity, runbook }) => {
     const link = posix.relative('docs/reference', runbook);
