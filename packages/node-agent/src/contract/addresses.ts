@@ -16,6 +16,8 @@ export interface AddressReport {
   readonly interface: string;
   /** The container's `namespace/pod`, if the runtime supplied it. */
   readonly pod?: string;
+  /** Present for a durable allocation. `pod` then has its name, as a JSON string if the name needs escapes. */
+  readonly durable?: true;
 }
 
 /** A claim whose network namespace is gone or cannot be confirmed: one line of `hedgerow addr gc`. */
@@ -98,6 +100,8 @@ export interface AddressHolder {
   readonly claim: string;
   /** The container's `namespace/pod`, if the runtime supplied it. */
   readonly pod?: string;
+  /** Present for a durable allocation. `pod` then has its name, as a JSON string if the name needs escapes. */
+  readonly durable?: true;
   /** When it was allocated: ISO 8601, by the wall clock at that time. */
   readonly since?: string;
   /** Path of its network namespace; missing when its record is gone or names none. */

@@ -1,4 +1,5 @@
 /** Who holds one address, and how an operator frees it. */
+
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { type Address, formatAddress, type Prefix } from '@hedgerow/core/address';
 import {
@@ -13,6 +14,7 @@ import {
   removeAttachment,
   undoClaim,
 } from '@hedgerow/core/claims';
+import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import type { AddressHolder, ReleaseReport } from '../contract/addresses.ts';
 import { type Namespaces, namespaceState, readSight } from '../host/leaks/index.ts';
 
@@ -43,6 +45,7 @@ export function holderOf(
     interface: attachment.ifname,
     claim,
     ...(pod === undefined ? {} : { pod }),
+    ...(attachment.network === durableNetwork && { durable: true as const }),
     ...(typeof stat === 'string' ? {} : { since: new Date(stat.mtimeMs).toISOString() }),
     ...(netns === '' ? {} : { netns }),
     netnsState: namespaceState(namespaces, netns, readSight(files, place, claim)?.directory),

@@ -1,4 +1,5 @@
 /** What the run directory knows of single addresses, and what an operator may do with them. */
+
 import type { Result } from '@hedgerow/core';
 import { compareAddress, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
 import {
@@ -15,6 +16,7 @@ import {
   type RunPlace,
   writeOwners,
 } from '@hedgerow/core/claims';
+import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { areas, parseAddressName } from '@hedgerow/core/internal/scans';
 import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../contract/addresses.ts';
 import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
@@ -101,6 +103,7 @@ function* addressSteps(
         container: owner.containerId,
         interface: owner.ifname,
         ...(pod === undefined ? {} : { pod }),
+        ...(owner.network === durableNetwork && { durable: true as const }),
       });
     }
   }

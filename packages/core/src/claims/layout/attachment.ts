@@ -100,6 +100,9 @@ export function parseOwnerText(text: string): Attachment | undefined {
 /** The interface of an attachment that only has a name. Many such may share a network namespace. */
 export const onlyInterface: string = 'lib0';
 
+/** The network of durable allocations. Only the agent claims in it, and the pod link of each claim has the allocation's name. */
+export const durableNetwork: string = 'hedgerow.durable';
+
 /** The directory of a network's attachments. */
 export function networkPath(place: RunPlace, network: string): string {
   return `${attachmentsPath(place)}/${network}`;
