@@ -61,6 +61,7 @@ const parts: Readonly<Record<string, Part>> = {
     what: 'simulated seeds per CPU minute, beside 0.1.2: a minute',
   },
   sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
+  routes: { file: 'routes.ts', what: 'the tunnel to 100 and 1,000 members, as root: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
   weight: {

@@ -29,7 +29,8 @@ network:
     pools: [default]
     routes: [{ dst: 0.0.0.0/0 }, { dst: "::/0" }]
 
-# More options of the agents, by their keys in docs/reference/cli.md, such as `routes: none` or `hold-down: 12h`.
+# More options of the agents, by their keys in docs/reference/cli.md, such as `hold-down: 12h`.
+# For nodes on several subnets, or in a cloud, set `routes: vxlan`: an unencrypted tunnel on UDP port 4710.
 config: {}
 
 # Paths on the nodes. The defaults fit kubeadm, RKE2, and k3s with --flannel-backend=none.

@@ -6,7 +6,7 @@ pool:
   - lan=192.0.2.0/24,block=28,gateway=192.0.2.254,exclude=192.0.2.0/25,routes=none
   - storage=10.250.0.0/20,gateway=none,routes=none
 
-# host-gw routes to the pods of every other node, and needs all nodes on one link. With none, you provide the routes.
+# host-gw needs all nodes on one link. vxlan crosses subnets, unencrypted, on UDP port 4710. With export or none, you provide the routes.
 routes: none
 
 # Health probes and metrics.

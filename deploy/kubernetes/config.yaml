@@ -5,7 +5,7 @@
 pool:
   - default=10.244.0.0/16
 
-# host-gw routes to the pods of every other node, and needs all nodes on one link. With none, you provide the routes.
+# host-gw needs all nodes on one link. vxlan crosses subnets, unencrypted, on UDP port 4710. With export or none, you provide the routes.
 routes: host-gw
 
 # Health probes and metrics.

@@ -8,12 +8,12 @@ import { type Lab, startLab } from './lab/lab.ts';
 export const timeout = 900_000;
 
 /** Starts the lab before the tests of this suite. The first failure prints the cluster's state, and fails the later tests at once. */
-export function sharedLab(): () => Lab {
+export function sharedLab(subnets: 1 | 2 = 1): () => Lab {
   const cleanup = createCleanup();
   let lab: Lab;
   let hasFailed = false;
   beforeAll(async () => {
-    lab = await startLab(cleanup);
+    lab = await startLab(cleanup, subnets);
   }, 2 * timeout);
   afterAll(() => cleanup.run(), timeout);
   beforeEach(({ onTestFailed }) => {

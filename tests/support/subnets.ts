@@ -5,6 +5,7 @@ import { randomBytes } from 'node:crypto';
 import type { Cleanup } from './cleanup.ts';
 import { addNamespace, type Host, ip, type Namespace } from './namespaces.ts';
 import { mustRun } from './run.ts';
+import { until } from './until.ts';
 
 /** A router and its hosts. */
 export interface Subnets {
@@ -54,6 +55,8 @@ export async function createSubnets(cleanup: Cleanup): Promise<Subnets> {
         ip link set eth0 up
         ip route add default via ${subnet}.1`,
       );
+      // The kernel reports the carrier up to a second late, and until then Node does not list the address.
+      await until('the link is up', async () => (await ip(host, ['link'])).includes('state UP'));
       return { ...host, address: `${subnet}.2` };
     },
   };

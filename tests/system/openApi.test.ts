@@ -110,6 +110,9 @@ it('every route answers as the document says', async () => {
   await until('birch answers', () =>
     call('GET /v1/node/alarms', { member: cluster.agent('birch').member }),
   );
+  await until('birch reports its routes', () =>
+    call('GET /v1/node/routes', { member: cluster.agent('birch').member }),
+  );
   await call('GET /v1/map');
   await call('GET /v1/disputes');
 

@@ -66,7 +66,7 @@ pool:
   - {{ toYaml . }}
 {{- end }}
 
-# host-gw routes to the pods of every other node, and needs all nodes on one link. With none, you provide the routes.
+# host-gw needs all nodes on one link. vxlan crosses subnets, unencrypted, on UDP port 4710. With export or none, you provide the routes.
 routes: {{ dig "routes" ($primary | ternary "host-gw" "none") .Values.config }}
 
 # Health probes and metrics.

@@ -63,6 +63,7 @@ export type {
   MapShare,
   NodeAlarm,
   NodeReport,
+  NodeRoutes,
   NodeTold,
   OfflineStatus,
   PeerStatus,

@@ -42,13 +42,17 @@ export function addressOf(name: NodeName): string {
   return `192.0.2.${name.at(-1)}`;
 }
 
+/** The address of `worker-1` in a lab with two subnets. */
+export const remoteAddress = '198.51.100.1';
+const remoteRouter = '198.51.100.254';
+
 /** The script that imports an image archive on a node. */
 export function importing(archive: string): string {
   return `ctr --namespace k8s.io images import ${archive}`;
 }
 
-/** Starts the lab, and resolves when the three Nodes exist. `cleanup` takes it down. */
-export async function startLab(cleanup: Cleanup): Promise<Lab> {
+/** Starts the lab, and resolves when the three Nodes exist. `cleanup` takes it down. With two subnets, `worker-1` is behind a router. */
+export async function startLab(cleanup: Cleanup, subnets: 1 | 2 = 1): Promise<Lab> {
   const tools = await fetchTools();
   const home = mkdtempSync(join(tmpdir(), 'hedgerow-lab-'));
   cleanup.add('folder of the lab', () => rmSync(home, { recursive: true, force: true }));
@@ -84,11 +88,12 @@ export async function startLab(cleanup: Cleanup): Promise<Lab> {
       const node = await boot({ name, disk: join(home, name), path });
       cleanup.add(name, node.powerOff);
       nodes.set(name, node);
-      await plugIn(control, node, addressOf(name));
+      const address = subnets === 2 && name === 'worker-1' ? remoteAddress : addressOf(name);
+      await plugIn(control, node, address);
       await startRuntime(node, home);
       if (!installed.has(name)) await node.sh(provisions.join('\n'));
       installed.add(name);
-      const crash = startKubelet(node, home, addressOf(name), await plane);
+      const crash = startKubelet(node, home, address, await plane);
       await Promise.race([
         crash,
         lab.eventually(`kubectl get node/${name} serviceaccount/default`),
@@ -106,10 +111,20 @@ async function plugIn(control: Machine, node: Machine, address: string): Promise
   // Only the real machine knows both process ids, so this command enters nothing but the network namespace.
   const link = `link add ${port} up master lan type veth ${peer}`.split(' ');
   await mustRun('nsenter', [`--target=${control.pid}`, '--net', 'ip', ...link]);
+  // The control machine becomes a router that, like a cloud's, drops the addresses of pods.
+  if (address === remoteAddress) {
+    await control.sh(`ip link set ${port} nomaster
+      ip address add ${remoteRouter}/24 dev ${port}
+      nft 'add table ip cloud
+        add chain ip cloud forward { type filter hook forward priority 0; }
+        add rule ip cloud forward ip saddr 10.0.0.0/8 drop
+        add rule ip cloud forward ip daddr 10.0.0.0/8 drop'
+      echo 1 >/proc/sys/net/ipv4/ip_forward`);
+  }
   await node.sh(`
     ip address add ${address}/24 dev eth0
     ip link set eth0 up
-    ip route add default via ${controlAddress}
+    ip route add default via ${address === remoteAddress ? remoteRouter : controlAddress}
     echo 1 >/proc/sys/net/ipv4/ip_forward`);
 }
 

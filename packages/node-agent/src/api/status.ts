@@ -1,7 +1,7 @@
 /** Operations that report on this node and the cluster. */
 import { ok, refuse } from '@hedgerow/core';
 import * as z from 'zod';
-import type { MapReport, NodeAlarm, NodeReport, Status } from '../contract/status.ts';
+import type { MapReport, NodeAlarm, NodeReport, NodeRoutes, Status } from '../contract/status.ts';
 import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
 
 const whichPool = z.strictObject({ pool: z.string().min(1).max(63).optional() });
@@ -12,6 +12,7 @@ export interface StatusRoutes {
   'GET /v1/status': Route<Nothing, Status>;
   'GET /v1/nodes': Route<Nothing, readonly NodeReport[]>;
   'GET /v1/node/alarms': Route<{ readonly member: string }, readonly NodeAlarm[]>;
+  'GET /v1/node/routes': Route<{ readonly member: string }, NodeRoutes>;
   'GET /v1/map': Route<{ readonly pool?: string | undefined }, MapReport>;
 }
 
@@ -40,6 +41,16 @@ export const status: Handlers<StatusRoutes> = {
         'no-answer',
         `No alarm report from ${member}: this is not a member's id, the member is unreachable, or its agent is too old. Run "hedgerow status" on that node.`,
       );
+    },
+  },
+  'GET /v1/node/routes': {
+    id: 'getNodeRoutes',
+    summary: 'How the member with this id routes; queries that member',
+    input: whichMember,
+    async run(agent, { member }) {
+      const routes = await agent.askRoutes(member);
+      const why = `${member} is not a connected member's id, or its agent is too old. Run "hedgerow doctor" on that node.`;
+      return routes === undefined ? refuse('no-answer', why) : ok(routes);
     },
   },
   'GET /v1/map': {

@@ -107,6 +107,7 @@ export const testAgent: AgentHandle = {
     { member: '12D3a', name: 'alder', zone: '', state: 'here', dial: [], owned: [] },
   ],
   askNode: async () => undefined,
+  askRoutes: async () => ({ mode: 'vxlan', port: 4710, addresses: ['10.0.0.2'] }),
   askAlarms: async () => [{ code: 'wiped', message: 'a block was deleted' }],
   map: (name): MapReport => ({
     network: status.network,

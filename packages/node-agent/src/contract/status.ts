@@ -269,6 +269,16 @@ export interface NodeTold {
   readonly pools: readonly PoolUse[];
 }
 
+/** `GET /v1/node/routes`. */
+export interface NodeRoutes {
+  /** The member's option `routes`. */
+  readonly mode: string;
+  /** The UDP port of its tunnel. */
+  readonly port?: number;
+  /** Some pool addresses that are live on it, for a probe. */
+  readonly addresses: readonly string[];
+}
+
 /** The VXLAN device of a node. */
 export interface TunnelStatus {
   /** Its name, which is the same on all members. */
@@ -322,6 +332,8 @@ export interface StatusMethods {
   askNode(member: MemberId): Promise<NodeTold | undefined>;
   /** A member's alarms, at most 24. Undefined if it is unknown, does not answer within seconds, or is of a release that does not report them. */
   askAlarms(member: MemberId): Promise<readonly NodeAlarm[] | undefined>;
+  /** How a member routes. Undefined if it is not connected, or is of a release that does not report it. */
+  askRoutes(member: MemberId): Promise<NodeRoutes | undefined>;
   map(pool?: string): MapReport;
   /** Events since the agent started, oldest first: the last 1,000, or those after entry number `after`. */
   journal(after?: number): readonly JournalEntry[];

@@ -29,5 +29,6 @@ export async function answerStreams(
   await takeNotices(node, protocol('leave'), gate, (_, order) => handlers.onOrdered?.(order));
   await handleAbout(node, protocol('about'), gate, () => handlers.onAsked?.());
   await handleAbout(node, protocol('alarms'), gate, () => handlers.onAskedAlarms?.());
+  await handleAbout(node, protocol('routes'), gate, () => handlers.onAskedRoutes?.());
   await handleAbout(node, protocol('look'), gate, () => handlers.onAskedToLook?.());
 }

@@ -173,6 +173,10 @@ export class Libp2pTransport implements Transport {
     return this.#ask(member, 'about');
   }
 
+  askRoutes(member: MemberId): Promise<Uint8Array | undefined> {
+    return this.#ask(member, 'routes');
+  }
+
   async askAlarms(member: MemberId): Promise<Uint8Array | undefined> {
     await this.#visits.reach(member, () => this.#sessions.isOpen(member));
     return this.#ask(member, 'alarms');

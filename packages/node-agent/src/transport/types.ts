@@ -89,6 +89,8 @@ interface TransportHandlers {
   onOrdered?(order: Uint8Array): void;
   /** A member asks how this node is, see `ask`. It gets no answer where there is none. */
   onAsked?(): Uint8Array | undefined;
+  /** The same for `askRoutes`. */
+  onAskedRoutes?(): Uint8Array | undefined;
   /** The same for `askAlarms`. */
   onAskedAlarms?(): Uint8Array | undefined;
   /** The same for `askToLook`. */
@@ -179,6 +181,8 @@ export interface Transport {
   orderLeave(to: MemberId, order: Uint8Array): Promise<boolean>;
   /** How a connected member is, in its own bytes; undefined when it does not say within a second. */
   ask(member: MemberId): Promise<Uint8Array | undefined>;
+  /** The same for a member's mode of `routes`. */
+  askRoutes(member: MemberId): Promise<Uint8Array | undefined>;
   /** The same for a member's alarms. In a large cluster it connects first, which may take three more seconds. */
   askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
   /** The same for the result of a new look at its containers, which may take three seconds more. */

@@ -2,6 +2,7 @@ import type { StatusMethods } from '../../contract/status.ts';
 import { takeAddNotes } from '../../rundir/index.ts';
 import { placeOf } from '../runtime/assemble.ts';
 import { mapReport } from '../status/mapReport.ts';
+import { askRoutes } from '../status/nodeRoutes.ts';
 import { askAlarms, askNode, nodesOf } from '../status/nodes.ts';
 import { readinessOf } from '../status/readiness.ts';
 import { recoveryOf } from '../status/recovery.ts';
@@ -24,6 +25,7 @@ export function statusMethods({ parts, ending }: Binding): StatusMethods {
     },
     nodes: () => nodesOf(parts),
     askNode: (member) => askNode(parts, member),
+    askRoutes: (member) => askRoutes(parts, member),
     askAlarms: (member) => askAlarms(parts, member),
     map: (pool) => {
       const { view, members } = env.replica;

@@ -35,10 +35,9 @@ export async function openTransport(
     admits: (peer) => env.replica.admissions.isAdmitted(peer),
     isGuest: (peer) => guests.has(peer),
     placesOf: (member) => {
-      const { registers, admissions } = env.replica;
-      if (!isLargeCluster(shell.state) || registers.isGone(member)) return undefined;
+      if (!isLargeCluster(shell.state) || env.replica.registers.isGone(member)) return undefined;
       // Who was taken out is told when it comes, and called by nobody.
-      if (admissions.isRevoked(member)) return undefined;
+      if (env.replica.admissions.isRevoked(member)) return undefined;
       return env.replica.members.get(member)?.dial;
     },
     log: (level, text, data) => log[level](data ?? {}, text),
@@ -61,6 +60,7 @@ export async function openTransport(
       },
       onAsked: () => requests()?.about(),
       onAskedAlarms: () => requests()?.alarms(),
+      onAskedRoutes: () => requests()?.routes(),
       onAskedToLook: async () => requests()?.look(),
       onOrdered: (order) => requests()?.obey(order),
       onJoin: (peer, question, seenAt) => answerJoin(node, peer, question, seenAt),

@@ -65,6 +65,7 @@ export interface Tasks {
 export interface RequestHandlers {
   about(): Uint8Array;
   alarms(): Uint8Array;
+  routes(): Uint8Array;
   /** Looks at this host's containers again. */
   look(): Promise<Uint8Array>;
   /** Takes a revocation or an order to leave. */

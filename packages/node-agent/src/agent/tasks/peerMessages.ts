@@ -1,10 +1,12 @@
 /** The exchanges with other members that bypass the reducer. */
+
 import { obeyLeave } from '../operations/departures.ts';
 import { hearRevocation } from '../operations/members.ts';
 import { answerLook } from '../operations/migratingMembers.ts';
 import type { Parts } from '../runtime/parts.ts';
 import type { RequestHandlers, Task, Tasks } from '../runtime/tasks.ts';
 import { aboutOf } from '../status/about.ts';
+import { routesToTell } from '../status/nodeRoutes.ts';
 import { alarmsToTell } from '../status/nodes.ts';
 import { every } from './schedule.ts';
 
@@ -17,6 +19,7 @@ export function answerRequests(parts: Parts): Tasks['requests'] {
       handlers = {
         about: () => aboutOf(parts),
         alarms: () => alarmsToTell(parts),
+        routes: () => routesToTell(parts),
         look: () => answerLook(parts),
         obey: (order) => void (hearRevocation(parts, order) || obeyLeave(parts, order)),
       };

@@ -10,6 +10,7 @@ import {
   createPresence,
   hostRoutes,
   isPodBridge,
+  matchesOwnership,
   type Neighbourhood,
   neighbourhood,
   overlapWarnings,
@@ -124,7 +125,9 @@ async function removeLeft(parts: Parts): Promise<void> {
 async function look(parts: Parts, watch: Watch): Promise<readonly string[] | undefined> {
   try {
     const near = await neighbourhood(watch.near.tunnel);
-    const routes = await hostRoutes();
+    const routes = (await hostRoutes()).filter(
+      (route) => !matchesOwnership(route, parts.pools, parts.env.replica),
+    );
     watch.near = near;
     noteBlind(parts, 'networks', undefined);
     const { pools } = parts;

@@ -56,6 +56,7 @@ const well: Facts = {
   switches: { 'net.ipv4.ip_forward': '1', 'net.ipv6.conf.all.forwarding': '1' },
   firewall: [],
   routes: { count: 3 },
+  probes: [{ name: 'birch', mode: 'host-gw', addresses: ['10.0.1.2'], answered: ['10.0.1.2'] }],
   ports: [{ address: '/ip4/0.0.0.0/tcp/4710', answers: true }],
   tries: [],
   cni: {
@@ -170,11 +171,17 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     { firewall: [parseIptables('iptables-nft', '-P FORWARD DROP')] },
     /^problem .*FORWARD .*DROP.* pool default.*do: .*iptables-nft -I FORWARD -s 10\.0\.0\.0\/16 /,
   ],
+  ['routes', { probes: [] }, /^skipped 3 routes .* not probed/],
+  [
+    'routes',
+    { probes: [{ name: 'birch', mode: 'host-gw', addresses: ['10.0.1.2'], answered: [] }] },
+    /^problem no answer from 10\.0\.1\.2 on birch.*routes: vxlan/,
+  ],
   ['routes', { agent: down, routes: { count: 0 } }, /^skipped/],
   ['routes', { agent: waiting('route') }, /^problem for a route to 10\.0\.1\.0\/24/],
   [
     'routes',
-    { agent: { status: { ...status, routes: 'none' }, nodes }, routes: { count: 0 } },
+    { agent: { status: { ...status, routes: 'none' }, nodes }, routes: { count: 0 }, probes: [] },
     /^warning this host has no routes .*--routes host-gw/,
   ],
   [
@@ -228,6 +235,7 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
       config: { ...well.config, routes: 'host-gw' },
       agent: { status: { ...status, routes: 'none' }, nodes },
       routes: { count: 0 },
+      probes: [],
     },
     /^warning .*restart the agent/,
   ],

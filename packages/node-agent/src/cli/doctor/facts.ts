@@ -1,6 +1,6 @@
 /** What is known of a host before anybody judges it: plain data, so that each check can be tried with any host. */
 import type { Pool } from '@hedgerow/core/pool';
-import type { NodeReport, Status } from '../../contract/status.ts';
+import type { NodeReport, NodeRoutes, Status } from '../../contract/status.ts';
 import type { Config } from '../config/index.ts';
 import type { ForwardChain } from './firewall/chains.ts';
 
@@ -22,6 +22,8 @@ export interface Facts {
   readonly firewall: readonly ForwardChain[] | undefined;
   /** Routes to other nodes, or why nobody can tell. */
   readonly routes: { readonly count: number; readonly problem?: string };
+  /** What a few members reported, and which of their addresses answered. */
+  readonly probes: readonly (NodeRoutes & { name: string; answered: readonly string[] })[];
   readonly ports: readonly PortFacts[];
   /** Attempts to reach members that are not connected. */
   readonly tries: readonly TryFacts[];

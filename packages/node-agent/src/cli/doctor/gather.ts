@@ -37,13 +37,14 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     const checked = opened ?? checkStateDirectory(config.state);
     return checked.ok ? undefined : checked.error.message;
   });
-  const [cni, firewall, routes, overlaps, ports, tries] = await Promise.all([
+  const [cni, firewall, routes, overlaps, ports, tries, probes] = await Promise.all([
     gatherCni(places),
     gatherFirewall(),
     routesHere(pools),
     agent.status === undefined ? overlapsOf(pools) : hostWarningsOf(agent.status),
     tryPorts(agent.status?.listen ?? config.listen),
     tryPeers(agent.nodes, known),
+    probeMembers(config.run, agent),
   ]);
   const bridges = cni.networks.flatMap(({ bridge }) => bridge ?? []).map(bridgeSwitches);
   const names = [...Object.values(forwardingSwitches), ...bridges.flatMap((b) => [b.arp, b.delay])];
@@ -60,6 +61,7 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
     routes,
     ports,
     tries,
+    probes,
     cni,
   };
 }
@@ -103,6 +105,28 @@ function tryPeers(
     return [{ name, address, ...(problem === undefined ? {} : { problem }) }];
   });
   return Promise.all(tried).then((all) => all.flat());
+}
+
+/**
+ * Connects to pool addresses of up to eight members. A refusal proves the path as well as a connection does, and needs no raw socket.
+ * The port is the agent's, which the member's firewall admits.
+ */
+async function probeMembers(run: string, { status, nodes }: AgentFacts): Promise<Facts['probes']> {
+  if (nodes === undefined || status?.routes === 'none') return [];
+  const connected = nodes.filter(({ state }) => state === 'connected');
+  const sample = connected.filter((_, at) => at % Math.ceil(connected.length / 8) === 0);
+  const probes = sample.map(async ({ member, name, dial }) => {
+    const told = await callAgent(run, 'GET /v1/node/routes', { member });
+    if (!told.ok) return [];
+    const port = endpointOf(dial[0] ?? '')?.port ?? 4710;
+    const { addresses } = told.value;
+    const failures = await Promise.all(addresses.map((address) => tryConnect(address, port)));
+    const answered = addresses.filter(
+      (_, at) => !failures[at] || failures[at] === words.ECONNREFUSED,
+    );
+    return { ...told.value, name: name || member, answered };
+  });
+  return (await Promise.all(probes)).flat();
 }
 
 const timeoutMs = 1500;

@@ -1,7 +1,9 @@
 /** The host's side of the network: without it containers have addresses and reach nobody. */
 
+import { isIP } from 'node:net';
 import { prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
+import type { Status } from '../../contract/status.ts';
 import { forwardingSwitches } from '../../host/machine/forwarding.ts';
 import { familyOf } from '../../support/addresses.ts';
 import { plural, shellWord } from '../../support/text.ts';
@@ -42,23 +44,50 @@ export function checkForwarding({ pools, switches }: Facts): readonly Finding[] 
 }
 
 /** Do packets find the containers of other nodes? */
-export function checkRoutes({ agent, config, routes }: Facts): readonly Finding[] {
+export function checkRoutes({ agent, config, routes, probes }: Facts): readonly Finding[] {
   if (routes.problem !== undefined) return [problem(routes.problem, 'install iproute2')];
   const others = agent.nodes?.filter(({ state, owned }) => state !== 'here' && owned.length > 0);
   const missing = agent.status?.waiting.filter(({ code }) => code.startsWith('route')) ?? [];
-  if (missing.length > 0) return missing.map(({ message }) => problem(message));
-  const mode = agent.status?.routes ?? config.routes;
-  if (mode === 'host-gw' || routes.count > 0) {
-    return [fine(`containers of other nodes are reached by ${plural(routes.count, 'route')}`)];
+  const { status } = agent;
+  const found = [
+    ...missing.map(({ message }) => problem(message)),
+    ...(status?.tunnel?.warning ? [warning(status.tunnel.warning)] : []),
+    ...(status ? probes.flatMap((probe) => judgeProbe(status, probe)) : []),
+  ];
+  if (found.length > 0) return found;
+  if (others?.length !== 0 && ((status?.routes ?? config.routes) !== 'none' || routes.count > 0)) {
+    const why = 'a probe needs this agent, and a connected member with a tunnel or a CNI container';
+    return [skipped(`${plural(routes.count, 'route')} to other nodes, not probed: ${why}`)];
   }
   if (others === undefined)
     return [skipped('skipped: the space of other nodes is known only while the agent runs')];
   if (others.length === 0) return [fine('no other node has containers')];
   const todo =
-    config.routes === 'host-gw'
-      ? 'restart the agent: the configuration has routes: host-gw, but the agent was started without it'
-      : 'start the agents with --routes host-gw, unless your own network routes the pools';
+    config.routes !== 'none'
+      ? `restart the agent: the configuration has routes: ${config.routes}, but the agent was started without it`
+      : 'start the agents with --routes host-gw (on one link) or --routes vxlan, unless your own network routes the pools';
   return [warning('this host has no routes to the containers of other nodes', todo)];
+}
+
+/** One finding for each address family in which the member has a live address. */
+function judgeProbe({ routes, tunnel }: Status, probe: Facts['probes'][number]): Finding[] {
+  const { name, addresses, answered } = probe;
+  const way = (mode: string, port?: number): string =>
+    port ? `${mode} on UDP port ${port}` : mode;
+  const own = way(routes, tunnel?.port);
+  if (probe.port !== tunnel?.port) {
+    const message = `${name} has routes: ${way(probe.mode, probe.port)}, but this node has ${own}`;
+    return [problem(message, 'give all agents the same routes and tunnel-port, and restart them')];
+  }
+  const todo = tunnel
+    ? `allow UDP port ${tunnel.port} between the hosts, in both directions`
+    : 'use routes: vxlan if the network between the hosts drops pool addresses';
+  return [...Map.groupBy(addresses, isIP).values()].map((tried) => {
+    const reached = tried.find((address) => answered.includes(address));
+    if (reached !== undefined) return fine(`${reached} on ${name} answers through ${own}`);
+    const message = `no answer from ${tried.join(', ')} on ${name} through ${own}`;
+    return problem(message, `run hedgerow doctor on ${name}, and ${todo}`);
+  });
 }
 
 /** On a bridge containers take those of other nodes for neighbours: somebody must answer for them. */

@@ -14,7 +14,7 @@ export {
 export { type Route, tableOf } from './kernel.ts';
 export { areSame, type HostNetwork, hostNetworks, hostRoutes } from './networks.ts';
 export { createNextHops } from './nextHop.ts';
-export { overlapWarnings } from './overlaps.ts';
+export { matchesOwnership, overlapWarnings } from './overlaps.ts';
 export { createPresence } from './presence.ts';
 export { preserveSources } from './preserveSources.ts';
 export { removeRouting, removeTunnel } from './removal.ts';

@@ -26,6 +26,8 @@ export interface HostRoute {
   readonly prefix: Prefix;
   /** `via 192.0.2.254 dev eth0` */
   readonly way: string;
+  /** Written by BIRD or FRR. */
+  readonly isLearned?: boolean;
 }
 
 /** Of interfaces that are up, with a cable or without: a cable that is pulled for a moment changes nothing. */
@@ -114,6 +116,7 @@ function parseHostRoutes(json: string): readonly HostRoute[] {
     const prefix = parsePrefix(dst);
     if (!prefix.ok || prefix.value.length === 0) return [];
     const via = gateway === undefined ? '' : `via ${gateway} `;
-    return [{ prefix: prefix.value, way: `${via}dev ${dev}` }];
+    const isLearned = /^(bird|12|bgp|186)$/.test(String(protocol));
+    return [{ prefix: prefix.value, way: `${via}dev ${dev}`, isLearned }];
   });
 }

@@ -1,17 +1,20 @@
 /** What an operator must know when the addresses of a pool are somebody else's as well on this host. */
+
 import {
   type Address,
   contains,
   covers,
   formatAddress,
   formatPrefix,
+  halves,
   overlaps,
   type Prefix,
   prefixOf,
 } from '@hedgerow/core/address';
+import type { OwnershipView } from '@hedgerow/core/ownership';
 import type { Pool } from '@hedgerow/core/pool';
 import { shellWord } from '../../support/text.ts';
-import { isGiven, type Neighbourhood, routerProblem } from './heldBack.ts';
+import { type HostsOfMembers, isGiven, type Neighbourhood, routerProblem } from './heldBack.ts';
 import type { HostNetwork, HostRoute } from './networks.ts';
 
 /** Of each kind and pool, so many are told one by one. */
@@ -53,11 +56,31 @@ export function overlapWarnings(
               .slice(0, maxTold),
             ...routes
               .filter((route) => overlaps(prefix, route.prefix) && !isOld(route.prefix))
+              // The blocks that other nodes export.
+              .filter((route) => !route.isLearned || route.prefix.length !== pool.blockLength)
               .map(routeText)
               .slice(0, maxTold),
           ];
     return [...new Set(found)].map((text) => `pool ${pool.name} (${pool.prefix}) ${text}`);
   });
+}
+
+/** True for a route into one member's space that leads to its host, or is for exactly a prefix that it was granted. */
+export function matchesOwnership(
+  { prefix, way }: HostRoute,
+  pools: readonly Pool[],
+  { view, members }: { view: Pick<OwnershipView, 'lookup'>; members: HostsOfMembers },
+): boolean {
+  const pool = pools.find((each) => covers(prefixOf(each.prefix), prefix));
+  if (pool === undefined) return false;
+  const text = formatPrefix(prefix);
+  if (text !== pool.prefix && view.lookup(pool.name, text)?.prefix === text) return true;
+  const leadsToOwner = (part: Prefix): boolean => {
+    const owner = view.lookup(pool.name, formatPrefix(part))?.owner;
+    if (owner === undefined) return halves(part)?.every(leadsToOwner) ?? false;
+    return members.get(owner)?.nodeAddresses.some((at) => way.startsWith(`via ${at} `)) ?? false;
+  };
+  return leadsToOwner(prefix);
 }
 
 /** False for Docker's default bridge, and for a bridge to the LAN, which has this host's router on it. */

@@ -1,10 +1,11 @@
 import { must } from '@hedgerow/core';
-import { enclosingPrefix, parseAddress } from '@hedgerow/core/address';
+import { covers, enclosingPrefix, parseAddress } from '@hedgerow/core/address';
+import type { Ownership } from '@hedgerow/core/ownership';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
 import { onlyRouted } from './desired.ts';
 import type { HostNetwork } from './networks.ts';
-import { overlapWarnings } from './overlaps.ts';
+import { matchesOwnership, overlapWarnings } from './overlaps.ts';
 
 const pools = (...specs: readonly string[]) => specs.map((spec) => must(parsePoolSpec(spec)));
 
@@ -125,4 +126,30 @@ test('a LAN pool with a range is not told to exclude addresses', () => {
   expect(overlapWarnings(pools('lan=192.0.2.200-210/24'), near, [])).toEqual([
     expect.stringMatching(/pool set lan routes=none gateway=ROUTER$/),
   ]);
+});
+
+test.each([
+  ['10.244.0.0/17', 'via 192.0.2.1 dev eth0', true],
+  ['10.244.130.0/24', 'via 192.0.2.2 dev eth0', true],
+  ['10.244.128.0/17', 'dev wg0', true],
+  ['10.244.130.0/24', 'via 192.0.2.1 dev eth0', false],
+  ['10.244.130.0/24', 'via 192.0.2.25 dev eth0', false],
+  ['10.244.0.0/16', 'via 192.0.2.1 dev eth0', false],
+  ['10.0.0.0/8', 'via 192.0.2.1 dev eth0', false],
+])('the route %s %s matches the ownership view: %s', (text, way, matches) => {
+  const pieces = [
+    { prefix: '10.244.0.0/18', owner: 'ann' },
+    { prefix: '10.244.64.0/18', owner: 'ann' },
+    { prefix: '10.244.128.0/17', owner: 'bob' },
+  ] as Ownership[];
+  const lookup = (_pool: string, part: string) =>
+    pieces.find(({ prefix }) => covers(prefixOf(prefix), prefixOf(part)));
+  const members = new Map([
+    ['ann', { nodeAddresses: ['192.0.2.1'] }],
+    ['bob', { nodeAddresses: ['192.0.2.2'] }],
+  ]);
+  const route = { prefix: prefixOf(text), way };
+  expect(
+    matchesOwnership(route, pools('default=10.244.0.0/16'), { view: { lookup }, members }),
+  ).toBe(matches);
 });

@@ -1,0 +1,46 @@
+/** A member's mode of `routes`, and addresses at which `doctor` can probe it. No decision depends on the answer. */
+import { formatAddress, formatPrefix } from '@hedgerow/core/address';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { encode } from 'cborg';
+import * as z from 'zod';
+import type { NodeRoutes } from '../../contract/status.ts';
+import { single, validAddresses } from '../../support/addresses.ts';
+import { placeIn } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { decodeAnswer } from './about.ts';
+
+const maxAddresses = 16;
+const shape = z.object({
+  mode: z.string().regex(/^[\w-]{1,32}$/),
+  port: z.int().exactOptional(),
+  addresses: z.array(z.string()).max(maxAddresses),
+});
+
+/** What this node answers: the addresses of its tunnel, and of two containers in the fullest block of each routed pool. */
+export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Parts): Uint8Array {
+  const blocks = [...shell.state.blocks.values()].sort((a, b) => b.used - a.used);
+  const containers = pools.flatMap((pool) => {
+    if (pool.routes === 'none') return [];
+    const fullest = blocks.find((block) => block.pool === pool.name)?.prefix;
+    const held = runDirectory.addresses((_, prefix) => formatPrefix(prefix) === fullest);
+    return validAddresses(held.map(({ address }) => address))
+      .filter((address) => runDirectory.holder(placeIn(pool, address))?.netnsState === 'present')
+      .slice(0, 2);
+  });
+  const { port, addresses: own = [] } = tunnel?.status() ?? {};
+  const addresses = [...own, ...containers.map(formatAddress)].slice(0, maxAddresses);
+  return encode({ mode: options.routes ?? 'none', ...(port && { port }), addresses });
+}
+
+/** See `Agent.askRoutes`. Drops addresses that the member does not own, so that it cannot direct a probe elsewhere. */
+export async function askRoutes(parts: Parts, member: MemberId): Promise<NodeRoutes | undefined> {
+  const { members, view } = parts.env.replica;
+  if (!members.has(member)) return undefined;
+  const isSelf = member === parts.shell.state.member;
+  const answer = isSelf ? routesToTell(parts) : await parts.transport.askRoutes(member);
+  const told = answer && decodeAnswer(shape, answer);
+  const owned = validAddresses(told?.addresses ?? []).filter((address) =>
+    view.pools.some((pool) => view.lookup(pool, formatPrefix(single(address)))?.owner === member),
+  );
+  return told && { ...told, addresses: owned.map(formatAddress) };
+}

@@ -1,0 +1,54 @@
+// The chart with `routes: vxlan` on a real cluster, whose nodes are on two subnets behind a router that drops the addresses of pods.
+
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { requires } from '../support/requires.ts';
+import { hedgerowArchive } from './lab/images.ts';
+import { addressOf, importing, nodeNames, remoteAddress } from './lab/lab.ts';
+import { labNeeds } from './lab/tools.ts';
+import { sharedLab, timeout } from './sharedLab.ts';
+import {
+  expectConnected,
+  hedgerowOn,
+  kubectlHedgerow,
+  type Pod,
+  sourcesSeen,
+  startPods,
+} from './workload.ts';
+
+describe.skipIf(requires(labNeeds))('Kubernetes on two subnets', { timeout }, () => {
+  const lab = sharedLab(2);
+  let pods: readonly [Pod, Pod, Pod];
+
+  it('connects the pods of all nodes, with their own source addresses', async () => {
+    await lab().provision(importing(await hedgerowArchive(join(lab().home, 'images'))));
+    await lab().sh(`kubectl apply -f deploy/kubernetes/namespace.yaml
+      helm install hedgerow deploy/helm --namespace hedgerow --set config.routes=vxlan
+      ${kubectlHedgerow} rollout status daemonset/hedgerow`);
+    pods = (await startPods(lab(), 'web', nodeNames)) as typeof pods;
+    await expectConnected(lab(), pods);
+  });
+
+  it('serves cluster IPs to pods and hosts, node ports and host ports', async () => {
+    await lab().sh('kubectl label pod web-1 role=server');
+    const port = await lab().sh(
+      `kubectl expose pod web-1 --port 80 --cluster-ip 10.96.0.80 --type NodePort --output 'jsonpath={.spec.ports[0].nodePort}'`,
+    );
+    await startPods(lab(), 'port', ['worker-2'], {
+      ports: [{ containerPort: 80, hostPort: 8080 }],
+    });
+    const seen = await sourcesSeen(lab(), pods[0], ['10.96.0.80', `${addressOf('worker-2')}:8080`]);
+    expect(seen).toEqual([pods[0].address, remoteAddress]);
+    const { tunnel } = JSON.parse(await lab().sh(`${hedgerowOn('worker-1')} status --json`));
+    const get = (target: string): string => `curl -fsS -m 30 ${target}/cgi-bin/source`;
+    expect(await lab().sh(get(`${remoteAddress}:${port}`))).toBe(tunnel.addresses[0]);
+    expect(await lab().node('worker-1').sh(get('10.96.0.80'))).toBe(tunnel.addresses[0]);
+  });
+
+  it("limits the port and probes the members with the pod's rights", async () => {
+    const rules = await lab().node('worker-1').sh('nft list ruleset inet');
+    expect(rules).toMatch(/udp dport 4710 .*192\.0\.2\.2, 192\.0\.2\.3 } accept/);
+    const report = await lab().eventually(`${hedgerowOn('worker-1')} doctor`);
+    expect(report).toContain('on worker-2 answers through vxlan');
+  });
+});

@@ -1,0 +1,135 @@
+// Three agents with the rights of the packaged unit, on three subnets, with an IPv4 and an IPv6 pool.
+
+import { dirname } from 'node:path';
+import type { Status } from '@hedgerow/node-agent';
+import type { AgentProcess } from '../support/agentProcess.ts';
+import type { Cleanup } from '../support/cleanup.ts';
+import { addressOf, callCni, debianPluginDir } from '../support/cni.ts';
+import { timing } from '../support/hostCluster.ts';
+import { type Host, type Namespace, pings } from '../support/namespaces.ts';
+import { createSubnets, forward, type Subnets, shellIn } from '../support/subnets.ts';
+import { createHome, createNode, hedgerow, type TestNode } from '../support/testNode.ts';
+import { unitRights } from '../support/unitRights.ts';
+import { until } from '../support/until.ts';
+
+/** A member and its host. */
+export interface Member {
+  readonly host: Host;
+  readonly node: TestNode;
+  agent: AgentProcess;
+}
+
+/** A container, with its IPv4 and IPv6 addresses. */
+export interface Pod extends Namespace {
+  readonly addresses: readonly string[];
+  remove(): Promise<unknown>;
+}
+
+/** The cluster. Its members are named a, b and c. */
+export interface RoutedCluster extends Subnets {
+  readonly home: string;
+  readonly members: readonly [Member, Member, Member];
+}
+
+/** Resolves when all members are ready. */
+export async function createRoutedCluster(cleanup: Cleanup, mode: string): Promise<RoutedCluster> {
+  const home = createHome(cleanup);
+  const subnets = await createSubnets(cleanup);
+  let token = '';
+  const add = async (name: string): Promise<Member> => {
+    const host = await subnets.addHost(name);
+    await shellIn(host, `${forward} net.ipv6.conf.default.accept_dad=0`);
+    const node = await createNode(cleanup, home, name, [...host.enter, ...unitRights()], '');
+    if (token === '')
+      token = await node.init(
+        'default=10.244.0.0/16,rest=1s',
+        'six=fd00:244::/112,block=122,rest=1s',
+      );
+    else await node.join(token);
+    const agent = node.start(...timing, '--routes', mode);
+    await agent.untilReady();
+    return { host, node, agent };
+  };
+  return { ...subnets, home, members: [await add('a'), await add('b'), await add('c')] };
+}
+
+/** Starts the agent again with this mode and these options. */
+export async function restart(member: Member, ...mode: readonly string[]): Promise<void> {
+  await member.agent.stop();
+  member.agent = member.node.start(...timing, '--routes', ...mode);
+  await member.agent.untilReady();
+}
+
+/** The member's whole status. */
+export async function statusOf({ agent }: Member): Promise<Status> {
+  return (await agent.status()) as unknown as Status;
+}
+
+let pods = 0;
+
+/** Connects a container with a standard plugin, by default `ptp`. */
+export async function startPod(
+  cluster: Subnets,
+  { host, node }: Member,
+  more: object = {},
+): Promise<Pod> {
+  const container = await cluster.addContainer(`pod${pods++}`);
+  await shellIn(container, 'sysctl -qw net.ipv6.conf.default.accept_dad=0');
+  const routes = [{ dst: '0.0.0.0/0' }, { dst: '::/0' }];
+  const ipam = {
+    type: 'hedgerow-ipam',
+    runDir: node.place.runDir,
+    pools: ['default', 'six'],
+    routes,
+  };
+  const config = { cniVersion: '1.0.0', name: 'pods', type: 'ptp', ipam, ...more };
+  const call = (verb: 'ADD' | 'DEL') =>
+    callCni({
+      plugin: `${debianPluginDir}/${config.type}`,
+      verb,
+      config,
+      containerId: container.name,
+      netns: container.path,
+      path: `${debianPluginDir}:${dirname(hedgerow)}`,
+      prefix: host.enter,
+    });
+  const ips = await until('the container starts', async () => {
+    const added = await call('ADD');
+    if (!added.ok) await call('DEL');
+    return addressOf(added) !== '' && added.answer?.ips;
+  });
+  const addresses = ips.map(({ address }) => address.replace(/\/.*/, ''));
+  return { ...container, addresses, remove: () => call('DEL') };
+}
+
+/** Waits until each address of the container answers. */
+export async function untilReached(from: Namespace, to: Pick<Pod, 'addresses'>): Promise<void> {
+  for (const address of to.addresses)
+    await until(`${from.name} reaches ${address}`, () => pings(from, address), 60_000);
+}
+
+/** What `doctor` prints on the member's host. */
+export function doctor({ host, node: { place } }: Member): Promise<string> {
+  const command = `${hedgerow} doctor --state ${place.stateDir} --run ${place.runDir}`;
+  return shellIn(host, `${command} | tr -s ' \n' ' '`);
+}
+
+/** The devices, filters, routes and rules of Hedgerow on the member's host. */
+export function leftovers({ host }: Member): Promise<string> {
+  const all = 'ip link; nft list tables; ip route show table all; ip -d rule; ip -6 -d rule';
+  return shellIn(host, `(${all}) | sed -En '/hedgerow|proto 104/p'`);
+}
+
+/** The prefixes that the member has with this use. */
+export async function holdings({ agent }: Member, wanted: string): Promise<string[]> {
+  const all = (await agent.status()).pools.flatMap((pool) => pool.holdings);
+  return all.flatMap(({ prefix, use }) => (use === wanted ? prefix : [])).sort();
+}
+
+/** An IPv4 address in the member's reserve. */
+export async function inReserve(member: Member): Promise<string> {
+  const prefix = await until('it has reserve', async () =>
+    (await holdings(member, 'reserve')).findLast((each) => !each.includes(':')),
+  );
+  return prefix.replace(/(\d+)\/\d+$/, (_, last) => String(Number(last) + 9));
+}

@@ -1,0 +1,134 @@
+// `routes: vxlan` behind a router that drops pool addresses. The tests share one cluster, and each continues where the last one ended.
+
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { createCleanup } from '../support/cleanup.ts';
+import { pings } from '../support/namespaces.ts';
+import { requires } from '../support/requires.ts';
+import { shellIn } from '../support/subnets.ts';
+import { until } from '../support/until.ts';
+import {
+  createRoutedCluster,
+  doctor,
+  inReserve,
+  leftovers,
+  type Member,
+  type Pod,
+  type RoutedCluster,
+  restart,
+  startPod,
+  statusOf,
+  untilReached,
+} from './routedCluster.ts';
+
+const blocked = requires({
+  root: true,
+  netns: true,
+  binaries: ['ptp', 'nft', 'ping', 'busybox', 'curl'],
+});
+
+describe.skipIf(blocked)('routes: vxlan', () => {
+  const cleanup = createCleanup();
+  let cluster: RoutedCluster;
+  let a: Member, b: Member, c: Member;
+  let pa: Pod, pb: Pod, pc: Pod;
+  let device = '';
+  beforeAll(async () => {
+    cluster = await createRoutedCluster(cleanup, 'vxlan');
+    [a, b, c] = cluster.members;
+    [pa, pb, pc] = await Promise.all([
+      startPod(cluster, a),
+      startPod(cluster, b),
+      startPod(cluster, c),
+    ]);
+    device = (await statusOf(a)).tunnel?.device ?? '';
+  });
+  afterAll(() => cleanup.run());
+
+  test('containers and hosts reach all containers in both families', async () => {
+    for (const from of [pa, pb, pc, a.host, b.host, c.host])
+      for (const to of [pa, pb, pc]) await untilReached(from, to);
+    const { warnings = [], membershipWarnings = [] } = await statusOf(a);
+    expect(warnings).toEqual(membershipWarnings);
+  });
+
+  test('containers with an MTU of 1500 download 5 MB', async () => {
+    const file = `${cluster.home}/big`;
+    const get = (host: string): string =>
+      `${pa.enter.join(' ')} curl -fsS --noproxy '*' --retry 9 --retry-connrefused http://${host}/big | cmp - ${file}`;
+    await shellIn(
+      pb,
+      `head -c 5000000 /dev/urandom >${file}
+      busybox httpd -f -h ${cluster.home} & trap "kill $!" EXIT
+      ${get(`${pb.addresses[0]}`)}; ${get(`[${pb.addresses[1]}]`)}`,
+    );
+    expect(await shellIn(a.host, `ip link show ${device}`)).toContain('mtu 1450');
+  });
+
+  test('a packet to a free address does not return to the router', async () => {
+    const inBlock = pa.addresses.map((address) => address.replace(/\w+$/, '33'));
+    for (const free of [...inBlock, await inReserve(a)])
+      await expect(shellIn(a.host, `ip route get ${free}`)).rejects.toThrow(/Invalid argument/);
+  });
+
+  test('the tunnel accepts packets only from the addresses of members', async () => {
+    const route = `${b.host.address} via 198.18.1.1 src 198.18.1.9`;
+    // The agent would announce the new address.
+    await a.agent.stop();
+    await untilReached(pa, pb);
+    await shellIn(a.host, `ip address add 198.18.1.9/24 dev eth0; ip route add ${route}`);
+    expect(await pings(a.host, b.host.address)).toBe(true);
+    expect(await pings(pa, pb.addresses[0] ?? '')).toBe(false);
+    await shellIn(a.host, `ip route delete ${route}; ip address delete 198.18.1.9/24 dev eth0`);
+  });
+
+  test('a node starts reachable containers without its agent, and a restart keeps the addresses of the device', async () => {
+    await untilReached(pb, await startPod(cluster, a));
+    const before = await shellIn(a.host, `ip -brief address show ${device}`);
+    await restart(a, 'vxlan');
+    expect(await shellIn(a.host, `ip -brief address show ${device}`)).toBe(before);
+  });
+
+  test('doctor names the member and the port if UDP is blocked', async () => {
+    const chain = 'inet blocked input';
+    await shellIn(
+      b.host,
+      `nft 'add table inet blocked; add chain ${chain} { type filter hook input priority 0; }; add rule ${chain} udp dport 4710 drop'`,
+    );
+    const report = await doctor(a);
+    expect(report).toMatch(/no answer from [\d., ]+ on b through vxlan on UDP port 4710/);
+    expect(report).toMatch(/10\.244\S+ on c answers.*fd00\S+ on c answers/);
+    await shellIn(b.host, 'nft delete table inet blocked');
+  });
+
+  test('the agents restore a device that went down and up, a deleted one, and the filter', async () => {
+    await shellIn(a.host, `ip link set ${device} down; ip link set ${device} up`);
+    await shellIn(b.host, `ip link delete ${device}`);
+    await shellIn(c.host, 'nft flush ruleset');
+    for (const from of [pa, a.host]) await untilReached(from, pb);
+    expect(
+      await until('the filter is back', () => shellIn(c.host, `nft list table inet ${device}`)),
+    ).toContain(a.host.address);
+  });
+
+  test('leave removes everything on the host, and its entries on the others', async () => {
+    await pc.remove();
+    expect(await c.node.cli('leave')).toMatchObject({ code: 0 });
+    await c.agent.ended;
+    expect(await leftovers(c)).toBe('');
+    const entries = `bridge fdb show dev ${device}; nft list ruleset`;
+    await until(
+      'a drops c',
+      async () => !(await shellIn(a.host, entries)).includes(c.host.address),
+    );
+    await untilReached(pa, pb);
+  });
+
+  test('a change of mode removes everything, and doctor names the member', async () => {
+    await restart(b, 'none');
+    await until('nothing is left', async () => (await leftovers(b)) === '');
+    expect(await doctor(a)).toContain(
+      'b has routes: none, but this node has vxlan on UDP port 4710',
+    );
+    expect((await b.node.cli('addr', 'ls')).stdout).not.toContain('tunnel');
+  });
+});
