@@ -23,11 +23,11 @@ const config: KnipConfig = {
         'scripts/test/progressReporter.mjs',
         // Started by the build, as programs of their own.
         'scripts/buildPlugin.mjs',
-        'scripts/build/{bundleAgent,nativeCrypto,start}.mjs',
+        'scripts/build/{bundleAgent,bundleLibrary,nativeCrypto,start}.mjs',
         ...programsIn('scripts').map((path) => `scripts/${path}`),
         // Started by bench/main.ts; the last three by hand, for figures in docs.
         'bench/{main,bytes,churn,cluster,cni,crowd,docker,held,liveMap,members,podman,replica,thousands,view,weight}.ts',
-        'bench/{checkpoints,guardianSets,names,replacements,simulator,unattended}.ts',
+        'bench/{checkpoints,guardianSets,library,names,replacements,simulator,unattended}.ts',
         'bench/spawner/entry.ts',
         'bench/held/probe.mjs',
         'examples/*.ts',
@@ -42,6 +42,8 @@ const config: KnipConfig = {
       // The two in src/cli are programs that the launchers start.
       entry: ['page/main.tsx', 'src/cli/{main,dockerMain}.ts'],
       project: '{src,page}/**/*.{ts,tsx}',
+      // The library's bundle imports it.
+      ignoreDependencies: ['yjs'],
     },
     tests: {
       entry: [

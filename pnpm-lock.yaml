@@ -75,6 +75,10 @@ importers:
       '@hedgerow/core':
         specifier: 0.1.0
         version: link:../core
+      yjs:
+        specifier: 13.6.33
+        version: 13.6.33
+    devDependencies:
       '@libp2p/crypto':
         specifier: 5.1.23
         version: 5.1.23
@@ -105,31 +109,6 @@ importers:
       '@multiformats/multiaddr-matcher':
         specifier: 3.0.2
         version: 3.0.2
-      cborg:
-        specifier: 6.1.5
-        version: 6.1.5
-      commander:
-        specifier: 15.1.0
-        version: 15.1.0
-      fastest-levenshtein:
-        specifier: 1.0.16
-        version: 1.0.16
-      libp2p:
-        specifier: 3.3.11
-        version: 3.3.11
-      pino:
-        specifier: 10.4.0
-        version: 10.4.0
-      prom-client:
-        specifier: 15.1.3
-        version: 15.1.3
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
-      zod:
-        specifier: 4.6.7
-        version: 4.6.7
-    devDependencies:
       '@types/d3-selection':
         specifier: 3.0.14
         version: 3.0.14
@@ -142,6 +121,12 @@ importers:
       ajv:
         specifier: 8.20.0
         version: 8.20.0
+      cborg:
+        specifier: 6.1.5
+        version: 6.1.5
+      commander:
+        specifier: 15.1.0
+        version: 15.1.0
       d3-selection:
         specifier: 3.0.1
         version: 3.0.1
@@ -151,9 +136,27 @@ importers:
       d3-zoom:
         specifier: 3.0.1
         version: 3.0.1
+      fastest-levenshtein:
+        specifier: 1.0.16
+        version: 1.0.16
+      libp2p:
+        specifier: 3.3.11
+        version: 3.3.11
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
       preact:
         specifier: 11.3.0
         version: 11.3.0
+      prom-client:
+        specifier: 15.1.3
+        version: 15.1.3
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
 
   tests:
     dependencies:

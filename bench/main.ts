@@ -47,6 +47,7 @@ const parts: Readonly<Record<string, Part>> = {
     what: 'four months of such replacements with checkpoints: about two hours',
     flags: ['--expose-gc', '--max-old-space-size=12000', '--max-semi-space-size=64'],
   },
+  library: { file: 'library.ts', what: 'the import of the library beside 0.1.2: a minute' },
   names: {
     file: 'names.ts',
     what: 'a sticky name moves between three agents: a minute',

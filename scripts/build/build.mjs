@@ -10,6 +10,7 @@ import { AGENT_PACKAGES } from './bundledPackages.mjs';
 import { PROGRAM_FILES, writeLauncher } from './launcher.mjs';
 
 const CONFIG = ['pnpm-lock.yaml', 'tsconfig.base.json', 'tsconfig.json'];
+const AGENT_SOURCES = ['pnpm-lock.yaml', 'packages/core', 'packages/node-agent', 'scripts/build'];
 const PACKAGES = ['packages/core', 'packages/cni', 'packages/node-agent'];
 
 /**
@@ -18,6 +19,7 @@ const PACKAGES = ['packages/core', 'packages/cni', 'packages/node-agent'];
  */
 export async function build({ node, env }, args = []) {
   await checkTypes(env);
+  await bundleLibrary(node, env);
   await buildPrograms({ node, env }, args);
 }
 
@@ -38,14 +40,26 @@ export async function checkTypes(env) {
   await whenChanged(inputs, () => step('compiling the packages', compile));
 }
 
+async function bundleLibrary(node, env) {
+  // As deep as the modules that find the plugin by a relative path.
+  const folder = join(root, 'packages/node-agent/dist/bundle/esm');
+  const inputs = {
+    stamp: join(dist, '.stamps', 'library'),
+    print: fingerprint(filesBelow(AGENT_SOURCES)),
+    outputs: [folder],
+  };
+  const script = join(root, 'scripts', 'build', 'bundleLibrary.mjs');
+  const make = () => quiet(node, [script, folder], { cwd: root, env });
+  await whenChanged(inputs, () => step('bundling the library', make));
+}
+
 async function bundleAgent(node, env) {
   if (!existsSync(join(root, 'packages/node-agent/src/cli/main.ts'))) return say('no agent yet');
   const script = join(root, 'scripts', 'build', 'bundleAgent.mjs');
-  const paths = ['pnpm-lock.yaml', 'packages/core', 'packages/node-agent', 'scripts/build'];
   const bundles = PROGRAM_FILES.map((name) => join(dist, 'lib', name));
   const inputs = {
     stamp: join(dist, '.stamps', 'agent'),
-    print: fingerprint(filesBelow(paths)),
+    print: fingerprint(filesBelow(AGENT_SOURCES)),
     outputs: [...bundles, AGENT_PACKAGES],
   };
   const launcher = join(dist, 'bin', 'hedgerow');

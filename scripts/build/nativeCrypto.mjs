@@ -1,5 +1,5 @@
 // What the bundle has in place of the WebAssembly of Noise and of the SHA-256 in core: the same algorithms from node:crypto, which an
-// agent loads anyway. The output is the same, byte for byte. See `withNativeCrypto` in bundleAgent.mjs.
+// agent loads anyway. The output is the same, byte for byte. See `withNativeCrypto` in bundleOptions.mjs.
 
 const cipherName = 'chacha20-poly1305';
 const authTagLength = 16;

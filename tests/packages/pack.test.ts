@@ -69,6 +69,7 @@ test.each([
   ['@hedgerow/core/testing/arbitraries', 'script'],
   ['@hedgerow/cni', 'main'],
   ['@hedgerow/node-agent', 'createAgent'],
+  ['@hedgerow/node-agent/testing', 'mainMix'],
   ['@hedgerow/node-agent/allocator', 'openAllocator'],
 ])('%s can be imported', (name, expected) => {
   const script = `console.log(JSON.stringify(Object.keys(await import('${name}'))))`;
@@ -76,6 +77,16 @@ test.each([
   const names = JSON.parse(execFileSync(process.execPath, args, { cwd: folder, encoding: 'utf8' }));
   if (expected === '') expect(names.length).toBeGreaterThan(0);
   else expect(names).toContain(expected);
+});
+
+test('the agent shares its error class and Yjs with core, and has the licences of what it bundles', () => {
+  const script = `import { RefusalError } from '@hedgerow/core'; import '@hedgerow/core/replica';
+    import * as agent from '@hedgerow/node-agent'; console.log(agent.RefusalError === RefusalError)`;
+  const args = ['--input-type=module', '-e', script];
+  const ran = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+  expect(ran).toMatchObject({ stdout: 'true\n', stderr: '' });
+  const licences = join(installed, '@hedgerow/node-agent/dist/bundle/esm/third-party-licences');
+  expect(readFileSync(licences, 'utf8')).toMatch(/^libp2p \d/m);
 });
 
 test.each(packages)('%s names others by version, and has no tests in it', (name) => {
@@ -141,7 +152,7 @@ describe('the programs in the READMEs', () => {
       for (const [at, program] of programsOf(name).entries())
         writeFileSync(join(project, `${name}-${at}.mts`), program);
     expect(tsc('--init', '--types', 'node').status).toBe(0);
-    expect(tsc('--noEmit')).toMatchObject({ status: 0, stdout: '' });
+    expect(tsc('--noEmit', '--skipLibCheck', 'false')).toMatchObject({ status: 0, stdout: '' });
   });
 });
 

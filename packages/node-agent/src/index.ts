@@ -6,28 +6,17 @@
 import './requireNode.ts';
 
 export { must, type Refusal, RefusalError, type Result } from '@hedgerow/core';
-export {
-  type Agent,
-  type AgentEvents,
-  type AgentOptions,
-  type AttachmentName,
-  type Born,
-  createAgent,
-  type Founded,
-  type InitOptions,
-  initCluster,
-  type JoinOptions,
-  joinCluster,
-  type Log,
-  type MachineIds,
-  type Prepared,
-  type Unsafe,
-} from './agent/index.ts';
+// Not through agent/index.ts: its declarations need the types of libp2p, which the package does not install.
+export { createAgent } from './agent/createAgent.ts';
+export type { Born } from './agent/setup/born.ts';
+export { type Founded, type InitOptions, initCluster } from './agent/setup/initCluster.ts';
+export { type JoinOptions, joinCluster } from './agent/setup/joinCluster.ts';
 export type { AddressWish, Allocation, AllocationRefusal } from './allocator/index.ts';
 export type {
   AddressDetail,
   AddressHolder,
   AddressReport,
+  AttachmentName,
   BlockAddress,
   BlockReport,
   DroppedName,
@@ -38,10 +27,12 @@ export type {
   PodUse,
   ReleaseReport,
 } from './contract/addresses.ts';
+export type { Agent, AgentEvents, AgentOptions, MachineIds } from './contract/agent.ts';
 export type { CheckpointReport } from './contract/checkpoints.ts';
-export type { ForgetReport, LeaveReport } from './contract/departures.ts';
+export type { ForgetReport, LeaveReport, Unsafe } from './contract/departures.ts';
 export type { DisputeReport, DisputesReport, RulingPlan } from './contract/disputes.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';
+export type { Log } from './contract/log.ts';
 export type {
   AuthoritiesPlan,
   AuthoritiesReport,
@@ -76,5 +67,4 @@ export type {
   StatusAlarm,
   TunnelStatus,
 } from './contract/status.ts';
-export type { TokenReport } from './contract/tokens.ts';
-export type { TokenWish } from './identity/token/index.ts';
+export type { Prepared, TokenReport, TokenWish } from './contract/tokens.ts';

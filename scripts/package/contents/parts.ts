@@ -20,10 +20,10 @@ export interface Part {
 }
 
 /** Packages of npm whose code is in the agent or the plugin, by name. */
-export function bundledPackages(): readonly Part[] {
-  const lists = [AGENT_PACKAGES, PLUGIN_PACKAGES].map((path): readonly string[] =>
-    JSON.parse(readFileSync(path, 'utf8')),
-  );
+export function bundledPackages(
+  listFiles: readonly string[] = [AGENT_PACKAGES, PLUGIN_PACKAGES],
+): readonly Part[] {
+  const lists = listFiles.map((path): readonly string[] => JSON.parse(readFileSync(path, 'utf8')));
   const parts = new Map<string, Part>();
   for (const folder of lists.flat()) {
     const part = describe(join(root, folder));

@@ -72,7 +72,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   );
 }
 
-/** Creates the tasks that other code reads or calls. */
+/** Creates the tasks that other code reads or calls. @internal */
 export function createTasks(parts: Parts, initial: HostFindings): Tasks {
   return {
     kernel: watchKernel(parts, initial.held),

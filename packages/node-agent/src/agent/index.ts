@@ -1,6 +1,4 @@
-export type { AttachmentName } from '../contract/addresses.ts';
-export type { Agent, AgentEvents, AgentOptions, MachineIds } from '../contract/agent.ts';
-export type { Unsafe } from '../contract/departures.ts';
+export type { Agent, AgentEvents, AgentOptions } from '../contract/agent.ts';
 export type { Log } from '../contract/log.ts';
 export type { Prepared } from '../contract/tokens.ts';
 export { createAgent } from './createAgent.ts';
@@ -11,11 +9,10 @@ export {
   type Founded,
   foundAside,
   foundingPath,
-  type InitOptions,
   initCluster,
   initWithKey,
   settleFounding,
 } from './setup/initCluster.ts';
 export { finishReplacing, joinAnew, livingHere, memberIn } from './setup/joinAnew.ts';
-export { type JoinOptions, joinCluster } from './setup/joinCluster.ts';
+export { joinCluster } from './setup/joinCluster.ts';
 export { openLoss } from './setup/openLoss.ts';

@@ -1,10 +1,10 @@
 // The first step of a join: ask the members that a token names, and those that they name, until one lets this node in.
 import { ok, type Refusal, type Result } from '@hedgerow/core';
+import type { Libp2p } from 'libp2p';
 import type { AgentKey } from '../identity/keys/index.ts';
 import { explainDial } from './failures.ts';
 import { askJoin, type Welcome } from './joinExchange.ts';
 import { parseDialAddress } from './multiaddrs.ts';
-import { createVisitor, defaultLimits } from './node.ts';
 import { joinProtocol, joinWithLevelProtocol } from './protocols.ts';
 import type { JoinQuestion } from './types.ts';
 
@@ -43,6 +43,7 @@ type Answered =
 export async function askToJoin(
   wish: Wish,
 ): Promise<Result<Welcome, Refusal & { readonly isUnheard: boolean }>> {
+  const { createVisitor, defaultLimits } = await import('./node.ts');
   const node = await createVisitor({
     key: wish.key,
     keys: () => [wish.psk],
@@ -120,7 +121,7 @@ function summary(words: readonly Heard[], failures: readonly Heard[], isSentOn: 
 
 /** Asks who is at this place, unless that member was asked at another. */
 async function ask(
-  node: Awaited<ReturnType<typeof createVisitor>>,
+  node: Libp2p,
   place: string,
   { question, beforeAsking, signal }: Wish,
   asked: Set<string>,

@@ -5,7 +5,6 @@ import { Doorkeeper } from './doorkeeper.ts';
 import { Gate } from './gate.ts';
 import { gossipService } from './gossip.ts';
 import { Libp2pTransport } from './libp2pTransport.ts';
-import { createNode, defaultLimits } from './node.ts';
 import { sparingLog } from './sparingLog.ts';
 import type { Transport, TransportOptions } from './types.ts';
 
@@ -14,6 +13,8 @@ const toldSeconds = 600;
 
 /** Makes a transport; it neither listens nor dials before `start`. */
 export async function createTransport(options: TransportOptions): Promise<Transport> {
+  // A program that connects to no member does not load libp2p.
+  const { createNode, defaultLimits } = await import('./node.ts');
   const log = sparingLog(options.log ?? (() => {}));
   const limits = { ...defaultLimits, ...options.limits };
   const strangers = new RateLimiter({ points: 1, duration: toldSeconds });

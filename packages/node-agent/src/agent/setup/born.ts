@@ -40,7 +40,7 @@ interface Birthright {
   readonly proof: readonly SignedEntry[];
 }
 
-/** Makes the state of a member. Nothing is left behind when it fails. */
+/** Makes the state of a member. Nothing is left behind when it fails. @internal */
 export function beBorn(
   stateDir: string,
   key: AgentKey,

@@ -74,7 +74,7 @@ export function initCluster(options: InitOptions): Result<Founded> {
   return initWithKey(options);
 }
 
-/** The same. With `authorityKey`, no key file is read or written. */
+/** The same. With `authorityKey`, no key file is read or written. @internal */
 export function initWithKey(options: InitOptions, authorityKey?: AgentKey): Result<Founded> {
   const given = checkOptions(options, optionKinds);
   if (!given.ok) return given;

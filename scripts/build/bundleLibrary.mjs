@@ -1,0 +1,54 @@
+// Bundles `@hedgerow/node-agent` with the code that it uses of its dependencies. As separate modules they take several times the CPU
+// to import, and most of their installed files are never loaded.
+// Usage: bundleLibrary.mjs FOLDER
+
+import { rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { build } from 'esbuild';
+import { bundledPackages, licenceTexts } from '../package/contents/parts.ts';
+import { root } from '../setup/paths.mjs';
+import { writePackages } from './bundledPackages.mjs';
+import { common } from './bundleOptions.mjs';
+
+const [outdir] = process.argv.slice(2);
+const source = join(root, 'packages', 'node-agent', 'src');
+
+/** `instanceof RefusalError` must hold whichever package the class is imported from. */
+const sharedResult = {
+  name: 'shared result',
+  setup({ onResolve }) {
+    const core = { path: '@hedgerow/core', external: true };
+    onResolve({ filter: /^@hedgerow\/core$/ }, () => core);
+    onResolve({ filter: /\/result\.ts$/ }, ({ resolveDir, path }) =>
+      resolve(resolveDir, path) === join(root, 'packages/core/src/result.ts') ? core : undefined,
+    );
+  },
+};
+
+const options = {
+  ...common,
+  outdir,
+  metafile: true,
+  plugins: [sharedResult, ...common.plugins],
+  // Dependencies written for CommonJS call `require`. An old Node without `getBuiltinModule` must get as far as the version check.
+  banner: {
+    js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url), loadBuiltin = require;",
+  },
+  define: { 'process.getBuiltinModule': 'loadBuiltin' },
+  // A program that also imports Yjs, directly or through core, must get the same copy: Yjs reports a second one as an error.
+  external: ['yjs'],
+};
+rmSync(outdir, { recursive: true, force: true });
+const library = await build({
+  ...options,
+  entryPoints: { index: join(source, 'index.ts'), allocator: join(source, 'allocator/index.ts') },
+  splitting: true,
+});
+const program = await build({
+  ...options,
+  entryPoints: { cli: join(source, 'cli/main.ts') },
+});
+const list = join(outdir, 'packages.json');
+writePackages({ outputs: { ...library.metafile.outputs, ...program.metafile.outputs } }, list);
+writeFileSync(join(outdir, 'third-party-licences'), licenceTexts(bundledPackages([list])));
+rmSync(list);

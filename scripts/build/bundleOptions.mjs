@@ -1,0 +1,69 @@
+// The esbuild options that the bundles of the agent and of its library share.
+
+import { isBuiltin } from 'node:module';
+import { join } from 'node:path';
+import { root } from '../setup/paths.mjs';
+
+/** Messages of zod in fifty languages are a tenth of the bundle. Ours are English, and our own. */
+const oneLanguage = {
+  name: 'one language',
+  setup({ onLoad }) {
+    onLoad({ filter: /[/\\]zod[/\\]v4[/\\]locales[/\\]index\.js$/ }, () => ({
+      contents: "export { default as en } from './en.js';",
+    }));
+  },
+};
+
+/**
+ * An `import` of a module of Node happens at the start, whichever command runs, and reads all that the module exports: for node:http that
+ * loads a WebSocket client of two megabytes. So each is fetched when a module that uses it is, and only the exports that
+ * the bundle uses are read.
+ */
+const builtinsWhenUsed = {
+  name: 'builtins when used',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^(node:.*|[a-z_/]+)$/ }, ({ kind, path }) =>
+      kind === 'import-statement' && isBuiltin(path) ? { path, namespace: 'builtin' } : undefined,
+    );
+    onLoad({ filter: /.*/, namespace: 'builtin' }, ({ path }) => {
+      const fetched = `const all = /* @__PURE__ */ process.getBuiltinModule('${path}'); export default all;`;
+      const names = Object.keys(process.getBuiltinModule(path)).sort();
+      const named = names.map(
+        (name) => `export const ${name} = /* @__PURE__ */ Reflect.get(all, '${name}');`,
+      );
+      return { contents: [fetched, ...named].join('\n') };
+    });
+  },
+};
+
+/** Compiling WebAssembly and optimizing a hash in JavaScript cost every agent CPU at its start, and memory. */
+const withNativeCrypto = {
+  name: 'with native crypto',
+  setup({ onResolve }) {
+    const path = join(import.meta.dirname, 'nativeCrypto.mjs');
+    onResolve({ filter: /^@chainsafe\/as-(sha256|chacha20poly1305)$/ }, () => ({ path }));
+    onResolve({ filter: /^node:crypto$/ }, ({ importer }) =>
+      importer.endsWith('/multiformats/dist/src/hashes/sha2.js') ? { path } : undefined,
+    );
+    onResolve({ filter: /^@noble\/hashes\/sha2\.js$/ }, ({ importer }) =>
+      importer.startsWith(join(root, 'packages', 'core', 'src')) ? { path } : undefined,
+    );
+  },
+};
+
+export const common = {
+  bundle: true,
+  platform: 'node',
+  target: 'node22',
+  format: 'esm',
+  conditions: ['hedgerow-source'],
+  sourcemap: 'linked',
+  sourcesContent: false,
+  legalComments: 'linked',
+  // A third less to read at each start, and ten megabytes less in memory. Names stay, for stack traces.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 160,
+  logLevel: 'warning',
+  plugins: [oneLanguage, withNativeCrypto, builtinsWhenUsed],
+};
