@@ -11,6 +11,7 @@ import {
   Logger,
   LogLevel,
   type ProjectReflection,
+  ReflectionGroup,
   ReflectionKind,
   type TypeDocOptions,
 } from 'typedoc';
@@ -126,11 +127,35 @@ function tidy(project: ProjectReflection): void {
   }
   // `Agent` extends one private interface for each area. Readers see its methods as its own.
   for (const agent of types.filter((one) => one.getFullName() === 'node-agent.Agent')) {
+    agent.groups = groupsByTask(agent);
     delete agent.extendedTypes;
     delete agent.typeHierarchy;
     for (const member of agent.children ?? [])
       for (const part of [member, ...(member.signatures ?? [])]) delete part.inheritedFrom;
   }
+}
+
+/** The headings of `Agent`'s methods, in order, by the interface that declares them. */
+const TASKS: Readonly<Record<string, readonly string[]>> = {
+  'Wait, listen and stop': ['Agent'],
+  'Allocate, find and release addresses': ['AddressMethods'],
+  'Read the status': ['StatusMethods'],
+  'Change pools': ['PoolMethods'],
+  'Admit members and change keys': ['TokenMethods', 'MemberMethods'],
+  'Remove members': ['DepartureMethods'],
+  'Migrate from another allocator': ['MigrationMethods'],
+  'Resolve disputes and checkpoints': ['DisputeMethods', 'CheckpointMethods'],
+};
+
+function groupsByTask(agent: DeclarationReflection): ReflectionGroup[] {
+  const tasks = Object.keys(TASKS).map((title) => new ReflectionGroup(title, agent));
+  for (const method of agent.getChildrenByKind(ReflectionKind.Method)) {
+    const area = method.inheritedFrom?.name.split('.')[0] ?? 'Agent';
+    const task = tasks.find(({ title }) => TASKS[title]?.includes(area));
+    if (task === undefined) throw new Error(`Add ${area} to TASKS in tests/api/pages.ts`);
+    task.children.push(method);
+  }
+  return [...(agent.groups ?? []).filter(({ title }) => title !== 'Methods'), ...tasks];
 }
 
 /** TypeDoc looks for mentioned types without a page in one package: that of the project. */
