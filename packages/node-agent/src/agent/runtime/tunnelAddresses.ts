@@ -5,7 +5,7 @@
 import { isIP } from 'node:net';
 import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
-import { defaultRunDir } from '@hedgerow/core/claims';
+import { defaultRunDir, listAttachment, runPlace, undoClaim } from '@hedgerow/core/claims';
 import type { Pool } from '@hedgerow/core/pool';
 import { allocate } from '../../allocator/allocate.ts';
 import { type Ground, nodeHost } from '../../allocator/ground.ts';
@@ -60,6 +60,14 @@ export async function tunnelAddresses(
 
 /** Releases all but `kept`. Call it only when the device no longer has the others. */
 export function releaseTunnelAddresses(parts: Parts, kept: readonly string[] = []): void {
-  for (const { address, attachment } of claimed(parts))
-    if (!kept.includes(address)) release(groundOf(parts), { attachment });
+  const { host, root, network } = groundOf(parts);
+  const place = runPlace(root, parts.bootId);
+  for (const { address, attachment } of claimed(parts)) {
+    if (place === undefined || kept.includes(address)) continue;
+    const name = { network, containerId: attachment.container, ifname: attachment.interface };
+    // No container had the address, and a cooldown would delay `leave`.
+    for (const { claim } of listAttachment(host.files, place, name)?.claims ?? [])
+      undoClaim(host.files, place, name, claim, { rest: false });
+    release(groundOf(parts), { attachment });
+  }
 }

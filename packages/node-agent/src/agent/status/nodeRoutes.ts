@@ -1,5 +1,5 @@
 /** A member's mode of `routes`, and addresses at which `doctor` can probe it. No decision depends on the answer. */
-import { formatAddress, formatPrefix } from '@hedgerow/core/address';
+import { formatAddress, formatPrefix, overlaps, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import { encode } from 'cborg';
 import * as z from 'zod';
@@ -16,16 +16,23 @@ const shape = z.object({
   addresses: z.array(z.string()).max(maxAddresses),
 });
 
-/** What this node answers: the addresses of its tunnel, and of two containers in the fullest block of each routed pool. */
+/** What this node answers: the addresses of its tunnel, and of two containers in the fullest blocks of each routed pool. */
 export function routesToTell({ options, tunnel, pools, shell, runDirectory }: Parts): Uint8Array {
   const blocks = [...shell.state.blocks.values()].sort((a, b) => b.used - a.used);
   const containers = pools.flatMap((pool) => {
     if (pool.routes === 'none') return [];
-    const fullest = blocks.find((block) => block.pool === pool.name)?.prefix;
-    const held = runDirectory.addresses((_, prefix) => formatPrefix(prefix) === fullest);
-    return validAddresses(held.map(({ address }) => address))
-      .filter((address) => runDirectory.holder(placeIn(pool, address))?.netnsState === 'present')
-      .slice(0, 2);
+    const fullest = blocks.filter((block) => block.pool === pool.name).slice(0, 2);
+    const held = runDirectory.addresses((_, prefix) =>
+      fullest.some((block) => overlaps(prefixOf(block.prefix), prefix)),
+    );
+    // An address that a program allocated may be on no interface. Docker names no namespace.
+    const live = validAddresses(held.map(({ address }) => address))
+      .slice(0, 64)
+      .filter((address) => {
+        const holder = runDirectory.holder(placeIn(pool, address));
+        return holder?.netnsState === 'present' || holder?.network === 'docker';
+      });
+    return live.slice(0, 2);
   });
   const { port, addresses: own = [] } = tunnel?.status() ?? {};
   const addresses = [...own, ...containers.map(formatAddress)].slice(0, maxAddresses);

@@ -56,7 +56,7 @@ export function checkRoutes({ agent, config, routes, probes }: Facts): readonly 
   ];
   if (found.length > 0) return found;
   if (others?.length !== 0 && ((status?.routes ?? config.routes) !== 'none' || routes.count > 0)) {
-    const why = 'a probe needs this agent, and a connected member with a tunnel or a CNI container';
+    const why = 'a probe needs this agent, and a connected member with a tunnel or a container';
     return [skipped(`${plural(routes.count, 'route')} to other nodes, not probed: ${why}`)];
   }
   if (others === undefined)
