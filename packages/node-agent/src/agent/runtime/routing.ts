@@ -34,7 +34,7 @@ export function openRoutes(
   const repairMs = Math.min(30_000, 6 * node.shell.state.tuning.heartbeatMs);
   const tunnel = mode === 'vxlan' ? createTunnel(node, parts, repairMs) : undefined;
   // Only exported blackholes carry traffic. An idle agent need not start programs so often for the others.
-  const blackholes = skipUnchanged(mode === 'export' ? repairMs : 20 * repairMs);
+  const blackholes = skipUnchanged(mode === 'export' ? repairMs / 6 : 20 * repairMs);
   const routes = createRoutes({
     table: tableOf(() => parts().pools),
     repairMs,
@@ -78,9 +78,8 @@ export function followOwnSpace({ routes, shell }: Parts): () => void {
 
 /** Removes what any mode wrote. Resolves to the number of routes to other nodes. */
 export async function endRouting(parts: Parts): Promise<number> {
-  const count = await removeRouting(parts.state.store.identity.network, parts.pools);
-  releaseTunnelAddresses(parts);
-  return count;
+  await endTunnel(parts);
+  return removeRouting(parts.state.store.identity.network, parts.pools);
 }
 
 async function endTunnel(parts: Parts): Promise<void> {

@@ -18,12 +18,12 @@ import { validAddresses } from '../../support/addresses.ts';
 import type { Parts, StoredNode, Tunnel } from './parts.ts';
 import { releaseTunnelAddresses, tunnelAddresses } from './tunnelAddresses.ts';
 
-/** Reads the kernel again when its inputs change, or after `repairMs`. */
+/** `repairMs` is the longest time between two rounds. A burst of rounds with the same inputs reads the kernel once. */
 export function createTunnel(node: StoredNode, parts: () => Parts, repairMs: number): Tunnel {
   const { network } = node.state.store.identity;
   const port = node.options.tunnelPort ?? defaultTunnelPort;
   const hops = new Map<string, string>();
-  const [device, peers] = [skipUnchanged(repairMs), skipUnchanged(repairMs)];
+  const [device, peers] = [skipUnchanged(repairMs / 6), skipUnchanged(repairMs / 6)];
   let addresses: readonly string[] = [];
   let warning: string | undefined;
   let retry: NodeJS.Timeout | undefined;
@@ -44,9 +44,13 @@ export function createTunnel(node: StoredNode, parts: () => Parts, repairMs: num
       retry = setTimeout(() => parts().routes?.update(), Math.min(repairMs, 250 * tries)).unref();
     const settings = { ...underlayOf(parts()), network, port, addresses: own.addresses };
     const hosts = sendersOf(node, routes).filter((host) => isIP(host) === settings.family);
+    // A host without IPv6 refuses that address, and still needs its entries for IPv4.
     await device([settings, hosts], async () => {
       await syncDevice(settings, () => protect(settings.family, hosts));
       addresses = own.addresses;
+    }).catch(async (error) => {
+      await syncPeers(network, routes).catch(() => undefined);
+      throw error;
     });
     releaseTunnelAddresses(parts(), addresses);
     await peers([settings, routes], () => syncPeers(network, routes));
