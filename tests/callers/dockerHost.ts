@@ -22,9 +22,11 @@ export const page: Page = openPage('how-to/docker.md');
 /** A suite of Debian whose Docker is newer than that of Debian 12: forky has 28 or later, trixie has 26. */
 export type Suite = 'forky' | 'trixie';
 
-const packages = [
+/** The bare hosts of tests/packages use the same root, and need the last line. */
+export const packages: readonly string[] = [
   ...['docker.io', 'docker-cli', 'docker-compose', 'crun', 'iptables', 'nftables'],
   ...['iproute2', 'busybox-static', 'libstdc++6', 'mount', 'procps', 'systemd'],
+  ...['podman', 'netavark', 'containernetworking-plugins'],
 ];
 
 /** See the head of this file. */
@@ -66,7 +68,7 @@ const env = {
  * container, and containerd 1.7, when it comes back, ends one that has none: so the first is named. For the same reason `kill --all` would
  * end nothing, and Docker 28 waits for that when a container gets no address.
  */
-const runtimeText = `#!/bin/sh
+export const runtimeText: string = `#!/bin/sh
 all=$*
 case $all in
   *' ps '*) crun \${all%% ps *} state "\${all##* }" | sed -n 's/.*"pid": *\\([0-9]*\\).*/[\\1]/p' ;;

@@ -20,10 +20,11 @@ import { poolCommands } from './pools.ts';
 import { events, map, status } from './status.ts';
 import { tokenCommands } from './tokens.ts';
 import type { CommandSpec } from './types.ts';
+import { down, up } from './up.ts';
 
 /** The commands under each heading of `hedgerow --help`, in order. */
 export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
-  'Set up and run a node': [init, join, agent, ...installCommands],
+  'Set up and run a node': [up, down, init, join, agent, ...installCommands],
   'Inspect and troubleshoot': [
     status,
     map,

@@ -261,7 +261,7 @@ const withoutKey =
   'No node keeps another copy, and you may need it to admit members, add pools or resolve disputes';
 
 /** Starts it, tells what it waits for, and ends when the node has left and its agent has ended. */
-const leave: CommandSpec = {
+export const leave: CommandSpec = {
   usage: 'leave [member]',
   help: 'hand over all address space of this node and stop its agent, or order another member to do so',
   setUp: (command) => {

@@ -7,8 +7,8 @@ import { isContained, surroundingsOf } from '../surroundings.ts';
 import type { CommandSpec } from './types.ts';
 
 /** Where runtimes look unless they are told: theirs, Debian's, Podman's; then Nomad's configurations. */
-const binDirs = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni'];
-const confDirs = ['/etc/cni/net.d', '/opt/cni/config'];
+export const binDirs: readonly string[] = ['/opt/cni/bin', '/usr/lib/cni', '/usr/libexec/cni'];
+export const confDirs: readonly string[] = ['/etc/cni/net.d', '/opt/cni/config'];
 
 /** Those of the host's directories that a container sees, in place or under /host. /usr/lib/cni is the image's own. */
 function mounted(dirs: readonly string[]): readonly string[] {

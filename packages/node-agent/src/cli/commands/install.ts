@@ -184,7 +184,8 @@ function placeOf(program: keyof typeof programs, folder: string): Place {
   return { to: join(resolve(folder), program), program, read: () => readProgram(program) };
 }
 
-function builtAt(name: keyof typeof programs): string | undefined {
+/** The path of a program that came with this one. */
+export function builtAt(name: keyof typeof programs): string | undefined {
   const beside = programs[name].map((path) => fileURLToPath(new URL(path, import.meta.url)));
   return beside.find((path) => existsSync(path));
 }

@@ -10,7 +10,7 @@ import { fileErrorText } from '../../support/fileErrorText.ts';
 import { readInputText } from '../../support/inputFile.ts';
 import { suggest } from '../../support/suggest.ts';
 import { allOptions, type Config, type OptionSpec, variableOf } from './options.ts';
-import { defaultConfigFile } from './places.ts';
+import { defaultConfigFile, upConfigFile } from './places.ts';
 import { fileSchema, toConfig } from './schema.ts';
 import { canonicalValue } from './values.ts';
 
@@ -42,8 +42,12 @@ export function loadConfig(sources: ConfigSources): Result<LoadedConfig> {
   const named = sources.file ?? sources.env.HEDGEROW_CONFIG;
   const file = readFileConfig(named ?? defaultConfigFile, named !== undefined);
   if (!file.ok) return file;
+  const isDefault = (named ?? defaultConfigFile) === defaultConfigFile;
+  const stored = isDefault ? readFileConfig(upConfigFile, false) : ok({});
+  if (!stored.ok) return stored;
   const environment = readEnvironment(sources.env);
   const layers = [
+    readLayer(stored.value, (key) => `${key} in ${upConfigFile}`),
     readLayer(file.value, (key) => `${key} in ${named ?? defaultConfigFile}`),
     readLayer(environment.values, variableOf),
     readLayer(sources.flags, (key) => `--${key}`),
@@ -120,7 +124,8 @@ function plain(key: string): string {
   return key.toLowerCase().replace(/[-_]/g, '');
 }
 
-function readFileConfig(path: string, named: boolean): Result<Raw> {
+/** The values in a file by option key. Only a file that the user has `named` must exist. */
+export function readFileConfig(path: string, named: boolean): Result<Raw> {
   try {
     return parseConfigFile(readInputText(path, 'configuration file'), path);
   } catch (error) {

@@ -5,3 +5,6 @@ export const defaultConfigFile = '/etc/hedgerow/config.yaml';
 
 /** Key, genesis and database. */
 export const defaultStateDir = '/var/lib/hedgerow';
+
+/** The options that `hedgerow up` stored. They apply with `defaultConfigFile`, which overrides them. */
+export const upConfigFile = '/etc/hedgerow/up.yaml';

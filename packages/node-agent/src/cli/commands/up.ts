@@ -1,0 +1,41 @@
+/** `hedgerow up` and `down`: the whole set-up of a host in one command, and its removal. */
+import type { Command } from 'commander';
+import { daemonOptions, initOptions, nodeOptions } from '../config/index.ts';
+import { tokenOptions, waitOption } from '../joining.ts';
+import { collect } from '../options.ts';
+import type { CommandSpec } from './types.ts';
+
+/** Succeeds only if the host is ready for containers. */
+export const up: CommandSpec = {
+  usage: 'up [token]',
+  help: 'set up this host: create a cluster or join one with a token, start the agent, and create a network for each container runtime',
+  options: [...initOptions, ...nodeOptions, ...daemonOptions].map((option) =>
+    option.key === 'routes' ? { ...option, otherwise: 'vxlan' } : option,
+  ),
+  setUp: (command) => {
+    tokenOptions(command);
+    waitOption(command);
+    planOptions(command);
+  },
+  run: async (context) => (await import('../up/index.ts')).bringUp(context),
+};
+
+/** Refuses while containers have addresses. */
+export const down: CommandSpec = {
+  usage: 'down',
+  help: 'leave the cluster, and remove the networks, firewall rules and files that `up` created',
+  setUp: planOptions,
+  run: async (context) => (await import('../up/index.ts')).takeDown(context),
+};
+
+function planOptions(command: Command): void {
+  command
+    .option('--yes', 'do not ask for confirmation')
+    .option('--dry-run', 'print the plan, and change nothing')
+    .option(
+      '--skip <runtime>',
+      'do not call or set up docker, podman, containerd or nomad (repeatable)',
+      collect,
+    )
+    .option('--timeout <time>', 'how long to wait for the agent, such as 30s or 5m', '2m');
+}

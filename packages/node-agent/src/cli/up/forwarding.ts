@@ -1,0 +1,105 @@
+/** Forwarding, firewall rules and masquerading for the pools: a script, and a unit that runs it at each boot. */
+import { existsSync } from 'node:fs';
+import { ok, type Result } from '@hedgerow/core';
+import { familyOf } from '../../support/addresses.ts';
+import { textOrEmpty } from '../../support/files.ts';
+import type { Io } from '../io.ts';
+import { writeOwn } from './ownFiles.ts';
+import { bridgeName } from './runtime.ts';
+import { exec, hasService, systemPath } from './steps.ts';
+
+/** Adds the rules, or with the argument `stop` removes them. */
+export const scriptFile = '/etc/hedgerow/forwarding.sh';
+
+const unit = 'hedgerow-forwarding.service';
+const unitText = `[Unit]
+Description=Forwarding and firewall rules for Hedgerow's pools
+# Docker sets the policy of FORWARD to DROP only if it finds forwarding off.
+After=network-online.target docker.service nftables.service netfilter-persistent.service ufw.service firewalld.service
+
+[Service]
+Type=oneshot
+ExecStart=/bin/sh ${scriptFile}
+`;
+
+const scriptHead = `# Written by "hedgerow up". With the argument "stop", it removes its firewall rules.
+set -e
+PATH=${systemPath}
+action=\${1:-start}
+
+# rule PROGRAM TABLE -I|-A CHAIN RULE...
+rule() {
+  program="$1 -w -t $2" add=$3 chain=$4
+  shift 4
+  set -- "$chain" -m comment --comment hedgerow "$@"
+  if $program -C "$@" 2>/dev/null; then
+    [ "$action" != stop ] || $program -D "$@"
+  elif [ "$action" != stop ]; then
+    # Only Docker needs these two chains.
+    case $chain in DOCKER-USER | PREROUTING) $program -S "$chain" >/dev/null 2>&1 || return 0 ;; esac
+    $program "$add" "$@"
+  fi
+}
+`;
+
+const ipv4Switches = `echo 1 >/proc/sys/net/ipv4/ip_forward
+# Docker's bridge answers ARP for the containers of other hosts.
+if [ -d /proc/sys/net/ipv4/conf/${bridgeName} ]; then
+  echo 1 >/proc/sys/net/ipv4/conf/${bridgeName}/proxy_arp
+  echo 0 >/proc/sys/net/ipv4/neigh/${bridgeName}/proxy_delay
+fi`;
+
+const ipv6Switches = `# With accept_ra=1, forwarding would remove the host's default route.
+for device in $(ip -6 route show default proto ra | sed -n 's/.* dev \\([^ ]*\\).*/\\1/p'); do
+  file=/proc/sys/net/ipv6/conf/$device/accept_ra
+  [ "$(cat "$file")" != 1 ] || echo 2 >"$file"
+done
+echo 1 >/proc/sys/net/ipv6/conf/all/forwarding`;
+
+/** Traffic between pools passes first. Other traffic is accepted last, so the user's rules and Docker's isolation apply to it. */
+function rulesOf(pool: string, all: readonly string[]): readonly string[] {
+  const rule = familyOf(pool) === 4 ? 'rule iptables' : 'rule ip6tables';
+  const peers = all.filter((other) => familyOf(other) === familyOf(pool));
+  return [
+    ...peers.flatMap((peer) => [
+      `${rule} filter -I FORWARD -s ${pool} -d ${peer} -j ACCEPT`,
+      `${rule} filter -I DOCKER-USER -s ${pool} -d ${peer} -j ACCEPT`,
+      // Docker 28 drops packets from untrusted interfaces, such as those of another runtime's containers.
+      `${rule} raw -I PREROUTING -s ${pool} -d ${peer} -j ACCEPT`,
+      ...(peer === pool ? [] : [`${rule} nat -A POSTROUTING -s ${pool} -d ${peer} -j ACCEPT`]),
+    ]),
+    `${rule} filter -A FORWARD -s ${pool} -j ACCEPT`,
+    `${rule} filter -A FORWARD -d ${pool} -m conntrack --ctstate ESTABLISHED,RELATED,DNAT -j ACCEPT`,
+    `${rule} nat -A POSTROUTING -s ${pool} ! -d ${pool} -m addrtype --dst-type UNICAST -j MASQUERADE`,
+  ];
+}
+
+/** Writes the script for these prefixes, and runs it. Code: `install`. */
+export async function startForwarding(
+  io: Io,
+  prefixes: readonly string[],
+): Promise<Result<unknown>> {
+  const script = [
+    scriptHead,
+    ...prefixes.flatMap((prefix) => rulesOf(prefix, prefixes)),
+    '[ "$action" != stop ] || exit 0\n',
+    ...new Set(prefixes.map((prefix) => (familyOf(prefix) === 4 ? ipv4Switches : ipv6Switches))),
+    '',
+  ].join('\n');
+  const cleared = textOrEmpty(scriptFile) === script ? ok(undefined) : await stopForwarding();
+  if (!cleared.ok) return cleared;
+  const unitFile = `/etc/systemd/system/${unit}`;
+  const links = ['multi-user.target', 'docker.service', 'nftables.service'].map((wanting) => [
+    `/etc/systemd/system/${wanting}.wants/${unit}`,
+    { link: unitFile },
+  ]);
+  const units = hasService() ? { [unitFile]: unitText, ...Object.fromEntries(links) } : {};
+  const written = writeOwn(io, { [scriptFile]: script, ...units });
+  const loaded = written.ok && hasService() ? await exec('systemctl', 'daemon-reload') : written;
+  return loaded.ok ? exec('sh', scriptFile) : loaded;
+}
+
+/** Removes the rules. Forwarding stays on, because other networks may have come to depend on it. */
+export async function stopForwarding(): Promise<Result<unknown>> {
+  return existsSync(scriptFile) ? exec('sh', scriptFile, 'stop') : ok(undefined);
+}

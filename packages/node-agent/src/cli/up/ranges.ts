@@ -1,0 +1,107 @@
+/** The address ranges that this host already uses, and the choice of a pool outside them. */
+import { ok, type Result, refuse } from '@hedgerow/core';
+import {
+  bitsOf,
+  enclosingPrefix,
+  formatPrefix,
+  overlaps,
+  type Prefix,
+  parseAddress,
+  prefixOf,
+} from '@hedgerow/core/address';
+import { addressesSeen } from '../../host/leaks/index.ts';
+import { rowsOf } from '../../host/routes/runIp.ts';
+import { textOrEmpty } from '../../support/files.ts';
+import { exec } from './steps.ts';
+
+/** A range that something other than Hedgerow uses. */
+export interface UsedRange {
+  readonly prefix: Prefix;
+  /** Such as `the Docker network web`. */
+  readonly user: string;
+  /** The subcommand of `hedgerow import` that takes it over. */
+  readonly importer?: string | undefined;
+  /** A route through a router, such as one for all of 10.0.0.0/8. A pool that the user chose may lie inside it. */
+  readonly isRemote?: boolean;
+}
+
+/** Every CIDR in a text. Host bits are ignored, as other allocators ignore them. */
+export function rangesIn(text: string, user: string, importer?: string): readonly UsedRange[] {
+  return [...text.matchAll(/([0-9a-f.:]+)\/(\d+)/gi)].flatMap(([, first = '', length]) => {
+    const address = parseAddress(first);
+    if (!address.ok || Number(length) > bitsOf(address.value.family)) return [];
+    return { prefix: enclosingPrefix(address.value, Number(length)), user, importer };
+  });
+}
+
+/** The routes of all tables, which include the host's addresses; its name servers; flannel; and running containers. */
+export async function hostRanges(): Promise<Result<readonly UsedRange[]>> {
+  const listed = await exec('ip', '-json', 'route', 'show', 'table', 'all');
+  if (!listed.ok) return listed;
+  const routes = rowsOf<{ dst: string; dev?: string; gateway?: string }>(listed.value)
+    .flatMap(({ dst, dev = 'no device', gateway }) =>
+      rangesIn(asCidr(dst), `a route on ${dev}`).map((range) => ({
+        ...range,
+        isRemote: gateway !== undefined,
+      })),
+    )
+    // VPN clients split the default route into halves.
+    .filter(({ prefix }) => prefix.length >= 8);
+  const servers = textOrEmpty('/etc/resolv.conf').match(/(?<=^nameserver\s+)\S+/gm) ?? [];
+  const { addresses } = await addressesSeen();
+  return ok([
+    ...rangesIn(textOrEmpty('/run/flannel/subnet.env'), 'flannel', 'host-local'),
+    ...routes,
+    ...rangesIn(servers.map(asCidr).join(), 'a name server'),
+    ...addresses.map(({ address }) => ({
+      prefix: enclosingPrefix(address, bitsOf(address.family)),
+      user: 'a running container',
+    })),
+  ]);
+}
+
+function asCidr(text: string): string {
+  return text.includes('/') ? text : `${text}/${text.includes(':') ? 128 : 32}`;
+}
+
+/** The later ones serve hosts that route all of 10.0.0.0/8. Docker's own pools begin at 172.17.0.0. */
+const candidates = [
+  ...Array.from({ length: 10 }, (_, at) => `10.${244 + at}.0.0/16`),
+  ...['172.16.0.0/16', '172.30.0.0/16', '100.96.0.0/16', '198.18.0.0/16'],
+];
+
+/** The first candidate that overlaps none of the ranges. Code: `usage`. */
+export function freePool(used: readonly UsedRange[]): Result<string> {
+  const free = candidates.find(
+    (cidr) => !used.some(({ prefix }) => overlaps(prefix, prefixOf(cidr))),
+  );
+  if (free !== undefined) return ok(free);
+  return refuse(
+    'usage',
+    'Every default pool overlaps a network of this host. Choose one with --pool default=CIDR.',
+  );
+}
+
+/** Refuses routed pools that overlap a range. `outcome` ends the message. Code: `in-use`. */
+export function checkFree(
+  pools: readonly { readonly name: string; readonly prefix: string; readonly routes?: string }[],
+  used: readonly UsedRange[],
+  outcome: string,
+): Result<void> {
+  for (const pool of pools) {
+    // A pool without routes is meant to lie in a network of the host.
+    const relevant = used.filter(
+      ({ importer, isRemote }) => importer || (pool.routes !== 'none' && !isRemote),
+    );
+    const clash = relevant.find(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix)));
+    if (clash === undefined) continue;
+    const advice = clash.importer
+      ? `Both would allocate the same addresses. Take it over with "hedgerow import ${clash.importer}" (docs/how-to/migrate.md)`
+      : 'Free that range';
+    return refuse(
+      'in-use',
+      `Pool ${pool.name} (${pool.prefix}) overlaps ${formatPrefix(clash.prefix)} of ${clash.user}. ${advice}, or create the cluster with another --pool. ${outcome}`,
+    );
+  }
+  return ok(undefined);
+}

@@ -1,0 +1,123 @@
+/** The end of `hedgerow up`: the findings of `doctor`, what is still to do, and the next commands. */
+import { existsSync } from 'node:fs';
+import { ok, type Result, refuse } from '@hedgerow/core';
+import { authorityKeyPath } from '../../agent/index.ts';
+import { callAgent } from '../../api/index.ts';
+import type { MemberReport } from '../../contract/members.ts';
+import type { Status } from '../../contract/status.ts';
+import { decodeToken } from '../../identity/token/index.ts';
+import { nameOrId, plural } from '../../support/text.ts';
+import { alreadySaid, say } from '../answer.ts';
+import { waitFor } from '../ask.ts';
+import { binDirs, confDirs } from '../commands/doctor.ts';
+import type { CommandContext } from '../commands/types.ts';
+import type { Diagnosis } from '../doctor/diagnose.ts';
+import { diagnose, doctorText, gatherFacts } from '../doctor/index.ts';
+import { scriptFile } from './forwarding.ts';
+import type { Runtime } from './runtime.ts';
+import { hasService } from './steps.ts';
+
+/** Ownership is replicated from this many members up. They all become operators. */
+const safeSize = 3;
+
+/** How long other members get to install their routes to a new one. */
+const settleMs = 15_000;
+
+/** Fails if `doctor` finds a problem, or if no runtime got a network. `given`: the token of this run. */
+export async function report(
+  context: CommandContext,
+  runtimes: readonly Runtime[],
+  given: string | undefined,
+): Promise<Result<unknown>> {
+  const { config, io } = context;
+  const status = await callAgent(config.run, 'GET /v1/status');
+  if (!status.ok) return status;
+  const doctor = await waitFor(
+    () => examine(context, status.value),
+    ({ problems }) => problems === 0,
+    settleMs,
+  );
+  if (!doctor.ok) return doctor;
+  const all = await callAgent(config.run, 'GET /v1/members');
+  if (!all.ok) return all;
+  const members = all.value.filter(({ isGone }) => !isGone);
+  const operators = members.filter(({ role }) => role === 'operator');
+  const { token, uses } = await nextToken(config.run, operators.length, given);
+  const { member, network, routes, pools } = status.value;
+  const flags = [
+    ...(routes === 'vxlan' ? [] : [`--routes ${routes}`]),
+    ...(config.tunnelPort === undefined ? [] : [`--tunnel-port ${config.tunnelPort}`]),
+  ];
+  const examples = runtimes.flatMap(({ obstacle, example }) => (obstacle ? [] : example));
+  const isReady = doctor.value.problems === 0 && (examples.length > 0 || runtimes.length === 0);
+  const todo = stillToDo(config.state, members, operators);
+  const lines = [
+    `\ndoctor: ${doctorText(doctor.value, io)}\n`,
+    isReady
+      ? `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}.`
+      : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
+    ...(routes === 'vxlan'
+      ? ['Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.']
+      : []),
+    ...(hasService() ? [] : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
+    `To survive the loss of the first host: ${todo.join(', and ')}.`,
+    token === undefined
+      ? `\nTo add a host, get its line from "hedgerow up" on an operator: ${operators.map(nameOrId).join(', ')}.`
+      : `\nOn ${uses ? `the next ${plural(uses, 'host')}` : 'each further host'}, within 24 h (keep this line secret):\n  hedgerow up ${[...flags, token].join(' ')}`,
+    ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
+  ];
+  const told = say(context, { member, network, token, todo, examples, doctor: doctor.value }, () =>
+    lines.join('\n'),
+  );
+  return isReady ? told : refuse(alreadySaid, 'the host is not ready');
+}
+
+/** Problems and warnings. Those about membership have their own line, and Docker and Podman need no CNI network. */
+async function examine(
+  { config }: CommandContext,
+  { routes, membershipWarnings = [] }: Status,
+): Promise<Result<Diagnosis>> {
+  const facts = await gatherFacts({ ...config, routes }, { binDirs, confDirs });
+  const cni =
+    facts.cni.networks.length > 0 ? facts.cni : { ...facts.cni, binDirs: [], confDirs: [] };
+  const all = diagnose({ ...facts, cni });
+  const findings = all.findings.filter(
+    ({ level, message }) =>
+      level === 'problem' || (level === 'warning' && !membershipWarnings.includes(message)),
+  );
+  return ok({ ...all, findings, warnings: findings.length - all.problems });
+}
+
+/** Only the founder can create an operator token, so the second host passes its own on. */
+async function nextToken(
+  run: string,
+  operators: number,
+  given = '',
+): Promise<{ token?: string; uses?: number }> {
+  const uses = safeSize - operators;
+  if (uses > 0) {
+    const made = await callAgent(run, 'POST /v1/tokens', { role: 'operator', uses });
+    if (made.ok) return { token: made.value.token, uses };
+    const read = decodeToken(given);
+    if (read.ok && read.value.invitation.role === 'operator') return { token: given, uses };
+  }
+  const made = await callAgent(run, 'POST /v1/tokens', {});
+  return made.ok ? made.value : {};
+}
+
+function stillToDo(
+  stateDir: string,
+  members: readonly MemberReport[],
+  operators: readonly MemberReport[],
+): readonly string[] {
+  const todo: string[] = [];
+  const key = authorityKeyPath(stateDir);
+  if (members.length < safeSize) todo.push(`add ${plural(safeSize - members.length, 'more host')}`);
+  else if (operators.length < 2) todo.push('add an operator, as "hedgerow status" shows');
+  todo.push(
+    existsSync(key)
+      ? `move ${key} to a safe place off this host`
+      : 'keep its authority.key in a safe place elsewhere',
+  );
+  return todo;
+}

@@ -1,0 +1,31 @@
+/** What `up` and `down` know of a container runtime. */
+import type { Result } from '@hedgerow/core';
+import type { PoolReport } from '../../contract/pools.ts';
+import type { UsedRange } from './ranges.ts';
+
+/** The name of the network in every runtime. */
+export const networkName = 'hedgerow';
+
+/** The bridge of Docker's network. */
+export const bridgeName = 'hedgerow0';
+
+/** Marks the Docker and Podman networks that `down` may remove. */
+export const ownLabel = 'hedgerow.up';
+
+/** A runtime that is installed on this host. */
+export interface Runtime {
+  readonly name: string;
+  /** The ranges of its other networks. */
+  readonly ranges: readonly UsedRange[];
+  /** Why it cannot get a network, and what to do. */
+  readonly obstacle?: string | undefined;
+  /** How to start a container on the network. */
+  readonly example: string;
+  /** Creates the network unless it exists. `pools` has at most one pool of each family, IPv4 first. */
+  create(pools: readonly PoolReport[], cluster: string): Promise<Result<unknown>>;
+  /** Present if the runtime itself stores a network that `up` created. */
+  readonly remove?: () => Promise<Result<unknown>>;
+}
+
+/** The obstacle of a runtime in which the name is not free. */
+export const nameTaken: string = `it has a network named ${networkName} that uses another allocator. Rename or remove that network`;

@@ -1,0 +1,47 @@
+# Boots a bare host under its own systemd: bareHost.sh NAME ROOT DISK. It runs as the first process of new namespaces.
+# ROOT is never written to: all changes go to DISK.
+set -eu
+name=$1 root=$2 disk=$3
+
+echo "$name" >/proc/sys/kernel/hostname
+mkdir -p "$disk"/{upper,work,top}
+mount -t overlay overlay -o "lowerdir=$root,upperdir=$disk/upper,workdir=$disk/work" "$disk/top"
+cd "$disk/top"
+
+# Of the kernel's parameters, the host can change only those of its network namespace.
+mount -t proc proc proc
+mount --bind proc/sys proc/sys
+mount --bind proc/sys/net proc/sys/net
+mount -o remount,bind,ro proc/sys
+mount -t sysfs -o ro sysfs sys
+mount -t cgroup2 cgroup2 sys/fs/cgroup
+mount -t tmpfs -o mode=755 tmpfs run
+mount -t tmpfs -o mode=755 tmpfs dev
+cp -a /dev/{null,zero,full,random,urandom,tty} dev/
+mkdir dev/pts
+mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
+ln -s pts/ptmx dev/ptmx
+cat /proc/sys/kernel/random/uuid >run/boot_id
+mount --bind run/boot_id proc/sys/kernel/random/boot_id
+
+if [ ! -s etc/machine-id ]; then
+  tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
+  # No unit starts that would set up the kernel, devices or terminals.
+  rm -rf usr/lib/systemd/system/*.target.wants usr/lib/systemd/system-generators
+  # What the scripts of the packages would have done.
+  echo docker:x:999: >>etc/group
+  touch etc/resolv.conf
+  printf '%s\n' 'Package: libc6' 'Status: install ok installed' 'Version: 2.41' 'Architecture: all' 'Maintainer: -' 'Description: -' >var/lib/dpkg/status
+  touch var/lib/dpkg/info/libc6.list
+  for program in ip{,6}tables; do
+    for verb in save restore; do ln -sf xtables-nft-multi "usr/sbin/$program-$verb"; done
+  done
+fi
+
+mkdir -p mnt
+pivot_root . mnt
+hash -r
+umount -l /mnt
+mount --make-rshared /
+exec setpriv --bounding-set=-sys_module,-sys_time,-sys_rawio \
+  env -i container=test /usr/lib/systemd/systemd --unit=multi-user.target

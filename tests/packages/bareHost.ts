@@ -1,0 +1,149 @@
+// A Debian host in namespaces, with a real systemd, container runtimes and an image `busybox`, but without Hedgerow.
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { copyFileSync, globSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { packages, runtimeText } from '../callers/dockerHost.ts';
+import type { Cleanup } from '../support/cleanup.ts';
+import { debianRoot } from '../support/debianRoot.ts';
+import type { Host } from '../support/namespaces.ts';
+import { type Ran, run } from '../support/run.ts';
+import { until } from '../support/until.ts';
+
+type Runtime = 'docker' | 'podman' | 'containerd';
+
+/** A running host. */
+export interface BareHost {
+  readonly address: string;
+  /** The words that run a command on it. */
+  enter(): readonly string[];
+  /** Runs a Bash script in /root, and resolves whatever its exit code. */
+  try(script: string): Promise<Ran>;
+  /** The output of a script. Rejects if one of its commands fails. */
+  sh(script: string): Promise<string>;
+  /** Cuts the power, discards the kernel's state apart from `eth0`, and boots from the same disk. */
+  reboot(): Promise<void>;
+}
+
+interface Options {
+  readonly name: string;
+  readonly on: Host;
+  readonly home: string;
+  readonly runtimes: readonly Runtime[];
+  /** The Debian package, which is copied to /root. */
+  readonly debian: string;
+}
+
+/** The runtimes get no cgroup controllers and no overlay file system. Their network settings are the defaults. */
+const files = {
+  'usr/local/bin/runc': runtimeText,
+  'etc/docker/daemon.json': '{"storage-driver":"vfs","exec-opts":["native.cgroupdriver=cgroupfs"]}',
+  'etc/containers/containers.conf':
+    '[containers]\ncgroups="disabled"\ndefault_ulimits=[]\n[engine]\ncgroup_manager="cgroupfs"\n',
+  'etc/containers/storage.conf':
+    '[storage]\ndriver="vfs"\ngraphroot="/var/lib/containers/storage"\nrunroot="/run/containers/storage"\n',
+};
+
+const image = 'tar -C /srv/busybox -c .';
+/** For each runtime, the scripts for a host with it and without it. */
+const setUp: Record<Runtime, readonly [string, string]> = {
+  containerd: ['systemctl enable --now containerd', 'rm /usr/bin/containerd'],
+  docker: [
+    `systemctl enable --now docker; ${image} | docker import -c 'CMD ["sh"]' - busybox`,
+    'rm /usr/sbin/dockerd /usr/bin/docker',
+  ],
+  podman: [`${image} | podman import -c CMD=sh - docker.io/library/busybox`, 'rm /usr/bin/podman'],
+};
+
+const namespaces = ['--mount', '--pid', '--uts', '--ipc', '--cgroup'];
+const env = ['env', '-i', 'HOME=/root', 'PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'];
+
+/** Boots a host in the network namespace `on`. Docker needs containerd. */
+export async function createBareHost(cleanup: Cleanup, options: Options): Promise<BareHost> {
+  const { name, on, home, runtimes, debian } = options;
+  const disk = join(home, name);
+  for (const [path, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(disk, 'upper', path)), { recursive: true });
+    writeFileSync(join(disk, 'upper', path), text, { mode: 0o755 });
+  }
+  mkdirSync(join(disk, 'upper/root'));
+  copyFileSync(debian, join(disk, 'upper/root', basename(debian)));
+  const args = [name, await debianRoot('forky', packages), disk];
+  let enter = await boot(cleanup, on, args);
+  const host: BareHost = {
+    address: on.address,
+    enter: () => enter,
+    try: (script) => run('env', [...enter, 'bash', '-ec', `cd; ${script}`], { timeoutMs: 300_000 }),
+    async sh(script) {
+      const { code, stdout, stderr } = await host.try(script);
+      if (code !== 0) throw new Error(`${name}: ${script}: exit ${code}\n${stdout}${stderr}`);
+      return stdout.trim();
+    },
+    async reboot() {
+      await powerOff(on);
+      const reset = `nft flush ruleset; ip route flush proto 104; sysctl -w net.ipv4.ip_forward=0
+        for link in $(ls /sys/class/net | grep -vx eth0); do ip link del $link; done`;
+      await run('env', [...on.enter, 'sh', '-c', reset]);
+      enter = await boot(cleanup, on, args);
+    },
+  };
+  await host.sh(
+    'mkdir -p /srv/busybox/{bin,etc,tmp}; cp /usr/bin/busybox /srv/busybox/bin; chroot /srv/busybox /bin/busybox --install -s /bin',
+  );
+  for (const [runtime, [present, absent]] of Object.entries(setUp))
+    await host.sh(runtimes.includes(runtime as Runtime) ? present : absent);
+  return host;
+}
+
+/** systemd manages the whole cgroup tree that it sees, so each host gets a subtree of this process's group. */
+function cgroupOf({ name }: Host): string {
+  const mount = /^\S+ (\S+) cgroup2 /m.exec(readFileSync('/proc/mounts', 'utf8'))?.[1];
+  const own = /^0::(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
+  if (mount === undefined || own === undefined) throw new Error('systemd needs cgroup version 2');
+  return join(mount, own, name);
+}
+
+function inCgroup(group: string): readonly string[] {
+  return ['sh', '-c', 'echo $$ >"$0/cgroup.procs" && exec "$@"', group];
+}
+
+/** Resolves to the words that enter the host, once its services have started. */
+async function boot(
+  cleanup: Cleanup,
+  on: Host,
+  args: readonly string[],
+): Promise<readonly string[]> {
+  const group = cgroupOf(on);
+  mkdirSync(group);
+  cleanup.add(`host ${on.name}`, () => powerOff(on));
+  const unshare = ['nsenter', `--net=${on.path}`, 'unshare', ...namespaces, '--kill-child'];
+  const script = ['bash', join(import.meta.dirname, 'bareHost.sh'), ...args];
+  const first = spawn('env', [...inCgroup(group), ...unshare, ...script], {
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  await once(first, 'spawn');
+  return until('systemd has booted', async () => {
+    const pid = Number(readFileSync(`/proc/${first.pid}/task/${first.pid}/children`, 'utf8'));
+    const enter = [
+      ...inCgroup(`${group}/init.scope`),
+      'nsenter',
+      `--target=${pid}`,
+      '--net',
+      ...namespaces,
+      ...env,
+    ];
+    const { stdout } = await run('env', [...enter, 'systemctl', 'is-system-running']);
+    return /running|degraded/.test(stdout) && enter;
+  });
+}
+
+async function powerOff(on: Host): Promise<void> {
+  const group = cgroupOf(on);
+  await until('the host is off', () => {
+    const files = globSync(`${group}/**/cgroup.kill`).sort((a, b) => b.length - a.length);
+    if (files.length > 0) writeFileSync(`${group}/cgroup.kill`, '1');
+    for (const file of files) rmdirSync(dirname(file));
+    return true;
+  });
+}
