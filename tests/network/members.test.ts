@@ -47,7 +47,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
     /** Has a node join by the token that another one makes so. */
     async function join(node: TypedHost, sponsor: TypedHost, create: string): Promise<void> {
       const token = lastLine((await sponsor.type(create)).stdout);
-      await node.type(pageLine('README.md', 'hedgerow join TOKEN').replace('TOKEN', token));
+      await node.type(
+        pageLine('docs/how-to/install.md', 'hedgerow join TOKEN').replace('TOKEN', token),
+      );
       node.start('hedgerow agent');
       await node.type(ready);
     }
@@ -56,7 +58,7 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
 
     it('lets in three nodes, each by another kind of token', async () => {
       const { alder, birch, maple, oak } = hosts;
-      const init = pageLine('README.md', 'hedgerow init --pool');
+      const init = pageLine('docs/how-to/install.md', 'hedgerow init --pool');
       await maple.type(`${init} --pool lan=192.0.2.0/24,block=28,routes=none`);
       const key = maple.host.outside('/var/lib/hedgerow/authority.key');
       copyFileSync(key, alder.host.outside(kept));
@@ -66,7 +68,11 @@ describe.skipIf(requires({ root: true, netns: true, binaries: ['nsenter', 'ip', 
       await Promise.all([
         join(alder, maple, line('hedgerow token create --ttl')),
         join(birch, maple, line('hedgerow token create --for', await idOf(birch))),
-        join(oak, maple, pageLine('README.md', 'hedgerow token create --role operator ')),
+        join(
+          oak,
+          maple,
+          pageLine('docs/how-to/install.md', 'hedgerow token create --role operator '),
+        ),
       ]);
       const { stdout } = await maple.type(line('hedgerow member ls'));
       expect(stdout.split('\n', 1)[0]).toSatisfy(isShown);

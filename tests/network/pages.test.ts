@@ -40,7 +40,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))(
     afterAll(() => cleanup.run());
 
     async function join(node: TypedHost, token: string): Promise<void> {
-      await node.type(pageLine('README.md', 'hedgerow join TOKEN').replace('TOKEN', token));
+      await node.type(
+        pageLine('docs/how-to/install.md', 'hedgerow join TOKEN').replace('TOKEN', token),
+      );
       node.start(agent);
       await node.type(ready);
     }

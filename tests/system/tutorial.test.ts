@@ -24,7 +24,10 @@ it('the tutorial leads to three nodes, and to addresses that outlive an agent', 
 }, async () => {
   const cleanup = createCleanup();
   try {
-    const blocks = openPage('getting-started.md').untyped();
+    // tests/packages/up.test.ts runs the blocks with real containers.
+    const blocks = openPage('getting-started.md')
+      .untyped()
+      .filter((block) => !block.includes('--network hedgerow'));
     // `timeout` signals the whole process group, so no agent is left behind.
     const shell = ['bash', '-euo', 'pipefail', '-c', await scriptOf(blocks), checkout];
     const { stdout } = await mustRun('timeout', [`${limitSeconds}`, ...shell], {

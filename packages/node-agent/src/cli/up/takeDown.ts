@@ -72,7 +72,7 @@ async function findMember({ state, run }: Config): Promise<Result<Member | undef
 function memberSteps(context: CommandContext, member: Member): readonly Step[] {
   const archive = join(context.config.state, `down-${member.member.slice(-8)}`);
   const leaving = {
-    text: 'Leave the cluster permanently. If this is its last node, the cluster ends',
+    text: 'Leave the cluster permanently, after the address cooldown. If this is its last node, the cluster ends',
     run: () => leaveCluster(context),
   };
   const stopping = {

@@ -1,0 +1,248 @@
+// `hedgerow up` and `down` from the Debian package, on three bare hosts behind a router that drops container addresses.
+// The tests share the hosts, in order. They run the quick start of README.md and the end of docs/getting-started.md.
+
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { shellWord } from '../../packages/node-agent/src/support/text.ts';
+import { makePackages } from '../../scripts/package/makePackages.ts';
+import { targets } from '../../scripts/package/targets.ts';
+import { openPage } from '../callers/docPage.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { requires } from '../support/requires.ts';
+import { run } from '../support/run.ts';
+import { createSubnets, type Subnets, shellIn } from '../support/subnets.ts';
+import { createHome } from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+import { type BareHost, createBareHost } from './bareHost.ts';
+
+const [readme, tutorial] = [openPage('../README.md'), openPage('getting-started.md')];
+const needs = {
+  root: true,
+  netns: true,
+  binaries: ['ip', 'nft', 'dpkg-deb', 'apt-get', 'gcc', 'script'],
+};
+const timeout = 600_000;
+
+const install = 'apt install ./hedgerow_*.deb';
+const conflist = '/etc/cni/net.d/zz-hedgerow.conflist';
+const oldFile = '/etc/cni/net.d/10-old.conflist';
+const writeOld = (subnet: string): string => `mkdir -p /etc/cni/net.d
+  echo '{"name":"old","plugins":[{"type":"bridge","ipam":{"type":"host-local","subnet":"${subnet}"}}]}' >${oldFile}`;
+/** Everything that `up` may change, apart from its state directory and the forwarding switch. */
+const snapshot = `find /etc /opt /usr/local -type l -print -o -type f -size +0 -exec md5sum {} + | sort
+  iptables-save | grep '^-A' | sort; nft list tables | grep hedgerow || :; ip rule; ip -4 route show table all`;
+
+const lastLine = (text: string): string => text.split('\n').at(-1) ?? '';
+const tokenIn = (text: string): string => /^ {2}hedgerow up (\S+)$/m.exec(text)?.[1] ?? 'none';
+
+async function refusal(host: BareHost, script: string): Promise<string> {
+  const { code, stderr } = await host.try(script);
+  expect(code, stderr).not.toBe(0);
+  return stderr;
+}
+
+/** Kills the command and its children when it announces this step. */
+async function killAt(host: BareHost, command: string, step: string): Promise<void> {
+  await host.sh(
+    `exec 3< <(exec setsid ${command}); grep -qm1 '^Step ${step}' <&3; kill -9 -- -$! || :; wait $! || :`,
+  );
+}
+
+describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
+  const cleanup = createCleanup();
+  afterAll(() => cleanup.run(), timeout);
+  let subnets: Subnets;
+  let [alder, birch, cedar] = [] as unknown as [BareHost, BareHost, BareHost];
+  let [bare, token, web] = ['', '', ''];
+
+  beforeAll(async () => {
+    const home = createHome(cleanup);
+    const own = targets.filter(({ arch }) => arch === process.arch);
+    const [debian = ''] = await makePackages({
+      only: ['deb'],
+      targets: own,
+      compression: 0,
+      out: home,
+    });
+    subnets = await createSubnets(cleanup);
+    const create = async (name: string, ...more: ('docker' | 'podman')[]): Promise<BareHost> =>
+      createBareHost(cleanup, {
+        name,
+        home,
+        debian,
+        on: await subnets.addHost(name),
+        runtimes: ['containerd', ...more],
+      });
+    [alder, birch, cedar] = await Promise.all([
+      create('alder', 'docker'),
+      create('birch', 'docker', 'podman'),
+      create('cedar'),
+    ]);
+    await Promise.all([alder, birch, cedar].map((host) => host.sh(install)));
+  }, timeout);
+
+  it('changes nothing in a dry run, after a no, or when it refuses', async () => {
+    await alder.sh(`${writeOld('10.244.3.0/24')}; echo 'zone: a' >>/etc/hedgerow/config.yaml`);
+    bare = await alder.sh(snapshot);
+    await alder.sh('ip route add 10.245.7.0/24 dev eth0');
+    expect(await alder.sh('hedgerow up --dry-run')).toContain('pool default=10.246.0.0/16');
+    await alder.sh('ip route del 10.245.7.0/24');
+    const declined = await run('sh', [
+      '-c',
+      'echo no | script -qec "$0" /dev/null',
+      [...alder.enter(), 'hedgerow', 'up'].map(shellWord).join(' '),
+    ]);
+    expect(declined.stdout).toMatch(/Plan:.*Type yes.*Not confirmed/s);
+    expect(await refusal(alder, 'hedgerow up --pool default=10.244.0.0/16')).toMatch(
+      /10-old.conflist.*hedgerow import host-local/,
+    );
+    expect(await refusal(alder, 'hedgerow up --pool default=172.17.0.0/16')).toContain(
+      'hedgerow import docker',
+    );
+    expect(await refusal(alder, 'hedgerow up --zone b')).toContain('config.yaml');
+    expect(await refusal(alder, 'hedgerow up ""')).toContain('token');
+    expect(await alder.sh(`test ! -e /var/lib/hedgerow; ${snapshot}`)).toBe(bare);
+  });
+
+  it('leads to a ping by the README, without restarting Docker', async () => {
+    const dockerd = await alder.sh('cat /run/docker.pid');
+    const first = await alder.sh(readme.after('host with Docker:').replace(install, ''));
+    expect(first).toMatch(/loss of the first host: add 2 more hosts.*authority.key/);
+    web = lastLine(first);
+    const script = readme.after('On the second host:').replace(install, '');
+    const second = await birch.sh(script.replace('TOKEN', tokenIn(first)).replace('ADDRESS', web));
+    expect(second).toContain('3 packets received');
+    token = tokenIn(second);
+    expect(await alder.sh('cat /run/docker.pid')).toBe(dockerd);
+    expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
+  });
+
+  it('refuses a joined pool that another allocator uses, and resumes after a kill at each step', async () => {
+    const up = `hedgerow up --zone 01 ${token}`;
+    await killAt(cedar, up, '1');
+    expect(await refusal(cedar, `${writeOld('10.245.3.0/24')}; ${up}`)).toContain(
+      'hedgerow import host-local',
+    );
+    await cedar.sh(`test ! -e ${conflist}; rm ${oldFile}`);
+    for (const step of ['2', '3', '4', '\\(.\\) of \\1']) await killAt(cedar, up, step);
+    expect(await cedar.sh(up)).toContain('On each further host');
+    expect(JSON.parse(await cedar.sh('hedgerow status --json'))).toMatchObject({
+      zone: '01',
+      routes: 'vxlan',
+    });
+    const members: { role: string }[] = JSON.parse(await cedar.sh('hedgerow member ls --json'));
+    expect(members.map(({ role }) => role)).toEqual(['operator', 'operator', 'operator']);
+  });
+
+  it('lets Docker, Podman and CNI containers download 5 MB from each other, and reach the outside', async () => {
+    await birch.sh(
+      'podman run -dt --name web --cap-add NET_RAW --network hedgerow busybox; docker run -dt --name web --network hedgerow busybox',
+    );
+    await cedar.sh(
+      'systemd-run ctr run --rm --cni --env PATH=/bin --rootfs /srv/busybox web sleep 100000',
+    );
+    await until('the task runs', () => cedar.sh('ctr task ls | grep RUNNING'));
+    const shells = [
+      (script: string) => alder.sh(`docker exec web sh -ec '${script}'`),
+      (script: string) => birch.sh(`docker exec web sh -ec '${script}'`),
+      (script: string) => birch.sh(`podman exec web sh -ec '${script}'`),
+      (script: string) => cedar.sh(`ctr task exec --exec-id $RANDOM web sh -ec '${script}'`),
+    ];
+    const serve =
+      'head -c 5000000 /dev/urandom >/tmp/file; httpd -h /tmp; ip -4 address show eth0; md5sum </tmp/file';
+    const served = await Promise.all(shells.map((shell) => shell(serve)));
+    const addresses = served.map((text) => /inet (10\.245\.[\d.]+)/.exec(text)?.[1]);
+    expect(new Set(addresses).size).toBe(4);
+    const outside = await subnets.addHost('outside');
+    for (const shell of shells) {
+      const sums = await shell(
+        addresses.map((to) => `timeout 60 wget -qO- http://${to}/file | md5sum`).join(';'),
+      );
+      expect(sums.split('\n')).toEqual(served.map(lastLine));
+      await shell(`ping -c 1 ${outside.address}`);
+    }
+  });
+
+  it('ends the tutorial with a download', async () => {
+    const started = await alder.sh(tutorial.after('with Docker:'));
+    const fetch = tutorial.after('the printed address:').replace('ADDRESS', lastLine(started));
+    expect(await birch.sh(fetch)).toBe(started.slice(0, 12));
+  });
+
+  it('accepts tunnel packets only from members', async () => {
+    const [link] = JSON.parse(await alder.sh('ip -json -details link show type vxlan'));
+    const other = await subnets.addHost('other');
+    // One counter on each side of the agent's filter.
+    const chain = (name: string, priority: number): string =>
+      `chain ${name} { type filter hook input priority ${priority}; ip saddr ${other.address} udp dport 4710 counter; };`;
+    await alder.sh(`nft 'table ip seen { ${chain('before', -10)} ${chain('after', 10)} }'`);
+    await shellIn(
+      other,
+      `ip link add tunnel up type vxlan id ${link.linkinfo.info_data.id} remote ${alder.address} dstport 4710
+      ! ping -c 1 -W 0.1 -I tunnel ${web}`,
+    );
+    await until('a packet arrives', () =>
+      alder.sh("nft list chain ip seen before | grep 'packets [1-9]'"),
+    );
+    expect(await alder.sh('nft list chain ip seen after')).toContain('packets 0 ');
+  });
+
+  it('changes nothing when repeated, and keeps an edited file', async () => {
+    await birch.sh(`echo >>${conflist}`);
+    const look = `${snapshot} | grep -v 'proto 104'; systemctl show -p MainPID hedgerow`;
+    const before = await birch.sh(look);
+    const { code, stdout, stderr } = await birch.try('hedgerow up --json');
+    expect([code, JSON.parse(stdout).doctor.problems]).toEqual([0, 0]);
+    expect(stderr).toContain(`kept ${conflist}`);
+    expect(await birch.sh(look)).toBe(before);
+  });
+
+  it('refuses down while containers run', async () => {
+    for (const host of [alder, cedar])
+      expect(await refusal(host, 'hedgerow down --yes')).toContain('still have addresses');
+    await cedar.sh(`busybox ping -c 1 ${web}`);
+  });
+
+  it('works again after a power cut', async () => {
+    await alder.sh('docker rm -f web site');
+    await alder.reboot();
+    const peer = await birch.sh('docker exec web hostname -i');
+    await alder.sh(`hedgerow status --wait ready
+      docker run --rm --network hedgerow busybox sh -ec 'until ping -c 1 -W 1 ${peer}; do :; done; ping -c 1 ${cedar.address}'`);
+    expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
+  });
+
+  it("removes all but the user's files, also after kills and on the last node", async () => {
+    // A leaving node would wait for the cooldown.
+    await alder.sh('hedgerow pool set default rest=0s');
+    await birch.sh('docker rm -f web; podman rm -f -t 0 web');
+    await cedar.sh('ctr task kill -s KILL web');
+    await until('the container is gone', () => cedar.sh('hedgerow down --dry-run'));
+    expect(await refusal(cedar, 'hedgerow down')).toContain('--yes');
+    for (const step of ['1', '2']) await killAt(cedar, 'hedgerow down --yes', step);
+    for (const host of [cedar, birch, alder]) await host.sh('hedgerow down --yes');
+    expect(
+      await birch.sh(`test -e ${conflist}; docker network ls; podman network ls`),
+    ).not.toContain('hedgerow');
+    expect(await cedar.sh('ls /etc/hedgerow')).toBe('config.yaml');
+    expect(await alder.sh(snapshot)).toBe(bare);
+    expect(
+      await alder.sh('test -s /var/lib/hedgerow/down-*/authority.key; hedgerow down'),
+    ).toContain('already down');
+  });
+
+  it('says how to run the agent without systemd, and finishes once it runs', async () => {
+    // This directory is how programs detect systemd.
+    await cedar.sh('rm -r /run/systemd/system');
+    expect(
+      await refusal(cedar, 'hedgerow up --pool default=10.9.0.0/16 --pool six=fd00:9::/64'),
+    ).toContain('Run "hedgerow agent"');
+    const agent = await cedar.sh('hedgerow agent &>agent.log & echo $!');
+    expect(await cedar.sh('hedgerow status --wait ready; hedgerow up')).toContain('at each boot');
+    expect(
+      await cedar.sh('ctr run --rm --cni --env PATH=/bin --rootfs /srv/busybox both ip address'),
+    ).toMatch(/inet 10\.9\..*inet6 fd00:9:/s);
+    expect(await refusal(cedar, 'hedgerow down --yes')).toContain('Stop "hedgerow agent"');
+    await cedar.sh(`kill ${agent}; tail --pid ${agent} -s 0.1 -f /dev/null; hedgerow down --yes`);
+    expect(await cedar.sh('ip link; ip6tables-save')).not.toContain('hedgerow');
+  });
+});
