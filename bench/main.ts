@@ -14,6 +14,7 @@ interface Part {
 const parts: Readonly<Record<string, Part>> = {
   cni: { file: 'cni.ts', what: 'the plugin beside release 0.1.1 and its peers: five minutes' },
   held: { file: 'held.ts', what: 'an agent with 1,000 and 10,000 addresses held: two minutes' },
+  listing: { file: 'listing.ts', what: '`addr ls --all` on 20 agents: two minutes' },
   cluster: {
     file: 'cluster.ts',
     what: 'agents in clusters of 3, 10, 20 and 50: a quarter of an hour',

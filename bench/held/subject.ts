@@ -110,7 +110,8 @@ async function fill(runDir: string, namespaces: readonly string[]): Promise<void
   }
 }
 
-async function read(pid: number, file: string): Promise<Reading> {
+/** Takes a reading of the probe in this process. */
+export async function read(pid: number, file: string): Promise<Reading> {
   const before = readFileSync(file, 'utf8').length;
   process.kill(pid, 'SIGUSR2');
   for (let tries = 0; tries < 12_000; tries += 1) {

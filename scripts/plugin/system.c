@@ -7,7 +7,9 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/uio.h>
 #include <sys/un.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "quickjs.h"
@@ -87,7 +89,30 @@ static JSValue stat_link(JSContext *context, JSValueConst self, int count, JSVal
   return result;
 }
 
+/** Appends with one write, so that the lines of concurrent callers do not mix. Ignores failures. */
+static JSValue append(JSContext *context, JSValueConst self, int count, JSValueConst *args) {
+  const char *path = JS_ToCString(context, args[0]);
+  if (!path) return JS_EXCEPTION;
+  int fd = open(path, O_WRONLY | O_APPEND | O_NOFOLLOW | O_NONBLOCK), max_bytes;
+  JS_FreeCString(context, path);
+  if (fd < 0) return JS_UNDEFINED;
+  size_t length;
+  const char *text = JS_ToCStringLen(context, &length, args[1]);
+  if (text && !JS_ToInt32(context, &max_bytes, args[2]) && lseek(fd, 0, SEEK_END) < max_bytes) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME, &now);
+    char buffer[24], *end = buffer + sizeof buffer, *ms = decimal(end - 1, now.tv_sec * 1000ULL + now.tv_nsec / 1000000);
+    end[-1] = ' ';
+    struct iovec parts[] = {{ms, end - ms}, {(void *)text, length}, {"\n", 1}};
+    (void)!(JS_ToBool(context, args[3]) ? writev(fd, parts, 3) : write(fd, text, length));
+  }
+  JS_FreeCString(context, text);
+  close(fd);
+  return JS_UNDEFINED;
+}
+
 static const JSCFunctionListEntry functions[] = {
+    JS_CFUNC_DEF("append", 4, append),
     JS_CFUNC_DEF("lstat", 1, stat_link),
     JS_CFUNC_DEF("openFifo", 1, open_fifo),
     JS_CFUNC_DEF("awaitInput", 2, await_input),

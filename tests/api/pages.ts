@@ -139,7 +139,7 @@ function tidy(project: ProjectReflection): void {
 const TASKS: Readonly<Record<string, readonly string[]>> = {
   'Wait, listen and stop': ['Agent'],
   'Allocate, find and release addresses': ['AddressMethods'],
-  'Read the status': ['StatusMethods'],
+  'Read the status': ['StatusMethods', 'ClusterViewMethods'],
   'Change pools': ['PoolMethods'],
   'Admit members and change keys': ['TokenMethods', 'MemberMethods'],
   'Remove members': ['DepartureMethods'],

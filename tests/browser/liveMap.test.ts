@@ -167,6 +167,18 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       await page.keyboard.press('Escape');
     });
 
+    it('finds a name on another node, and shows totals that add up', async () => {
+      await page.keyboard.press('/');
+      await page.keyboard.type('db-12');
+      await page.locator('#found button', { hasText: /db-12.*birch/ }).waitFor();
+      await page.keyboard.press('Enter');
+      await page.locator('.details dd', { hasText: 'db-12' }).waitFor();
+      await page.locator('.totals li', { hasText: 'in use 54' }).waitFor();
+      const counts = await page.locator('.totals li span').allTextContents();
+      expect(counts.reduce((sum, text) => sum + Number(text.replace(',', '')), 0)).toBe(4096);
+      await page.keyboard.press('Escape');
+    });
+
     it('says who is not heard, and what that means', async () => {
       await last.stop();
       await page.locator('.unheard', { hasText: 'elm' }).waitFor();
@@ -176,6 +188,7 @@ describe.skipIf(requires({ binaries: ['chromium'] }))(
       expect(shown).toEqual(steps.map((step) => step.replaceAll('`', '')));
       expect(await page.locator('.unheard').textContent()).toContain(runbook);
       await page.locator('.members tr', { hasText: 'elm' }).getByText('unknown').waitFor();
+      await page.locator('.totals p', { hasText: 'elm did not reply' }).waitFor();
       await page.keyboard.press('Escape');
       await takePicture('live-map-light', 'light');
       await takePicture('live-map-dark', 'dark');

@@ -93,6 +93,9 @@ it('every route answers as the document says', async () => {
   await call('GET /v1/pools');
   await call('GET /v1/addresses');
   await call('GET /v1/address', { address });
+  await call('GET /v1/cluster/address', { address });
+  await call('GET /v1/cluster/addresses');
+  await call('GET /v1/cluster/totals');
   await call('GET /v1/block', { block: `${address}/32` });
   await call('POST /v1/gc', { dryRun: true });
   await call('POST /v1/address/release', { address, force: true });

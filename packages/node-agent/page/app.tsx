@@ -13,6 +13,7 @@ import { Notices } from './panels/notices.tsx';
 import { MemberColours } from './panels/swatch.tsx';
 import { Timeline } from './panels/timeline.tsx';
 import { TopBar } from './panels/topBar.tsx';
+import { Totals } from './panels/totals.tsx';
 import type { Choice } from './types.ts';
 import { MapPanel } from './view/mapPanel.tsx';
 import type { Found } from './words/find.ts';
@@ -32,6 +33,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
   // How others used theirs is not kept.
   const scene = useMemo(() => own && (isPast ? own : withOthers(own, told)), [own, told, isPast]);
   const colours = useColours(now, snapshot);
+  const healths = Object.values(now.members).map(({ health }) => health);
   useTitle(now);
 
   function go({ member, place }: Found): void {
@@ -66,6 +68,7 @@ export function App({ feed }: { readonly feed: Feed; readonly tick: number }) {
         {scene !== undefined && (
           <MemberColours.Provider value={colours}>
             <Details {...{ scene, snapshot, choice, isPast }} onChoose={choose} />
+            {!isPast && <Totals pool={pool} members={healths.join()} />}
             <Members scene={scene} snapshot={snapshot} chosen={choice.member} onChoose={choose} />
           </MemberColours.Provider>
         )}

@@ -29,6 +29,13 @@ export type {
 } from './contract/addresses.ts';
 export type { Agent, AgentEvents, AgentOptions, MachineIds } from './contract/agent.ts';
 export type { CheckpointReport } from './contract/checkpoints.ts';
+export type {
+  AddressPage,
+  ClusterAddress,
+  ClusterAddressDetail,
+  MissingMember,
+  PoolTotals,
+} from './contract/clusterView.ts';
 export type { ForgetReport, LeaveReport, Unsafe } from './contract/departures.ts';
 export type { DisputeReport, DisputesReport, RulingPlan } from './contract/disputes.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';

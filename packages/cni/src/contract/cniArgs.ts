@@ -52,6 +52,15 @@ function parsePod(text: string): string | undefined {
   return namespace === '' ? pod : `${namespace}/${pod}`;
 }
 
+/** `namespace/job/group`. It is not a sticky name, because all instances of a task group share it. */
+function nomadName(text: string): Names {
+  if (!text.includes('NOMAD_JOB_ID=')) return {};
+  const names = ['NAMESPACE', 'JOB_ID', 'GROUP_NAME'].map(
+    (name) => readCniArgs(text)?.find(({ key }) => key === `NOMAD_${name}`)?.value,
+  );
+  return { pod: names.join('/').slice(0, 512) };
+}
+
 /** `stickyName`: gets its address again where the pool keeps addresses for names. */
 type Names = Pick<AttachContext, 'pod' | 'stickyName' | 'isVm'>;
 
@@ -66,7 +75,7 @@ export function readNames(port: Port, config: JsonObject): CniResult<Names> {
   const stickyName = `${name}:${port.env('CNI_IFNAME')}`;
   const vm = pod !== undefined && isLauncher(pod) ? { isVm: true } : {};
   if (said.value === undefined) {
-    if (pod === undefined) return ok({});
+    if (pod === undefined) return ok(nomadName(port.env('CNI_ARGS') ?? ''));
     return ok(name === undefined ? { pod } : { pod, stickyName, ...vm });
   }
   if (/^[\w.:/-]{1,253}$/.test(said.value)) {

@@ -1,6 +1,10 @@
 /** Files on Node, as the run directory needs them. */
 import * as fs from 'node:fs';
 import { type Files, filesOver } from '@hedgerow/core/claims';
+import { appendOver } from '@hedgerow/core/internal/addNotes';
 
 /** The file operations of the run directory, implemented on Node. They never throw. */
-export const nodeFiles: Files = filesOver(fs, process.pid, Date.now);
+export const nodeFiles: Files = {
+  ...filesOver(fs, process.pid, Date.now),
+  appendTimed: (path, line) => appendOver(fs, path, `${Date.now()} ${line}\n`),
+};

@@ -1,7 +1,7 @@
 /** The plugin's port on Node: for tests, and where no executable could be built. */
 import { randomBytes } from 'node:crypto';
 import * as fs from 'node:fs';
-import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { appendOver } from '@hedgerow/core/internal/addNotes';
 import type { Port } from '../port.ts';
 import { nodeFiles } from './files.ts';
 
@@ -37,15 +37,7 @@ export const nodePort: Port = {
     }
   },
   log: (line) => fs.writeSync(2, `${line}\n`),
-  append(path, line) {
-    try {
-      const fd = fs.openSync(path, fs.constants.O_WRONLY | fs.constants.O_APPEND);
-      if (fs.fstatSync(fd).size < maxNotesBytes) fs.writeSync(fd, line);
-      fs.closeSync(fd);
-    } catch {
-      // Nobody wants to know.
-    }
-  },
+  append: (path, line) => appendOver(fs, path, line),
   nowMs: () => performance.now(),
   wallMs: () => Date.now(),
   uptimeSeconds: () => Number.parseFloat(fs.readFileSync('/proc/uptime', 'utf8')),

@@ -6,6 +6,7 @@
 import * as os from 'quickjs:os';
 import * as std from 'quickjs:std';
 import type { FileErrorCode, FileStat, Files } from '@hedgerow/core/claims';
+import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
 
 /** errno of Linux by number, the same on all its processors that matter here. */
 const codes: Readonly<Record<number, FileErrorCode>> = {
@@ -62,6 +63,7 @@ export const quickjsFiles: Files = {
   writeText() {
     throw new Error('the plugin writes no files');
   },
+  appendTimed: (path, line) => system.append(path, line, maxNotesBytes, true),
   touch(path) {
     // `os.utimes` would follow a link.
     const stat = lstat(path);

@@ -11,6 +11,8 @@ declare const system: {
   openFifo(path: string): number;
   /** Sleeps until the descriptor has input, for at most `ms`, and discards the input. */
   awaitInput(fd: number, ms: number): boolean;
+  /** Appends to an existing file of less than `maxBytes`. `isTimed` adds the time before the text, and a line end. */
+  append(path: string, text: string, maxBytes: number, isTimed: boolean): void;
   isListening(path: string): boolean;
 };
 

@@ -68,15 +68,7 @@ export const quickjsPort: Port = {
     return !std.out.error();
   },
   log: (line) => std.err.puts(`${line}\n`),
-  append(path, line) {
-    const fd = os.open(path, os.O_WRONLY | os.O_APPEND);
-    if (fd < 0) return;
-    if (os.seek(fd, 0, std.SEEK_END) < maxNotesBytes) {
-      const bytes = Uint8Array.from(line, (char) => char.charCodeAt(0));
-      os.write(fd, bytes.buffer, 0, bytes.length);
-    }
-    os.close(fd);
-  },
+  append: (path, line) => system.append(path, line, maxNotesBytes, false),
   nowMs: () => os.now(),
   wallMs: () => Date.now(),
   uptimeSeconds: () => Number.parseFloat(readAscii('/proc/uptime')),

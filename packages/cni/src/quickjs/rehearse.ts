@@ -49,6 +49,7 @@ function portFor(verb: string): Port {
       }),
       writeText: () => undefined,
       touch: () => undefined,
+      appendTimed: () => undefined,
     },
     env: (name) => (name === 'CNI_COMMAND' ? verb : variables.get(name)),
     readInput: () => JSON.stringify(input),

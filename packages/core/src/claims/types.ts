@@ -52,4 +52,6 @@ export interface Files {
   writeText(path: string, text: string): FileError;
   /** Sets a directory's mtime to now; of a symbolic link its own, if at all. */
   touch(path: string): FileError;
+  /** Appends the wall clock in milliseconds, a space and the line to an existing file of less than 4 MiB. Ignores failures. */
+  appendTimed?(path: string, line: string): void;
 }

@@ -11,6 +11,7 @@ export {
   spansOverlap,
   withoutSpans,
 } from '../address/spans.ts';
+export { countAllocatable } from '../book/allocatable.ts';
 export { automaticIn, rangeWarnings, usableBlocks, withheldSpans } from '../book/automatic.ts';
 export { addedPrefixes } from '../entries/addition.ts';
 export { Pools } from '../membership/pools.ts';

@@ -7,7 +7,7 @@ import type { MapProps } from '../types.ts';
 import { nameOf } from '../words/names.ts';
 import { blockAt, blocksIn, ownersAt, placeText, sumText, useText } from '../words/place.ts';
 import { Age } from './age.tsx';
-import { Holders } from './holders.tsx';
+import { AllHolders, OneHolder } from './holders.tsx';
 import { Swatch } from './swatch.tsx';
 
 type Props = Pick<MapProps, 'scene' | 'snapshot' | 'choice' | 'onChoose' | 'isPast'>;
@@ -39,6 +39,7 @@ function PlaceDetails({
 }: Props & { readonly place: Prefix }) {
   const owners = ownersAt(scene, place);
   const block = blockAt(scene, place);
+  const isAddress = place.length === bitsOf(place.family);
   const isDisputed = areasAt(scene, place).some((area) => area.isDisputed);
   return (
     <section class="details" aria-label="Selection">
@@ -73,11 +74,9 @@ function PlaceDetails({
           </>
         )}
       </dl>
-      {block?.use === 'committed' && block.told === undefined && !isPast && (
-        <Holders
-          block={block}
-          address={place.length === bitsOf(place.family) ? placeText(place) : undefined}
-        />
+      {!isPast && isAddress && <OneHolder block={block} address={placeText(place)} />}
+      {!isPast && !isAddress && block?.use === 'committed' && block.told === undefined && (
+        <AllHolders block={block} />
       )}
     </section>
   );

@@ -1,23 +1,11 @@
-/** Who has addresses in a block of this node, or one address of it. */
-import type { AddressDetail, BlockReport } from '../../src/contract/addresses.ts';
+/** Who has addresses in a block of this node, or one address of any node. */
+import type { BlockReport } from '../../src/contract/addresses.ts';
+import type { ClusterAddressDetail } from '../../src/contract/clusterView.ts';
+import { missingText } from '../../src/contract/clusterWords.ts';
 import { useAnswer } from '../feed/ask.ts';
 import type { Block } from '../map/scene.ts';
 
-interface Props {
-  readonly block: Block;
-  /** Only this one; undefined for all. */
-  readonly address: string | undefined;
-}
-
-export function Holders({ block, address }: Props) {
-  return address === undefined ? (
-    <AllHolders block={block} />
-  ) : (
-    <OneHolder block={block} address={address} />
-  );
-}
-
-function AllHolders({ block }: Pick<Props, 'block'>) {
+export function AllHolders({ block }: { readonly block: Block }) {
   const report = useAnswer<BlockReport>(
     `v1/block?block=${encodeURIComponent(block.cidr)}`,
     block.used,
@@ -39,13 +27,15 @@ function AllHolders({ block }: Pick<Props, 'block'>) {
   );
 }
 
-function OneHolder({ block, address }: { readonly block: Block; readonly address: string }) {
-  const detail = useAnswer<AddressDetail>(
-    `v1/address?address=${encodeURIComponent(address)}`,
-    block.used,
-  );
-  if (detail === undefined) return null;
-  const { holder, reserved, restLeftMs } = detail;
+export function OneHolder({ block, address }: { block: Block | undefined; address: string }) {
+  const path = `v1/cluster/address?address=${encodeURIComponent(address)}`;
+  const detail = useAnswer<ClusterAddressDetail>(path, block?.used);
+  if (detail?.owner === undefined) return null;
+  const { holder, reserved, restLeftMs, missing } = detail;
+  if (missing) return <p>Holder unknown: {missingText(missing)}.</p>;
+  if (!holder && (detail.holdDownLeftMs !== undefined || detail.holdDownExtended))
+    return <p>in hold-down</p>;
+  if (!holder && detail.keptLeftMs) return <p>kept for its previous holder</p>;
   if (holder === undefined) {
     const rests =
       restLeftMs === undefined

@@ -1,8 +1,8 @@
 /** One field that finds everything: `/` goes there from anywhere. A combobox as WAI-ARIA has it. */
 import { useRef, useState } from 'preact/hooks';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
-import type { AddressReport } from '../../src/contract/addresses.ts';
-import { ask } from '../feed/ask.ts';
+import { listed } from '../../src/support/text.ts';
+import { useMatches } from '../feed/useMatches.ts';
 import { type Found, find } from '../words/find.ts';
 import { useKeys } from './useKeys.ts';
 
@@ -14,7 +14,7 @@ interface Props {
 export function Search({ snapshot, onGo }: Props) {
   const [text, setText] = useState('');
   const [at, setAt] = useState(0);
-  const [held, setHeld] = useState<readonly AddressReport[]>([]);
+  const { held, problems, searched } = useMatches(text.trim());
   const field = useRef<HTMLInputElement>(null);
   useKeys((key) => {
     if (key === '/') field.current?.focus();
@@ -27,6 +27,13 @@ export function Search({ snapshot, onGo }: Props) {
     if (target === undefined) return;
     onGo(target);
     close();
+  }
+
+  function note(): string {
+    if (text.trim() === '') return '';
+    if (searched !== text.trim()) return 'Searching all nodes…';
+    if (problems.length > 0) return `Incomplete: ${listed(problems)}.`;
+    return found.length === 0 ? 'No matches.' : '';
   }
 
   function close(): void {
@@ -55,7 +62,6 @@ export function Search({ snapshot, onGo }: Props) {
         aria-activedescendant={found.length > 0 ? `found-${chosen}` : undefined}
         placeholder="Search for an address, container or member"
         value={text}
-        onFocus={async () => setHeld((await ask('v1/addresses')) ?? [])}
         onInput={({ currentTarget }) => {
           setText(currentTarget.value);
           setAt(0);
@@ -63,12 +69,7 @@ export function Search({ snapshot, onGo }: Props) {
         onKeyDown={onKey}
       />
       <kbd>/</kbd>
-      <Hits
-        found={found}
-        chosen={chosen}
-        isEmpty={text.trim() !== '' && found.length === 0}
-        onGo={go}
-      />
+      <Hits found={found} chosen={chosen} note={note()} onGo={go} />
     </search>
   );
 }
@@ -76,16 +77,13 @@ export function Search({ snapshot, onGo }: Props) {
 interface HitsProps {
   readonly found: readonly Found[];
   readonly chosen: number;
-  readonly isEmpty: boolean;
+  readonly note: string;
   readonly onGo: (found: Found) => void;
 }
 
-function Hits({ found, chosen, isEmpty, onGo }: HitsProps) {
+function Hits({ found, chosen, note, onGo }: HitsProps) {
   return (
-    <div id="found" class="found" role="listbox" hidden={found.length === 0 && !isEmpty}>
-      {isEmpty && (
-        <p>No matches. To find a container of another node, open that node's live map.</p>
-      )}
+    <div id="found" class="found" role="listbox" hidden={found.length === 0 && note === ''}>
       {found.map((each, at) => (
         <button
           key={`${each.title} ${each.about}`}
@@ -101,6 +99,7 @@ function Hits({ found, chosen, isEmpty, onGo }: HitsProps) {
           <b>{each.title}</b> {each.about}
         </button>
       ))}
+      {note !== '' && <p>{note}</p>}
     </div>
   );
 }

@@ -1,9 +1,10 @@
-/** Finds what somebody types: an address, a prefix, a member, or a container of this node. Pure. */
+/** Finds what somebody types: an address, a prefix, a member, or a container. Pure. */
 import { contains, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
-import type { AddressReport } from '../../src/contract/addresses.ts';
-import { withLength } from '../../src/support/addresses.ts';
+import type { ClusterAddress } from '../../src/contract/clusterView.ts';
+import { matchesName, withLength } from '../../src/support/addresses.ts';
+import { nameOrId } from '../../src/support/text.ts';
 
 /** Something that can be gone to. */
 export interface Found {
@@ -15,11 +16,11 @@ export interface Found {
 
 const most = 8;
 
-/** At most 8, the surest first. `held`: the addresses of this node. */
+/** At most 8, the surest first. `held`: allocations on any node. */
 export function find(
   text: string,
   snapshot: Pick<Snapshot, 'pools' | 'members'>,
-  held: readonly AddressReport[],
+  held: readonly ClusterAddress[],
 ): readonly Found[] {
   const words = text.trim().toLowerCase();
   if (words === '') return [];
@@ -54,14 +55,15 @@ function findMembers(words: string, { members }: Pick<Snapshot, 'members'>): rea
     .map(([member, { name }]) => ({ title: name || member, about: 'member', member }));
 }
 
-/** Whatever is said of an address counts: its container, its network, its interface. */
-function findHeld(words: string, held: readonly AddressReport[]): readonly Found[] {
+function findHeld(words: string, held: readonly ClusterAddress[]): readonly Found[] {
   return held
-    .filter((report) =>
-      Object.values(report).some((each) => `${each}`.toLowerCase().includes(words)),
-    )
-    .map(({ address, pool, container, pod, network }) => {
+    .filter((report) => matchesName(report, words))
+    .map(({ address, pool, container, pod, network, node }) => {
       const prefix = prefixOf(withLength(address));
-      return { title: pod ?? container, about: `${address}, ${network}`, place: { pool, prefix } };
+      return {
+        title: pod ?? container,
+        about: `${address}, ${network}, ${nameOrId(node)}`,
+        place: { pool, prefix },
+      };
     });
 }

@@ -36,14 +36,16 @@ test.each([
 
 test('a search finds addresses, prefixes, members and containers', () => {
   const web = { address: '10.0.0.9', pool: 'default', block: '10.0.0.0/26', network: 'pods' };
-  const held = [{ ...web, container: 'web-1', interface: 'eth0' }];
+  const held = [
+    { ...web, container: 'web-1', interface: 'eth0', node: { member: 'a', name: 'alder' } },
+  ];
   const titles = (text: string) =>
     find(text, snapshot, held).map(({ title, about }) => `${title}: ${about}`);
-  expect(titles('10.0.0.9')).toEqual(['10.0.0.9: pool default', 'web-1: 10.0.0.9, pods']);
+  expect(titles('10.0.0.9')).toEqual(['10.0.0.9: pool default', 'web-1: 10.0.0.9, pods, alder']);
   expect(titles('10.0.3.0/24')).toEqual(['10.0.3.0/24: pool default']);
   expect(titles('10.7.0.1')).toEqual(['10.7.0.1: not in any pool']);
   expect(titles('ALD')).toEqual(['alder: member']);
-  expect(titles('web')).toEqual(['web-1: 10.0.0.9, pods']);
+  expect(titles('web')).toEqual(['web-1: 10.0.0.9, pods, alder']);
   expect(titles(' ')).toEqual([]);
 });
 

@@ -20,6 +20,7 @@ import { type Start, startOf } from './setup/start.ts';
 import { announceAddresses } from './tasks/announcing.ts';
 import { greet, runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
+import { logAllocations } from './tasks/logAllocations.ts';
 import { watchNames } from './tasks/names.ts';
 import { createOwnerHints } from './tasks/ownerHints.ts';
 import { answerRequests, repeatKeys } from './tasks/peerMessages.ts';
@@ -99,6 +100,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
   };
   const order: readonly Task[] = [
     // These must be ready for the reducer's first effect.
+    logAllocations(parts),
     tasks.telling,
     tasks.hints,
     tasks.requests,

@@ -1,5 +1,6 @@
 import { type AddressRoutes, addresses } from './addresses.ts';
 import { type CheckpointRoutes, checkpoints } from './checkpoints.ts';
+import { type ClusterViewRoutes, clusterView } from './clusterView.ts';
 import { type DepartureRoutes, departures } from './departures.ts';
 import { type DisputeRoutes, disputes } from './disputes.ts';
 import { type JournalRoutes, journal } from './journal.ts';
@@ -14,6 +15,7 @@ import { type TokenRoutes, tokens } from './tokens.ts';
 export interface Routes
   extends StatusRoutes,
     AddressRoutes,
+    ClusterViewRoutes,
     JournalRoutes,
     TokenRoutes,
     MemberRoutes,
@@ -30,6 +32,7 @@ export type Responses = { readonly [Name in keyof Routes]: Routes[Name]['output'
 export const operations: readonly Operation[] = operationsOf({
   ...status,
   ...addresses,
+  ...clusterView,
   ...journal,
   ...tokens,
   ...members,

@@ -123,6 +123,10 @@ export const testAgent: AgentHandle = {
   listAddresses: async () => testAgent.addresses(),
   showAddress: (address) =>
     address === '10.0.0.66' ? refuse('address', 'that is none') : ok({ address }),
+  showClusterAddress: async (address) => ok({ address, holder, reportedBy: birch.member }),
+  listClusterAddresses: async () =>
+    ok({ addresses: [], missing: [{ ...birch, reason: 'too-old' }] }),
+  poolTotals: async () => ok([]),
   showBlock: (block) =>
     ok({ pool: 'default', block, addresses: [{ address: '10.0.0.9', state: 'resting' }] }),
   takeCheckpoint: async (id) =>

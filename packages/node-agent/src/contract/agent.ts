@@ -6,6 +6,7 @@ import type { MemberBody, SignedRecord } from '@hedgerow/core/entries';
 import type { Pool } from '@hedgerow/core/pool';
 import type { AddressMethods } from './addresses.ts';
 import type { CheckpointMethods } from './checkpoints.ts';
+import type { ClusterViewMethods } from './clusterView.ts';
 import type { DepartureMethods } from './departures.ts';
 import type { DisputeMethods } from './disputes.ts';
 import type { JournalEntry } from './journal.ts';
@@ -108,6 +109,7 @@ export interface AgentEvents {
 export interface Agent
   extends StatusMethods,
     AddressMethods,
+    ClusterViewMethods,
     TokenMethods,
     MemberMethods,
     PoolMethods,

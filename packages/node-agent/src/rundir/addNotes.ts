@@ -1,14 +1,5 @@
 /** Counts the ADDs of plugins, for who wants to know: they note them in a file while there is one. */
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  openSync,
-  readFileSync,
-  rmSync,
-  truncateSync,
-  writeSync,
-} from 'node:fs';
+import fs, { closeSync, openSync, readFileSync, rmSync, truncateSync } from 'node:fs';
 import {
   type AddNote,
   addNoteText,
@@ -17,21 +8,14 @@ import {
   type RunPlace,
   runPlace,
 } from '@hedgerow/core/claims';
-import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { appendOver } from '@hedgerow/core/internal/addNotes';
 import { readBootId } from './prepareRoot.ts';
 
 /** Notes an allocation as the plugin does, for a driver that is a process of its own. Does nothing while no agent counts. */
 export function noteAdd(runDir: string, note: AddNote): void {
   try {
     const place = runPlace(runDir, readBootId());
-    if (place === undefined) return;
-    const { O_APPEND, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants;
-    const file = openSync(addsPath(place), O_WRONLY | O_APPEND | O_NOFOLLOW | O_NONBLOCK);
-    try {
-      if (fstatSync(file).size < maxNotesBytes) writeSync(file, addNoteText(note));
-    } finally {
-      closeSync(file);
-    }
+    if (place !== undefined) appendOver(fs, addsPath(place), addNoteText(note));
   } catch {
     // A missing note must not fail the allocation.
   }

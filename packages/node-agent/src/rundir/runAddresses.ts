@@ -29,7 +29,7 @@ export interface RunAddresses {
   /** The addresses held on this node, in order. Without a filter this blocks for a time that grows with their number. */
   addresses(accepts?: AddressFilter): readonly AddressReport[];
   /** All of them, read in slices. */
-  listAddresses(): Promise<readonly AddressReport[]>;
+  listAddresses(accepts?: AddressFilter): Promise<readonly AddressReport[]>;
   /** How many addresses pods hold, by pool. */
   podUse(): Promise<readonly PodUse[]>;
   /** All claims, read in slices. */
@@ -52,7 +52,7 @@ export function createRunAddresses(
 ): RunAddresses {
   return {
     addresses: (accepts) => atOnce(addressSteps(files, place, accepts)),
-    listAddresses: () => inTurns(addressSteps(files, place)),
+    listAddresses: (accepts) => inTurns(addressSteps(files, place, accepts)),
     podUse: () => podUseOf(claims),
     claims,
     holder: (at) => holderOf(files, place, namespaces, at),
@@ -108,6 +108,20 @@ function* addressSteps(
     }
   }
   return reports;
+}
+
+/** The block of each claimed address, by the address's file name. Reads only the blocks' directories. */
+export function* claimedNames(
+  files: Files,
+  place: RunPlace,
+): Steps<ReadonlyMap<string, PoolBlock>> {
+  const claimed = new Map<string, PoolBlock>();
+  for (const at of blocksOf(files, place)) {
+    for (const name of namesInAreas(files, (area) => blockPath(place, at.pool, area, at.block)))
+      claimed.set(name, at);
+    yield;
+  }
+  return claimed;
 }
 
 function blocksOf(files: Files, place: RunPlace): readonly PoolBlock[] {

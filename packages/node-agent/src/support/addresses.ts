@@ -20,3 +20,12 @@ export function familyOf(text: string): 4 | 6 {
 export function withLength(text: string): string {
   return text.includes('/') ? text : `${text}/${bitsOf(familyOf(text))}`;
 }
+
+/** True if an allocation's name, container, network or address contains the text, in any case. */
+export function matchesName(
+  row: Partial<Record<'pod' | 'container' | 'network' | 'address', string>>,
+  text: string,
+): boolean {
+  const fields = [row.pod, row.container, row.network, row.address];
+  return fields.some((each) => each?.toLowerCase().includes(text.toLowerCase()));
+}

@@ -11,6 +11,7 @@ import {
   joinProtocol,
   joinWithLevelProtocol,
 } from './protocols.ts';
+import { handleQueries } from './queryExchange.ts';
 import type { TransportOptions } from './types.ts';
 
 /** Registers all of them. */
@@ -31,4 +32,5 @@ export async function answerStreams(
   await handleAbout(node, protocol('alarms'), gate, () => handlers.onAskedAlarms?.());
   await handleAbout(node, protocol('routes'), gate, () => handlers.onAskedRoutes?.());
   await handleAbout(node, protocol('look'), gate, () => handlers.onAskedToLook?.());
+  await handleQueries(node, protocol('addresses'), gate, handlers);
 }

@@ -17,6 +17,7 @@ import { addressesOf, parseDialAddress } from './multiaddrs.ts';
 import type { Services } from './node.ts';
 import { tellNotice } from './notices.ts';
 import { type Exchange, exchangeProtocol } from './protocols.ts';
+import { query } from './queryExchange.ts';
 import { Redialer } from './redial.ts';
 import { Sessions, whyDropped } from './sessions.ts';
 import { Squeezer } from './squeeze.ts';
@@ -185,6 +186,16 @@ export class Libp2pTransport implements Transport {
   async askToLook(member: MemberId): Promise<Uint8Array | undefined> {
     await this.#visits.reach(member, () => this.#sessions.isOpen(member));
     return this.#ask(member, 'look', 3_000);
+  }
+
+  async query(member: MemberId, question: Uint8Array): ReturnType<Transport['query']> {
+    await this.#visits.reach(member, () => this.#sessions.isOpen(member));
+    return query(
+      this.#node,
+      exchangeProtocol(this.#options.network, 'addresses'),
+      member,
+      question,
+    );
   }
 
   #ask(member: MemberId, exchange: Exchange, workMs = 0): Promise<Uint8Array | undefined> {

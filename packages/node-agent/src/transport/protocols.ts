@@ -19,7 +19,15 @@ export function directProtocol(
   return `/hedgerow/${shortOf(network)}/direct/${version}`;
 }
 
-const exchangeVersions = { keys: 1, leave: 1, about: 2, alarms: 1, routes: 1, look: 1 } as const;
+const exchangeVersions = {
+  keys: 1,
+  leave: 1,
+  about: 2,
+  alarms: 1,
+  routes: 1,
+  look: 1,
+  addresses: 1,
+} as const;
 
 /** A one-frame exchange between members. See `tellKeys`, `orderLeave`, `ask`, `askAlarms` and `askToLook` of `Transport`. */
 export type Exchange = keyof typeof exchangeVersions;

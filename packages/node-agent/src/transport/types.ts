@@ -93,6 +93,8 @@ interface TransportHandlers {
   onAskedRoutes?(): Uint8Array | undefined;
   /** The same for `askAlarms`. */
   onAskedAlarms?(): Uint8Array | undefined;
+  /** The same for `query`. */
+  onQuery?(question: Uint8Array): Promise<Uint8Array | undefined>;
   /** The same for `askToLook`. */
   onAskedToLook?(): Promise<Uint8Array | undefined>;
   /**
@@ -187,6 +189,8 @@ export interface Transport {
   askAlarms(member: MemberId): Promise<Uint8Array | undefined>;
   /** The same for the result of a new look at its containers, which may take three seconds more. */
   askToLook(member: MemberId): Promise<Uint8Array | undefined>;
+  /** Asks a member about its addresses, and dials it if necessary. */
+  query(member: MemberId, question: Uint8Array): Promise<Uint8Array | 'unreachable' | 'too-old'>;
   /** Dials these addresses now and until they are connected; the outcome of the first attempt. */
   dial(addresses: readonly string[]): Promise<Result<MemberId, Refusal<DialFault>>>;
   /**

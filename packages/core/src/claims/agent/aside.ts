@@ -10,6 +10,7 @@
 import { undoClaim } from '../allocation/undo.ts';
 import { namesIn } from '../layout/access.ts';
 import type { Attachment } from '../layout/attachment.ts';
+import { queueRelease } from '../layout/changes.ts';
 import { removeAttachment } from '../layout/ending.ts';
 import {
   areas,
@@ -60,6 +61,7 @@ export function freeAside(
   held: HeldAddress,
 ): FileError {
   markResting(files, place, held.pool, held.address, attachment);
+  queueRelease(files, place, held);
   for (const area of areas) {
     const directory = addressPath(place, held.pool, area, held.block, held.address);
     const error = files.unlink(`${directory}/${held.claim}${ending}`);

@@ -8,6 +8,7 @@
  * is refused. What others hold, which were killed or are under way, is undone: nobody was told of it, nor will be.
  */
 import { ok, type Result, refuse } from '../../result.ts';
+import { allocationLine, changesPath } from '../layout/changes.ts';
 import { addOf, beAnswered, claimId, endAdd } from '../layout/ending.ts';
 import { type HeldAddress, isAbsent, isHeld } from '../layout/entry.ts';
 import { claimsOf, listClaim } from '../layout/list.ts';
@@ -120,7 +121,11 @@ function claimAll(
   const ending =
     beAnswered(files, place, attachment, key) ?? endAdd(files, place, attachment, add, 'answered');
   if (ending === 'EEXIST') return void giveBack(context, held, cancelled());
-  if (ending === 'answered' && held.every((one) => stillHolds(context, one))) return ok(held);
+  if (ending === 'answered' && held.every((one) => stillHolds(context, one))) {
+    for (const one of held)
+      files.appendTimed?.(changesPath(place), allocationLine(one, attachment, context.pod));
+    return ok(held);
+  }
   const isEnded = ending === 'answered' || ending === 'undone' || isAbsent(ending);
   return giveBack(context, held, isEnded ? cancelled() : ioRefused(ending, 'finish the ADD'));
 }

@@ -7,6 +7,7 @@
 import type { Address, Prefix } from '../../address/types.ts';
 import type { FileError, Files } from '../types.ts';
 import type { Attachment } from './attachment.ts';
+import { queueRelease } from './changes.ts';
 import { type Area, addressPath, type RunPlace } from './paths.ts';
 import type { ClaimRecord } from './record.ts';
 import { markResting } from './resting.ts';
@@ -57,6 +58,7 @@ export function removeEntry(
   owner: Attachment | undefined,
 ): FileError {
   if (owner !== undefined) markResting(files, place, held.pool, held.address, owner);
+  queueRelease(files, place, held);
   for (const area of lookOrder) {
     const directory = addressPath(place, held.pool, area, held.block, held.address);
     const error = files.unlink(`${directory}/${held.claim}`);

@@ -72,7 +72,7 @@ interface Located {
 }
 
 /** Everything this node knows about an address. Refusals: `address`. */
-function showAddress(parts: Parts, text: string): Result<AddressDetail> {
+export function showAddress(parts: Parts, text: string): Result<AddressDetail> {
   const located = locate(parts, text);
   if (!located.ok) return located;
   const { address, pool } = located.value;
@@ -127,7 +127,7 @@ function whyReserved(
 }
 
 /** An address that follows its name is kept on whichever node owns it. */
-function keptLeftOf(parts: Parts, pool: Pool, address: Address): number {
+export function keptLeftOf(parts: Parts, pool: Pool, address: Address): number {
   if (!isFollowing(pool)) return keptLeft(nodeFiles, placeOf(parts), pool, address, Date.now());
   const block = formatPrefix(placeIn(pool, address).block);
   const releasedAtMs = keptAt(parts.shell.state, pool.name, block)?.releasedAtMs;

@@ -6,6 +6,7 @@ import type { Parts } from '../runtime/parts.ts';
 import { givesAddresses } from '../status/readiness.ts';
 import { addressMethods } from './addresses.ts';
 import { checkpointMethods } from './checkpoints.ts';
+import { clusterViewMethods } from './clusterView.ts';
 import { departureMethods } from './departures.ts';
 import { disputeMethods } from './disputes.ts';
 import { createBinding, stopped } from './guard.ts';
@@ -31,6 +32,7 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     listening: parts.transport.addresses(),
     ...statusMethods(binding),
     ...addressMethods(binding),
+    ...clusterViewMethods(binding),
     ...tokenMethods(binding),
     ...memberMethods(binding),
     ...poolMethods(binding),

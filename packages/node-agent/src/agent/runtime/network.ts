@@ -5,6 +5,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { AgentOptions } from '../../contract/agent.ts';
 import type { RunDirectory } from '../../rundir/index.ts';
 import { createTransport, defaultListen, type Transport } from '../../transport/index.ts';
+import type { TransportOptions } from '../../transport/types.ts';
 import { createAllowance, tellRevoked } from '../admission/access.ts';
 import { answerJoin, whyNot } from '../admission/answerJoin.ts';
 import type { Parts, StoredNode } from './parts.ts';
@@ -58,11 +59,7 @@ export async function openTransport(
         const later = preSharedKeys.laterThan(told);
         if (later !== undefined) transport.tellKeys(later, from);
       },
-      onAsked: () => requests()?.about(),
-      onAskedAlarms: () => requests()?.alarms(),
-      onAskedRoutes: () => requests()?.routes(),
-      onAskedToLook: async () => requests()?.look(),
-      onOrdered: (order) => requests()?.obey(order),
+      ...requestHandlers(requests),
       onJoin: (peer, question, seenAt) => answerJoin(node, peer, question, seenAt),
       onMessage: (from, message) => {
         guests.hear(from, message);
@@ -82,6 +79,19 @@ export async function openTransport(
     },
   });
   return transport;
+}
+
+function requestHandlers(
+  requests: () => RequestHandlers | undefined,
+): Partial<TransportOptions['handlers']> {
+  return {
+    onAsked: () => requests()?.about(),
+    onAskedAlarms: () => requests()?.alarms(),
+    onAskedRoutes: () => requests()?.routes(),
+    onAskedToLook: async () => requests()?.look(),
+    onQuery: async (question) => requests()?.query(question),
+    onOrdered: (order) => requests()?.obey(order),
+  };
 }
 
 /** The blocks that a survey, or a request for a requested address, is about. */

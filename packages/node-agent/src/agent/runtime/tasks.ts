@@ -66,6 +66,7 @@ export interface RequestHandlers {
   about(): Uint8Array;
   alarms(): Uint8Array;
   routes(): Uint8Array;
+  query(question: Uint8Array): Promise<Uint8Array | undefined>;
   /** Looks at this host's containers again. */
   look(): Promise<Uint8Array>;
   /** Takes a revocation or an order to leave. */

@@ -8,17 +8,20 @@ import { decodeAnswer, readAbout, toldOf } from './about.ts';
 import { isApart } from './peers.ts';
 import { statusOf } from './reports.ts';
 
-/** Asks all at once, for a second at most. This node comes first, then the others by name. */
-export async function nodesOf(parts: Parts): Promise<readonly NodeReport[]> {
-  const { env, shell, pools } = parts;
-  const self = shell.state.member;
+/** The current members, and former ones that are connected or still own space. */
+export function knownMembers({ env, shell, pools }: Parts): readonly MemberId[] {
   const owners = pools.flatMap(({ name }) => [...env.replica.view.shares(name).keys()]);
   const { members, registers, admissions } = env.replica;
   const living = [...admissions.members(), ...members.keys()].filter(
     (member) => !registers.isGone(member) || shell.state.peers.get(member)?.connected === true,
   );
-  const all = [...new Set([self, ...living, ...owners])];
-  const reports = await Promise.all(all.map((member) => reportOf(parts, member)));
+  return [...new Set([shell.state.member, ...living, ...owners])];
+}
+
+/** Asks all at once, for a second at most. This node comes first, then the others by name. */
+export async function nodesOf(parts: Parts): Promise<readonly NodeReport[]> {
+  const self = parts.shell.state.member;
+  const reports = await Promise.all(knownMembers(parts).map((member) => reportOf(parts, member)));
   const rank = ({ member, name }: NodeReport): string =>
     `${member === self ? 0 : 1} ${name || '~'} ${member}`;
   return reports.sort((a, b) => (rank(a) < rank(b) ? -1 : 1));

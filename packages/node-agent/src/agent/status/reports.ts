@@ -136,7 +136,8 @@ function routeWaiting({ prefix, reason: detail, isRefused }: RouteProblem): Wait
   return waiting(isRefused ? 'route-refused' : 'route', 'prefix', { prefix, detail });
 }
 
-function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
+/** This node's part of a pool. */
+export function poolStatus({ shell, env }: Parts, pool: Pool): PoolStatus {
   const { name, prefix, blockLength, exclude = [] } = pool;
   const { blocks, isLeaving, quarantined } = shell.state;
   const withheld = withheldSpans(bookPool(pool));

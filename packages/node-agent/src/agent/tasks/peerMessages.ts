@@ -1,5 +1,6 @@
 /** The exchanges with other members that bypass the reducer. */
 
+import { answerQuery } from '../operations/addressQueries.ts';
 import { obeyLeave } from '../operations/departures.ts';
 import { hearRevocation } from '../operations/members.ts';
 import { answerLook } from '../operations/migratingMembers.ts';
@@ -20,6 +21,7 @@ export function answerRequests(parts: Parts): Tasks['requests'] {
         about: () => aboutOf(parts),
         alarms: () => alarmsToTell(parts),
         routes: () => routesToTell(parts),
+        query: (question) => answerQuery(parts, question),
         look: () => answerLook(parts),
         obey: (order) => void (hearRevocation(parts, order) || obeyLeave(parts, order)),
       };

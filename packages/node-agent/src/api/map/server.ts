@@ -20,6 +20,9 @@ const shown: ReadonlySet<string> = new Set([
   'listAddresses',
   'showAddress',
   'showBlock',
+  'showClusterAddress',
+  'listClusterAddresses',
+  'getPoolTotals',
   'listEvents',
   'listMembers',
 ]);

@@ -1,4 +1,7 @@
 /** `hedgerow addr`: inspect and release this node's addresses. */
+
+import { ok, type Result } from '@hedgerow/core';
+import { compareAddress, prefixOf } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
 import type {
   AddressDetail,
@@ -9,7 +12,15 @@ import type {
   LeakReport,
   ReleaseReport,
 } from '../../contract/addresses.ts';
-import { plural, shortId, timeText } from '../../support/text.ts';
+import type {
+  AddressPage,
+  ClusterAddress,
+  ClusterAddressDetail,
+} from '../../contract/clusterView.ts';
+import { missingText } from '../../contract/clusterWords.ts';
+import { matchesName, withLength } from '../../support/addresses.ts';
+import { nameOrId, plural, shortId, timeText } from '../../support/text.ts';
+import { say } from '../answer.ts';
 import { show } from '../ask.ts';
 import { table, titled } from '../text/terminal.ts';
 import { acceptLoss } from './runDir.ts';
@@ -21,23 +32,63 @@ const group = 'addr';
 const addrLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'list the addresses allocated on this node',
-  run: (context) =>
-    show(context, callAgent(context.config.run, 'GET /v1/addresses'), addressesText),
+  help: 'list the addresses allocated on this node, or on all nodes',
+  setUp: (command) => {
+    command
+      .option('--all', 'ask all members, and name those that do not reply')
+      .option(
+        '--name <text>',
+        'only those whose name, container, network or address contains this',
+      );
+  },
+  async run(context) {
+    const { all, name } = context.command.opts<{ all?: boolean; name?: string }>();
+    const { run } = context.config;
+    if (all) return show(context, listCluster(run, name), clusterText);
+    const local = await callAgent(run, 'GET /v1/addresses');
+    if (!local.ok) return local;
+    const rows = local.value.filter((row) => matchesName(row, name ?? ''));
+    const none = (): string => 'no address on this node matches; add --all to search all nodes';
+    return say(context, rows, name && rows.length === 0 ? none : addressesText);
+  },
 };
+
+/** All pages as one, in address order. */
+async function listCluster(run: string, name?: string): Promise<Result<AddressPage>> {
+  const pages: AddressPage[] = [];
+  do {
+    const cursor = pages.at(-1)?.next;
+    const page = await callAgent(run, 'GET /v1/cluster/addresses', { name, cursor });
+    if (!page.ok) return page;
+    pages.push(page.value);
+  } while (pages.at(-1)?.next !== undefined);
+  const addresses = pages
+    .flatMap((page) => page.addresses)
+    .map((row) => ({ row, key: prefixOf(withLength(row.address)) }))
+    .sort((a, b) => compareAddress(a.key, b.key))
+    .map(({ row }) => row);
+  return ok({ addresses, missing: pages.flatMap((page) => page.missing) });
+}
+
+function clusterText({ addresses, missing }: AddressPage): string {
+  return [
+    addresses.length === 0 ? 'no addresses found' : addressesText(addresses),
+    ...missing.map((each) => `The list is incomplete: ${missingText(each)}.`),
+  ].join('\n');
+}
 
 /** `hedgerow addr show` */
 const addrShow: CommandSpec = {
   group,
   usage: 'show <address>',
   help: 'show an address: its container, its allocation time and the node that owns it',
-  run: (context) => {
-    const address = context.command.args[0] ?? '';
-    return show(
-      context,
-      callAgent(context.config.run, 'GET /v1/address', { address }),
-      addressText,
-    );
+  async run(context) {
+    const [{ run }, address] = [context.config, context.command.args[0] ?? ''];
+    const detail = await callAgent(run, 'GET /v1/cluster/address', { address });
+    if (detail.ok) return say(context, detail.value, addressText);
+    if (!['not-found', 'agent-version'].includes(detail.error.code)) return detail;
+    // An agent of an earlier release knows only its own containers.
+    return show(context, callAgent(run, 'GET /v1/address', { address }), addressText);
   },
 };
 
@@ -104,11 +155,14 @@ export function containerText(
 }
 
 /** Text of `addr ls`. */
-export function addressesText(addresses: readonly AddressReport[]): string {
+export function addressesText(
+  addresses: readonly (AddressReport & Partial<ClusterAddress>)[],
+): string {
   if (addresses.length === 0) return 'no addresses are allocated on this node';
-  const titles = ['ADDRESS', 'POD', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
+  const titles = ['ADDRESS', 'NODE', 'POD', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
   const rows = addresses.map((row) => [
     row.address,
+    row.node ? `${nameOrId(row.node)}${row.unowned ? ' (not the owner)' : ''}` : '',
     row.pod ?? '',
     // Of a container with a name the start of its id is enough to find it.
     row.pod === undefined ? row.container : row.container.slice(0, 12),
@@ -121,7 +175,7 @@ export function addressesText(addresses: readonly AddressReport[]): string {
 }
 
 /** Text of `addr show`. */
-export function addressText(detail: AddressDetail): string {
+export function addressText(detail: ClusterAddressDetail): string {
   const { address, pool, block, blockState } = detail;
   if (pool === undefined) return `${address}\n${table([['pool', 'none: no pool contains it']])}`;
   const absent = detail.owner?.isSelf === true ? 'not open' : 'not on this node';
@@ -143,16 +197,18 @@ function ownerText({ owner }: AddressDetail): string {
   return `${who}, as part of ${prefix} version ${version}${disputed ? ', DISPUTED' : ''}`;
 }
 
-function holdText(detail: AddressDetail): string {
+function holdText(detail: ClusterAddressDetail): string {
   const { holder, reserved, restLeftMs, keptLeftMs, holdDownLeftMs, owner } = detail;
   if (holder !== undefined) {
     return `${holder.network}/${holder.container}, interface ${holder.interface}`;
   }
   const also = reserved === undefined ? '' : `; also, ${reserved}`;
+  if (detail.missing) return `unknown: ${missingText(detail.missing)}${also}`;
+  const where = detail.reportedBy === undefined ? 'this node' : 'its owner';
   if (detail.holdDownExtended)
-    return `no container on this node; in an extended hold-down, because containers of its forgotten owner may still run (see hedgerow status)${also}`;
+    return `no container on ${where}; in an extended hold-down, because containers of its forgotten owner may still run (see hedgerow status)${also}`;
   if (holdDownLeftMs !== undefined) {
-    return `no container on this node; in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten${also}`;
+    return `no container on ${where}; in hold-down for another ${timeText(holdDownLeftMs)}, because its previous owner was forgotten${also}`;
   }
   if (reserved !== undefined) return `no container: ${reserved}`;
   if (keptLeftMs !== undefined) {
@@ -161,7 +217,7 @@ function holdText(detail: AddressDetail): string {
   if (restLeftMs !== undefined) {
     return `no container; released and in cooldown for another ${Math.ceil(restLeftMs / 1000)} s`;
   }
-  return owner === undefined || owner.isSelf
+  return owner === undefined || owner.isSelf || detail.reportedBy !== undefined
     ? 'no container'
     : 'no container on this node; run this command on the owner';
 }

@@ -9,8 +9,11 @@ import {
   splitSettings,
 } from '@hedgerow/core/internal/pool';
 import { callAgent } from '../../api/index.ts';
+import type { PoolTotals } from '../../contract/clusterView.ts';
+import { missingText, totalLabels } from '../../contract/clusterWords.ts';
 import type { PoolPlan, PoolRemainder, PoolReport } from '../../contract/pools.ts';
 import type { NodeReport } from '../../contract/status.ts';
+import { familyOf } from '../../support/addresses.ts';
 import { nameOrId, plural } from '../../support/text.ts';
 import { orUnchanged, say } from '../answer.ts';
 import { authorityOf, publish, withAuthorityKey } from '../authority.ts';
@@ -24,7 +27,7 @@ const group = 'pool';
 const poolLs: CommandSpec = {
   group,
   usage: 'ls',
-  help: 'list the pools with their properties, local allocations that they no longer allow, and what is left in disabled pools',
+  help: 'list the pools with their properties, cluster-wide totals, local allocations that they no longer allow, and what is left in disabled pools',
   async run(context) {
     const { run } = context.config;
     const pools = await callAgent(run, 'GET /v1/pools');
@@ -32,11 +35,14 @@ const poolLs: CommandSpec = {
     const isDraining = pools.value.some(({ disabled }) => disabled);
     const nodes = isDraining ? await callAgent(run, 'GET /v1/nodes') : ok([]);
     if (!nodes.ok) return nodes;
-    return say(
-      context,
-      pools.value.map((pool) => withRemainder(pool, nodes.value)),
-      poolsText,
-    );
+    const counted = await callAgent(run, 'GET /v1/cluster/totals');
+    // An agent of an earlier release has no totals.
+    if (!counted.ok && counted.error.code !== 'not-found') return counted;
+    const listed = pools.value.map((pool): ListedPool => {
+      const totals = counted.ok && counted.value.find((each) => each.pool === pool.name);
+      return { ...withRemainder(pool, nodes.value), ...(totals && { totals }) };
+    });
+    return say(context, listed, poolsText);
   },
 };
 
@@ -127,7 +133,30 @@ export function poolsText(pools: readonly ListedPool[]): string {
       ...remainderLines(pool).map((line) => `    ${line}`),
       ...keptLines(pool).map((line) => `    ${line}`),
     ])
+    .concat(totalsLines(pools))
     .join('\n');
+}
+
+/** A row for each pool, and a sum for each family that has several. */
+function totalsLines(pools: readonly ListedPool[]): readonly string[] {
+  const all = pools.flatMap(({ totals, prefix }) => (totals ? [{ ...totals, prefix }] : []));
+  if (all.length === 0) return [];
+  const columns = [['size', 'size'] as const, ...totalLabels];
+  const row = (title: string, group: readonly PoolTotals[]): readonly string[] => [
+    title,
+    ...columns.map(([key]) => `${group.reduce((sum, each) => sum + BigInt(each[key]), 0n)}`),
+  ];
+  const sums = [4, 6].flatMap((family) => {
+    const group = all.filter(({ prefix }) => familyOf(prefix) === family);
+    return group.length > 1 ? [row(`all IPv${family}`, group)] : [];
+  });
+  const titles = ['POOL', ...columns.map(([, label]) => label.toUpperCase())];
+  const missing = new Set(all.flatMap((each) => each.missing.map(missingText)));
+  return [
+    '\nAddresses on all nodes:',
+    table([titles, ...all.map((each) => row(each.pool, [each])), ...sums]),
+    ...[...missing].map((text) => `Counted as unknown: ${text}.`),
+  ];
 }
 
 /** What `pool set` says in the end. */
@@ -213,4 +242,5 @@ function withRemainder(pool: PoolReport, nodes: readonly NodeReport[]): ListedPo
 interface ListedPool extends PoolReport {
   /** Present for a disabled pool. */
   readonly remaining?: PoolRemainder;
+  readonly totals?: PoolTotals;
 }

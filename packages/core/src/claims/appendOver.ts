@@ -1,0 +1,25 @@
+/** Appends to the bounded files of the run directory, over a file system like Node's. */
+import { maxNotesBytes } from './messages/addNote.ts';
+
+interface AppendingFs {
+  readonly constants: Record<'O_WRONLY' | 'O_APPEND' | 'O_NOFOLLOW' | 'O_NONBLOCK', number>;
+  openSync(path: string, flags: number): number;
+  fstatSync(file: number): { readonly size: number };
+  writeSync(file: number, text: string): number;
+  closeSync(file: number): void;
+}
+
+/** Does nothing if the file is missing, full or a link. Never throws. */
+export function appendOver(fs: AppendingFs, path: string, text: string): void {
+  try {
+    const { O_APPEND, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = fs.constants;
+    const file = fs.openSync(path, O_WRONLY | O_APPEND | O_NOFOLLOW | O_NONBLOCK);
+    try {
+      if (fs.fstatSync(file).size < maxNotesBytes) fs.writeSync(file, text);
+    } finally {
+      fs.closeSync(file);
+    }
+  } catch {
+    // A missing line must not fail the allocation.
+  }
+}

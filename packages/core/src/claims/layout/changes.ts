@@ -1,0 +1,29 @@
+/**
+ * The queue of allocations and releases that the agent has yet to log. A line is `<ms> <address> <claim>` for a release, and
+ * continues with ` <pool> <attachment> <name as JSON>` for an allocation. No decision depends on it, and a failed write is ignored.
+ */
+import type { Address } from '../../address/types.ts';
+import type { Files } from '../types.ts';
+import { type Attachment, ownerText } from './attachment.ts';
+import { addressName, type RunPlace } from './paths.ts';
+
+interface Claimed {
+  readonly address: Address;
+  readonly claim: string;
+  readonly pool: string;
+}
+
+/** Only an agent that reads the queue creates it. */
+export function changesPath(place: RunPlace): string {
+  return `${place.boot}/changes`;
+}
+
+/** The line of an allocation, without its time. */
+export function allocationLine(held: Claimed, attachment: Attachment, name: string = ''): string {
+  return `${addressName(held.address)} ${held.claim} ${held.pool} ${ownerText(attachment)} ${JSON.stringify(name)}`;
+}
+
+/** Call it before the address becomes free, so that the line precedes that of the next holder. */
+export function queueRelease(files: Files, place: RunPlace, held: Claimed): void {
+  files.appendTimed?.(changesPath(place), `${addressName(held.address)} ${held.claim}`);
+}

@@ -1,0 +1,35 @@
+/** How full the shown pool is on all nodes, as in `hedgerow pool ls`. */
+import { useEffect, useState } from 'preact/hooks';
+import type { PoolTotals } from '../../src/contract/clusterView.ts';
+import { missingText, totalLabels } from '../../src/contract/clusterWords.ts';
+import { listed } from '../../src/support/text.ts';
+import { useAnswer } from '../feed/ask.ts';
+
+const refreshMs = 10_000;
+
+/** A change of `members` refreshes the totals at once. */
+export function Totals({ pool, members }: { readonly pool: string; readonly members: string }) {
+  const [round, setRound] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => document.hidden || setRound((last) => last + 1), refreshMs);
+    return () => clearInterval(timer);
+  }, []);
+  const all = useAnswer<readonly PoolTotals[]>('v1/cluster/totals', `${round} ${members}`);
+  const totals = all?.find((each) => each.pool === pool);
+  if (totals === undefined) return null;
+  return (
+    <section class="totals">
+      <h2>
+        Addresses <small>{BigInt(totals.size).toLocaleString('en')}</small>
+      </h2>
+      <ul>
+        {totalLabels.map(([key, label]) => (
+          <li key={key}>
+            <small>{label}</small> <span>{BigInt(totals[key]).toLocaleString('en')}</span>
+          </li>
+        ))}
+      </ul>
+      {totals.missing.length > 0 && <p>Unknown: {listed(totals.missing.map(missingText))}.</p>}
+    </section>
+  );
+}

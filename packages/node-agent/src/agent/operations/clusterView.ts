@@ -1,0 +1,86 @@
+/** Shows and lists the addresses of all members. A member without a valid reply is always named. */
+import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import * as z from 'zod';
+import type {
+  AddressPage,
+  ClusterAddress,
+  ClusterAddressDetail,
+  ClusterViewMethods,
+  MissingMember,
+} from '../../contract/clusterView.ts';
+import { withLength } from '../../support/addresses.ts';
+import { eachInTurns } from '../../support/turns.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { knownMembers } from '../status/nodes.ts';
+import { namedIn } from '../status/peers.ts';
+import { showAddress } from './addresses.ts';
+import { askMember, decode } from './addressQueries.ts';
+import { type Binding, stopped } from './guard.ts';
+import { createTotals } from './poolTotals.ts';
+
+/** `maxPages` ends the listing of a member that never sends a last page. */
+const [membersPerPage, maxPages] = [16, 500];
+
+/** Members are listed in the order of their ids. `last` was started last, and those in `open` have more pages. */
+const cursors = z.object({
+  last: z.string(),
+  open: z.array(z.tuple([z.string(), z.int(), z.string().optional()])).max(membersPerPage),
+});
+type Position = [member: string, pages: number, after?: string | undefined];
+
+/** Binds this area's operations to an agent. */
+export function clusterViewMethods({ parts, ending, guard }: Binding): ClusterViewMethods {
+  const totals = createTotals(parts);
+  return {
+    showClusterAddress: async (address) => guard(showOnOwner, { address: 'a text' })(address),
+    listClusterAddresses: async (options = {}) => {
+      if (ending.aborted) return stopped();
+      const checked = checkOptions(options, { name: 'a text?', cursor: 'a text?' });
+      return checked.ok ? listPage(parts, options.name, options.cursor) : checked;
+    },
+    poolTotals: async () => (ending.aborted ? stopped() : ok(await totals())),
+  };
+}
+
+async function showOnOwner(parts: Parts, text: string): Promise<Result<ClusterAddressDetail>> {
+  const local = showAddress(parts, text);
+  if (!local.ok) return local;
+  const { restLeftMs: _, ...known } = local.value;
+  const { owner, holder, address } = known;
+  if (owner === undefined || owner.isSelf || holder !== undefined) return local;
+  const reply = await askMember(parts, owner.member, { type: 'show', address });
+  if (typeof reply === 'string' || !reply.isOwner) {
+    const reason = typeof reply === 'string' ? reply : 'unconfirmed';
+    return ok({ ...known, missing: { ...namedIn(parts.env, owner.member), reason } });
+  }
+  const { isOwner: __, ...reported } = reply;
+  return ok({ ...known, ...reported, reportedBy: owner.member });
+}
+
+async function listPage(parts: Parts, name = '', cursor?: string): Promise<Result<AddressPage>> {
+  const from = cursor ? decode(cursors, Buffer.from(cursor, 'base64url')) : { last: '', open: [] };
+  if (from === undefined)
+    return refuse('bad-option', 'The cursor is not valid. Pass `next` of the previous page.');
+  const waiting = knownMembers(parts)
+    .filter((member) => member > from.last)
+    .sort();
+  const started = waiting.splice(0, membersPerPage - from.open.length);
+  const addresses: ClusterAddress[] = [];
+  const missing: MissingMember[] = [];
+  const open: Position[] = [];
+  async function list([member, pages, after]: Position): Promise<void> {
+    const node = namedIn(parts.env, member);
+    const reply = await askMember(parts, member, { type: 'list', name, after });
+    if (typeof reply === 'string') return void missing.push({ ...node, reason: reply });
+    if (pages >= maxPages) return void missing.push({ ...node, reason: 'invalid-reply' });
+    if (reply.next !== undefined) open.push([member, pages + 1, reply.next]);
+    await eachInTurns(reply.rows, (row) => {
+      const owner = parts.env.replica.view.lookup(row.pool, withLength(row.address))?.owner;
+      addresses.push({ ...row, node, ...(owner !== member && { unowned: true }) });
+    });
+  }
+  await Promise.all([...from.open, ...started.map((member): Position => [member, 0])].map(list));
+  if (open.length + waiting.length === 0) return ok({ addresses, missing });
+  const next = JSON.stringify({ last: started.at(-1) ?? from.last, open });
+  return ok({ addresses, missing, next: Buffer.from(next).toString('base64url') });
+}

@@ -1,0 +1,88 @@
+/** Adds up the members' counts. Each member accounts for at most the space that it owns, and what none accounts for is unknown. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { prefixOf, sizeOf } from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
+import type { MemberId } from '@hedgerow/core/crypto';
+import { countAllocatable } from '@hedgerow/core/internal/pool';
+import type { Pool } from '@hedgerow/core/pool';
+import type { MissingMember, PoolTotals } from '../../contract/clusterView.ts';
+import { inTurns, type Steps } from '../../support/turns.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { namedIn } from '../status/peers.ts';
+import { askMember, type Replies } from './addressQueries.ts';
+import { noCounts, states } from './localTotals.ts';
+
+type Known = Map<MemberId, { atMs: number; reply: Replies['totals'] | MissingMember['reason'] }>;
+
+const [concurrency, largeCluster, patienceMs] = [16, 64, 7000];
+
+/** Concurrent calls share a poll. That of a large cluster continues after the call, so that the next call finds its replies. */
+export function createTotals(parts: Parts): () => Promise<readonly PoolTotals[]> {
+  const known: Known = new Map();
+  let polling: Promise<void> | undefined;
+  async function poll(): Promise<void> {
+    const { view } = parts.env.replica;
+    const owners = new Set(parts.pools.flatMap(({ name }) => [...view.shares(name).keys()]));
+    const oldestMs = performance.now() - (owners.size > largeCluster ? owners.size * 500 : 0);
+    for (const [member, { atMs, reply }] of known)
+      if (atMs <= oldestMs || typeof reply === 'string') known.delete(member);
+    const queue = [...owners].filter((member) => !known.has(member)).values();
+    async function work(): Promise<void> {
+      for (const member of queue) {
+        const reply = await askMember(parts, member, { type: 'totals' });
+        known.set(member, { atMs: performance.now(), reply });
+      }
+    }
+    await Promise.all(Array.from({ length: concurrency }, work));
+  }
+  return async () => {
+    polling ??= poll().finally(() => {
+      polling = undefined;
+    });
+    await Promise.race([polling, sleep(patienceMs, undefined, { ref: false })]);
+    const replies = new Map(known);
+    return Promise.all(parts.pools.map((pool) => inTurns(addUp(parts, pool, replies))));
+  };
+}
+
+const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
+
+function* addUp({ env }: Parts, pool: Pool, known: Known): Steps<PoolTotals> {
+  const book = bookPool(pool);
+  const shares = new Map(env.replica.view.shares(pool.name));
+  const owned = new Map<MemberId, bigint>();
+  for (const { owner, prefix } of [...env.replica.view.pieces(pool.name)]) {
+    owned.set(owner, (owned.get(owner) ?? 0n) + countAllocatable(book, prefixOf(prefix)));
+    yield;
+  }
+  const sum = noCounts();
+  const missing: MissingMember[] = [];
+  for (const [member, allocatable] of owned) {
+    const reply = known.get(member)?.reply ?? 'pending';
+    const isMissing = typeof reply === 'string';
+    const counts = (!isMissing && reply.find((each) => each.pool === pool.name)) || noCounts();
+    sum.disallowed += least(counts.disallowed, (shares.get(member) ?? allocatable) - allocatable);
+    let left = allocatable;
+    for (const state of states) {
+      const count = least(counts[state], left);
+      sum[state] += count;
+      left -= count;
+    }
+    if (isMissing || left > 0n)
+      missing.push({ ...namedIn(env, member), reason: isMissing ? reply : 'unconfirmed' });
+  }
+  const [size, allocatable] = [sizeOf(book.prefix), countAllocatable(book, book.prefix)];
+  return {
+    pool: pool.name,
+    size: `${size}`,
+    inUse: `${sum.inUse + sum.disallowed}`,
+    kept: `${sum.kept}`,
+    cooldown: `${sum.cooldown}`,
+    heldDown: `${sum.heldDown}`,
+    withheld: `${sum.withheld}`,
+    free: `${sum.free}`,
+    neverAllocatable: `${size - allocatable - sum.disallowed}`,
+    unknown: `${states.reduce((left, state) => left - sum[state], allocatable)}`,
+    missing,
+  };
+}

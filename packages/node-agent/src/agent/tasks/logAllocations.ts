@@ -1,0 +1,56 @@
+/** Logs each allocation and release on this node within about two seconds. */
+import { AllocationLog, auditSteps } from '../../rundir/index.ts';
+import { atOnce, inTurns, type Steps } from '../../support/turns.ts';
+import { placeOf } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Task } from '../runtime/tasks.ts';
+import { every, unlessRunning } from './schedule.ts';
+
+/** Less than the default cooldown, whose markers the audit reads. */
+const auditSeconds = 20;
+
+/** Does nothing in an embedded agent without a logger. */
+export function logAllocations(parts: Parts): Task {
+  if (parts.options.log === undefined) return {};
+  const place = placeOf(parts);
+  const log = new AllocationLog(place, parts.log);
+  let [seconds, auditedMs, isFailing] = [0, Date.now(), false];
+  let report: Steps<void> | undefined;
+  let running: Steps<void> | undefined;
+  function* tick(): Steps<void> {
+    if (seconds === 0) yield* log.open();
+    const phase = seconds++ % auditSeconds;
+    yield* log.drain();
+    if (phase === 1) {
+      const sinceMs = auditedMs;
+      auditedMs = Date.now();
+      report = yield* auditSteps(place, log, sinceMs);
+    }
+    if (phase === 4 && report) yield* report;
+  }
+  function* guarded(steps: Steps<void>): Steps<void> {
+    try {
+      yield* steps;
+      isFailing = false;
+    } catch {
+      if (!isFailing) log.gap('lost');
+      isFailing = true;
+    }
+  }
+  const run = unlessRunning(() => {
+    running = guarded(tick());
+    return inTurns(running);
+  });
+  const timer = every(1000, run);
+  return {
+    start() {
+      void run();
+      timer.start();
+    },
+    stop() {
+      timer.stop();
+      // A reboot may follow, which discards the queue.
+      for (const steps of [running, log.drain(), log.drain()]) if (steps) atOnce(guarded(steps));
+    },
+  };
+}

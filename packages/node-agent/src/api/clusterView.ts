@@ -1,0 +1,39 @@
+/** Operations that ask other members about their addresses. */
+import * as z from 'zod';
+import type { AddressPage, ClusterAddressDetail, PoolTotals } from '../contract/clusterView.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+
+/** Their routes. */
+export interface ClusterViewRoutes {
+  'GET /v1/cluster/address': Route<{ readonly address: string }, ClusterAddressDetail>;
+  'GET /v1/cluster/addresses': Route<
+    { readonly name?: string | undefined; readonly cursor?: string | undefined },
+    AddressPage
+  >;
+  'GET /v1/cluster/totals': Route<Nothing, readonly PoolTotals[]>;
+}
+
+/** Their handlers. */
+export const clusterView: Handlers<ClusterViewRoutes> = {
+  'GET /v1/cluster/address': {
+    id: 'showClusterAddress',
+    summary: 'One address, as its owner reports it',
+    input: z.strictObject({ address: z.string().min(2).max(64) }),
+    run: (agent, { address }) => agent.showClusterAddress(address),
+  },
+  'GET /v1/cluster/addresses': {
+    id: 'listClusterAddresses',
+    summary: 'A page of all allocations; pass its `next` as `cursor`',
+    input: z.strictObject({
+      name: z.string().max(512).optional(),
+      cursor: z.string().max(4096).optional(),
+    }),
+    run: (agent, options) => agent.listClusterAddresses(options),
+  },
+  'GET /v1/cluster/totals': {
+    id: 'getPoolTotals',
+    summary: 'How full each pool is',
+    input: nothing,
+    run: (agent) => agent.poolTotals(),
+  },
+};

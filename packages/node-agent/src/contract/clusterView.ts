@@ -1,0 +1,66 @@
+/** The reports and methods that ask other members about their addresses. Replies are only for display. */
+import type { Result } from '@hedgerow/core';
+import type { MemberId } from '@hedgerow/core/crypto';
+import type { AddressDetail, AddressReport } from './addresses.ts';
+import type { NamedMember } from './members.ts';
+
+/** A member whose addresses are unknown, wholly or in part. They may be in use. */
+export interface MissingMember extends NamedMember {
+  /** `too-old`: it runs 0.1.2 or earlier. `unconfirmed`: it does not confirm that it owns the space. `pending`: ask again. */
+  readonly reason: 'unreachable' | 'too-old' | 'invalid-reply' | 'unconfirmed' | 'pending';
+}
+
+/** An address, with the holder and the remaining times that its owner reports. */
+export interface ClusterAddressDetail extends AddressDetail {
+  /** The member that reported them. */
+  readonly reportedBy?: MemberId;
+  readonly missing?: MissingMember;
+}
+
+/** An allocation on any node. */
+export interface ClusterAddress extends AddressReport {
+  readonly node: NamedMember;
+  /** That node does not own the address, according to this node's ownership view. */
+  readonly unowned?: true;
+}
+
+/** Some allocations of up to 16 members. A page may be empty although more follow. */
+export interface AddressPage {
+  readonly addresses: readonly ClusterAddress[];
+  readonly missing: readonly MissingMember[];
+  /** The `cursor` of the next page. Absent on the last. */
+  readonly next?: string;
+}
+
+/** A pool's addresses on all nodes. The counts add up to `size`. They are decimal strings, because IPv6 counts exceed 2^53. */
+export interface PoolTotals {
+  readonly pool: string;
+  readonly size: string;
+  readonly inUse: string;
+  /** Released, and kept for a sticky name. */
+  readonly kept: string;
+  readonly cooldown: string;
+  readonly heldDown: string;
+  /** Fenced, used by a host or without an allocation, in a closed block, or in a disabled pool. */
+  readonly withheld: string;
+  /** Includes the static area. */
+  readonly free: string;
+  /** Excluded, outside the ranges, or reserved by the subnet. */
+  readonly neverAllocatable: string;
+  /** Owned by the `missing` members. */
+  readonly unknown: string;
+  readonly missing: readonly MissingMember[];
+}
+
+/** The agent's methods that ask other members about their addresses. */
+export interface ClusterViewMethods {
+  /** Like `showAddress`, but asks the owner. */
+  showClusterAddress(address: string): Promise<Result<ClusterAddressDetail>>;
+  /** One page of the cluster's allocations. `name`: a part of the name, container, network or address, in any case. */
+  listClusterAddresses(options?: {
+    readonly name?: string | undefined;
+    readonly cursor?: string | undefined;
+  }): Promise<Result<AddressPage>>;
+  /** How full each pool is. With more than 64 owners, a reply is reused for half a second per owner. */
+  poolTotals(): Promise<Result<readonly PoolTotals[]>>;
+}

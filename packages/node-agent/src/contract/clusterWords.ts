@@ -1,0 +1,28 @@
+/** The wording of cluster-wide reports, which the commands and the live map share. */
+import { nameOrId } from '../support/text.ts';
+import type { MissingMember } from './clusterView.ts';
+
+/** The fields of `PoolTotals` with their labels, in the order of display. */
+export const totalLabels = [
+  ['inUse', 'in use'],
+  ['kept', 'kept'],
+  ['cooldown', 'cooldown'],
+  ['heldDown', 'held down'],
+  ['withheld', 'withheld'],
+  ['free', 'free'],
+  ['neverAllocatable', 'never allocatable'],
+  ['unknown', 'unknown'],
+] as const;
+
+const reasons: Readonly<Record<MissingMember['reason'], string>> = {
+  unreachable: 'did not reply',
+  'too-old': 'cannot reply until it is upgraded',
+  'invalid-reply': 'sent an invalid reply',
+  unconfirmed: 'has not confirmed its space yet',
+  pending: 'has not replied yet (ask again)',
+};
+
+/** `birch did not reply`. */
+export function missingText(missing: MissingMember): string {
+  return `${nameOrId(missing)} ${reasons[missing.reason]}`;
+}

@@ -1,0 +1,89 @@
+/** Compares the allocation log with the run directory, to find the changes that no program queued. */
+import {
+  holderAt,
+  namesIn,
+  podOf,
+  poolsPath,
+  type RunPlace,
+  recordPath,
+} from '@hedgerow/core/claims';
+import { allocationLine } from '@hedgerow/core/internal/addNotes';
+import { answeredAs, parseAddressName } from '@hedgerow/core/internal/scans';
+import type { Steps } from '../support/turns.ts';
+import type { AllocationLog } from './allocationLog.ts';
+import type { AddressPlace } from './holder.ts';
+import { nodeFiles as files } from './nodeFiles.ts';
+import { claimedNames } from './runAddresses.ts';
+
+/** The clocks of a file and of a line may differ by this much. */
+const toleranceMs = 50;
+
+/**
+ * Finds differences, and returns the steps that log them. Run those after the queue has been drained, because it explains most.
+ * `sinceMs`: the time of the previous audit, or of the agent's start.
+ */
+export function* auditSteps(
+  place: RunPlace,
+  log: AllocationLog,
+  sinceMs: number,
+): Steps<Steps<void>> {
+  const { isInDoubt, held, releasedMs } = log;
+  log.isInDoubt = false;
+  for (const [key, ms] of releasedMs) if (ms < sinceMs - toleranceMs) releasedMs.delete(key);
+  const cooldowns = yield* cooldownsSince(place, sinceMs);
+  const claimed = yield* claimedNames(files, place);
+  const differences: { key: string; logged: string | undefined; line: string }[] = [];
+  for (const key of new Set([...claimed.keys(), ...held.keys()])) {
+    const [at, logged] = [claimed.get(key), held.get(key)?.claim];
+    if (at && logged && !isInDoubt && !cooldowns.has(key)) continue;
+    const address = parseAddressName(key);
+    const line =
+      at && address
+        ? missingLine(place, { ...at, address }, logged)
+        : logged && `${Date.now()} ${key} ${logged}`;
+    if (line) differences.push({ key, logged, line });
+    yield;
+  }
+  const isReleasedSince = (key: string, ms: number): boolean =>
+    (releasedMs.get(key) ?? 0) >= ms - toleranceMs;
+  function* report(): Steps<void> {
+    const missing = differences.filter(
+      ({ key, logged, line }) =>
+        held.get(key)?.claim === logged && !isReleasedSince(key, Number.parseInt(line, 10)),
+    );
+    // A cooldown is the only trace of a container that started and ended between two audits.
+    if (missing.length > 0 || [...cooldowns].some(([key, ms]) => !isReleasedSince(key, ms)))
+      log.gap(
+        'unreported',
+        missing.reduce((ms, { line }) => Math.min(ms, Number.parseInt(line, 10)), sinceMs),
+      );
+    for (const { line } of missing) {
+      log.record(line, true);
+      yield;
+    }
+  }
+  return report();
+}
+
+/** The line of a completed allocation whose claim is not the logged one. */
+function missingLine(place: RunPlace, at: AddressPlace, logged?: string): string | undefined {
+  const holder = holderAt(files, place, at);
+  if (holder === undefined || holder.claim === logged) return undefined;
+  const { attachment, claim } = holder;
+  const record = files.lstat(recordPath(place, attachment, claim));
+  if (typeof record === 'string' || !answeredAs(files, place, attachment)) return undefined;
+  return `${Math.floor(record.mtimeMs)} ${allocationLine({ ...at, claim }, attachment, podOf(files, place, attachment))}`;
+}
+
+function* cooldownsSince(place: RunPlace, sinceMs: number): Steps<ReadonlyMap<string, number>> {
+  const found = new Map<string, number>();
+  for (const pool of namesIn(files, poolsPath(place))) {
+    const path = `${poolsPath(place)}/${pool}/resting`;
+    for (const key of namesIn(files, path)) {
+      const stat = parseAddressName(key) && files.lstat(`${path}/${key}`);
+      if (typeof stat === 'object' && stat.mtimeMs > sinceMs) found.set(key, stat.mtimeMs);
+      yield;
+    }
+  }
+  return found;
+}

@@ -1,0 +1,69 @@
+import * as fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { expect, onTestFinished, test } from 'vitest';
+import { silent } from '../contract/log.ts';
+import { atOnce } from '../support/turns.ts';
+import { auditSteps } from './allocationAudit.ts';
+import { AllocationLog } from './allocationLog.ts';
+import { nodeFiles } from './nodeFiles.ts';
+
+const release = '10.0.0.9 0123456789abcdef';
+const allocation = `${release} p pods/c:eth0 "shop/web"`;
+
+function setUp() {
+  const boot = fs.mkdtempSync(`${tmpdir()}/hedgerow-log-`);
+  onTestFinished(() => fs.rmSync(boot, { recursive: true }));
+  const [place, queue] = [{ root: boot, boot }, `${boot}/changes`];
+  const lines: object[] = [];
+  const add = (fields: object): void => void lines.push(fields);
+  const log = new AllocationLog(place, { ...silent, info: add, warn: add });
+  atOnce(log.open());
+  expect(lines.splice(0)).toEqual([{ code: 'allocation-gap', cause: 'start' }]);
+  function drain(...queued: readonly string[]): readonly object[] {
+    for (const line of queued) nodeFiles.appendTimed?.(queue, line);
+    for (const steps of [log.drain(), log.drain()]) atOnce(steps);
+    return lines.splice(0);
+  }
+  return { place, queue, log, drain };
+}
+
+test('logs repeated lines once, and keeps its files small', () => {
+  const { drain, queue } = setUp();
+  expect(drain(release, allocation, allocation, release, release)).toMatchObject([
+    { code: 'allocated', name: 'shop/web' },
+    { code: 'released', name: 'shop/web' },
+  ]);
+  expect(drain(...Array(600).fill([allocation, release]).flat())).toHaveLength(1200);
+  expect(fs.statSync(`${queue}.logged`).size + fs.statSync(queue).size).toBe(0);
+});
+
+test.each([
+  ['full', (queue: string) => fs.truncateSync(queue, maxNotesBytes)],
+  ['lost', (queue: string) => fs.rmSync(queue)],
+  ['lost', (queue: string) => fs.writeFileSync(queue, `1 ${allocation.slice(0, -3)}`)],
+])('reports a gap (%s), and continues', (cause, damage) => {
+  const { drain, queue } = setUp();
+  damage(queue);
+  expect(drain(allocation)).toMatchObject([{ code: 'allocation-gap', cause }]);
+  expect(drain(allocation)).toMatchObject([{ code: 'allocated' }]);
+});
+
+test('an audit infers a release only if the queue does not report it', () => {
+  const { drain, place, log } = setUp();
+  drain(allocation);
+  const report = atOnce(auditSteps(place, log, 0));
+  drain(release);
+  atOnce(report);
+  expect(drain(allocation)).toMatchObject([{ code: 'allocated' }]);
+  log.releasedMs.clear();
+  atOnce(atOnce(auditSteps(place, log, 0)));
+  expect(drain()).toMatchObject([{ cause: 'unreported' }, { code: 'released', inferred: true }]);
+});
+
+test('a cooldown without a logged release is a gap', () => {
+  const { drain, place, log } = setUp();
+  fs.mkdirSync(`${place.boot}/pools/p/resting/10.0.0.9`, { recursive: true });
+  atOnce(atOnce(auditSteps(place, log, 0)));
+  expect(drain()).toMatchObject([{ cause: 'unreported' }]);
+});

@@ -1,0 +1,163 @@
+/**
+ * Moves the run directory's queue of allocations and releases into the agent's log. A killed agent may repeat lines, but skips none.
+ * `changes.taken` is the batch in progress. `changes.logged` lets a restarted agent name the holder of a released address.
+ */
+import * as fs from 'node:fs';
+import { formatAddress } from '@hedgerow/core/address';
+import type { RunPlace } from '@hedgerow/core/claims';
+import { changesPath, maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { parseAddressName } from '@hedgerow/core/internal/scans';
+import type { Log } from '../contract/log.ts';
+import type { Steps } from '../support/turns.ts';
+
+const gaps = {
+  start: 'the allocation log starts: a reboot releases addresses without a line',
+  full: 'the allocation log has a gap: its queue filled up before the agent read it',
+  lost: 'the allocation log has a gap: its queue was removed, damaged or unwritable',
+  unreported:
+    'the allocation log has a gap: a plugin or driver is outdated, was killed, or could not write',
+} as const;
+
+const lineShape =
+  /^(\d{1,15}) (\S+) ([0-9a-f]{16,64})(?: (\S+) ([^\s/]+)\/([^\s:]+):(\S+) (".*"))?$/s;
+
+/** A line of the queue. */
+interface Change {
+  readonly line: string;
+  readonly atMs: number;
+  /** The address as a file name. */
+  readonly key: string;
+  readonly claim: string;
+  /** The fields to log. Absent in a release. */
+  readonly holder?: object;
+}
+
+function parseChange(line: string): Change | undefined {
+  const [, ms, key = '', claim = '', pool, network, container, ifname, quoted] =
+    lineShape.exec(line) ?? [];
+  const parsed = parseAddressName(key);
+  if (parsed === undefined) return undefined;
+  const change = { line, atMs: Number(ms), key, claim };
+  if (quoted === undefined) return change;
+  try {
+    const [address, name] = [formatAddress(parsed), JSON.parse(quoted) || container];
+    return { ...change, holder: { address, name, pool, network, container, interface: ifname } };
+  } catch {
+    return undefined;
+  }
+}
+
+function linesOf(path: string): readonly string[] {
+  return fs.existsSync(path) ? fs.readFileSync(path, 'utf8').split('\n').filter(Boolean) : [];
+}
+
+/** Its methods throw if the run directory cannot be written. */
+export class AllocationLog {
+  /** The logged allocations that have no logged release, by `Change.key`. */
+  readonly held: Map<string, Pick<Change, 'claim' | 'line'>> = new Map();
+  /** The times of recent releases. The audit removes older ones. */
+  readonly releasedMs: Map<string, number> = new Map();
+  /** Set at the start and after a gap: the next audit must compare every holder. */
+  isInDoubt = true;
+  readonly #queue: string;
+  readonly #log: Log;
+  #unsaved: string[] = [];
+  #savedLines = 0;
+  #lastMs: number | undefined;
+
+  constructor(place: RunPlace, log: Log) {
+    this.#queue = changesPath(place);
+    this.#log = log;
+  }
+
+  /** Creates the queue, and reads what earlier agents of this boot have logged. */
+  *open(): Steps<void> {
+    if (!fs.existsSync(this.#queue))
+      this.#create(fs.existsSync(`${this.#queue}.logged`) ? 'lost' : 'start');
+    for (const line of linesOf(`${this.#queue}.logged`)) {
+      const change = parseChange(line);
+      if (change !== undefined) this.#remember(change);
+      this.#savedLines += 1;
+      yield;
+    }
+  }
+
+  /** Logs the batch that the previous call took, whose writers have finished by now, and takes the next. */
+  *drain(): Steps<void> {
+    const [queue, taken] = [this.#queue, `${this.#queue}.taken`];
+    const batch = fs.lstatSync(taken, { throwIfNoEntry: false });
+    if (batch !== undefined) {
+      let isDamaged = false;
+      for (const line of linesOf(taken)) {
+        if (!this.record(line)) isDamaged = true;
+        yield;
+      }
+      if (batch.size >= maxNotesBytes) this.gap('full');
+      else if (isDamaged) this.gap('lost');
+    }
+    try {
+      if (this.#unsaved.length > 0) this.#save();
+    } finally {
+      if (batch !== undefined) fs.unlinkSync(taken);
+    }
+    const size = fs.lstatSync(queue, { throwIfNoEntry: false })?.size;
+    if (size === undefined) this.#create('lost');
+    else if (size > 0) {
+      // Writers find a queue at every moment.
+      fs.writeFileSync(`${queue}.new`, '', { mode: 0o600 });
+      fs.linkSync(queue, taken);
+      fs.renameSync(`${queue}.new`, queue);
+    }
+  }
+
+  /** Logs a line, unless it is a repetition or undoes a failed ADD. False if it is malformed. */
+  record(line: string, inferred?: true): boolean {
+    const change = parseChange(line);
+    if (change === undefined) return false;
+    const { atMs, key, claim, holder } = change;
+    const before = this.held.get(key);
+    const isLogged = before?.claim === claim;
+    if (holder ? isLogged : !isLogged) return true;
+    if (holder && before) this.record(`${atMs} ${key} ${before.claim}`, true);
+    const code = holder ? 'allocated' : 'released';
+    const fields = holder ?? parseChange(before?.line ?? '')?.holder;
+    const at = new Date(atMs).toISOString();
+    this.#log.info({ code, at, ...fields, ...(inferred && { inferred }) }, `address ${code}`);
+    if (!holder && !inferred) this.releasedMs.set(key, atMs);
+    this.#remember(change);
+    this.#unsaved.push(line);
+    return true;
+  }
+
+  /** Reports that lines may be missing from `sinceMs` until now. */
+  gap(cause: keyof typeof gaps, sinceMs: number | undefined = this.#lastMs): void {
+    const since = sinceMs === undefined ? {} : { since: new Date(sinceMs).toISOString() };
+    const level = cause === 'start' ? 'info' : 'warn';
+    this.#log[level]({ code: 'allocation-gap', cause, ...since }, gaps[cause]);
+    this.isInDoubt = true;
+  }
+
+  #create(cause: 'start' | 'lost'): void {
+    fs.writeFileSync(this.#queue, '', { flag: 'wx', mode: 0o600 });
+    this.gap(cause);
+  }
+
+  #remember({ key, claim, line, holder, atMs }: Change): void {
+    if (holder) this.held.set(key, { claim, line });
+    else this.held.delete(key);
+    this.#lastMs = atMs;
+  }
+
+  /** Appends, and rewrites the file once most of it is obsolete. */
+  #save(): void {
+    const [path, added] = [`${this.#queue}.logged`, this.#unsaved.splice(0)];
+    this.#savedLines += added.length;
+    if (this.#savedLines <= 2 * this.held.size + 1000) {
+      fs.appendFileSync(path, `\n${added.join('\n')}`);
+      return;
+    }
+    fs.writeFileSync(`${path}.new`, [...this.held.values()].map(({ line }) => line).join('\n'));
+    fs.renameSync(`${path}.new`, path);
+    this.#savedLines = this.held.size;
+  }
+}

@@ -1,0 +1,169 @@
+// The cluster-wide view and the allocation log of docs/how-to/monitoring.md, on two current agents and one of 0.1.2.
+import { readFileSync } from 'node:fs';
+import { must } from '@hedgerow/core';
+import type { AddressPage, PoolTotals } from '@hedgerow/node-agent';
+import { openAllocator } from '@hedgerow/node-agent/allocator';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { AgentProcess } from '../support/agentProcess.ts';
+import { createCleanup } from '../support/cleanup.ts';
+import { addressOf, callCni } from '../support/cni.ts';
+import { releaseBuild } from '../support/releases.ts';
+import {
+  createHome,
+  createNode,
+  hedgerowIpam,
+  networkOf,
+  type Programs,
+  type TestNode,
+  thisBuild,
+} from '../support/testNode.ts';
+import { until } from '../support/until.ts';
+
+const cleanup = createCleanup();
+const patience = { timeout: 60_000, interval: 250 };
+const flags = ['--leak-collection', 'off'];
+let alder: TestNode;
+let birch: TestNode;
+let cedar: TestNode;
+let asker: AgentProcess;
+let owner: AgentProcess;
+let older: AgentProcess;
+let release: Programs;
+let orders: string;
+
+const shown = async (line: string): Promise<string> => (await alder.cli(...line.split(' '))).stdout;
+
+async function add(containerId: string, args: string): Promise<string> {
+  const config = networkOf(birch.place.runDir, { waitMs: 20_000 });
+  return addressOf(await callCni({ plugin: hedgerowIpam, verb: 'ADD', containerId, config, args }));
+}
+
+function logged(field: string, value: string): readonly Record<string, string>[] {
+  const lines = readFileSync(birch.place.logFile, 'utf8').match(/^\{.*\}$/gm) ?? [];
+  return lines.map((line) => JSON.parse(line)).filter((each) => each[field] === value);
+}
+
+/** Also checks that the counts of every pool add up. */
+async function totals(name = 'default'): Promise<PoolTotals | undefined> {
+  const all = await asker.ask<readonly PoolTotals[]>('/v1/cluster/totals');
+  for (const { pool: _, missing: __, size, ...counts } of all) {
+    expect(Object.values(counts).join()).not.toContain('-');
+    expect(Object.values(counts).reduce((sum, each) => sum + BigInt(each), 0n)).toBe(BigInt(size));
+  }
+  return all.find(({ pool }) => pool === name);
+}
+
+beforeAll(async () => {
+  const home = createHome(cleanup);
+  release = await releaseBuild('43d9bbca');
+  alder = await createNode(cleanup, home, 'alder');
+  birch = await createNode(cleanup, home, 'birch');
+  cedar = await createNode(cleanup, home, 'cedar');
+  cedar.install({ hedgerow: release.hedgerow });
+  const token = await alder.init(
+    'default=10.79.0.0/20,rest=1h,sticky=2h',
+    'six=fd79::/64,block=120',
+  );
+  asker = alder.start(...flags);
+  await asker.untilReady();
+  await Promise.all([birch.join(token), cedar.join(token)]);
+  [owner, older] = [birch.start(...flags), cedar.start(...flags)];
+  await Promise.all([owner.untilReady(), older.untilReady()]);
+}, 1_800_000);
+afterAll(() => cleanup.run());
+
+it('names the pod and the Nomad task group of another node', async () => {
+  orders = await add('db', 'K8S_POD_NAMESPACE=shop;K8S_POD_NAME=orders-0');
+  const task = await add('task', 'NOMAD_NAMESPACE=default;NOMAD_JOB_ID=café;NOMAD_GROUP_NAME=api');
+  await expect.poll(() => shown(`addr show ${orders}`), patience).toContain('shop/orders-0');
+  expect(await shown(`addr show ${task}`)).toContain('default/café/api');
+  await expect
+    .poll(() => logged('address', task), patience)
+    .toMatchObject([{ name: 'default/café/api' }]);
+});
+
+it('names a member of 0.1.2, whose agent serves the current plugin and command', async () => {
+  const address = addressOf(await cedar.cni('ADD', 'old'));
+  await expect
+    .poll(() => shown(`addr show ${address}`), patience)
+    .toContain('unknown: cedar cannot reply until it is upgraded');
+  cedar.install(thisBuild);
+  expect((await cedar.cli('addr', 'show', address)).stdout).toContain('pods/old');
+  expect((await cedar.cni('DEL', 'old')).ok).toBe(true);
+});
+
+it('lists several pages, and keeps control characters from the terminal', async () => {
+  const allocator = must(openAllocator({ runDir: birch.place.runDir, network: 'peers' }));
+  for (let at = 0; at < 620; at += 1) {
+    const pod = `peer-${at}\u001b[2J\n${'é'.repeat(600)}`;
+    must(await allocator.allocate({ attachment: `p${at}`, pools: ['six'], pod, waitMs: 20_000 }));
+  }
+  const { addresses, missing } = await alder.json<AddressPage>('addr', 'ls', '--all');
+  expect(addresses.map(({ address }) => address)).toEqual(
+    (await owner.ask<{ address: string }[]>('/v1/addresses')).map(({ address }) => address),
+  );
+  expect(missing).toMatchObject([{ name: 'cedar', reason: 'too-old' }]);
+  expect((await shown('addr ls --all --name PEER-619')).trimEnd().split('\n')).toEqual([
+    expect.stringContaining('NODE'),
+    expect.stringMatching(/birch +peer-619\ufffd\[2J\ufffd/),
+    expect.stringContaining('incomplete: cedar'),
+  ]);
+  await expect.poll(() => logged('network', 'peers').length, patience).toBe(620);
+});
+
+it('counts each address once, and logs a container that ends at once', async () => {
+  await add('named', 'K8S_POD_NAMESPACE=shop;K8S_POD_NAME=cache-0');
+  const address = await add('brief', '');
+  for (const id of ['named', 'brief']) await birch.cni('DEL', id);
+  expect(await totals()).toMatchObject({
+    inUse: '2',
+    kept: '1',
+    cooldown: '1',
+    neverAllocatable: '4',
+  });
+  expect(await totals('six')).toMatchObject({ inUse: '620', size: `${2n ** 64n}` });
+  expect(await shown('pool ls')).toMatch(/default +4096 +2 +1 +1 +0 +0 .*unknown: cedar/s);
+  await expect
+    .poll(() => logged('name', 'brief'), patience)
+    .toMatchObject([
+      { code: 'allocated', address },
+      { code: 'released', address },
+    ]);
+  expect(logged('code', 'allocation-gap')).toMatchObject([{ cause: 'start' }]);
+});
+
+it('counts nothing of an unreachable owner as free, and logs later what happened meanwhile', async () => {
+  const before = await totals();
+  await older.stop();
+  await owner.kill();
+  expect(await shown(`addr show ${orders}`)).toContain('unknown: birch did not reply');
+  expect(Number((await totals())?.free)).toBeLessThan(Number(before?.free));
+  await add('night', '');
+  for (const id of ['night', 'db']) await birch.cni('DEL', id);
+  birch.install({ hedgerowIpam: release.hedgerowIpam });
+  addressOf(await birch.cni('ADD', 'outdated'));
+  await birch.cni('DEL', 'task');
+  const restartedMs = Date.now();
+  owner = birch.start(...flags);
+  await expect.poll(() => logged('name', 'outdated'), patience).toMatchObject([{ inferred: true }]);
+  const pair = [{ code: 'allocated' }, { code: 'released' }];
+  for (const name of ['night', 'shop/orders-0', 'default/café/api'])
+    await expect.poll(() => logged('name', name), patience).toMatchObject(pair);
+  expect(Date.parse(logged('name', 'night')[1]?.['at'] ?? '')).toBeLessThan(restartedMs);
+  expect(logged('cause', 'unreported')).toHaveLength(1);
+});
+
+it("counts a forgotten member's blocks as held down, and nothing of a disabled pool as free", async () => {
+  await until(
+    'cedar is forgotten',
+    async () => (await alder.cli('forget', 'cedar', '--yes')).code === 0,
+    120_000,
+  );
+  await expect.poll(() => totals(), patience).toMatchObject({ unknown: '0', missing: [] });
+  expect(Number((await totals())?.heldDown)).toBeGreaterThan(0);
+  const address = logged('name', 'outdated')[0]?.['address'];
+  await alder.json('pool', 'set', 'default', `exclude=${address}/32`, 'disabled=true');
+  await expect
+    .poll(() => totals(), patience)
+    .toMatchObject({ inUse: '1', free: '0', neverAllocatable: '4', unknown: '0' });
+});
