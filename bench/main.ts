@@ -64,6 +64,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   sets: { file: 'guardianSets.ts', what: 'four or six guardians, simulated: seconds' },
   routes: { file: 'routes.ts', what: 'the tunnel to 100 and 1,000 members, as root: seconds' },
+  zones: { file: 'zones.ts', what: 'a pool per zone for 3 and 30 zones, simulated: seconds' },
   docker: { file: 'docker.ts', what: "calls of Docker's driver: seconds" },
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
   weight: {

@@ -24,6 +24,7 @@ import { restricting } from './restricting.ts';
 import { starvation } from './starvation.ts';
 import type { Mutant } from './types.ts';
 import { views } from './views.ts';
+import { zones } from './zones.ts';
 
 /** All mutants. */
 export const mutants: readonly Mutant[] = [
@@ -52,4 +53,5 @@ export const mutants: readonly Mutant[] = [
   ...limits,
   ...names,
   ...handover,
+  ...zones,
 ];

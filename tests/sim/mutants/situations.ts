@@ -30,6 +30,7 @@ import { gaveWay } from './ruled.ts';
 import { at, clusterOf, forget, minute, separate, type Testing, wait } from './stage.ts';
 import { starving } from './starving.ts';
 import { acceptedThenGone, droppedUntold } from './untold.ts';
+import { rezoned } from './zoning.ts';
 
 /** Forgotten by mistake, without containers: it may give no addresses once it has heard of it. */
 function wronglyForgotten(all: Testing): string | undefined {
@@ -188,6 +189,7 @@ export const situations = {
   forgottenStop,
   wantedApart,
   restricted,
+  rezoned,
   grownApart,
   gaveWay,
   gossipBurst,

@@ -20,6 +20,7 @@ import {
   wayToBlocks,
 } from '@hedgerow/core/claims';
 import { announceName, listNameMs, nameKey } from '@hedgerow/core/internal/nameFiles';
+import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { addAnswer } from '../contract/answer.ts';
 import { readNames } from '../contract/cniArgs.ts';
 import { type CniResult, cniError } from '../contract/errors.ts';
@@ -61,6 +62,12 @@ function announce(
 /** For each address of an ADD, the wishes that are tried in turn. */
 type Chains = readonly (readonly PoolWish[])[];
 
+/** The wishes of an ADD, and the network's pools that serve other zones. */
+interface Wishes {
+  readonly chains: Chains;
+  readonly skipped: readonly OpenPool[];
+}
+
 export const add: Verb = (request) => {
   const { port, version, config } = request;
   const attachment = readAttachment(port, config, { netns: true });
@@ -81,8 +88,9 @@ export const add: Verb = (request) => {
   const choice = choosePools(port, config, ipam.value.pools);
   const wishes = choice.ok ? makeWishes(request, entered.value, choice.value, ipam.value) : choice;
   if (!wishes.ok) return orHeld(port, place, attachment.value, wishes);
+  const { chains, skipped } = wishes.value;
   // An authority may change pools while this waits for a block.
-  const now = new Map(wishes.value.flat().map(({ pool }) => [pool.name, pool]));
+  const now = new Map(chains.flat().map(({ pool }) => [pool.name, pool]));
   const waiting: Waiting = { port, place, agent, mayExtend: ipam.value.isDefaultWait === true };
   const context: AttachContext = {
     files: port.files,
@@ -101,14 +109,17 @@ export const add: Verb = (request) => {
     },
     ...names.value,
   };
-  const held = attach(context, wishes.value.map(withFallbacks));
+  const held = attach(context, chains.map(withFallbacks));
   waiting.patience?.asker.end();
   noteAdd(request, place, held.ok);
-  if (!held.ok) return refused(waiting, held.error, wishes.value);
+  if (!held.ok) return refused(waiting, held.error, chains);
   request.ifUnheard(() => takeBack(port.files, place, attachment.value, held.value));
   const given = held.value.flatMap((one, at) => {
     const pool = now.get(one.pool);
-    const chain = ipam.value.fallbackPools && wishes.value[at]?.map((wish) => wish.pool);
+    // A gateway in another zone's pool is replaced like one in a fallback.
+    const others = skipped.filter(({ prefix }) => prefix.family === one.address.family);
+    const hasOthers = ipam.value.fallbackPools !== undefined || others.length > 0;
+    const chain = hasOthers ? chains[at]?.map((wish) => wish.pool).concat(others) : undefined;
     return pool === undefined ? [] : [{ held: one, pool, chain }];
   });
   announce(port, context, agent, given);
@@ -132,17 +143,20 @@ function makeWishes(
   { place, agent }: Entered,
   choice: PoolChoice,
   ipam: IpamConfig,
-): CniResult<Chains> {
+): CniResult<Wishes> {
   const names = withFallbackNames(choice.pools, ipam);
-  if (!isPoolList(names))
-    return badField('ipam.fallbackPools', 'without a pool that is in use already');
   const way = names.flatMap((name) => wayToBlocks(place, name));
   const plain = inCni(checkPlain(port, way));
   if (!plain.ok) return plain;
   const by = names.length > choice.pools.length ? `${choice.by} or ipam.fallbackPools` : choice.by;
   const pools = readPools(port, place, { ...choice, pools: names, by }, agent);
   if (!pools.ok) return pools;
-  const chains = chainsOf(choice.pools, pools.value);
+  const here = chooseInZone(chainsOf(choice.pools, pools.value), ipam.requested);
+  if (!here.ok) return cniError('config', here.error.message, zoneAdvice);
+  const { chains, requested, skipped } = here.value;
+  const served = chains.flat();
+  if (!isPoolList(served.map(({ name }) => name)))
+    return badField('ipam.fallbackPools', 'without a pool that is in use already');
   const fitting = checkFallbacks(config, chains, ipam);
   if (!fitting.ok) return fitting;
   const isPooled = ({ address }: Link): boolean =>
@@ -151,16 +165,13 @@ function makeWishes(
     return badField('ipam.staticAddresses', 'outside the pools');
   if (!hasChoice(config) && ipam.subnets?.every(isPooled) === false)
     return badField('ipam.subnets', 'inside the pools');
-  const router = checkRouter(port, place, pools.value, ipam);
+  const router = checkRouter(port, place, served, ipam);
   const wishes = router.ok
-    ? wishesOf(pools.value, ipam, bridgeAddresses(config, pools.value, ipam))
+    ? wishesOf(served, { ...ipam, requested }, bridgeAddresses(config, served, ipam))
     : router;
   if (!wishes.ok) return wishes;
-  return ok(
-    chains.map((chain) =>
-      chain.flatMap((pool) => wishes.value.filter((wish) => wish.pool === pool)),
-    ),
-  );
+  const wishFor = (pool: OpenPool): PoolWish[] => wishes.value.filter((wish) => wish.pool === pool);
+  return ok({ chains: chains.map((chain) => chain.flatMap(wishFor)), skipped });
 }
 
 function withFallbacks(chain: readonly PoolWish[]): PoolWish {

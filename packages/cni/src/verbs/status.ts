@@ -19,6 +19,7 @@ import {
   unwritableText,
 } from '@hedgerow/core/claims';
 import { allocatesNothing, withoutFence } from '@hedgerow/core/internal/fencedPool';
+import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { type CniResult, cniError, errorCode } from '../contract/errors.ts';
 import { chainsOf, withFallbackNames } from '../contract/fallbacks.ts';
 import { badField, booleanOf, type JsonObject, readObject } from '../contract/fields.ts';
@@ -81,7 +82,13 @@ function checkChoice(
   const names = withFallbackNames(choice.pools, options);
   const pools = readPools(port, place, { ...choice, pools: names }, agent, 'notAvailable');
   if (!pools.ok) return pools;
-  for (const chain of chainsOf(choice.pools, pools.value)) {
+  const here = chooseInZone(chainsOf(choice.pools, pools.value), []);
+  // A change of zones must not evict running pods.
+  if (!here.ok)
+    return notReadyWhenFull
+      ? cniError('notAvailable', here.error.message, zoneAdvice)
+      : ok(undefined);
+  for (const chain of here.value.chains) {
     const checked = chain.map((pool) =>
       checkPool(port, place, pool, agent, {
         notReadyWhenFull,

@@ -15,7 +15,7 @@ import type { SignedEntry, SignedRegister } from '../entries/types.ts';
 import { poolProperties } from '../pool/table.ts';
 import type { Pool, Properties, PropertyName } from '../pool/types.ts';
 
-/** The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing pools; 2 adds checkpoints; 3 adds handovers. */
+/** The level of this build. 0 is the release 45f18412. 1 adds migration fences, further pool properties and growing pools; 2 adds checkpoints; 3 adds handovers and the zones of pools. */
 export const featureLevel = 3;
 
 /** The level that can read a register with a promised address. */

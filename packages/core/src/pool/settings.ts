@@ -6,6 +6,7 @@ import { maxExcluded } from './exclusions.ts';
 import { maxRanges } from './ranges.ts';
 import { invalid, poolProperties, type Syntax } from './table.ts';
 import type { Pool } from './types.ts';
+import { maxZones } from './zones.ts';
 
 /** A key, and the field of `Pool` that it sets. */
 export interface Setting extends Syntax<unknown> {
@@ -91,6 +92,7 @@ type Values = Partial<Record<keyof Pool, unknown>>;
 const maxUnmerged = 512;
 
 function tooMany(key: string, count: number): Result<never> {
+  if (key === 'zone') return refuse('bad-pool', `a pool can have at most ${maxZones} zones`);
   const most = key === 'exclude' ? `${maxExcluded} prefixes` : `${maxRanges} items`;
   return refuse(
     'bad-pool',

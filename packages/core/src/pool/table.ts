@@ -26,6 +26,7 @@ import { editExclusions, exclusionsProblem, maxExcluded, parseExclusions } from 
 import { editRanges, isCanonicalRange, maxRanges, parseRanges, rangesProblem } from './ranges.ts';
 import type { Pool, PropertyName } from './types.ts';
 import { defaultWatermarks, highestWatermarks, reserveProblem } from './watermarks.ts';
+import { editZones, maxZones, parseZones, zonesProblem } from './zones.ts';
 
 /** How the value of a `KEY=VALUE` setting is typed. */
 export interface Syntax<Value> {
@@ -126,6 +127,19 @@ const table: Table = {
     format: () => ['true'],
     isInBounds: (value) => value === true,
     problem: (value) => (value === true ? undefined : 'disabled must be true or absent'),
+  },
+  zone: {
+    level: 3,
+    key: 'zone',
+    form: 'NAME',
+    help: 'only nodes with this --zone use the pool, repeatable',
+    schema: z.array(z.string().max(63)).max(maxZones),
+    listed: 'lines',
+    parse: parseZones,
+    edit: editZones,
+    format: (zones) => zones,
+    isInBounds: (value) => zonesProblem(value) === undefined,
+    problem: zonesProblem,
   },
   routes: {
     level: 0,

@@ -26,6 +26,8 @@ export interface Pool {
   readonly static?: readonly string[];
   /** No new address is allocated. Running containers keep theirs. */
   readonly disabled?: true;
+  /** Only nodes of these zones allocate from the pool and keep its space. Default: all nodes. */
+  readonly zone?: readonly string[];
   /** `none`: agents write no routes into this pool. */
   readonly routes?: 'none';
   /** How long a freed address is not given again. Milliseconds; default: what the agent has. */

@@ -35,6 +35,7 @@ import {
   Patience,
   type Pause,
 } from '@hedgerow/core/internal/noSpace';
+import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
 import { answers } from '../support/sockets.ts';
 import {
@@ -124,10 +125,7 @@ function chainsOf({ pools, fallbackPools = {} }: Wish): Result<Asked['chains'], 
     Array.isArray(list) && list.every((name) => typeof name === 'string');
   if ([...fallbacks].some(([pool, list]) => !pools.includes(pool) || !isList(list)))
     return refuse('bad-option', '`fallbackPools` must map pools of `pools` to lists of pool names');
-  const chains = pools.map((name) => [name, ...(fallbacks.get(name) ?? [])]);
-  const names = chains.flat();
-  if (fallbacks.size === 0 || new Set(names).size === names.length) return ok(chains);
-  return refuse('bad-option', '`pools` and `fallbackPools` must name each pool only once');
+  return ok(pools.map((name) => [name, ...(fallbacks.get(name) ?? [])]));
 }
 
 async function keepTrying(
@@ -246,9 +244,19 @@ function lookUp(ground: Ground, { attachment, chains }: Asked) {
 /** One wish for each pool and its fallbacks, with the address that is requested of it. */
 function wishesOf(
   ground: Ground,
-  pools: readonly OpenPool[],
-  { chains, excluded, requested }: Asked,
+  named: readonly OpenPool[],
+  { excluded, ...asked }: Asked,
 ): Result<readonly PoolWish[], AllocationRefusal> {
+  const rest = [...named];
+  const here = chooseInZone(
+    asked.chains.map(({ length }) => rest.splice(0, length)),
+    asked.requested,
+  );
+  if (!here.ok) return refuse(here.error.code, `${here.error.message}: ${zoneAdvice}`);
+  const { chains, requested } = here.value;
+  const pools = chains.flat();
+  if (pools.length > chains.length && new Set(pools.map(({ name }) => name)).size < pools.length)
+    return refuse('bad-option', '`pools` and `fallbackPools` must name each pool only once');
   const checked = checkRequested(
     pools.map((pool) => forRequests(ground, pool)),
     requested,

@@ -30,6 +30,7 @@ import {
   whyNotGiven,
 } from '@hedgerow/core/claims';
 import { hasNewerLayout } from '@hedgerow/core/internal/layouts';
+import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type {
   AllocationRefusal,
   Allocator,
@@ -69,6 +70,7 @@ export function poolInfos(ground: Ground): Outcome<readonly OpenPoolInfo[]> {
         subnet: pool.subnet,
         gateway: gateway && formatAddress(gateway),
         ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
+        ...(pool.outsideZone && { outsideZone: pool.outsideZone }),
       };
     }),
   );
@@ -79,6 +81,7 @@ export function probe(ground: Ground, text: string): ReturnType<Allocator['probe
   const found = locate(ground, text);
   if (!found.ok) return found;
   const { place, pool, address } = found.value;
+  if (pool.outsideZone) return refuse('outside', `${outsideZoneText([pool])}: ${zoneAdvice}`);
   const { files } = ground.host;
   const why = whyNotGiven(files, place, pool, address);
   if (why === undefined) {

@@ -83,12 +83,14 @@ export interface OpenPoolInfo {
   readonly gateway: string | undefined;
   /** The prefixes that the pool had before it grew. Absent if it never did. */
   readonly grownFrom?: readonly string[];
+  /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */
+  readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
 }
 
 /**
  * Why an allocation failed. The attachment keeps what it held before.
  *
- * - The request is invalid: `bad-option`, `bad-name`, `bad-request`, `bad-exclude`, `unknown-pool`, `outside` (of the pools),
+ * - The request is invalid: `bad-option`, `bad-name`, `bad-request`, `bad-exclude`, `unknown-pool`, `outside` (of the pools or their zones),
  *   `reserved`, `excluded`, `two-in-one-pool`.
  * - The address is unavailable: `no-space`, `taken` (by another attachment), `not-here` (not on this node), `held` (the attachment
  *   has other addresses).
@@ -127,7 +129,7 @@ export interface Allocator {
   /** The run directory that it uses. */
   readonly runDir: string;
   /**
-   * Allocates one address from each pool. Waits for a new block if no address is free.
+   * Allocates one address from each pool that serves this node's zone. Waits for a new block if no address is free.
    *
    * **Allocations end when this machine reboots**, and other callers may then get their addresses. Do not use them for anything that
    * outlives the boot, such as a WireGuard peer or a VM on another host.

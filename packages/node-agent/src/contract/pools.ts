@@ -23,6 +23,12 @@ export interface PoolReport {
   readonly static?: readonly string[];
   /** No new address is allocated. */
   readonly disabled?: true;
+  /** The zones whose nodes use the pool. Absent: all nodes. */
+  readonly zone?: readonly string[];
+  /** Those of them that have no member. Absent if all have one. */
+  readonly emptyZones?: readonly string[];
+  /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */
+  readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
   /** `none`: agents install no routes for this pool. */
   readonly routes: 'default' | 'none';
   /** The cooldown of a released address on this node. */

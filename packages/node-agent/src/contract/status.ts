@@ -113,6 +113,8 @@ export interface PoolStatus {
   readonly free: { readonly committed: number; readonly reserve: number };
   /** Present if the pool allocates no new addresses. */
   readonly disabled?: true;
+  /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. */
+  readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
   /** Milliseconds until the first of its holdings leaves the hold-down. Absent if none is in hold-down. */
   readonly holdDownLeftMs?: number;
   /** Present if that is only the time until the next check. The waiting code `hold-down` says why. */

@@ -16,6 +16,7 @@ import {
 } from '@hedgerow/core/testing';
 import { claimsRunDir } from './claimsRunDir.ts';
 import { forgetAfter } from './forgetAfter.ts';
+import { zoneActions, zoneEvents } from './zones.ts';
 
 /** The share of seeds that have each feature. */
 const shares = {
@@ -34,6 +35,7 @@ const shares = {
   sticky: 0.6,
   earlyOperator: 0.3,
   filledIfSmall: 0.4,
+  zonedPools: 0.15,
 };
 
 type Feature = keyof typeof shares;
@@ -62,6 +64,7 @@ const faultEvents: readonly FaultEvent[] = [
     return rates ? { ...event, hourly: (_, random) => random.scaled(...rates) } : event;
   }),
   forgetAfter,
+  ...zoneEvents,
 ];
 
 /** The features of a seed. */
@@ -92,14 +95,16 @@ export function mainMix(seed: number): ReturnType<Preset> {
     countsWaiters: true,
     probesHoldDowns: true,
     founders: has('twoFounders') ? 2 : 1,
-    zones: has('zones') ? 3 : 0,
+    zones: has('zones') || has('zonedPools') ? 3 : 0,
     offlineBlocks: has('offlineBlocks') ? 1 + random.below(2) : 0,
     operator: has('earlyOperator') ? 'early' : 'late',
     fillsPools: has('smallPool') && has('filledIfSmall'),
     ...(has('yjsReplica') && { replica: createYjsReplica, encoding: yjsEncoding }),
   };
-  const events = { faults: faultsOf(new Random(seed, 33)), actions };
-  return { script: { seed, nodes, lastsMs: 600_000, events }, options };
+  const lastsMs = 600_000;
+  const zoning = has('zonedPools') ? zoneActions(seed, lastsMs) : [];
+  const events = { faults: faultsOf(new Random(seed, 33)), actions: [...actions, ...zoning] };
+  return { script: { seed, nodes, lastsMs, events }, options };
 }
 
 /** Few faults in most seeds, so that each takes effect, at rates at which it strikes within the run. */

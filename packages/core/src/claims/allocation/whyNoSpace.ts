@@ -15,6 +15,7 @@ import { type PoolWish, wishId } from '../messages/wanted.ts';
 import { readAgent } from './enter.ts';
 import { readPool } from './openPools.ts';
 import { type Refused, refuseFor } from './refused.ts';
+import { outsideZoneText, zoneAdvice } from './zones.ts';
 
 /** What mends a block whose links were removed. The agent finds it too, and says so until then. */
 export const rebootAdvice: string =
@@ -143,6 +144,7 @@ function whyExcluded(
 ): string | undefined {
   const pool = readPool(files, place, name);
   if (pool === undefined || !isAllExcluded(pool, excluded)) return undefined;
+  if (pool.outsideZone !== undefined) return zoneAdvice;
   if (pool.isDisabled === true)
     return `a disabled pool allocates no new addresses: use another pool, or run \`hedgerow pool enable ${name}\``;
   if (allocatesNothing(withoutFence(pool)))
@@ -162,6 +164,7 @@ export function allocatesNothing(pool: OpenPool): boolean {
 
 /** The refusal of an ADD that no block of the pool can serve, or undefined. Such an ADD fails without waiting. */
 export function restrictedRefusal(pool: OpenPool, isRequested: boolean): Refused | undefined {
+  if (pool.outsideZone !== undefined) return refuseFor(pool, 'no-space', outsideZoneText([pool]));
   if (pool.isDisabled === true) return refuseFor(pool, 'no-space', `pool ${pool.name} is disabled`);
   if (isRequested || !allocatesNothing(withoutFence(pool))) return undefined;
   return refuseFor(pool, 'no-space', `pool ${pool.name} allocates no address automatically`);

@@ -45,6 +45,8 @@ export interface OpenPool extends BookPool {
   readonly stickyMs?: number;
   /** The prefixes that the pool had before it grew. */
   readonly grownFrom?: readonly string[];
+  /** Present if the pool does not serve this node: the node's zone, or '', and those of the pool. The pool is then disabled too. */
+  readonly outsideZone?: { readonly node: string; readonly pool: readonly string[] };
 }
 
 /** A file that is not ours, or one of another version. */
@@ -102,7 +104,7 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   const { grownFrom } = object.value;
   const grown = Array.isArray(grownFrom) ? { grownFrom: grownFrom.map(String) } : {};
   const layout = { name, prefix: parsed.value, blockLength, subnet } as const;
-  const pool: OpenPool = { ...layout, restMs, ...sticky, ...grown };
+  const pool: OpenPool = { ...layout, restMs, ...sticky, ...grown, ...readZones(object.value) };
   if (gateway === undefined && exclude === undefined) return ok(pool);
   const router = readGateway(gateway);
   if (router === undefined) return bad('gateway');
@@ -110,6 +112,22 @@ function readPoolFile(text: string): Result<OpenPool, FileRefusal> {
   if (excluded === undefined) return bad('exclude');
   const limits = object.value.withheld === undefined ? {} : readLimits(object.value);
   return limits === undefined ? bad('range') : ok({ ...pool, ...router, ...excluded, ...limits });
+}
+
+/** The pool for the file of a node in this zone. Outside the pool's zones it is disabled, which older plugins obey. */
+export function poolInZone<P extends Pool>(pool: P, nodeZone: string): P {
+  if (pool.zone === undefined) return pool;
+  // The fields that a node does not need are left out, to stay within `maxPoolFileBytes`.
+  if (pool.zone.includes(nodeZone)) return { ...pool, zone: undefined };
+  return { ...pool, range: undefined, static: undefined, disabled: true, nodeZone };
+}
+
+function readZones({
+  zone,
+  nodeZone,
+}: Readonly<Record<string, unknown>>): Pick<OpenPool, 'outsideZone'> {
+  if (typeof nodeZone !== 'string' || !Array.isArray(zone)) return {};
+  return { outsideZone: { node: nodeZone, pool: zone.map(String) } };
 }
 
 function readLimits(

@@ -10,6 +10,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import { isTradedOut, mayTrade } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
+import { countInZones, servesZone } from '../../pool/zones.ts';
 import { capacityOf, freeCommitted, usableShares } from '../blocks/index.ts';
 import type { Message } from '../contract/index.ts';
 import { answerMs, isInReach, livingMembers, ownersOf } from '../members/index.ts';
@@ -20,6 +21,7 @@ import {
   type Demand,
   estateOf,
   isLargeCluster,
+  isOutsideZone,
   type NodeState,
   newDemand,
   type Round,
@@ -99,7 +101,9 @@ export function askForSpace(turn: Turn, pool: Pool, { needed, isChoosy }: Need):
  * A node asks for more if the ADDs that wait need more.
  */
 function wantedLength(turn: Turn, pool: Pool): number {
-  const members = Math.max(2, livingMembers(turn).length, ownersOf(turn, pool.name).length);
+  const { zones } = turn.env.replica;
+  const served = pool.zone ? countInZones(pool.zone, zones) : livingMembers(turn).length;
+  const members = Math.max(2, served, ownersOf(turn, pool.name).length);
   const usableLength =
     pool.blockLength - Math.ceil(Math.log2(Math.max(1, capacityOf(pool).blocks)));
   const fair = usableLength + Math.ceil(Math.log2(members));
@@ -110,7 +114,7 @@ function wantedLength(turn: Turn, pool: Pool): number {
 
 function askNext(turn: Turn, pool: Pool, demand: Demand, round: Round): void {
   const { state, env } = turn;
-  const donor = pickDonor(turn, pool, round);
+  const donor = pool.zone ? pickInZone(turn, pool, round) : pickDonor(turn, pool, round);
   if (donor === undefined) return pause(turn, demand, round);
   round.tried.add(donor);
   round.asked = donor;
@@ -130,7 +134,22 @@ function pause({ state, env }: Turn, demand: Demand, round: Round): void {
   demand.pausesAll = round.needed;
 }
 
-function pickDonor(turn: Turn, pool: Pool, round: Round): MemberId | undefined {
+/** Asks members of the pool's zones, and other owners. Without any, one other member's refusal tells the node that no reserve is left. */
+function pickInZone(turn: Turn, pool: Pool, round: Round): MemberId | undefined {
+  if (isOutsideZone(turn.state, pool.name)) return undefined;
+  const { view, members } = turn.env.replica;
+  const mayOwn = (member: MemberId): boolean =>
+    view.shares(pool.name).has(member) || servesZone(pool, members.get(member)?.zone);
+  const donor = pickDonor(turn, pool, round, mayOwn);
+  return donor ?? (round.tried.size === 0 ? pickDonor(turn, pool, round) : undefined);
+}
+
+function pickDonor(
+  turn: Turn,
+  pool: Pool,
+  round: Round,
+  mayOwn: (member: MemberId) => boolean = () => true,
+): MemberId | undefined {
   const { state, env } = turn;
   if (!round.needed && round.tried.size >= maxAskedInStock) return undefined;
   const estate = estateOf(state);
@@ -140,7 +159,7 @@ function pickDonor(turn: Turn, pool: Pool, round: Round): MemberId | undefined {
   const hinted = round.hinted.find(mayAsk);
   if (hinted !== undefined) return hinted;
   const near = (member: MemberId): boolean =>
-    state.peers.get(member)?.connected === true && mayAsk(member);
+    state.peers.get(member)?.connected === true && mayAsk(member) && mayOwn(member);
   if (!isLargeCluster(state) || !round.needed || round.tried.size >= maxAskedInCrowd) {
     return drawByShare(turn, pool, state.peers.keys(), near);
   }

@@ -177,8 +177,8 @@ function grantSpace(turn: Turn, from: MemberId, pool: Pool, message: Request): v
   intend(turn, { ...grant, minLeft: keptBack(turn, pool, message) });
 }
 
-/** Case 1. */
-function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): Why | undefined {
+/** Case 1: why this node can grant nothing of the pool to a member now, or undefined. */
+export function whyNotReady({ state, env }: Turn, to: MemberId, pool: string): Why | undefined {
   const isReady = state.booted && !state.quarantined && !state.isLeaving;
   if (!isReady || state.retryAtMs !== undefined) return grantRefusal('not-ready', 'donor', {});
   if (env.replica.registers.isGone(to) || isGivenUp(state, to))

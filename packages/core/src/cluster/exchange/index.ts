@@ -24,6 +24,7 @@ export {
   refuseGrant,
   refuseRequest,
   whyNoHandOut,
+  whyNotReady,
 } from './donor.ts';
 export { isPremature, lowerTooOld, ownStamp, refuseTooOld } from './generations.ts';
 export { mayResend, onAck, resendDue, resendNow, resendTo, sendGrant } from './outbox.ts';

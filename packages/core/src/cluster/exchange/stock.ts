@@ -17,6 +17,7 @@ import {
   estateOf,
   isKept,
   isMarkedOffline,
+  isOutsideZone,
   type NodeState,
   send,
   type Turn,
@@ -125,12 +126,13 @@ function stockInBlocks(
     const { prefix } = block;
     // Only an empty block is withdrawn, and its last count may be older than that.
     const used = block.phase === 'withdrawn' ? 0 : block.used;
-    const now = byPrefix.get(prefix) ?? {
-      prefix,
-      used,
-      free: Math.min(block.usable, usableCount(book, prefixOf(prefix), excluded)) - used,
-      cooldownMs: 0,
-    };
+    const withFree = (count: Omit<BlockStock, 'free'>): BlockStock => ({
+      ...count,
+      free: Math.min(block.usable, usableCount(book, prefixOf(prefix), excluded)) - count.used,
+    });
+    const counted = byPrefix.get(prefix) ?? withFree({ prefix, used, cooldownMs: 0 });
+    // Outside the pool's zones the run directory counts no address as free, but the pool is not full.
+    const now = isOutsideZone(turn.state, pool.name) ? withFree(counted) : counted;
     if (now.free <= 0) continue;
     const place = mayGrant ? placeOf(turn, block, now) : 'held';
     if (place === 'idle') idle.push(block);

@@ -10,7 +10,7 @@ import type { MemberId } from '../../crypto/types.ts';
 import { containing } from '../../estate/index.ts';
 import { borrow, giveBack, keepBorrowed } from '../blocks/index.ts';
 import type { Piece } from '../contract/index.ts';
-import { estateOf, type Turn } from '../state/index.ts';
+import { estateOf, isOutsideZone, type Turn } from '../state/index.ts';
 import { seek } from '../supply/index.ts';
 import {
   type HandoverMessage,
@@ -43,6 +43,7 @@ export function onVmWaiting(turn: Turn, at: Piece, vm: string): void {
   const key = keyOf(at);
   const untilMs = env.nowMs + patienceMs;
   if (loans.has(key) || state.blocks.has(key) || state.isLeaving || isOwn(turn, at)) return;
+  if (isOutsideZone(state, at.pool)) return;
   const request = requests.get(key) ?? { ...at, id: newId(turn), vm, againAtMs: 0, untilMs };
   requests.set(key, request);
   if (request.vm !== vm) return;

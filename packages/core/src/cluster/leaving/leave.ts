@@ -7,6 +7,7 @@ import type { Cidr, Prefix } from '../../address/types.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { wholeReserve } from '../../estate/index.ts';
 import { mayReceive } from '../../fence/index.ts';
+import { servesZone } from '../../pool/zones.ts';
 import { certify, encodeCertificate } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import { estateFor, hasBlocks, shutAll } from '../blocks/index.ts';
@@ -84,13 +85,28 @@ function handOver(turn: Turn): boolean {
   for (const { pool, prefix } of given) {
     const beside = env.replica.view.lookup(pool, besideOf(prefixOf(prefix)))?.owner;
     if (beside !== undefined && isComing(turn, beside)) continue;
-    const able = heirs.filter((heir) => mayReceive(state.fences.get(pool), heir));
+    const able = preferZone(
+      turn,
+      pool,
+      heirs.filter((heir) => mayReceive(state.fences.get(pool), heir)),
+    );
     if (able.length === 0) continue;
     const to = able.find((heir) => heir === beside) ?? poorer(turn, pool, able);
     const { length } = prefixOf(prefix);
     intend(turn, { kind: 'grant', to, pool, length, minLeft: 0, prefix });
   }
   return given.length > 0;
+}
+
+/** The heirs that the pool serves, or else all: a zone's last member must be able to leave. */
+function preferZone(
+  { state, env }: Turn,
+  name: string,
+  heirs: readonly MemberId[],
+): readonly MemberId[] {
+  const pool = state.pools.get(name) ?? {};
+  const served = heirs.filter((heir) => servesZone(pool, env.replica.members.get(heir)?.zone));
+  return served.length > 0 ? served : heirs;
 }
 
 /**

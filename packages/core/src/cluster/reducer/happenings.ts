@@ -12,7 +12,7 @@ import {
   readOwn,
 } from '../register/index.ts';
 import type { Happening, Turn } from '../state/index.ts';
-import { ensureAll } from '../supply/index.ts';
+import { ensureAll, zonesDue } from '../supply/index.ts';
 import { greetAll, judgeConnections } from './connections.ts';
 
 /**
@@ -55,6 +55,7 @@ export function hear(turn: Turn, happening: Happening): void {
       judgeConnections(turn);
       // Who should keep the register may have changed; grants may have waited for guardians to be known.
       membersChanged(turn);
+      zonesDue(turn);
       return retryWaiting(turn);
     case 'pools':
     case 'fences':

@@ -34,6 +34,7 @@ import {
   type Demand,
   estateOf,
   isMarkedOffline,
+  isOutsideZone,
   isSetOutdated,
   mayOpen,
   type NodeState,
@@ -237,6 +238,7 @@ function waitingForSpace(
   const pool = state.pools.get(name);
   // A start asks nobody for space, and blocks that it found serve meanwhile.
   if (pool === undefined || state.isLeaving || !state.booted) return [];
+  if (isOutsideZone(state, name)) return [];
   const { round } = demand;
   const free = freeCommitted(state, pool);
   const searches = [...(state.searches?.values() ?? [])].filter((each) => each.pool === name);
@@ -358,7 +360,7 @@ export function freeOf(state: NodeState, name: string): { committed: number; res
   if (pool === undefined) return { committed: 0, reserve: 0 };
   const { holdings } = estateOf(state);
   const reserve = reserveBlocks(holdings, name, pool.blockLength);
-  return { committed: freeCommitted(state, pool), reserve };
+  return { committed: isOutsideZone(state, name) ? 0 : freeCommitted(state, pool), reserve };
 }
 
 /** An entry names at most so many addresses. */

@@ -105,6 +105,7 @@ export function nextWakeMs(state: State, env: Env): number {
   atMs = Math.min(atMs, requestsWakeMs(state));
   atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
+  if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);
   const firstLookMs = firstLookEndsMs(state) ?? 0;
   if (firstLookMs > env.nowMs) atMs = Math.min(atMs, firstLookMs);
   for (const { to } of estateOf(state).outbox) {

@@ -20,6 +20,7 @@ import {
   type AddressRequest,
   blockKey,
   estateOf,
+  isOutsideZone,
   mayOpen,
   type State,
   send,
@@ -128,6 +129,7 @@ const disputed = 'its ownership is disputed: see `hedgerow dispute ls`';
 /** What keeps this node from opening any block of the pool for a requested address. */
 function whyNotHere({ state }: Turn, pool: Pool): string | undefined {
   if (pool.disabled === true) return 'the pool is disabled';
+  if (isOutsideZone(state, pool.name)) return "the pool does not serve this node's zone";
   if (state.isLeaving) return 'this node is leaving the cluster';
   if (!canTake(state)) return 'this node cannot reach a quorum of its guardians';
   if (!mayOpen(state)) return 'this node has not confirmed what it owns';

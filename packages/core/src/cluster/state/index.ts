@@ -53,6 +53,7 @@ export {
   fencedIn,
   isLargeCluster,
   isMarkedOffline,
+  isOutsideZone,
   markedOffline,
   mayOpen,
   type NodeOptions,

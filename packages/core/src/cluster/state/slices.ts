@@ -58,7 +58,10 @@ export interface Slices extends PublicSlices {
   };
   readonly guarding: Always<'guarding', 'holdDowns'>;
   readonly exchange: Always<'exchange', 'promised'>;
-  readonly supply: Always<'supply', 'backlogs' | 'searches' | 'small' | 'onDemand'>;
+  readonly supply: Always<'supply', 'backlogs' | 'searches' | 'small' | 'onDemand'> & {
+    /** The earliest time of the next unrequested grant to another zone. */
+    zoneGrantsAtMs: number;
+  };
   readonly recovery: PublicSlices['recovery'] & {
     /** By `blockKey`. */
     readonly handOuts: Map<string, HandOut>;

@@ -10,6 +10,7 @@ import { networkIdOf } from '../../membership/genesis.ts';
 import type { PoolsByName } from '../../membership/pools.ts';
 import type { Genesis } from '../../membership/types.ts';
 import type { Pool } from '../../pool/types.ts';
+import { servesZone } from '../../pool/zones.ts';
 import { openSelf, type Rules, type Versioned } from '../../register/index.ts';
 import { completeTuning, type Piece, type Tuning } from '../contract/index.ts';
 import { noCensuses } from './cases.ts';
@@ -32,7 +33,10 @@ interface Fixed {
 export interface NodeState extends Fixed, ReadOnly<Joined<PublicSlices>> {}
 
 /** A `NodeState` with its private fields. No public type may refer to it. */
-export interface State extends Fixed, ReadOnly<Joined<Slices>> {}
+export interface State extends Fixed, ReadOnly<Joined<Slices>> {
+  /** See `NodeOptions.zone`. */
+  readonly startZone: string;
+}
 
 /** Shows the private fields of a state that a caller hands back. Every `NodeState` comes from `createNode`, so it has them. */
 export function stateOf(state: NodeState): State {
@@ -58,6 +62,8 @@ export interface NodeOptions {
   /** The store that keeps registers: random, made with the database. */
   readonly store: string;
   readonly tuning?: Partial<Tuning>;
+  /** The node's zone until its first `announce` input. Default: none. */
+  readonly zone?: string;
   /** Default: rules of this node's own. Several nodes in one process may share what these remember. */
   readonly rules?: Rules<Estate, Change> | undefined;
 }
@@ -75,6 +81,7 @@ export function createNode(options: NodeOptions): NodeState {
     fences: noFences,
     confirmedFor: undefined,
     said: tuning ?? {},
+    startZone: options.zone ?? '',
     store,
     register: ownRegister(register),
     ...nothingKept(rules),
@@ -149,6 +156,7 @@ function noWishes(): Slices['supply'] {
     small: new Map(),
     onDemand: new Set(),
     paces: new Map(),
+    zoneGrantsAtMs: 0,
   };
 }
 
@@ -263,6 +271,14 @@ export function isLargeCluster({ stayConnectedTo }: Pick<NodeState, 'stayConnect
  */
 export function mayOpen({ booted, isInDoubt }: NodeState): boolean {
   return booted && !isInDoubt;
+}
+
+/** True if the pool has zones, and this node is in none of them. */
+export function isOutsideZone(state: NodeState, name: string): boolean {
+  const pool = state.pools.get(name);
+  return (
+    pool !== undefined && !servesZone(pool, state.announcement?.zone ?? stateOf(state).startZone)
+  );
 }
 
 /** The estate that the register decided last. */

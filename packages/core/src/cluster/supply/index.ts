@@ -23,3 +23,4 @@ export {
   onWithdrawn,
   withdrawDue,
 } from './watermarks.ts';
+export { zonesDue } from './zones.ts';

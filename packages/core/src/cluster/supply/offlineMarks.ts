@@ -14,6 +14,7 @@ import {
   blockKey,
   estateOf,
   isMarkedOffline,
+  isOutsideZone,
   lower,
   mayOpen,
   type NodeState,
@@ -118,6 +119,7 @@ function choose(turn: Turn, count: number, marked: readonly Piece[]): readonly P
   const owned = estateFor(turn, 'own', { ...estate, holdings });
   const kept = marked.filter((block) => isOpenIn(owned, block) && !isUnwanted(turn, block));
   return [...state.pools.keys()].flatMap((name) => {
+    if (isOutsideZone(state, name)) return [];
     const ofPool = kept.filter(({ pool }) => pool === name);
     if (ofPool.length >= count) return ofPool.slice(0, count);
     const others = [...state.blocks.values()]

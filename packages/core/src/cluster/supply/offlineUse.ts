@@ -7,7 +7,14 @@
 import { estateFor, openUnconfirmed } from '../blocks/index.ts';
 import type { Env, Piece } from '../contract/index.ts';
 import { guardiansOf, isIsolated, isKeptAlone } from '../register/index.ts';
-import { blockKey, estateOf, type NodeState, sliceOf, type Turn } from '../state/index.ts';
+import {
+  blockKey,
+  estateOf,
+  isOutsideZone,
+  type NodeState,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { isOpenIn } from './offlineMarks.ts';
 
 /** A start first tries its guardians for this long: a forgotten node or a clone that can reach them allocates nothing. Milliseconds. */
@@ -44,9 +51,8 @@ export function offlineBlocksOf(state: NodeState, env: Pick<Env, 'replica'>): re
   if (stored === undefined || state.isLeaving) return [];
   const owned = estateFor({ state, env }, 'own');
   const blocks = stored.blocks.filter((block) => isOpenIn(owned, block));
-  return [...state.pools.keys()].flatMap((name) =>
-    blocks.filter(({ pool }) => pool === name).slice(0, count),
-  );
+  const served = [...state.pools.keys()].filter((name) => !isOutsideZone(state, name));
+  return served.flatMap((name) => blocks.filter(({ pool }) => pool === name).slice(0, count));
 }
 
 /** Opens the offline blocks, and decides until when plugins may use them. */

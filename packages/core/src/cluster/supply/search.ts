@@ -20,6 +20,7 @@ import { canTake } from '../register/index.ts';
 import {
   blockKey,
   fencedIn,
+  isOutsideZone,
   mayOpen,
   type Search,
   type Shortage,
@@ -103,7 +104,8 @@ export function searchesDue(turn: Turn): void {
     const pool = state.pools.get(search.pool);
     const excluded = search.excluded.map(prefixOf);
     const isOver = !mayOpen(state) || state.isLeaving || env.nowMs - search.wishedAtMs >= keepMs;
-    if (pool !== undefined && !isOver && freeFor(state, pool, excluded) === 0) {
+    const isServed = pool !== undefined && !isOutsideZone(state, pool.name);
+    if (isServed && !isOver && freeFor(state, pool, excluded) === 0) {
       advance(turn, pool, search, [...excluded, ...unusableIn(state, pool.name)]);
       continue;
     }

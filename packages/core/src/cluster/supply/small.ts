@@ -5,18 +5,20 @@
  * Example: 51 addresses and 12 members. At the default of 16 free addresses each, three members would open the whole pool.
  */
 import type { Pool } from '../../pool/types.ts';
+import { countInZones } from '../../pool/zones.ts';
 import { capacityOf } from '../blocks/index.ts';
 import { isScarce } from '../exchange/index.ts';
-import { sliceOf, type Turn } from '../state/index.ts';
+import { isOutsideZone, sliceOf, type Turn } from '../state/index.ts';
 
 /** All members together keep at most this share of a small pool open as spares, or one block each. */
 const spareShare = 1 / 4;
 
-/** Decides which pools are small for the present number of members. */
+/** Decides which pools are small for the number of members that they serve. */
 export function smallPoolsDue({ state, env }: Turn): void {
-  const members = Math.max(1, env.replica.present.size);
+  const { present, zones } = env.replica;
   const { small } = sliceOf(state, 'supply');
   for (const pool of state.pools.values()) {
+    const members = Math.max(1, pool.zone ? countInZones(pool.zone, zones) : present.size);
     const { blocks, addresses } = capacityOf(pool);
     const spares = Math.max(1, Math.floor((addresses * spareShare) / members));
     const isDefault = state.said.lowFree === undefined && pool.lowFree === undefined;
@@ -32,6 +34,7 @@ export function smallPoolsDue({ state, env }: Turn): void {
  */
 export function onDemandDue({ state, env }: Turn, pool: Pool): void {
   const { onDemand } = sliceOf(state, 'supply');
+  if (isOutsideZone(state, pool.name)) return void onDemand.add(pool.name);
   const { round, answers = [] } = state.demands.get(pool.name) ?? {};
   const wasRefused = round === undefined && [...answers.values()].some(({ isDry }) => isDry);
   if (capacityOf(pool).blocks === 0 || isScarce(state, pool.name, env.nowMs))

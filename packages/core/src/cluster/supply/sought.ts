@@ -11,7 +11,15 @@ import type { Pool } from '../../pool/types.ts';
 import { capacityOf, estateFor } from '../blocks/index.ts';
 import { mostHoldings } from '../contract/index.ts';
 import { askForThis } from '../exchange/index.ts';
-import { blockKey, estateOf, fencedIn, mayOpen, sliceOf, type Turn } from '../state/index.ts';
+import {
+  blockKey,
+  estateOf,
+  fencedIn,
+  isOutsideZone,
+  mayOpen,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
 import { intend, isChangeOnItsWay } from '../writes/index.ts';
 import { helps, isConfined } from './wishes.ts';
 
@@ -33,7 +41,7 @@ export function isCrumbled(estate: Estate, { prefix, blockLength }: Pool): boole
 export function seek(turn: Turn, pool: Pool, requested: Cidr, isRequested = false): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving || isCrumbled(estateOf(state), pool)) return;
-  if (pool.disabled === true) return;
+  if (pool.disabled === true || isOutsideZone(state, pool.name)) return;
   const block = formatPrefix(blockOf(bookPool(pool), prefixOf(requested)));
   if (openThis(turn, pool, block) || state.quarantined) return;
   sliceOf(state, 'supply').sought.set(blockKey(pool.name, block), { pool, block, atMs: env.nowMs });
@@ -52,6 +60,7 @@ export function soughtDue(turn: Turn): void {
 /** True where the block is opened now. */
 function openThis(turn: Turn, pool: Pool, block: Cidr): boolean {
   const { state } = turn;
+  if (isOutsideZone(state, pool.name)) return false;
   const usable = estateFor(turn, 'openNamed');
   if (reservedBlock(usable, pool, prefixOf(block)) === undefined) return false;
   // After a reboot many containers may ask at once, each for the address that it had: one write opens all these blocks.

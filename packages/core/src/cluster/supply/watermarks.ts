@@ -28,6 +28,7 @@ import {
   idlePace,
   isKept,
   isMarkedOffline,
+  isOutsideZone,
   mayOpen,
   type NodeState,
   type Pace,
@@ -43,6 +44,7 @@ import { beginSearch, searchesDue } from './search.ts';
 import { onDemandDue, smallPoolsDue } from './small.ts';
 import { seekConfined, seekUnfenced, soughtDue } from './sought.ts';
 import { excludedOf, freeFor, helps, isCommitting, noteBacklog, noteWish } from './wishes.ts';
+import { zonesDue } from './zones.ts';
 
 /** A wish that arrives this soon after a block was opened has not seen that block yet. */
 const freshMs = 1_000;
@@ -52,6 +54,10 @@ function ensureSpace(turn: Turn, pool: Pool): void {
   const { state, env } = turn;
   if (!mayOpen(state) || state.isLeaving) return;
   onDemandDue(turn, pool);
+  if (isOutsideZone(state, pool.name)) {
+    sliceOf(state, 'supply').wanted.delete(pool.name);
+    return forgetAnswers(turn, pool.name);
+  }
   if (capacityOf(pool).blocks === 0) return forgetAnswers(turn, pool.name);
   if (isCommitting(state, pool.name)) return;
   const spare = estateFor(turn, 'open');
@@ -73,13 +79,14 @@ export function ensureAll(turn: Turn): void {
   soughtDue(turn);
   searchesDue(turn);
   for (const pool of turn.state.pools.values()) ensureSpace(turn, pool);
+  zonesDue(turn);
 }
 
 /** A plugin found nothing free and waits. */
 export function onWanted(turn: Turn, input: Extract<Input, { type: 'wanted' }>): void {
   const { state, env } = turn;
   const pool = state.pools.get(input.pool);
-  if (pool === undefined) return;
+  if (pool === undefined || isOutsideZone(state, pool.name)) return;
   const { excluded = [], count = 1 } = input;
   if (capacityOf(pool).blocks === 0) return;
   const prefixes = excluded.map(prefixOf);

@@ -25,6 +25,7 @@ import { requestServed } from './requestServed.ts';
 import { risingVersions } from './risingVersions.ts';
 import { served } from './served.ts';
 import { unionLaws } from './unionLaws.ts';
+import { movedToZone, withinZone } from './zones.ts';
 
 /** One checker for each invariant. */
 export function allCheckers(): readonly Checker[] {
@@ -47,6 +48,7 @@ export function allCheckers(): readonly Checker[] {
     notDeceived(),
     notExcluded(),
     withinRanges(),
+    withinZone(),
     notFenced(),
     grownSafely(),
     noFalseAlarm(),
@@ -57,6 +59,7 @@ export function allCheckers(): readonly Checker[] {
     offlineServed(),
     namesKnown(),
     reclaimed(),
+    movedToZone(),
     coalesced(),
     bounded(),
     quiet(),

@@ -9,6 +9,7 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
+import { isOutside } from './outsideZone.ts';
 
 /** After the last fault, connections and registers get this long to recover. Milliseconds. */
 export const calmMs = 120_000;
@@ -62,6 +63,7 @@ function availableTo(node: Machine, name: string, excluded: readonly Cidr[]): re
   const { cluster, state, member, run } = node;
   const pool = state?.pools.get(name);
   if (state === undefined || pool === undefined || !isHealthy(node)) return [];
+  if (isOutside(node, name)) return [];
   if (hasNoGuardians(cluster, member) || state.fences?.get(name) !== undefined) return [];
   if (pool.quota !== undefined || state.said.quota !== undefined) return [];
   if (run.stock?.(name, excluded, cluster.nowMs).some(({ free }) => free > 0) !== false) return [];

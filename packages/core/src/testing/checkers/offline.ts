@@ -8,6 +8,7 @@ import { ofUse } from '../../estate/index.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { wallMsOf } from '../machine/index.ts';
 import { changedHoldings, hasNoQuorum } from '../truth/index.ts';
+import { isOutside } from './outsideZone.ts';
 
 /**
  * S11: what a node may use without a confirmation is its own, and it does so for half the hold-down at most.
@@ -101,6 +102,7 @@ function isEntitled(node: Machine, state: NodeState): boolean {
   if (state.offline?.count === 0 || blocks.length === 0 || confirmedAtMs === undefined)
     return false;
   if (blocks.some(({ pool, prefix }) => node.cluster.isTainted(pool, prefix))) return false;
+  if (blocks.every(({ pool }) => isOutside(node, pool))) return false;
   if ((node.wallErrorMs ?? 0) < 0) return false;
   const wallMs = wallMsOf(node);
   const isInTime = wallMs >= seenAtMs && wallMs < confirmedAtMs + state.tuning.forgetRestMs / 2;
@@ -118,10 +120,11 @@ function lackOf(node: Machine): string | undefined {
   const { holdings } = allowedFor('automatic', state, disk.register.estate);
   for (const pool of state.pools.keys()) {
     const count = blocks.filter((block) => block.pool === pool).length;
-    const what = `${name} has ${count} offline blocks of ${pool}, and wants ${offlineBlocks}`;
-    if (count > offlineBlocks) return what;
+    const wanted = isOutside(node, pool) ? 0 : offlineBlocks;
+    const what = `${name} has ${count} offline blocks of ${pool}, and wants ${wanted}`;
+    if (count > wanted) return what;
     const isScarce = cluster.nodes.some((each) => each.state?.scarceUntilMs.has(pool));
-    if (count === offlineBlocks || isScarce || state.fences?.get(pool)?.fenced.length) continue;
+    if (count === wanted || isScarce || state.fences?.get(pool)?.fenced.length) continue;
     const reserve = ofUse(holdings, pool, 'reserve');
     if (reserve.some(({ prefix }) => !cluster.isTainted(pool, prefix)))
       return hasNoQuorum(cluster, member) ? undefined : what;

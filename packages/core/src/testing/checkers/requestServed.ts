@@ -11,6 +11,7 @@ import { quorumOf } from '../../register/quorum.ts';
 import type { Checker, Machine } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
 import { calmMs, gapMs, isHealthy, patienceMs } from './notStarved.ts';
+import { isOutside } from './outsideZone.ts';
 
 /** Applies once the faults have ended. A block that is in use, in cooldown, in hold-down or offline is not available. */
 export function requestServed(): Checker {
@@ -43,7 +44,7 @@ function mayReceive(node: Machine, pool: Pool, block: Cidr): boolean {
   if (state.blocks.get(blockKey(pool.name, block))?.phase === 'open') return false;
   if (pool.quota !== undefined || state.said.quota !== undefined) return false;
   const isRestricted = pool.disabled === true || state.fences?.get(pool.name) !== undefined;
-  return !isRestricted && !cluster.isTainted(pool.name, block);
+  return !isRestricted && !isOutside(node, pool.name) && !cluster.isTainted(pool.name, block);
 }
 
 /** Where the block is, if it could move from there. */

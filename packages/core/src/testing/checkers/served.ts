@@ -8,6 +8,7 @@ import { ofUse } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
 import type { Checker, World } from '../contract/index.ts';
 import { givesWhatIsThere, hasNoGuardians, hasNoQuorum } from '../truth/index.ts';
+import { isOutside } from './outsideZone.ts';
 
 /**
  * At the end every node was asked for a block; who still waits must be right to. Liars are left out: their
@@ -24,6 +25,7 @@ export function served(): Checker {
         if (state.isLeaving) continue;
         for (const pool of cluster.poolNames) {
           if (!state.wanted.has(pool) || state.fences?.get(pool)?.state === 'open') continue;
+          if (isOutside(node, pool)) continue;
           const donor = reserveSomewhere(cluster, pool, node.member);
           if (donor === undefined || hasNoQuorum(cluster, node.member)) continue;
           if (hasNoGuardians(cluster, node.member) || hasItsShare(cluster, state, pool)) continue;

@@ -153,9 +153,9 @@ export class SimNode implements Machine {
     const replica = this.memory.open(disk);
     const { genesis, verify } = cluster;
     const { register, storeId: store } = disk;
-    const { member, rules, tuning } = this;
+    const { member, rules, tuning, zone } = this;
     const pools = replica.pools.current;
-    const state = createNode({ member, genesis, pools, register, store, tuning, rules });
+    const state = createNode({ member, genesis, pools, register, store, tuning, rules, zone });
     const chance = { random: () => this.random.next(), signer: this.signer };
     this.running = { state, env: { nowMs: 0, ...chance, verify, replica } };
     publishPools(this);

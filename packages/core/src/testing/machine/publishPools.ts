@@ -1,6 +1,7 @@
 /** What a simulated agent writes into `pool.json`. */
 import { formatPrefix, prefixOf } from '../../address/index.ts';
-import type { NodeState } from '../../cluster/state/index.ts';
+import { poolInZone } from '../../claims/layout/poolFile.ts';
+import { type NodeState, stateOf } from '../../cluster/state/index.ts';
 import { ofUse } from '../../estate/index.ts';
 import { withFence } from '../../fence/index.ts';
 import type { Machine } from '../contract/index.ts';
@@ -8,7 +9,10 @@ import type { Machine } from '../contract/index.ts';
 /** Gives the plugins of a running node the pools as they are now, with what the node withholds and with their fences. */
 export function publishPools({ replica, member, state, run }: Machine): void {
   if (replica === undefined || state === undefined) return;
-  const current = withWithheld(replica.pools.current, state.withheld);
+  const current = withWithheld(
+    inZone(replica.pools.current, stateOf(state).startZone),
+    state.withheld,
+  );
   const fences = replica.fences?.of(member);
   if (fences === undefined || fences.size === 0) return run.setPools(current);
   const { holdings } = state.register.value.estate;
@@ -17,6 +21,11 @@ export function publishPools({ replica, member, state, run }: Machine): void {
     return [name, withFence(pool, fences.get(name)?.fenced ?? [], blocks)] as const;
   });
   run.setPools(new Map(pools));
+}
+
+function inZone(pools: NodeState['pools'], zone: string): NodeState['pools'] {
+  if ([...pools.values()].every((pool) => pool.zone === undefined)) return pools;
+  return new Map([...pools].map(([name, pool]) => [name, poolInZone(pool, zone)]));
 }
 
 function withWithheld(

@@ -37,6 +37,7 @@ import {
   withoutSpans,
 } from '@hedgerow/core/internal/pool';
 import { isQuotaWaived } from '@hedgerow/core/internal/quota';
+import { servesZone } from '@hedgerow/core/internal/zones';
 import { keystoneOf } from '@hedgerow/core/membership';
 import {
   checkPools,
@@ -59,6 +60,7 @@ import { addressCount } from '../../support/text.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { restMsOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
+import { emptyZonesOf, outsideZoneOf, zoneChangeWarnings } from '../status/zones.ts';
 import type { Binding } from './guard.ts';
 import { checkAuthority } from './members.ts';
 
@@ -103,7 +105,11 @@ function planPool(
       pool.grownFrom === undefined
         ? ''
         : ' A pool that has grown always keeps its default gateway, and excludes the addresses that its earlier subnets reserved.';
-    return unchanged('same', `Pool ${name} already has these properties.${kept}`);
+    const zones =
+      pool.zone !== undefined && properties.value.disabled === null
+        ? ` It serves only zone ${pool.zone.join(' and ')}. On other nodes, an older plugin calls it disabled: upgrade that plugin.`
+        : '';
+    return unchanged('same', `Pool ${name} already has these properties.${kept}${zones}`);
   }
   // What a grown pool keeps counts against the limit on exclusions.
   const sound = parseProperties(next, []);
@@ -128,6 +134,7 @@ function planPool(
     warnings: [
       ...warningsOf(before, next),
       ...newRangeWarnings(pool, next),
+      ...zoneChangeWarnings(parts, pool, next),
       ...droppedWarnings(pool, next, changes),
     ],
   });
@@ -193,16 +200,18 @@ function reportOf(parts: Parts, pool: Pool): PoolReport {
     ...(pool.grownFrom && { grownFrom: pool.grownFrom }),
     ...Object.fromEntries(properties),
     ...(isQuotaWaived(state, enabled) && { isQuotaWaived: true }),
+    ...outsideZoneOf(parts, pool),
+    ...emptyZonesOf(parts, pool),
     kept: keptIn(parts, pool),
   };
 }
 
 /** Held addresses that the pool would not allocate now. Blocks that have no such address are not read. */
-function keptIn({ runDirectory }: Parts, pool: Pool): readonly AddressReport[] {
+function keptIn({ runDirectory, options }: Parts, pool: Pool): readonly AddressReport[] {
   const book = bookPool(pool);
   return runDirectory.addresses((name, prefix) => {
     if (name !== pool.name) return false;
-    if (!contains(book.prefix, prefix)) return true;
+    if (!contains(book.prefix, prefix) || !servesZone(pool, options.zone)) return true;
     if (sizeNumber(prefix) > 1) return usableCount(book, prefix) < sizeNumber(prefix);
     return reservedReason(book, blockOf(book, prefix), prefix) !== undefined;
   });

@@ -48,7 +48,11 @@ export async function assemble(
   const currentPools = (): readonly Pool[] => [...env.replica.pools.current.values()];
   // Before any plugin may ask: a pool that is the LAN would give away this host's own address.
   const initial = await loadFindings(state, log, bootId);
-  const pools = poolsHere({ pools: currentPools(), ...initial, env }, register.estate.holdings);
+  const pools = poolsHere(
+    { pools: currentPools(), ...initial, env },
+    register.estate.holdings,
+    options.zone,
+  );
   const runDirectory = openRunDirectory(node, pools, (mayReuse) => tasks.kernel.look(mayReuse));
   if (!runDirectory.ok) return runDirectory;
   const preSharedKeys = PreSharedKeys.open(node);
@@ -91,8 +95,15 @@ function openNode(options: AgentOptions, state: State): Result<StoredNode> {
   const register = store.loadRegister();
   if (!register.ok) return register;
   const known = { genesis, register: register.value };
-  const [pools, { tuning = {} }] = [replica.pools.current, options];
-  const node = createNode({ ...known, member: key.member, pools, store: store.storeId, tuning });
+  const [pools, { tuning = {}, zone = '' }] = [replica.pools.current, options];
+  const node = createNode({
+    ...known,
+    member: key.member,
+    pools,
+    store: store.storeId,
+    tuning,
+    zone,
+  });
   const shell = new Shell(node, env);
   const lateStore = createLateStore(store, log, stored.shelve);
   const bootId = options.bootId ?? readBootId();

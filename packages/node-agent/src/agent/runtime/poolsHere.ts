@@ -4,6 +4,7 @@ import type { MemberId } from '@hedgerow/core/crypto';
 import type { MemberBody } from '@hedgerow/core/entries';
 import type { Holding } from '@hedgerow/core/estate';
 import { type FencedPool, withFence } from '@hedgerow/core/internal/fence';
+import { poolInZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { maxHeldBack, toldIn, withNewest, withoutHosts } from '../../host/routes/index.ts';
 import { single } from '../../support/addresses.ts';
@@ -31,10 +32,10 @@ export function createPoolFiles(parts: () => Parts): PoolFiles {
     shell.dispatch({ type: 'withheld', pool: name, prefixes, held });
   }
   function write(): boolean {
-    const { env, pools, shell, tasks, runDirectory } = parts();
+    const { env, pools, shell, tasks, runDirectory, options } = parts();
     const [near, foreign, held] = [tasks.host.near(), tasks.lan.foreign(), tasks.kernel.held()];
     const { holdings } = shell.state.register.value.estate;
-    const published = poolsHere({ env, pools, near, foreign, held }, holdings);
+    const published = poolsHere({ env, pools, near, foreign, held }, holdings, options.zone);
     const isUnfenced = published.every(({ fenced }) => fenced === undefined);
     const allHostsFit = published.every(({ exclude = [] }) => exclude.length < maxHeldBack);
     isComplete = held.length === 0 && isUnfenced && allHostsFit;
@@ -50,6 +51,7 @@ export function createPoolFiles(parts: () => Parts): PoolFiles {
 export function poolsHere(
   known: Known & Partial<HostFindings>,
   holdings: readonly Pick<Holding, 'prefix' | 'use'>[],
+  zone: string = '',
 ): readonly FencedPool[] {
   const { env } = known;
   const blocks = holdings
@@ -62,7 +64,11 @@ export function poolsHere(
   const held = heldInForce(env, known.held ?? []).map(({ address }) => single(address));
   return withoutKnownHosts(known, blocks, foreign).map((pool) => {
     // Held addresses fit into the pool's file in the same way as the fence, but no import may claim them.
-    const { fenced: _, ...withHeld } = withFence(pool, mergePrefixes(held), blocks);
+    const { fenced: _, ...withHeld } = withFence(
+      poolInZone(pool, zone),
+      mergePrefixes(held),
+      blocks,
+    );
     return withFence(withHeld, fences?.get(pool.name)?.fenced ?? [], blocks);
   });
 }

@@ -47,6 +47,7 @@ import { migrationsInForce } from './migrations.ts';
 import { isApart, namedIn, silentFor } from './peers.ts';
 import { dialsOf, whileDialling, withCounts } from './waiting.ts';
 import { membershipWarnings } from './warnings.ts';
+import { outsideZoneOf, unservedWarnings } from './zones.ts';
 
 /** What `hedgerow status` shows. `among`: of its peers only these are wanted. */
 export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
@@ -80,7 +81,7 @@ export function statusOf(parts: Parts, among?: ReadonlySet<MemberId>): Status {
     routes: parts.options.routes ?? 'none',
     ...(parts.tunnel && { tunnel: parts.tunnel.status() }),
     state: phaseOf(node, others + 1),
-    pools: pools.map((pool) => poolStatus(parts, pool)),
+    pools: pools.map((pool) => ({ ...poolStatus(parts, pool), ...outsideZoneOf(parts, pool) })),
     guardians: guardianStatus(parts),
     peers: peersOf(parts, among),
     waiting: withCounts(pending).map((each) => described(parts, 'waiting', each)),
@@ -111,7 +112,12 @@ function warningsOf(
   const warning = unreachable.warning?.();
   const paused = warning === undefined ? [] : [withNames(parts, warning)];
   const membership = isWhole ? [...paused, ...membershipWarnings(parts)] : [];
-  const warnings = [...host.warnings(), ...lan.foreign().warnings, ...membership];
+  const warnings = [
+    ...host.warnings(),
+    ...lan.foreign().warnings,
+    ...unservedWarnings(parts),
+    ...membership,
+  ];
   return {
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(isWhole ? { membershipWarnings: membership } : {}),

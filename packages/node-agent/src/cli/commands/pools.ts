@@ -57,7 +57,7 @@ const poolSet: CommandSpec = {
       .summary(command.description())
       .description(
         `${command.description()}: ${settingsHelp(poolProperties)}. KEY=default unsets a property. ` +
-          'exclude=CIDR replaces all exclusions; exclude+=CIDR and exclude-=CIDR add and remove one. The same holds for range and static.',
+          'exclude=CIDR replaces all exclusions; exclude+=CIDR and exclude-=CIDR add and remove one. The same holds for range, static and zone.',
       );
   },
   run: (context) => setAndSay(context, context.command.args.slice(1)),
@@ -130,6 +130,7 @@ export function poolsText(pools: readonly ListedPool[]): string {
       ...settingsOf(pool, ({ listed }) => listed === 'lines').map((text) => `    ${text}`),
       ...seldomLine(pool),
       ...(pool.grownFrom === undefined ? [] : [`    grown from ${pool.grownFrom.join(', ')}`]),
+      ...emptyZoneLines(pool).map((line) => `    ${line}`),
       ...remainderLines(pool).map((line) => `    ${line}`),
       ...keptLines(pool).map((line) => `    ${line}`),
     ])
@@ -164,11 +165,18 @@ export function changedPoolText({ before, after, warnings }: PoolPlan): string {
   const changes = poolProperties.flatMap((property) => {
     const [was, is] = [before, after].map(
       (pool) =>
-        valuesOf(pool, property).join(' ') || (property.field === 'range' ? 'default' : 'nothing'),
+        valuesOf(pool, property).join(' ') ||
+        (['range', 'zone'].includes(property.field) ? 'default' : 'nothing'),
     );
     return was === is ? [] : [`  ${property.key}=${is}, was ${was}`];
   });
-  return [`Changed pool ${after.name}:`, ...changes, ...keptLines(after), ...warnings].join('\n');
+  return [
+    `Changed pool ${after.name}:`,
+    ...changes,
+    ...keptLines(after),
+    ...emptyZoneLines(after),
+    ...warnings,
+  ].join('\n');
 }
 
 /** The value as it is typed on a command line; a list yields one string per item. */
@@ -200,6 +208,13 @@ function seldomLine(pool: PoolReport): readonly string[] {
     ({ listed }) => typeof listed === 'object' && groups.includes(listed.group),
   );
   return shown.length === 0 ? [] : [`    ${shown.join('  ')}`];
+}
+
+function emptyZoneLines({ emptyZones = [] }: PoolReport): readonly string[] {
+  return emptyZones.map(
+    (zone) =>
+      `warning: zone ${zone} has no member; start an agent with --zone ${zone}, or correct the name`,
+  );
 }
 
 function remainderLines({ remaining }: ListedPool): readonly string[] {

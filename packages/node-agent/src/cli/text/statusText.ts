@@ -1,5 +1,6 @@
 /** The status of a node for people: what is wrong first, then what it has and whom it hears. */
 
+import { outsideZoneText } from '@hedgerow/core/internal/zones';
 import type { CheckpointReport } from '../../contract/checkpoints.ts';
 import type {
   HoldingStatus,
@@ -125,7 +126,7 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
   const used = committed.reduce((sum, holding) => sum + holding.used, 0);
   const blocks = `${plural(committed.length, 'block')} of /${pool.blockLength}`;
   const left = `, ${pool.free.committed} free, ${amount(pool.free.reserve)} in reserve`;
-  const free = `${used} in use${pool.disabled === true ? '' : left}`;
+  const free = `${used} in use${pool.disabled || pool.outsideZone ? '' : left}`;
   const rows = rowsOf(pool.holdings);
   const title = `pool ${pool.name}  ${pool.prefix}  ${blocks}: ${free}`;
   const lines = [title, ...(rows.length === 0 ? [] : [table(rows)])];
@@ -133,7 +134,7 @@ function poolText(pool: PoolStatus, nodes: readonly NodeReport[] | undefined): s
 }
 
 function notesOf(
-  { name, disabled, holdDownLeftMs, holdDownExtended }: PoolStatus,
+  { name, disabled, outsideZone, holdings, holdDownLeftMs, holdDownExtended }: PoolStatus,
   nodes: readonly NodeReport[] | undefined,
 ): readonly (string | undefined)[] {
   if (disabled === true)
@@ -144,6 +145,10 @@ function notesOf(
     holdDownLeftMs === undefined
       ? undefined
       : `  addresses of a forgotten member are in hold-down here; ${holdDownEnd(holdDownLeftMs, holdDownExtended)}`;
+  if (outsideZone !== undefined) {
+    const moves = '  this space moves to a member there once it is unused and one is reachable';
+    return [`  ${outsideZoneText([{ name, outsideZone }])}`, holdings[0] && moves, holdDown];
+  }
   return [holdDown, scatteredText(name, nodes), strandedText(name, nodes)];
 }
 

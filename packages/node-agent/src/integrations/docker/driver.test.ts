@@ -47,6 +47,7 @@ beforeAll(async () => {
     'six=fd00::/112',
     'kept=10.7.0.0/24,block=28,sticky=10m',
     'lan=10.8.0.0/28,block=28',
+    'far=10.201.0.0/24,zone=rack2',
     'slice=10.5.0.0/24,range=10.5.0.200-204,static=10.5.0.9',
     'grows=10.4.0.16/29,block=30',
     'bare=10.6.0.0/24,gateway=none',
@@ -365,5 +366,23 @@ describe('beside a Docker that answers, and no agent', () => {
     await sleep(400);
     expect(held()).toEqual(['10.8.0.8']);
     expect(docker.holder('10.8.0.8')).toMatchObject(ok({ network: 'docker' }));
+  });
+});
+
+describe('a pool of another zone', () => {
+  const why = 'this node has no zone, but pool far serves only zone rack2';
+
+  it('is refused as a subnet, and not suggested', async () => {
+    expect(JSON.stringify(await call('RequestPool', bodies.pool('10.201.0.0/24')))).toContain(why);
+    expect(JSON.stringify(await call('RequestPool', bodies.pool('')))).not.toContain('10.201.');
+  });
+
+  it('is skipped by the library, which refuses if no pool is left', async () => {
+    const own = must(openAllocator({ network: 'zoned', runDir }));
+    const refusal = { error: { code: 'outside', message: expect.stringContaining(why) } };
+    expect(await own.allocate({ attachment: 'a', pools: ['far'] })).toMatchObject(refusal);
+    expect(own.probe('10.201.0.9')).toMatchObject(refusal);
+    const given = await own.allocate({ attachment: 'a', pools: ['far', 'default'] });
+    expect(must(given).map(({ pool }) => pool)).toEqual(['default']);
   });
 });

@@ -8,6 +8,7 @@ import {
   spanOf,
   spansOverlap,
 } from '@hedgerow/core/internal/spans';
+import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator, OpenPoolInfo } from '../../allocator/index.ts';
 import type { Kept } from './kept.ts';
 import { formatPoolId, newNetwork, parsePoolId } from './poolId.ts';
@@ -36,6 +37,8 @@ export function requestPool(
     [prefix, ...grownFrom].includes(wanted),
   );
   if (pool === undefined) return refuse('no-pool', whyNone(pools.value, subnet.value));
+  if (pool.outsideZone !== undefined)
+    return refuse('outside', `Cannot use ${wanted}: ${outsideZoneText([pool])}; ${zoneAdvice}`);
   if (pool.subnet === 'block') return refuse('blocks', noCommonSubnet(pool));
   const range = rangeIn(pool, subnet.value, textIn(said, 'SubPool'));
   if (!range.ok) return range;
@@ -63,7 +66,10 @@ export function releasePool({ kept }: { readonly kept: Kept }, said: Said): Resu
 }
 
 function subnetsOf(pools: readonly OpenPoolInfo[]): string {
-  const known = pools.map(({ name, prefix }) => `--subnet ${prefix} for ${name}`);
+  const known = pools
+    .filter(({ outsideZone }) => outsideZone === undefined)
+    .map(({ name, prefix }) => `--subnet ${prefix} for ${name}`);
+  if (known.length === 0 && pools.length > 0) return outsideZoneText(pools);
   return known.join(', ') || 'the cluster has none yet, see `hedgerow pool ls`';
 }
 

@@ -6,7 +6,8 @@ import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { must, ok, type Result, refuse } from '@hedgerow/core';
-import { formatPrefix, parseAddress, prefixOf, subtract } from '@hedgerow/core/address';
+import { formatPrefix, overlaps, parseAddress, prefixOf, subtract } from '@hedgerow/core/address';
+import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { Allocator } from '../../allocator/index.ts';
 import { addressesOfHost, inSandboxes } from '../../host/leaks/index.ts';
 import { single } from '../../support/addresses.ts';
@@ -158,6 +159,12 @@ function planNetwork(site: Site, name: string, old: DockerNetwork, known: Known)
         const command = poolAdvice(cluster, { subnet, gateway, isRouted: true });
         return `no pool contains ${formatPrefix(subnet)}: ${command} adds one`;
       }),
+      ...cluster.pools
+        .filter(
+          ({ outsideZone, prefix }) =>
+            outsideZone && old.space.some((each) => overlaps(each, prefixOf(prefix))),
+        )
+        .map((pool) => `${outsideZoneText([pool])}: ${zoneAdvice}`),
       ...inUse.map(
         ({ address }) =>
           `network ${name} reserves ${address}, but Hedgerow allocated it: stop that container`,

@@ -18,6 +18,7 @@ import {
   spanOf,
   withoutSpans,
 } from '@hedgerow/core/internal/pool';
+import { outsideZoneText, zoneAdvice } from '@hedgerow/core/internal/zones';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import type { PoolReport } from '../../contract/pools.ts';
 import type { ClusterState } from './fence.ts';
@@ -70,6 +71,8 @@ export interface Demand {
 /** Objects where no container could start, and notes each part of the old range that is no longer allocated automatically. */
 export function fitOf(pool: PoolReport, demand: Demand): Findings {
   const { name } = pool;
+  if (pool.outsideZone !== undefined)
+    return { objections: [`${outsideZoneText([pool])}: ${zoneAdvice}`], notes: [] };
   const old = joined(demand.space);
   const excluded = common(old, spansIn(pool.exclude));
   const onRequest = withoutSpans(common(old, spansIn(pool.static)), excluded);

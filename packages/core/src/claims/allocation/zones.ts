@@ -1,0 +1,80 @@
+/** Which of a network's pools serve this node. A pool of other zones is skipped, and never causes a second address. */
+import { contains } from '../../address/index.ts';
+import { parseRequested } from '../../book/requested.ts';
+import { ok, type Refusal, type Result, refuse } from '../../result.ts';
+import type { OpenPool } from '../layout/poolFile.ts';
+
+/** For each address, its pool and then the fallbacks. */
+type Chains = readonly (readonly OpenPool[])[];
+
+/** What is left of an allocation on this node. */
+export interface ZoneChoice {
+  readonly chains: Chains;
+  readonly requested: readonly string[];
+  readonly skipped: readonly OpenPool[];
+}
+
+/** What to do about a pool that does not serve the node. */
+export const zoneAdvice =
+  "use a pool of this node's zone, restart the agent with another --zone, or run `hedgerow pool set POOL zone+=ZONE`";
+
+/** A message names at most this many pools. */
+const maxNamed = 8;
+
+/** Names the node's zone and the zones of these pools, none of which serves it. */
+export function outsideZoneText(pools: readonly Pick<OpenPool, 'name' | 'outsideZone'>[]): string {
+  const zone = pools[0]?.outsideZone?.node;
+  const named = pools
+    .slice(0, maxNamed)
+    .map(
+      ({ name, outsideZone }) => `pool ${name} serves only zone ${outsideZone?.pool.join(' and ')}`,
+    );
+  const more =
+    pools.length > maxNamed ? `, and ${pools.length - maxNamed} more serve other zones` : '';
+  return `this node ${zone ? `is in zone ${zone}` : 'has no zone'}, but ${named.join(', ')}${more}`;
+}
+
+/** Skips the pools of other zones, and addresses requested in them. Refuses if no pool is left, or no request of that family. */
+export function chooseInZone(
+  all: Chains,
+  wanted: readonly string[],
+): Result<ZoneChoice, Refusal<'outside'>> {
+  const skipped = all.flat().filter(isSkipped);
+  if (skipped.length === 0) return ok({ chains: all, requested: wanted, skipped });
+  const chains = servedChains(all);
+  if (chains.length === 0) return refuse('outside', outsideZoneText(skipped));
+  const requested = wanted.filter((text) => poolOf(text, skipped) === undefined);
+  const families = requested.map((text) => poolOf(text, chains.flat())?.prefix.family);
+  for (const text of wanted) {
+    const pool = poolOf(text, skipped);
+    if (pool !== undefined && !families.includes(pool.prefix.family))
+      return refuse('outside', `cannot allocate ${text}: ${outsideZoneText([pool])}`);
+  }
+  return ok({ chains, requested, skipped });
+}
+
+/** The fallbacks of a skipped pool follow the first remaining pool of their family, or else take its place. */
+function servedChains(all: Chains): Chains {
+  const served = (chain: readonly OpenPool[]): OpenPool[] =>
+    chain.filter((pool) => !isSkipped(pool));
+  const chains = all.filter(([first]) => !isSkipped(first)).map(served);
+  for (const pool of all.filter(([first]) => isSkipped(first)).flatMap(served)) {
+    if (chains.flat().some(({ name }) => name === pool.name)) continue;
+    const chain = chains.find(([first]) => first?.prefix.family === pool.prefix.family);
+    if (chain === undefined) chains.push([pool]);
+    else chain.push(pool);
+  }
+  // Kubernetes takes the first address as the pod's primary one, so the network's first family stays first.
+  const rank = ([first]: readonly OpenPool[]): number =>
+    Number(first?.prefix.family !== all[0]?.[0]?.prefix.family);
+  return chains.sort((one, other) => rank(one) - rank(other));
+}
+
+function isSkipped(pool: OpenPool | undefined): boolean {
+  return pool?.outsideZone !== undefined;
+}
+
+function poolOf(text: string, pools: readonly OpenPool[]): OpenPool | undefined {
+  const address = parseRequested(text);
+  return pools.find(({ prefix }) => address.ok && contains(prefix, address.value));
+}

@@ -1,0 +1,102 @@
+/**
+ * A node outside a pool's zones closes its blocks as they become empty, and grants its reserve to members of those zones.
+ *
+ * Guarantee: the space moves by ordinary grants, so a wrong or outdated zone cannot duplicate an address.
+ */
+import { prefixOf } from '../../address/index.ts';
+import type { MemberId } from '../../crypto/types.ts';
+import { mayTrade, ofUse, wholeReserve } from '../../estate/index.ts';
+import type { Pool } from '../../pool/types.ts';
+import { countInZones, servesZone } from '../../pool/zones.ts';
+import { isHalfFull } from '../../replica/limits.ts';
+import { estateFor, shut } from '../blocks/index.ts';
+import { whyNotReady } from '../exchange/index.ts';
+import { contactWith, isInReach, isReachable } from '../members/index.ts';
+import { canTake } from '../register/index.ts';
+import {
+  estateOf,
+  isCallDue,
+  isKept,
+  isLargeCluster,
+  isMarkedOffline,
+  isOutsideZone,
+  mayOpen,
+  send,
+  sliceOf,
+  type Turn,
+} from '../state/index.ts';
+import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
+
+/** The pause after a probe or a batch of grants. It also slows two nodes that disagree about the zones. Milliseconds. */
+const pauseMs = 500;
+/** The grants of one write. */
+const maxBatch = 16;
+
+/** Takes the next step for all pools that do not serve this node. */
+export function zonesDue(turn: Turn): void {
+  const { state, env } = turn;
+  if (!mayOpen(state) || state.quarantined || state.isLeaving) return;
+  const pools = [...state.pools.values()].filter(({ name }) => isOutsideZone(state, name));
+  if (pools.length === 0) return;
+  closeEmpty(turn);
+  if (env.nowMs < state.zoneGrantsAtMs || !canTake(state)) return;
+  if (isHalfFull(env.replica.published(state.member))) return;
+  for (const pool of pools) {
+    if (isOnItsWay(state, ({ kind }) => kind === 'grant')) return;
+    grantReserve(turn, pool);
+  }
+}
+
+function closeEmpty(turn: Turn): void {
+  const { state } = turn;
+  for (const { pool, prefix, phase, used } of state.blocks.values()) {
+    if (phase !== 'open' || used > 0 || !isOutsideZone(state, pool)) continue;
+    if (isMarkedOffline(state, pool, prefix)) continue;
+    shut(turn, isKept(state, pool, prefix) ? 'moved' : 'spare', pool, prefix);
+  }
+}
+
+function grantReserve(turn: Turn, pool: Pool): void {
+  const { state, env } = turn;
+  const { name, zone = [] } = pool;
+  if (countInZones(zone, env.replica.zones) === 0) return;
+  if (ofUse(estateOf(state).holdings, name, 'reserve').length === 0) return;
+  const prefixes = wholeReserve(estateFor(turn, 'transfer'), name).slice(0, maxBatch);
+  if (prefixes.length === 0) return;
+  const recipients = recipientsOf(turn, pool);
+  // A grant cannot be cancelled, so it goes only to a member that answers now.
+  const to = recipients.find((member) => contactWith(turn, member) !== 'absent');
+  if (to === undefined) return connectToOne(turn, recipients);
+  sliceOf(state, 'supply').zoneGrantsAtMs = env.nowMs + pauseMs;
+  if (contactWith(turn, to) === 'probing') return;
+  for (const prefix of prefixes) {
+    const { length } = prefixOf(prefix);
+    intend(turn, { kind: 'grant', to, pool: name, length, minLeft: 0, prefix });
+  }
+}
+
+/** The members that may receive the space. The largest owner comes first, because it can merge the most fragments. */
+function recipientsOf(turn: Turn, pool: Pool): readonly MemberId[] {
+  const { state } = turn;
+  const { present, admissions, view } = turn.env.replica;
+  const shares = view.shares(pool.name);
+  return [...present.values()]
+    .filter(({ member, zone }) => member !== state.member && servesZone(pool, zone))
+    .map(({ member }) => member)
+    .filter((member) => admissions.isAdmitted(member) && !state.peers.get(member)?.isLeaving)
+    .filter(
+      (member) => mayTrade(estateOf(state), member) && !isOutstanding(state, member, pool.name),
+    )
+    .filter((member) => whyNotReady(turn, member, pool.name) === undefined)
+    .sort((one, other) => Number((shares.get(other) ?? 0n) - (shares.get(one) ?? 0n)));
+}
+
+/** In a large cluster, any message opens a connection. */
+function connectToOne(turn: Turn, members: readonly MemberId[]): void {
+  const { state, env } = turn;
+  if (!isLargeCluster(state)) return;
+  const member = members.find(
+    (each) => !isReachable(state, each) && isInReach(turn, each) && isCallDue(turn, each),
+  );
+  if (member !== undefined) send(turn, member, { type: 'syncHash', hash: env.replica.mark() });
+}

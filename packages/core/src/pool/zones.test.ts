@@ -1,0 +1,41 @@
+// How the zones of a pool are written, and which agents can read them.
+import { expect, it } from 'vitest';
+import { propertiesProblem } from '../entries/propertiesShape.ts';
+import { levelOfPool } from '../membership/levels.ts';
+import { must } from '../result.ts';
+import { parsePoolSpec, parseProperties } from './poolSpec.ts';
+
+const pool = must(parsePoolSpec('lan=192.0.2.0/24,zone=b,zone=a,zone=b'));
+
+it('sorts repeated zones, and needs a level above that of 0.1.2', () => {
+  expect(pool.zone).toEqual(['a', 'b']);
+  expect(levelOfPool(pool)).toBe(3);
+});
+
+it.each([
+  ['zone+=eu-west-1a', ['a', 'b', 'eu-west-1a']],
+  ['zone-=a', ['b']],
+  ['zones = 01 Rack_2.x', ['01', 'Rack_2.x']],
+  ['zone=default', null],
+])('reads %s', (text, zone) => {
+  expect(must(parseProperties(pool, [text]))).toEqual({ zone });
+});
+
+it.each([
+  ['zone=', 'name a zone'],
+  ['zone=a/b', 'cannot be the zone'],
+  ['zone=rack*', 'cannot be the zone'],
+  ['zone+=default', 'cannot be the zone'],
+  [`zone=${'z'.repeat(64)}`, 'cannot be the zone'],
+  ['zone-=c', 'has no zone "c"'],
+  ['zone-=a b', 'no zone would be left'],
+  [Array.from({ length: 33 }, (_, at) => `zone=z${at}`).join(), 'at most 32 zones'],
+])('refuses %s', (text, why) => {
+  expect(parseProperties(pool, [text])).toMatchObject({
+    error: { message: expect.stringContaining(why) },
+  });
+});
+
+it.each([[[]], [['']], [['a', 'a']], [[1]], ['a']])('refuses a signed entry with %j', (zone) => {
+  expect(propertiesProblem('lan', { zone })).toBe('the property zone is out of bounds');
+});

@@ -1,0 +1,81 @@
+// The invariants of pools by zone.
+
+import { overlaps, prefixOf } from '../../address/index.ts';
+import { blockKey, estateOf, stateOf } from '../../cluster/state/index.ts';
+import { isChangeOnItsWay } from '../../cluster/writes/index.ts';
+import type { Checker, Machine } from '../contract/index.ts';
+import { givesWhatIsThere, hasNoGuardians } from '../truth/index.ts';
+import { isSecondPod } from './handedOver.ts';
+import { isHealthy } from './notStarved.ts';
+import { isOutside } from './outsideZone.ts';
+import { knownPool } from './poolRules.ts';
+
+/** S20. A write or a round of requests that began before the node knew may end. A block with a held address is committed anywhere. */
+export function withinZone(): Checker {
+  const begun = new WeakSet<object>();
+  return {
+    invariant: 'S20',
+    says: 'no node allocates, opens or requests space of a pool that it knows to exclude its zone',
+    claimed(node, address, name) {
+      const pool = knownPool(node, address);
+      if (!pool || !isOutside(node, pool.name) || isSecondPod(node, address, name))
+        return undefined;
+      return `${node.name} allocates ${node.cluster.space.textOf(address)} outside the zones of ${pool.name}`;
+    },
+    stepped(node) {
+      if (node.state === undefined) return undefined;
+      const state = stateOf(node.state);
+      const beginsOutside = (work: object | undefined, pool: string): boolean => {
+        if (work === undefined || begun.has(work)) return false;
+        begun.add(work);
+        return isOutside(node, pool);
+      };
+      for (const [pool, { round }] of state.demands)
+        if (beginsOutside(round, pool))
+          return `${node.name} requests space outside the zones of ${pool}`;
+      for (const each of state.sought.values())
+        if (beginsOutside(each, each.pool.name))
+          return `${node.name} requests ${each.block} outside its zones`;
+      const opens = isChangeOnItsWay(
+        state,
+        'commit',
+        (change) =>
+          beginsOutside(change, change.pool) &&
+          !state.held.has(blockKey(change.pool, change.block)),
+      );
+      return opens ? `${node.name} opens a block outside the zones of its pool` : undefined;
+    },
+  };
+}
+
+/** L12, at the end of the run. */
+export function movedToZone(): Checker {
+  return {
+    invariant: 'L12',
+    says: "a node outside a pool's zones keeps no unused space of it that a member inside could accept",
+    settled: ({ nodes }) => nodes.map(keptOutside).find((problem) => problem !== undefined),
+  };
+}
+
+function keptOutside(node: Machine): string | undefined {
+  const { cluster, state, containers } = node;
+  if (state === undefined) return undefined;
+  const live = containers.running
+    .flatMap(({ addresses }) => addresses)
+    .map((address) => prefixOf(cluster.space.prefixOf(address >> 8)));
+  for (const { pool, prefix, use } of estateOf(state).holdings) {
+    if (!isOutside(node, pool) || use === 'resting' || !isHealthy(node)) continue;
+    if (cluster.isTainted(pool, prefix) || live.some((each) => overlaps(each, prefixOf(prefix))))
+      continue;
+    const recipient = cluster.nodes.find(
+      (other) =>
+        !isOutside(other, pool) &&
+        isHealthy(other) &&
+        !hasNoGuardians(cluster, other.member) &&
+        !givesWhatIsThere(cluster, node.member, other.member),
+    );
+    if (recipient !== undefined)
+      return `${node.name} keeps ${prefix} (${use}) outside the zones of ${pool}, although ${recipient.name} could accept it`;
+  }
+  return undefined;
+}

@@ -1,0 +1,40 @@
+/** What reports say about the zones of pools. */
+import { outsideZoneText, servesZone, zoneAdvice } from '@hedgerow/core/internal/zones';
+import type { Pool } from '@hedgerow/core/pool';
+import type { PoolReport } from '../../contract/pools.ts';
+import { listed, nameOrId } from '../../support/text.ts';
+import type { Parts } from '../runtime/parts.ts';
+
+/** A warning names at most this many members. */
+const maxNamed = 8;
+
+/** The field that marks a pool which does not serve this node. */
+export function outsideZoneOf({ options }: Parts, pool: Pool): Pick<PoolReport, 'outsideZone'> {
+  if (pool.zone === undefined || servesZone(pool, options.zone)) return {};
+  return { outsideZone: { node: options.zone ?? '', pool: pool.zone } };
+}
+
+/** The field that lists the pool's zones without a member. */
+export function emptyZonesOf({ env }: Parts, { zone = [] }: Pool): Pick<PoolReport, 'emptyZones'> {
+  const emptyZones = zone.filter((each) => !env.replica.zones.has(each));
+  return emptyZones.length === 0 ? {} : { emptyZones };
+}
+
+/** Warns if no pool serves this node, which usually means that its zone is missing or misspelled. */
+export function unservedWarnings(parts: Parts): readonly string[] {
+  const pools = parts.pools.map((pool) => ({ name: pool.name, ...outsideZoneOf(parts, pool) }));
+  if (pools.length === 0 || pools.some(({ outsideZone }) => outsideZone === undefined)) return [];
+  return [`no container gets an address here: ${outsideZoneText(pools)}; ${zoneAdvice}`];
+}
+
+/** Names the members that lose a pool by a change of its zones. */
+export function zoneChangeWarnings({ env }: Parts, before: Pool, after: Pool): readonly string[] {
+  if (after.zone === undefined) return [];
+  const names = [...env.replica.present.values()]
+    .filter(({ zone }) => servesZone(before, zone) && !servesZone(after, zone))
+    .map(nameOrId);
+  if (names.length === 0) return [];
+  return [
+    `warning: the pool no longer serves ${listed(names.sort(), maxNamed)}. Running containers there keep their addresses.`,
+  ];
+}

@@ -1,0 +1,50 @@
+/** Pools by zone in the main mix. The actions have their own random stream, so they change no other draw of a seed. */
+import { levelOfPool } from '@hedgerow/core/internal/levels';
+import { type Action, type FaultEvent, Random } from '@hedgerow/core/testing';
+
+const node = { name: 'node', says: 'the node', least: 0, most: 1023 };
+/** Nodes start in the first three. */
+const zones = ['zone-0', 'zone-1', 'zone-2', 'zone-3'];
+
+const zonePools: FaultEvent = {
+  name: 'zonePools',
+  args: [node, { name: 'zones', says: 'one bit per zone; 0: all nodes', least: 0, most: 15 }],
+  hourly: () => 0,
+  draw: (random) => [random.below(1024), random.below(16)],
+  play({ nodes, replicas }, [pick = 0, bits = 0]) {
+    const target = nodes[pick % nodes.length];
+    const properties = { zone: bits === 0 ? null : zones.filter((_, at) => bits & (1 << at)) };
+    const isRefused = nodes.some(({ featureLevel = 0 }) => featureLevel < levelOfPool(properties));
+    if (target?.state === undefined || isRefused) return undefined;
+    const entries = [...target.state.pools.keys()].map((pool) => replicas.change(pool, properties));
+    target.take({ type: 'membership', entries });
+    return `${target.name} learns that the pools serve ${properties.zone ?? 'all nodes'}`;
+  },
+};
+
+const moveZone: FaultEvent = {
+  name: 'moveZone',
+  args: [node, { name: 'zone', says: 'its new zone; 4: none', least: 0, most: 4 }],
+  hourly: () => 0,
+  draw: (random) => [random.below(1024), random.below(5)],
+  play(cluster, [pick = 0, at = 0]) {
+    const target = cluster.nodes[pick % cluster.nodes.length];
+    if (!target?.isUp) return undefined;
+    target.crash('stop', false);
+    Object.assign(target, { zone: zones[at] ?? '' });
+    cluster.after(1_000, () => target.start());
+    return `the agent of ${target.name} restarts in ${zones[at] ?? 'no zone'}`;
+  },
+};
+
+/** An authority changes the zones of the pools, and an agent restarts in another zone. */
+export const zoneEvents: readonly FaultEvent[] = [zonePools, moveZone];
+
+/** The pools get zones early in the run, and up to five changes follow. */
+export function zoneActions(seed: number, lastsMs: number): readonly Action[] {
+  const random = new Random(seed, 34);
+  return Array.from({ length: 1 + random.below(6) }, (_, at) => {
+    const { name, draw } = at === 0 || random.chance(0.4) ? zonePools : moveZone;
+    return { atMs: random.below(at === 0 ? lastsMs / 5 : lastsMs), name, args: draw(random) };
+  });
+}

@@ -1,0 +1,118 @@
+// Pools by zone beside other features. Nodes with odd numbers are in the pool's zone; the founder is not.
+import type { Pool } from '@hedgerow/core/pool';
+import { type Cluster, type ClusterOptions, tellForget } from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
+import { at, minute, tuning, wait } from './mutants/stage.ts';
+import { clusterOf, die, endWell } from './playedCluster.ts';
+
+const layout = { blockLength: 29, subnet: 'pool' } as const;
+const pool: Pool = { name: 'lan', prefix: '10.96.0.0/26', ...layout, zone: ['zone-1'] };
+
+function zoned(size: number, more: Partial<Pool> = {}, options: ClusterOptions = {}): Cluster {
+  return clusterOf(1, size, {
+    zones: 2,
+    pools: [{ ...pool, ...more }],
+    runDir: claimsRunDir,
+    ...options,
+  });
+}
+
+/** The number of addresses that each zone owns. */
+function owned(cluster: Cluster): Record<string, number> {
+  const sums: Record<string, number> = {};
+  for (const [owner, share] of at(cluster, 0).replica?.view.shares('lan') ?? []) {
+    const zone = cluster.nodes.find(({ member }) => member === owner)?.zone ?? '';
+    sums[zone] = (sums[zone] ?? 0) + Number(share);
+  }
+  return sums;
+}
+
+function rezone(cluster: Cluster, zone: string): void {
+  const entries = [cluster.replicas.change('lan', { zone: [zone] })];
+  at(cluster, 0).take({ type: 'membership', entries });
+  wait(cluster, minute);
+}
+
+it('moves the whole pool in spite of a quota, with its static area and its growth', () => {
+  const spare = { name: 'spare', prefix: '10.96.0.0/24', ...layout };
+  const cluster = zoned(3, { quota: 25, static: ['10.96.0.32/27'] }, { spare });
+  expect(owned(cluster)).toEqual({ 'zone-1': 64 });
+  const growth = cluster.replicas.want(
+    { name: 'lan', prefix: '10.96.0.0/25', ...layout },
+    pool.prefix,
+  );
+  at(cluster, 0).take({ type: 'membership', entries: [growth] });
+  wait(cluster, minute);
+  expect(owned(cluster)).toEqual({ 'zone-1': 128 });
+  expect(cluster.violation).toBe(undefined);
+});
+
+it("keeps the space of a zone's last member until another one joins", () => {
+  const cluster = zoned(3);
+  at(cluster, 1).isLeaving = true;
+  at(cluster, 1).take({ type: 'leave' });
+  wait(cluster, 3 * minute);
+  expect(owned(cluster)).toEqual({ 'zone-0': 64 });
+  cluster.addNode(at(cluster, 0)).start();
+  wait(cluster, minute);
+  expect(owned(cluster)).toEqual({ 'zone-1': 64 });
+  expect(cluster.violation).toBe(undefined);
+});
+
+it("returns a forgotten member's blocks to the zone only after the hold-down", () => {
+  const cluster = zoned(5);
+  die(at(cluster, 1));
+  wait(cluster, minute);
+  cluster.tried.add('forget');
+  tellForget(at(cluster, 0), at(cluster, 1).member, false);
+  wait(cluster, minute);
+  expect(owned(cluster)['zone-0']).toBeGreaterThan(0);
+  endWell(cluster);
+  expect(owned(cluster)).toEqual({ 'zone-1': 64 });
+});
+
+it('does not call a pool full while a block drains in another zone', () => {
+  const cluster = zoned(3, { prefix: '10.96.0.0/29' });
+  at(cluster, 1).containers.add();
+  rezone(cluster, 'zone-0');
+  at(cluster, 0).containers.add();
+  wait(cluster, 6_000);
+  const searches = [...(at(cluster, 0).state?.searches?.values() ?? [])];
+  expect(searches).toMatchObject([{ shortage: { kind: 'stranded' } }]);
+  at(cluster, 1).containers.del(0);
+  wait(cluster, minute);
+  expect(owned(cluster)).toEqual({ 'zone-0': 8 });
+});
+
+it('keeps the address of a sticky name when the pool moves to another zone', () => {
+  const cluster = zoned(3, { blockLength: 32, stickyMs: 60 * minute });
+  const [from, to] = [at(cluster, 1).containers, at(cluster, 2).containers];
+  from.add('db');
+  rezone(cluster, 'zone-0');
+  expect(owned(cluster)).toEqual({ 'zone-0': 63, 'zone-1': 1 });
+  const { addresses } = from.running[0] ?? {};
+  from.del(0);
+  wait(cluster, 5_000);
+  expect(owned(cluster)).toEqual({ 'zone-0': 64 });
+  to.add('db');
+  wait(cluster, 5_000);
+  expect(to.running).toMatchObject([{ addresses }]);
+  expect(cluster.violation).toBe(undefined);
+});
+
+it('reaches a zone to which the owner has no connection', () => {
+  // No member requests space of a disabled pool.
+  const cluster = zoned(
+    30,
+    { disabled: true, zone: ['zone-29'] },
+    { zones: 30, tuning: { ...tuning, meshUpTo: 4 } },
+  );
+  wait(cluster, 3 * minute);
+  const owner = at(cluster, 29);
+  const far = cluster.nodes.find(
+    (node) => node !== owner && !owner.state?.peers.get(node.member)?.connected,
+  );
+  rezone(cluster, far?.zone ?? '');
+  expect(owned(cluster)).toEqual({ [far?.zone ?? '']: 64 });
+});
