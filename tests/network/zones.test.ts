@@ -31,7 +31,17 @@ const page = readFileSync(new URL('../../docs/how-to/pools.md', import.meta.url)
 const additions = [...page.matchAll(/^hedgerow (pool add rack.*)$/gm)].map(([, line = '']) =>
   line.split(' '),
 );
-const needs = { root: true, netns: true, binaries: ['macvlan', 'ping'], release: '43d9bbca' };
+/** Hides the other hosts' namespaces from an agent, which would take them for its containers and hold their addresses. */
+const isolated = [
+  ...['unshare', '--pid', '--mount-proc', '--kill-child'],
+  ...['sh', '-c', 'umount -l /run/netns; exec "$@"', 'host'],
+];
+const needs = {
+  root: true,
+  netns: true,
+  binaries: ['macvlan', 'ping', 'unshare'],
+  release: '43d9bbca',
+};
 
 describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
   const cleanup = createCleanup();
@@ -99,7 +109,13 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
         const address = `/ip4/${host.address}/tcp/4710`;
         members.push({
           host,
-          node: await createNode(cleanup, home, `${rack}-${at}`, host.enter, address),
+          node: await createNode(
+            cleanup,
+            home,
+            `${rack}-${at}`,
+            [...host.enter, ...isolated],
+            address,
+          ),
         });
       }
     }

@@ -1,9 +1,11 @@
 // Pools by zone beside other features. Nodes with odd numbers are in the pool's zone; the founder is not.
 import type { Pool } from '@hedgerow/core/pool';
+import * as testing from '@hedgerow/core/testing';
 import { type Cluster, type ClusterOptions, tellForget } from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
 import { claimsRunDir } from '../../packages/node-agent/src/testing/claimsRunDir.ts';
 import { at, minute, tuning, wait } from './mutants/stage.ts';
+import { rezoned } from './mutants/zoning.ts';
 import { clusterOf, die, endWell } from './playedCluster.ts';
 
 const layout = { blockLength: 29, subnet: 'pool' } as const;
@@ -33,6 +35,10 @@ function rezone(cluster: Cluster, zone: string): void {
   at(cluster, 0).take({ type: 'membership', entries });
   wait(cluster, minute);
 }
+
+it('breaks no invariant in the situation of the mutants', () => {
+  expect(rezoned(testing)).toBe(undefined);
+});
 
 it('moves the whole pool in spite of a quota, with its static area and its growth', () => {
   const spare = { name: 'spare', prefix: '10.96.0.0/24', ...layout };

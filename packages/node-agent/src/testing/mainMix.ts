@@ -16,7 +16,7 @@ import {
 } from '@hedgerow/core/testing';
 import { claimsRunDir } from './claimsRunDir.ts';
 import { forgetAfter } from './forgetAfter.ts';
-import { zoneActions, zoneEvents } from './zones.ts';
+import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
 /** The share of seeds that have each feature. */
 const shares = {
@@ -35,10 +35,9 @@ const shares = {
   sticky: 0.6,
   earlyOperator: 0.3,
   filledIfSmall: 0.4,
-  zonedPools: 0.15,
 };
 
-type Feature = keyof typeof shares;
+type Feature = keyof typeof shares | 'zonedPools';
 
 /** The share of seeds that have these events, which are ordinary use or need another fault first. */
 const frequent: Faults = {
@@ -70,7 +69,10 @@ const faultEvents: readonly FaultEvent[] = [
 /** The features of a seed. */
 export function featuresOf(seed: number): readonly string[] {
   const random = new Random(seed, 31);
-  return Object.entries(shares).flatMap(([name, share]) => (random.chance(share) ? [name] : []));
+  const drawn = Object.entries(shares).flatMap(([name, share]) =>
+    random.chance(share) ? [name] : [],
+  );
+  return hasZonedPools(seed) ? [...drawn, 'zonedPools'] : drawn;
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Pools by zone in the main mix. The actions have their own random stream, so they change no other draw of a seed. */
+/** Pools by zone in the main mix. They have their own random streams, so they change no other draw of a seed. */
 import { levelOfPool } from '@hedgerow/core/internal/levels';
 import { type Action, type FaultEvent, Random } from '@hedgerow/core/testing';
 
@@ -39,6 +39,11 @@ const moveZone: FaultEvent = {
 
 /** An authority changes the zones of the pools, and an agent restarts in another zone. */
 export const zoneEvents: readonly FaultEvent[] = [zonePools, moveZone];
+
+/** True for 15% of the seeds. */
+export function hasZonedPools(seed: number): boolean {
+  return new Random(seed, 198).chance(0.15);
+}
 
 /** The pools get zones early in the run, and up to five changes follow. */
 export function zoneActions(seed: number, lastsMs: number): readonly Action[] {

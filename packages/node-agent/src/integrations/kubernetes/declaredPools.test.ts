@@ -90,3 +90,21 @@ test('a declaration without block= matches a pool that has the former default si
   const steps = must(planPools([`${lan},sticky=1m`], applied(lan), [existing(`${lan},block=26`)]));
   expect(steps.map(({ changes }) => changes)).toEqual([['sticky=1m']]);
 });
+
+it('sets and resets the zones of a declared pool', () => {
+  const plain = 'lan=192.0.2.0/24';
+  const zoned = `${plain},zone=eu-west-1a,zone=eu-west-1b`;
+  const lan = {
+    name: 'lan',
+    prefix: '192.0.2.0/24',
+    blockLength: 32,
+    subnet: 'pool',
+    exclude: [],
+  } as const;
+  expect(planPools([zoned], new Map([['lan', plain]]), [lan])).toMatchObject({
+    value: [{ changes: ['zone=eu-west-1a', 'zone=eu-west-1b'] }],
+  });
+  expect(planPools([plain], new Map([['lan', zoned]]), [lan])).toMatchObject({
+    value: [{ changes: ['zone=default'] }],
+  });
+});
