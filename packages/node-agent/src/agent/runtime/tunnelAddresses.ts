@@ -6,6 +6,7 @@ import { isIP } from 'node:net';
 import { must } from '@hedgerow/core';
 import { contains, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { defaultRunDir, listAttachment, runPlace, undoClaim } from '@hedgerow/core/claims';
+import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { allocate } from '../../allocator/allocate.ts';
 import { type Ground, nodeHost } from '../../allocator/ground.ts';
@@ -26,9 +27,11 @@ function claimed(parts: Parts): readonly Held[] {
 }
 
 /** The pools that the device may have an address of. It must not keep a block from draining. */
-function usablePools({ pools, shell: { state } }: Parts): readonly Pool[] {
+function usablePools({ pools, options, shell: { state } }: Parts): readonly Pool[] {
   if (state.isLeaving || state.quarantined) return [];
-  return pools.filter((pool) => pool.routes !== 'none' && !pool.disabled);
+  return pools.filter(
+    (pool) => pool.routes !== 'none' && !pool.disabled && servesZone(pool, options.zone),
+  );
 }
 
 /** The addresses that the device should have now. Allocates those that are missing, without waiting for space. */
