@@ -1,5 +1,5 @@
 import { must } from '@hedgerow/core';
-import { covers, enclosingPrefix, parseAddress } from '@hedgerow/core/address';
+import { covers, enclosingPrefix, parseAddress, prefixOf } from '@hedgerow/core/address';
 import type { Ownership } from '@hedgerow/core/ownership';
 import { parsePoolSpec } from '@hedgerow/core/pool';
 import { expect, test } from 'vitest';
