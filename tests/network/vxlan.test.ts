@@ -81,11 +81,12 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     await shellIn(a.host, `ip route delete ${route}; ip address delete 198.18.1.9/24 dev eth0`);
   });
 
-  test('a node starts reachable containers without its agent, and a restart keeps the addresses of the device', async () => {
+  test('a node starts reachable containers without its agent, and a restart keeps the device and its addresses', async () => {
     await untilReached(pb, await startPod(cluster, a));
-    const before = await shellIn(a.host, `ip -brief address show ${device}`);
+    // Each line begins with the index of the device, which a new one would not have.
+    const before = await shellIn(a.host, `ip -oneline address show ${device}`);
     await restart(a, 'vxlan');
-    expect(await shellIn(a.host, `ip -brief address show ${device}`)).toBe(before);
+    expect(await shellIn(a.host, `ip -oneline address show ${device}`)).toBe(before);
   });
 
   test('doctor names the member and the port if UDP is blocked', async () => {

@@ -289,7 +289,7 @@ export interface TunnelStatus {
   readonly port: number;
   /** Its pool addresses, at most one per family. */
   readonly addresses: readonly string[];
-  /** Present if the agent cannot limit the port to members. Contains the rule to add. */
+  /** Present if the agent cannot limit the port to members. */
   readonly warning?: string;
 }
 

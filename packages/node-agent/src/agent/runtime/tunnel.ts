@@ -4,7 +4,6 @@ import { formatAddress } from '@hedgerow/core/address';
 import { defaultTunnelPort } from '../../contract/routing.ts';
 import { hostAddresses } from '../../host/machine/host.ts';
 import {
-  filterAdvice,
   type Route,
   skipUnchanged,
   syncDevice,
@@ -28,12 +27,12 @@ export function createTunnel(node: StoredNode, parts: () => Parts, repairMs: num
   let warning: string | undefined;
   let retry: NodeJS.Timeout | undefined;
   let tries = 0;
-  async function protect(family: 4 | 6, hosts: readonly string[]): Promise<void> {
+  async function protect(hosts: readonly string[]): Promise<void> {
     const failure = await writeFilter(network, port, hosts);
     const before = warning;
     warning =
       failure &&
-      `any machine that reaches UDP port ${port} can send packets to containers, because the agent cannot limit the port to members (${failure}). ${filterAdvice(port, family, hosts)}`;
+      `any machine that reaches UDP port ${port} can send packets to containers, because the agent cannot limit the port to members (${failure}). Install nftables, or add the rule that "hedgerow doctor" prints`;
     if (warning !== undefined && warning !== before) node.log.warn({}, warning);
   }
   async function sync(routes: readonly Route[]): Promise<void> {
@@ -46,7 +45,7 @@ export function createTunnel(node: StoredNode, parts: () => Parts, repairMs: num
     const hosts = sendersOf(node, routes).filter((host) => isIP(host) === settings.family);
     // A host without IPv6 refuses that address, and still needs its entries for IPv4.
     await device([settings, hosts], async () => {
-      await syncDevice(settings, () => protect(settings.family, hosts));
+      await syncDevice(settings, () => protect(hosts));
       addresses = own.addresses;
     }).catch(async (error) => {
       await syncPeers(network, routes).catch(() => undefined);

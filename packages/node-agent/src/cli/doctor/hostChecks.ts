@@ -51,7 +51,7 @@ export function checkRoutes({ agent, config, routes, probes }: Facts): readonly 
   const { status } = agent;
   const found = [
     ...missing.map(({ message }) => problem(message)),
-    ...(status?.tunnel?.warning ? [warning(status.tunnel.warning)] : []),
+    ...judgeFilter(agent),
     ...(status ? probes.flatMap((probe) => judgeProbe(status, probe)) : []),
   ];
   if (found.length > 0) return found;
@@ -67,6 +67,22 @@ export function checkRoutes({ agent, config, routes, probes }: Facts): readonly 
       ? `restart the agent: the configuration has routes: ${config.routes}, but the agent was started without it`
       : 'start the agents with --routes host-gw (on one link) or --routes vxlan, unless your own network routes the pools';
   return [warning('this host has no routes to the containers of other nodes', todo)];
+}
+
+/** The rule that limits the tunnel to members, where the agent cannot write its own. */
+function judgeFilter({ status, nodes = [] }: Facts['agent']): Finding[] {
+  if (status?.tunnel?.warning === undefined) return [];
+  const barred = new Set(
+    status.peers.flatMap((peer) => (peer.gone || peer.revoked ? peer.member : [])),
+  );
+  const hosts = nodes.flatMap(({ member, nodeAddresses = [] }) =>
+    barred.has(member) ? [] : nodeAddresses,
+  );
+  const family = hosts.some((host) => isIP(host) === 4) ? 4 : 6;
+  const rule = `${family === 4 ? 'iptables' : 'ip6tables'} -I INPUT -p udp --dport ${status.tunnel.port}`;
+  const members = hosts.filter((host) => isIP(host) === family).join();
+  const todo = `run this at each boot and when members change: ${rule} -j DROP && ${rule} -s ${members} -j ACCEPT`;
+  return [warning(status.tunnel.warning, todo)];
 }
 
 /** One finding for each address family in which the member has a live address. */

@@ -28,4 +28,4 @@ export {
   throughTunnel,
   tunnelDevice,
 } from './tunnel.ts';
-export { filterAdvice, writeFilter } from './tunnelFilter.ts';
+export { writeFilter } from './tunnelFilter.ts';

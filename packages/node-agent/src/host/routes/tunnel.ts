@@ -84,7 +84,7 @@ export async function syncDevice(
 ): Promise<void> {
   const { network, port, family, hosts, source, addresses } = settings;
   const [device, mac] = [tunnelDevice(network), macOf(settings.self)];
-  const links = await ipRows<LinkRow>('address show');
+  const links = await ipRows<LinkRow>('-details address show');
   const linkWith = (address: string | undefined): LinkRow | undefined =>
     links.find(({ addr_info: infos }) => infos.some(({ local }) => local === address));
   const local = linkWith(source) ? source : { 4: '0.0.0.0', 6: '::' }[family];

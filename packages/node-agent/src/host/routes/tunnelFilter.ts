@@ -24,10 +24,3 @@ export async function writeFilter(
   );
   return failure;
 }
-
-/** The rule that an operator must add where the agent cannot. */
-export function filterAdvice(port: number, family: 4 | 6, hosts: readonly string[]): string {
-  const rule = `${family === 4 ? 'iptables' : 'ip6tables'} -I INPUT -p udp --dport ${port}`;
-  const members = hosts.length > 0 && hosts.length <= 32 ? hosts.join() : 'ADDRESSES-OF-MEMBERS';
-  return `Install nftables, or run this at each boot and when members change: ${rule} -j DROP && ${rule} -s ${members} -j ACCEPT`;
-}
