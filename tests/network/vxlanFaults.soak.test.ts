@@ -81,7 +81,7 @@ describe.skipIf(blocked)('routes: vxlan under faults', () => {
   test('the device gives up its address in a disabled pool, or one of another zone', async () => {
     for (const [off, on] of [
       ['disabled=true', 'disabled=false'],
-      ['zone+=far', 'zone-=far'],
+      ['zone+=far', 'zone=default'],
     ] as const) {
       await until(off, () => a.node.json('pool', 'set', 'six', off), 20_000);
       await until('b has only IPv4', async () => /^10\S+$/.test(`${await ownAddresses(b)}`));
