@@ -35,6 +35,7 @@ describe.skipIf(requires(labNeeds))('Kubernetes on two subnets', { timeout }, ()
       `kubectl expose pod web-1 --port 80 --cluster-ip 10.96.0.80 --type NodePort --output 'jsonpath={.spec.ports[0].nodePort}'`,
     );
     await startPods(lab(), 'port', ['worker-2'], {
+      namespace: 'kube-system',
       ports: [{ containerPort: 80, hostPort: 8080 }],
     });
     const seen = await sourcesSeen(lab(), pods[0], ['10.96.0.80', `${addressOf('worker-2')}:8080`]);
