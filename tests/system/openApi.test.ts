@@ -102,6 +102,9 @@ it('every route answers as the document says', async () => {
   await until('the address follows its name', () =>
     call('POST /v1/address/drop-name', { address }),
   );
+  await call('POST /v1/durable', { name: 'a/b', pools: ['named'] });
+  await call('GET /v1/durable');
+  await call('POST /v1/durable/release', { name: 'a/b' });
   await call('GET /v1/run-dir/loss');
   await call('POST /v1/run-dir/loss', { ignoreBlind: true });
 

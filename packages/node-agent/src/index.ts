@@ -36,8 +36,15 @@ export type {
   MissingMember,
   PoolTotals,
 } from './contract/clusterView.ts';
-export type { ForgetReport, LeaveReport, Unsafe } from './contract/departures.ts';
+export type {
+  ForgetOptions,
+  ForgetReport,
+  LeaveOptions,
+  LeaveReport,
+  Unsafe,
+} from './contract/departures.ts';
 export type { DisputeReport, DisputesReport, RulingPlan } from './contract/disputes.ts';
+export type { DurableAllocation, DurableRequest, DurableSelector } from './contract/durable.ts';
 export type { EntryCode, JournalEntry } from './contract/journal.ts';
 export type { Log } from './contract/log.ts';
 export type {

@@ -43,6 +43,7 @@ const holding: z.ZodType<Holding> = z.strictObject({
   version: counter,
   record: hash,
   use: z.enum(['reserve', 'committed', 'resting']),
+  durableKeys: z.exactOptional(z.string().regex(/^(?:[0-9a-v]{12}:[0-9a-f]{1,32}(?: (?!$)|$))+$/)),
   promisedTo,
 });
 
@@ -66,6 +67,7 @@ export const estate: z.ZodType<Estate> = z.strictObject({
   in: counters,
   generations: z.exactOptional(z.record(member, z.strictObject({ floor: counter, last: counter }))),
   floor: generation,
+  durableSerial: z.exactOptional(counter),
   outbox: z.array(outboxEntry),
   guardians: guardianSet,
   bootNonce: lastNonce,
@@ -103,6 +105,12 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
     promisedTo: target,
     rest,
   }),
+  z.strictObject({
+    kind: z.enum(['bindDurable', 'unbindDurable']),
+    ...block,
+    key: z.string().regex(/^[0-9a-v]{12}$/),
+    offset: z.string().regex(/^(?:0|[1-9a-f][0-9a-f]{0,31})$/),
+  }),
   z.strictObject({ kind: z.literal('acknowledged'), to: member, counter }),
   z.strictObject({ kind: z.literal('addPool'), record }),
   z.strictObject({ kind: z.literal('coalesce'), record }),
@@ -116,6 +124,7 @@ export const change: z.ZodType<Change> = z.discriminatedUnion('kind', [
     ...heir,
     now: z.exactOptional(z.literal(true)),
     order: z.exactOptional(order),
+    releaseDurable: z.exactOptional(counter),
   }),
   z.strictObject({ kind: z.literal('takeBack'), ...numbered, onward: z.exactOptional(onward) }),
   z.strictObject({ kind: z.literal('rested'), pool, prefix }),

@@ -63,6 +63,7 @@ const holding: fc.Arbitrary<Holding> = fc.record(
     version,
     record: hash,
     use: fc.constantFrom('reserve', 'committed', 'resting'),
+    durableKeys: fc.constantFrom('0123456789av:0', '0123456789av:3f vvvvvvvvvvvv:1'),
     promisedTo,
   },
   { requiredKeys: ['pool', 'prefix', 'version', 'record', 'use'] },
@@ -79,6 +80,7 @@ export const estate: fc.Arbitrary<Estate> = fc.record(
   {
     sealed: isTrue,
     floor: generation,
+    durableSerial: counter,
     generations: fc.dictionary(member, fc.record({ floor: counter, last: counter }), {
       maxKeys: 2,
       noNullPrototype: true,
@@ -104,6 +106,13 @@ export const cell: fc.Arbitrary<Cell<Estate>> = fc.record(
   { requiredKeys: ['version', 'mark', 'value'] },
 );
 
+const binding = {
+  pool,
+  block: prefix,
+  key: hash.map((text) => text.slice(0, 12)),
+  offset: fc.nat().map((at) => at.toString(16)),
+};
+
 export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
   boot: fc.record({ kind: fc.constant('boot'), bootNonce: hash }),
   commit: fc.record({ kind: fc.constant('commit'), pool, block: prefix }),
@@ -116,6 +125,8 @@ export const changes: Record<Change['kind'], fc.Arbitrary<Change>> = {
     promisedTo,
     rest: isTrue,
   }),
+  bindDurable: fc.record({ kind: fc.constant('bindDurable'), ...binding }),
+  unbindDurable: fc.record({ kind: fc.constant('unbindDurable'), ...binding }),
   yield: fc.record({ kind: fc.constant('yield'), pool, prefix }),
   grant: fc.record(
     { kind: fc.constant('grant'), ...numbered, generation, promisedTo },

@@ -94,6 +94,7 @@ const errand: z.ZodType<Errand> = z.discriminatedUnion('want', [
     want: z.literal('forget'),
     now: z.boolean(),
     order: z.exactOptional(order),
+    releaseDurable: z.exactOptional(counter),
     anyway: z.exactOptional(z.literal(true)),
   }),
 ]);
@@ -126,7 +127,12 @@ export const messageShape: z.ZodType<Message> = z.discriminatedUnion('type', [
     network,
     bootNonce: nonce,
     hash,
-    about: z.strictObject({ epoch: counter, taken: counter, given: counter }),
+    about: z.strictObject({
+      epoch: counter,
+      taken: counter,
+      given: counter,
+      durableSerial: z.exactOptional(counter),
+    }),
     proof: z.exactOptional(payload),
     isSmall: z.exactOptional(z.literal(true)),
     asks: z.exactOptional(z.literal(true)),

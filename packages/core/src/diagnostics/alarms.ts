@@ -108,7 +108,9 @@ export const alarms: Catalogue<AlarmArguments> = {
         ),
       'own-pool-lost': () => rolledBack('it added a pool that its database does not have'),
       'own-transfers-lost': ({ member }) =>
-        rolledBack(`${member} has records of transfers that this node's database lacks`),
+        rolledBack(
+          `${member} has records of transfers or durable addresses that this node's database lacks`,
+        ),
       'peer-ahead': ({ member, accepted, granted }) =>
         `${member} reports ${accepted} grants accepted from this node, which has made only ${granted}: the state of one of the two was rolled back. This node grants it no more space. ${replaceRestored}`,
       'peer-behind': ({ member, accepted, acknowledged }) =>

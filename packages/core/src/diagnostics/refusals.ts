@@ -37,6 +37,7 @@ export interface RefusalArguments {
     'census-begun': Peer;
     'quorum-reachable': Peer;
     'census-incomplete': Members;
+    durable: Members & { readonly count: number };
   };
   connected: { forget: Peer };
   timeout: { forget: Timeout & Detail; leave: Timeout };
@@ -90,6 +91,8 @@ export const refusals: Catalogue<RefusalArguments> = {
         "no authority of this cluster signed the order for this node as the heir: pass an authority's key with `authorityKey`",
       behind: () =>
         'this node is behind the checkpoints of the cluster, so it does not know the current members: follow the alarm `checkpoint` in `hedgerow status` first',
+      durable: ({ members, count }) =>
+        `durable addresses would be released: ${count} on ${names(members)}. Once their holders no longer use them, repeat the command with \`releaseDurable\` ${count}`,
       'census-running': () => 'another census is running on this node: wait until it ends',
       'census-begun': ({ member }) =>
         `a force-forget has already excluded ${member}, so only \`unsafe\` can reclaim its space: \`hedgerow doctor\` prints the command if any is left`,

@@ -74,6 +74,7 @@ export function isObjection(message: string, member: string): boolean {
     notForgotten('connected', { member }),
     notForgotten('not-operator', { operators: [] }),
     notForgotten('starting', {}),
+    notForgotten('durable', { members: [member], count: 0 }),
     notForgotten('quarantined', {}),
   ].some((text) => message.startsWith(text.slice(0, text.search(/[:,]/))));
 }

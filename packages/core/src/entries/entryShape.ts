@@ -135,7 +135,8 @@ function registerProblem(body: unknown): Problem {
 
 function memberProblem(body: unknown, writer: string): Problem {
   const withPools = isFields(body) && Object.hasOwn(body, 'inPools');
-  if (!isFields(body) || !hasExactly(body, memberKeys, withPools ? 1 : 0)) {
+  const withDurable = isFields(body) && Object.hasOwn(body, 'durable');
+  if (!isFields(body) || !hasExactly(body, memberKeys, Number(withPools) + Number(withDurable))) {
     return 'the body of an announcement has missing or unknown fields';
   }
   if (!matches(body.network, networkShape)) return 'the network is not a network id';
@@ -153,5 +154,14 @@ function memberProblem(body: unknown, writer: string): Problem {
   if (withPools && !isHostPrefixes(body.inPools)) {
     return `the addresses in pools are not at most ${maxHostPrefixes} prefixes, merged and sorted, of at most ${maxHostAddresses} addresses`;
   }
-  return undefined;
+  return withDurable ? durableProblem(body.durable) : undefined;
+}
+
+function durableProblem(durable: unknown): Problem {
+  const isValid =
+    isFields(durable) &&
+    hasExactly(durable, ['count', 'serial'], 0) &&
+    (durable.count === 0 || isCount(durable.count)) &&
+    isCount(durable.serial);
+  return isValid ? undefined : 'the durable addresses of a member are not a count and a serial';
 }

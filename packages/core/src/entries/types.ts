@@ -48,6 +48,8 @@ export interface MemberBody {
   readonly dial: readonly string[];
   /** Addresses of the host that lie in pools, if any: see `hostPrefixes`. Nobody gives them to containers. */
   readonly inPools?: readonly Cidr[];
+  /** How many durable addresses it had after `serial` changes of them. Needs feature level 3. */
+  readonly durable?: { readonly count: number; readonly serial: number };
 }
 
 /** What a member may do. `sponsor`: admit others. `operator`: that, and order that a member is forgotten. */

@@ -15,6 +15,7 @@ import { ok, refuse } from '../result.ts';
 import { applyInherit, applyPublished, applyShut, isShut, toPublish } from './census.ts';
 import type { Change, Changed, Pooling } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
+import { applyDurable } from './durable.ts';
 import { applyDropCounter, counted, isBelowFloor, stamp } from './floor.ts';
 import { containing, normalise, overlapping, without } from './holdings.ts';
 import { applyPromise, isSameTarget, promiseOf, withPromiseKept } from './promises.ts';
@@ -37,6 +38,9 @@ export function applyChange(estate: Estate, change: Change): Changed {
     case 'promise':
     case 'cancelPromise':
       return applyPromise(estate, change);
+    case 'bindDurable':
+    case 'unbindDurable':
+      return applyDurable(estate, change);
     case 'yield':
       return applyYield(estate, change.pool, change.prefix);
     case 'grant':
@@ -84,6 +88,8 @@ function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use)
   }
   if (from === 'committed' && holding.promisedTo !== undefined)
     return refuse('not-committed', `${block} of pool ${pool} is promised to another node`);
+  if (holding.durableKeys !== undefined)
+    return refuse('not-committed', `${block} of pool ${pool} has durable addresses`);
   const holdings = [...without(estate.holdings, pool, prefix)];
   holdings.push(withPromiseKept(estate, { ...holding, prefix: block, use: to }));
   return ok({ ...estate, holdings: normalise(holdings) });
@@ -111,6 +117,7 @@ function applyGrant(estate: Estate, change: Change & { kind: 'grant' }): Changed
   const covered = parts.every(
     (part) =>
       part.use === use &&
+      part.durableKeys === undefined &&
       isSameTarget(part.promisedTo, change.promisedTo) &&
       record.body.predecessors.includes(part.record),
   );

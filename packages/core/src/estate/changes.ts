@@ -39,6 +39,7 @@ export type Change =
   /** `to` accepted every grant up to `counter`. */
   | { readonly kind: 'acknowledged'; readonly to: MemberId; readonly counter: number }
   | Promising
+  | DurableChange
   | Pooling
   | Coalescing
   | Recovery
@@ -52,6 +53,21 @@ export interface Promising {
   readonly promisedTo: HandoverTarget;
   /** With `cancelPromise`: the target was forgotten, so the block begins a hold-down. */
   readonly rest?: true;
+}
+
+/** A durable address and the name that holds it. */
+export interface DurableBinding {
+  readonly pool: string;
+  readonly block: Cidr;
+  /** A hash of the name. */
+  readonly key: string;
+  /** The address's position in the block, in hexadecimal. */
+  readonly offset: string;
+}
+
+/** Makes an address of a committed block durable, or ends that. */
+export interface DurableChange extends DurableBinding {
+  readonly kind: 'bindDurable' | 'unbindDurable';
 }
 
 /** One more pool, by a record of kind `pool` over the holding that has the keystone. */
@@ -113,6 +129,8 @@ export type Recovery =
       readonly now?: true;
       /** Of an operator, where others than the owner end it. */
       readonly order?: Order;
+      /** The number of durable addresses that the operator agreed to release. */
+      readonly releaseDurable?: number;
       readonly generation?: number;
     }
   /** The grant was never accepted: its recipient is sealed. `onward`: a sealed estate keeps nothing. */

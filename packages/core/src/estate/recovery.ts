@@ -5,6 +5,7 @@
  * it is acknowledged or taken back; nothing is in two places and nothing is nowhere. A sealed estate has
  * no holdings, and what comes back to it goes straight on to an heir.
  */
+
 import { prefixOf } from '../address/index.ts';
 import type { Cidr } from '../address/types.ts';
 import type { MemberId, NetworkId } from '../crypto/types.ts';
@@ -13,6 +14,7 @@ import type { RecordBody, SignedRecord } from '../entries/types.ts';
 import { ok, refuse } from '../result.ts';
 import { isShut } from './census.ts';
 import type { Changed, Numbered, Recovery } from './changes.ts';
+import { durableCount, isReleaseConfirmed } from './durable.ts';
 import { stamp } from './floor.ts';
 import { containing, heldPrefixes, normalise, overlapping, without } from './holdings.ts';
 import { promiseOf } from './promises.ts';
@@ -99,6 +101,8 @@ export function applyReclaim(
   const { kind, to, counter, records } = change;
   const rests = change.kind === 'reclaim' || change.now !== true;
   if (to === estate.member) return refuse('not-owner', 'a member cannot be its own heir');
+  if (change.kind === 'seal' && !isReleaseConfirmed(durableCount(estate), change.releaseDurable))
+    return refuse('record', 'the seal does not name the number of durable addresses');
   if (kind === 'reclaim' && isShut(estate, to)) {
     return refuse('shut', `${to} was force-forgotten and cannot be an heir`);
   }

@@ -29,6 +29,8 @@ export interface Holding extends Promised {
   /** The record that gave it. Pieces of one record share its id and version. */
   readonly record: RecordId;
   readonly use: Use;
+  /** The durable addresses of a committed block, as `key:offset` with spaces between. Needs feature level 3. */
+  readonly durableKeys?: string;
 }
 
 /** A grant, or a change that makes or accepts some. */
@@ -79,6 +81,8 @@ export interface Estate {
   >;
   /** Above the generation of every grant whose counter was dropped. Absent until the first is. */
   readonly floor?: number;
+  /** Counts the changes of durable addresses. Absent until the first. */
+  readonly durableSerial?: number;
   readonly outbox: readonly OutboxEntry[];
   readonly guardians: GuardianSet;
   /** Fresh at each start of the owner's agent; a foreign one here is a clone. */

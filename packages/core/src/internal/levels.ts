@@ -1,6 +1,7 @@
 /** Feature levels, for the agent: it announces its own, and refuses what other members could not read. */
 export {
   checkpointLevel,
+  durableLevel,
   featureLevel,
   growthLevel,
   levelOfEntry,

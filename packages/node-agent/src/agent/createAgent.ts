@@ -18,6 +18,7 @@ import type { Task, Tasks } from './runtime/tasks.ts';
 import { checkAgentOptions } from './setup/checkOptions.ts';
 import { type Start, startOf } from './setup/start.ts';
 import { announceAddresses } from './tasks/announcing.ts';
+import { settleDurable } from './tasks/durable.ts';
 import { greet, runEffects } from './tasks/effects.ts';
 import { watchIsolation, watchUnreachable } from './tasks/forgetAfter.ts';
 import { logAllocations } from './tasks/logAllocations.ts';
@@ -82,6 +83,7 @@ export function createTasks(parts: Parts, initial: HostFindings): Tasks {
     requests: answerRequests(parts),
     lan: watchLan(parts, initial),
     names: watchNames(parts),
+    durable: settleDurable(parts),
     effects: runEffects(parts),
     host: watchHost(parts, initial.near),
     migrationHolds: watchHeld(parts),
@@ -106,6 +108,7 @@ function startTasks(parts: Parts, start: Start, found: readonly BlockUsage[]): (
     tasks.requests,
     tasks.lan,
     tasks.names,
+    tasks.durable,
     tasks.effects,
     { start: boot },
     // These need a reducer that has started.

@@ -2,6 +2,7 @@
  * Addresses for a program, by the same claims as the plugin's: both may be used on one machine at once. A program can wait
  * without keeping anybody else waiting, so it sleeps between whole attempts, where the plugin sleeps within one.
  */
+
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
@@ -37,6 +38,7 @@ import {
 } from '@hedgerow/core/internal/noSpace';
 import { chooseInZone, zoneAdvice } from '@hedgerow/core/internal/zones';
 import type { AddressWish, Allocation, AllocationRefusal, Wish } from '../contract/allocator.ts';
+import { labelOf } from '../support/holderNames.ts';
 import { answers } from '../support/sockets.ts';
 import {
   allocationOf,
@@ -100,7 +102,9 @@ export async function allocate(
   if (!excluded.ok) return excluded;
   const chains = chainsOf(wish);
   if (!chains.ok) return chains;
-  const { stickyName, pod } = wish;
+  const { attachment: name } = wish;
+  const isHashed = typeof name === 'string' && name !== attachment.value.containerId;
+  const { stickyName, pod = isHashed ? labelOf(name) : undefined } = wish;
   const named = { ...(stickyName === undefined ? {} : { stickyName }), ...(pod && { pod }) };
   const asked = {
     attachment: attachment.value,

@@ -102,7 +102,12 @@ describe('beside an agent', () => {
     ],
     ['reserved', { pools: ['default'], requested: ['10.244.0.1'] }, /gateway/],
     ['taken', { pools: ['default'], requested: ['10.244.1.77'] }, /in use by docker\/b/],
-    ['bad-name', { pools: ['lan'], attachment: 'a/b' }, /not allowed/],
+    [
+      'bad-name',
+      { pools: ['lan'], attachment: { container: 'a/b', interface: 'eth0' } },
+      /not allowed/,
+    ],
+    ['bad-name', { pools: ['lan'], attachment: 'é'.repeat(129) }, /258 bytes/],
     [
       'bad-option',
       { pools: 'lan' as unknown as string[] },

@@ -1,5 +1,6 @@
 /** The run directory that an allocator works on: entered anew for each call, since agents, boots and operators change it. */
 
+import { createHash } from 'node:crypto';
 import { geteuid } from 'node:process';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { formatAddress } from '@hedgerow/core/address';
@@ -7,6 +8,7 @@ import { ipEntry } from '@hedgerow/core/book';
 import {
   type Attachment,
   checkAttachment,
+  checkNetworkName,
   findPlace,
   type Host,
   type HostRefusal,
@@ -19,6 +21,7 @@ import { withoutFence } from '@hedgerow/core/internal/fencedPool';
 import type { Allocation, AllocationRefusal, AttachmentId } from '../contract/allocator.ts';
 import { nodeFiles } from '../rundir/nodeFiles.ts';
 import { readBootId, readUptimeSeconds } from '../rundir/prepareRoot.ts';
+import { checkHolderName } from '../support/holderNames.ts';
 
 /** Where to look, and under which name. */
 export interface Ground {
@@ -27,6 +30,8 @@ export interface Ground {
   readonly root: string;
   readonly network: string;
   readonly isAdopting?: boolean;
+  /** Only the agent's durable allocations may use their network. */
+  readonly isDurable?: boolean;
 }
 
 /** The pool as it counts for a requested address. */
@@ -57,12 +62,23 @@ export function told({ code, message, advice }: HostRefusal): Refused {
 
 /** The attachment of this name. Code: `bad-name`. */
 export function attachmentOf(
-  { network }: Ground,
+  { network, isDurable }: Ground,
   name: AttachmentId,
 ): Result<Attachment, AllocationRefusal> {
   const { container, interface: ifname } =
     typeof name === 'string' ? { container: name, interface: onlyInterface } : name;
-  return checkAttachment({ network, containerId: container, ifname });
+  const allowed = checkNetworkName(network);
+  if (!allowed.ok && !isDurable) return allowed;
+  const plain = checkAttachment({ network, containerId: container, ifname });
+  if (plain.ok || typeof name !== 'string') return plain;
+  // A name that cannot be a file name is replaced by its hash.
+  const checked = checkHolderName(name);
+  if (!checked.ok) return checked;
+  return checkAttachment({
+    network,
+    containerId: `sha256-${createHash('sha256').update(name).digest('hex')}`,
+    ifname,
+  });
 }
 
 /** An address as it is answered. */

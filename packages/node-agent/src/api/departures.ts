@@ -2,7 +2,7 @@
 import { ok } from '@hedgerow/core';
 import type { GiveUpOrder, Order } from '@hedgerow/core/entries';
 import * as z from 'zod';
-import type { ForgetReport, LeaveReport } from '../contract/departures.ts';
+import type { ForgetReport, LeaveOptions, LeaveReport } from '../contract/departures.ts';
 import type { NamedMember } from '../contract/members.ts';
 import {
   base64,
@@ -17,9 +17,11 @@ import {
 const text = z.string().min(1).max(253);
 const whichMember = z.strictObject({ member: text });
 const giveUpOrder = z.strictObject({ member: text, heir: text, by: text, signature: base64 });
+const releaseDurable = z.int().min(0).optional();
 const forget = z.strictObject({
   member: text,
   now: z.boolean().optional(),
+  releaseDurable,
   /** By a census, where no quorum is left: an authority's orders, for it and for others that were lost together with it. */
   unsafe: z.strictObject({ orders: z.array(giveUpOrder).min(1).max(256) }).optional(),
   /** An authority's word, where this node's own does not count. */
@@ -35,7 +37,7 @@ function signed<T extends { readonly signature: string }>(
 }
 
 /** The body of `POST /v1/forget`. */
-interface ForgetRequest {
+interface ForgetRequest extends LeaveOptions {
   readonly member: string;
   readonly now?: boolean | undefined;
   readonly unsafe?: { readonly orders: readonly Encoded<GiveUpOrder>[] } | undefined;
@@ -47,7 +49,7 @@ export interface DepartureRoutes {
   'GET /v1/forget': Route<{ readonly member: string }, ForgetReport>;
   'POST /v1/forget': Route<ForgetRequest, ForgetReport>;
   'GET /v1/leave': Route<Nothing, LeaveReport>;
-  'POST /v1/leave': Route<Nothing, LeaveReport>;
+  'POST /v1/leave': Route<LeaveOptions, LeaveReport>;
   'POST /v1/members/leave': Route<
     { readonly member: string; readonly order?: Encoded<Order> | undefined },
     NamedMember
@@ -66,13 +68,12 @@ export const departures: Handlers<DepartureRoutes> = {
     id: 'forget',
     summary: 'Start to forget a permanently stopped member; returns at once, so poll with GET',
     input: forget,
-    run: (agent, { member, now, unsafe, order }) =>
-      agent.forget(
-        member,
-        now,
-        unsafe && { orders: unsafe.orders.map(signed) },
-        order && signed(order),
-      ),
+    run: (agent, { member, unsafe, order, ...options }) =>
+      agent.forget(member, {
+        ...options,
+        unsafe: unsafe && { orders: unsafe.orders.map(signed) },
+        order: order && signed(order),
+      }),
   },
   'GET /v1/leave': {
     id: 'getLeave',
@@ -83,8 +84,8 @@ export const departures: Handlers<DepartureRoutes> = {
   'POST /v1/leave': {
     id: 'leave',
     summary: 'Start to leave the cluster; returns at once, so poll with GET',
-    input: nothing,
-    run: (agent) => agent.leave(),
+    input: z.strictObject({ releaseDurable }),
+    run: (agent, options) => agent.leave(options),
   },
   'POST /v1/members/leave': {
     id: 'orderLeave',

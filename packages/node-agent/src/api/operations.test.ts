@@ -40,6 +40,14 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
   ['GET /v1/cluster/addresses?name=a', undefined, 'listClusterAddresses', [{ name: 'a' }]],
   ['GET /v1/cluster/totals', undefined, 'poolTotals', []],
   ['GET /v1/block?block=10.0.0.0/26', undefined, 'showBlock', ['10.0.0.0/26']],
+  ['GET /v1/durable', {}, 'listDurable', []],
+  [
+    'POST /v1/durable',
+    { name: 'a/b', pools: ['lan'] },
+    'allocateDurable',
+    [{ name: 'a/b', pools: ['lan'], requested: [] }],
+  ],
+  ['POST /v1/durable/release', { name: 'a/b' }, 'releaseDurable', [{ name: 'a/b' }]],
   ['POST /v1/address/drop-name', { address: '::1' }, 'dropName', ['::1']],
   ['POST /v1/address/release', { address: '::1' }, 'releaseAddress', ['::1', undefined]],
   [

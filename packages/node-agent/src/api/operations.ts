@@ -3,6 +3,7 @@ import { type CheckpointRoutes, checkpoints } from './checkpoints.ts';
 import { type ClusterViewRoutes, clusterView } from './clusterView.ts';
 import { type DepartureRoutes, departures } from './departures.ts';
 import { type DisputeRoutes, disputes } from './disputes.ts';
+import { type DurableRoutes, durable } from './durable.ts';
 import { type JournalRoutes, journal } from './journal.ts';
 import { type MemberRoutes, members } from './members.ts';
 import { type MigrationRoutes, migrations } from './migrations.ts';
@@ -16,6 +17,7 @@ export interface Routes
   extends StatusRoutes,
     AddressRoutes,
     ClusterViewRoutes,
+    DurableRoutes,
     JournalRoutes,
     TokenRoutes,
     MemberRoutes,
@@ -33,6 +35,7 @@ export const operations: readonly Operation[] = operationsOf({
   ...status,
   ...addresses,
   ...clusterView,
+  ...durable,
   ...journal,
   ...tokens,
   ...members,

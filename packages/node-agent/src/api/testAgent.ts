@@ -131,6 +131,9 @@ export const testAgent: AgentHandle = {
     ok({ pool: 'default', block, addresses: [{ address: '10.0.0.9', state: 'resting' }] }),
   takeCheckpoint: async (id) =>
     ok({ generation: 3, id, entries: 0, dueAt: 1027, isOverdue: false, waitsFor: [] }),
+  allocateDurable: async () => ok([]),
+  releaseDurable: async () => ok([]),
+  listDurable: async () => ok([]),
   dropName: (address) => ok({ address, pool: 'default', wasInUse: false }),
   releaseAddress: (address, force = false) =>
     force || address !== '10.0.0.66'

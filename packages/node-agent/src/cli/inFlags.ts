@@ -25,6 +25,7 @@ const flags: Readonly<Record<string, string>> = {
   ignoreBlind: '--ignore-blind',
   isEnd: '--end',
   unsafe: '--unsafe',
+  releaseDurable: '--release-durable',
   against: '--against',
 };
 

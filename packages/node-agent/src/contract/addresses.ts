@@ -170,7 +170,7 @@ export interface LostBlock {
   readonly lost: 'block' | 'entries' | 'notes' | 'record';
 }
 
-/** The holder of an address: any string without `/`, `:` or spaces, or CNI's network, container and interface. */
+/** The holder of an address: any string of 1 to 256 bytes of UTF-8, or CNI's network, container and interface. */
 export type AttachmentName =
   | string
   | { readonly network: string; readonly container: string; readonly interface: string };
@@ -210,7 +210,7 @@ export interface AddressMethods {
    * Allocates one address from a pool. Repeating the call for an attachment returns the same address. Waits for a new block if no
    * address is free.
    *
-   * **Allocations end when this machine reboots**, and other callers may then get their addresses. Do not use them for anything that
+   * **Allocations end when this machine reboots**, and other callers may then get their addresses. Use `Agent.allocateDurable` for what
    * outlives the boot, such as a WireGuard peer or a VM on another host.
    */
   allocate(

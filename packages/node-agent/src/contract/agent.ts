@@ -1,4 +1,5 @@
 /** The agent as a library has it. */
+
 import type { Result } from '@hedgerow/core';
 import type { Alarm, ClusterEvent, Tuning } from '@hedgerow/core/cluster';
 import type { MemberId, NetworkId } from '@hedgerow/core/crypto';
@@ -9,6 +10,7 @@ import type { CheckpointMethods } from './checkpoints.ts';
 import type { ClusterViewMethods } from './clusterView.ts';
 import type { DepartureMethods } from './departures.ts';
 import type { DisputeMethods } from './disputes.ts';
+import type { DurableMethods } from './durable.ts';
 import type { JournalEntry } from './journal.ts';
 import type { Log } from './log.ts';
 import type { MemberMethods } from './members.ts';
@@ -110,6 +112,7 @@ export interface Agent
   extends StatusMethods,
     AddressMethods,
     ClusterViewMethods,
+    DurableMethods,
     TokenMethods,
     MemberMethods,
     PoolMethods,

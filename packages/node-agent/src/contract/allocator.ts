@@ -3,7 +3,10 @@ import type { Refusal, Result } from '@hedgerow/core';
 import type { RequestRefusal } from '@hedgerow/core/book';
 import type { AttachRefusal, HostRefusal } from '@hedgerow/core/claims';
 
-/** The holder of an address: any string without `/`, `:` or spaces, or an interface of a container. */
+/**
+ * The holder of an address: any string of 1 to 256 bytes of UTF-8, or an interface of a container. A string that is not a valid
+ * container id is listed as the container `sha256-<hex digest>`, and is the default of `pod`.
+ */
 export type AttachmentId =
   | string
   | {
@@ -131,7 +134,7 @@ export interface Allocator {
   /**
    * Allocates one address from each pool that serves this node's zone. Waits for a new block if no address is free.
    *
-   * **Allocations end when this machine reboots**, and other callers may then get their addresses. Do not use them for anything that
+   * **Allocations end when this machine reboots**, and other callers may then get their addresses. Use `Agent.allocateDurable` for what
    * outlives the boot, such as a WireGuard peer or a VM on another host.
    */
   allocate(wish: Wish): Promise<Result<readonly Allocation[], AllocationRefusal>>;

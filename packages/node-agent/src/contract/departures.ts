@@ -29,6 +29,8 @@ export interface ForgetReport {
     readonly prefix: Cidr;
     readonly size: number;
   }[];
+  /** How many durable addresses it is known to have, if any. */
+  readonly durable?: number;
   /** The hold-down that the heir applies to its blocks. */
   readonly restMs: number;
   readonly state: 'none' | 'running' | 'done' | 'refused';
@@ -53,6 +55,19 @@ export interface Unsafe {
   readonly orders: readonly GiveUpOrder[];
 }
 
+/** The options of `Agent.leave`. */
+export interface LeaveOptions {
+  /** Confirms that the member's durable addresses are released. If it has any, this must be their number. */
+  readonly releaseDurable?: number | undefined;
+}
+
+/** The options of `Agent.forget`. */
+export interface ForgetOptions extends LeaveOptions {
+  readonly now?: boolean | undefined;
+  readonly unsafe?: Unsafe | undefined;
+  readonly order?: Order | undefined;
+}
+
 /** The agent's methods that remove members. */
 export interface DepartureMethods {
   /**
@@ -67,12 +82,19 @@ export interface DepartureMethods {
    * - `now` skips the hold-down.
    * - `unsafe` replaces a lost quorum of its guardians with a census of all remaining members.
    * - `order` is signed by an authority. It is required unless this node has the operator role.
+   *
+   * The second argument may instead be an object with these options and `releaseDurable`.
    */
-  forget(member: string, now?: boolean, unsafe?: Unsafe, order?: Order): Result<ForgetReport>;
-  /** Starts handing over all of this node's space and duties. The event `left` reports completion. Codes: `alone`, `quarantined`. */
-  leave(): Result<LeaveReport>;
+  forget(
+    member: string,
+    now?: boolean | ForgetOptions,
+    unsafe?: Unsafe,
+    order?: Order,
+  ): Result<ForgetReport>;
+  /** Starts handing over all of this node's space and duties. The event `left` reports completion. Codes: `alone`, `quarantined`, `durable`. */
+  leave(options?: LeaveOptions): Result<LeaveReport>;
   /** The progress of `leave`. */
   leaving(): LeaveReport;
-  /** Orders another node to leave. `order` is as for `forget`. Codes: `not-authority`, `not-connected`, and those of `aboutForget`. */
+  /** Orders another node to leave. `order` is as for `forget`. Codes: `not-authority`, `not-connected`, `durable`, and those of `aboutForget`. */
   orderLeave(member: string, order?: Order): Promise<Result<NamedMember>>;
 }

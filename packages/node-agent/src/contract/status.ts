@@ -161,6 +161,8 @@ export interface PeerStatus {
   readonly apart?: boolean;
   /** An authority revoked it. It keeps its space until it is forgotten. */
   readonly revoked?: boolean;
+  /** How many durable addresses it is known to have, if any. It is then never forgotten automatically. */
+  readonly durable?: number;
   /** With `forgetAfterMs`: the least time until this node forgets it. At 0 it waits for the hourly limit, or for the guardians. */
   readonly forgetInMs?: number;
 }

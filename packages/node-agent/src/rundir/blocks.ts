@@ -66,6 +66,8 @@ export interface BlockContext {
   readonly restMs: number;
   /** Wall clock, milliseconds since the epoch, as file times have it. */
   readonly wallMs: () => number;
+  /** Writes the claims of a block's durable addresses into its directory, before it opens. */
+  readonly prepare?: ((block: BlockRef, directory: string) => FileError) | undefined;
 }
 
 /** Opens a block. `withdrawn` when a withdrawal was under way before a crash: it is finished instead. */
@@ -96,7 +98,9 @@ export function openAside(
 ): BlockOutcome {
   const { files, place } = context;
   const aside = asidePath(context, block);
-  const made = makeAll(files, [`${poolPath(place, block.pool)}/prepared`, aside]);
+  const made =
+    makeAll(files, [`${poolPath(place, block.pool)}/prepared`, aside]) ??
+    context.prepare?.(block, aside);
   if (made !== undefined) return failed('prepare the block', made);
   const unwritten = noted(context, block, area === 'blocks' ? 'open' : 'closed');
   if (unwritten !== undefined) return unwritten;

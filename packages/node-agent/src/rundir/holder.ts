@@ -68,6 +68,11 @@ export function releaseHeld(
   if (holder === undefined) {
     return refuse('free', `${address} is not allocated on this node; nothing was changed.`);
   }
+  if (holder.durable)
+    return refuse(
+      'durable',
+      `${address} is the durable address of ${holder.pod ?? 'a name'}. Nothing was changed. To release it, run "hedgerow addr rm --address ${address}".`,
+    );
   const { network, container: containerId, interface: ifname } = holder;
   const attachment = { network, containerId, ifname };
   if (!isForced && holder.netnsState !== 'gone') return inUse(address, attachment, holder);

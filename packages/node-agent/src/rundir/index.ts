@@ -2,6 +2,7 @@ export { endAddNotes, takeAddNotes } from './addNotes.ts';
 export { auditSteps } from './allocationAudit.ts';
 export { AllocationLog } from './allocationLog.ts';
 export { readBlockNotes } from './blockNotes.ts';
+export { DurableAddresses } from './durable.ts';
 export type { Readiness } from './heartbeat.ts';
 export type { AddressPlace } from './holder.ts';
 export { createLoss, type Loss } from './loss.ts';

@@ -48,6 +48,7 @@ export interface RunDirectoryOptions
   readonly runDir: string;
   readonly files: Files;
   readonly notes: NoteStore;
+  readonly prepare?: BlockContext['prepare'];
   readonly pools: readonly Pool[];
   /** How long a freed address is not given again. Default 30 s. */
   readonly restMs?: number;
@@ -128,7 +129,7 @@ export function createRunDirectory(options: RunDirectoryOptions): Result<RunDire
   if (!notes.ok) return notes;
   const wallMs = options.wallMs ?? Date.now;
   const context = { files, place, notes: notes.value, poolRests: new Map(), restMs, wallMs };
-  return ok(start(options, layout, context, bootId));
+  return ok(start(options, layout, { ...context, prepare: options.prepare }, bootId));
 }
 
 function start(

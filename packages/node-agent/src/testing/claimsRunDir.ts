@@ -3,7 +3,7 @@
 // runtime then repeats the call, as runtimes do.
 
 import { must, ok, refuse } from '@hedgerow/core';
-import { bitsOf, type Cidr, formatAddress, prefixOf } from '@hedgerow/core/address';
+import { bitsOf, type Cidr, formatAddress, formatPrefix, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import {
   type Attachment,
@@ -18,6 +18,7 @@ import {
   type MemoryFiles,
   maxPoolFileBytes,
   type OpenPool,
+  onlyInterface,
   openPlace,
   parsePoolFile,
   poolFilePath,
@@ -28,14 +29,17 @@ import {
   sweep,
 } from '@hedgerow/core/claims';
 import type { BlockUsage } from '@hedgerow/core/cluster';
+import { type DurableBinding, hasEnded } from '@hedgerow/core/internal/durable';
+import { durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
 import { isFollowing } from '@hedgerow/core/internal/names';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
 import type { PoolsByName } from '@hedgerow/core/membership';
 import type { Pool } from '@hedgerow/core/pool';
-import type { Disk, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
+import type { Disk, Machine, RunDir, RunDirParts, RunEvent } from '@hedgerow/core/testing';
 import { readBlockNotes } from '../rundir/blockNotes.ts';
 import type { BlockContext } from '../rundir/blocks.ts';
+import { DurableAddresses } from '../rundir/durable.ts';
 import { vmWaiting } from '../rundir/handover.ts';
 import { type BlockKeeper, createBlockKeeper } from '../rundir/keeper.ts';
 import { acceptLost, lostBlocks } from '../rundir/loss.ts';
@@ -103,6 +107,8 @@ export class ClaimsRunDir implements RunDir {
   private context!: BlockContext;
   private keeper: BlockKeeper;
   private events: RunEvent[] = [];
+  private node: Machine | undefined;
+  private durable: DurableAddresses | undefined;
   private boots = 0;
   private polls = 0;
   private isDirty = true;
@@ -145,6 +151,7 @@ export class ClaimsRunDir implements RunDir {
   }
 
   agentStarted(): readonly BlockUsage[] {
+    this.durable = undefined;
     this.events = [];
     this.layOut();
     this.keeper = this.newKeeper();
@@ -257,6 +264,57 @@ export class ClaimsRunDir implements RunDir {
     this.isDirty = true;
   }
 
+  /** @internal The durable addresses of the node's running agent, as its disk has them now. Names are not simulated. */
+  durableOf(node: Machine): DurableAddresses | undefined {
+    const { state, replica, disk } = node;
+    this.node = node;
+    if (state === undefined || replica === undefined) return undefined;
+    if (this.durable === undefined) {
+      const notes = { notes: () => ok(new Map()), putNotes: () => ok(undefined) };
+      this.durable = new DurableAddresses({
+        ...this.context,
+        notes,
+        state,
+        dispatch: (input) => node.take(input),
+        hasEnded: () => hasEnded(state, { replica }),
+      });
+      this.durable.load(disk.register.estate);
+    }
+    this.durable.stored(disk.register.estate);
+    return this.durable;
+  }
+
+  /** @internal Claims a free address for a durable name. */
+  claimDurable(key: string, name: string): DurableBinding | undefined {
+    const { files, place } = this;
+    const pool = this.pools.get(name);
+    if (pool === undefined) return undefined;
+    const attachment = {
+      network: durableNetwork,
+      containerId: durableId({ key, pool: name }),
+      ifname: onlyInterface,
+    };
+    const context = {
+      files,
+      place,
+      attachment,
+      netns: '',
+      newAdd: () => this.hex() + this.hex(),
+      wallMs: this.parts.wallMs,
+      waitForSpace: () => false,
+    };
+    const done = attach(context, [{ pool: readBy('', pool, files, place), excluded: [] }]);
+    const [held] = done.ok ? done.value : [];
+    return (
+      held && {
+        pool: name,
+        block: formatPrefix(held.block),
+        key,
+        offset: (held.address.value - held.block.value).toString(16),
+      }
+    );
+  }
+
   private layOut(): void {
     const { files, place } = this;
     openPlace(files, place);
@@ -295,7 +353,17 @@ export class ClaimsRunDir implements RunDir {
     };
     const notes = readBlockNotes(watched, this.bootId, files, place);
     if (!notes.ok) throw new Error(notes.error.message);
-    this.context = { files, place, notes: notes.value, poolRests: new Map(), restMs, wallMs };
+    const prepare: BlockContext['prepare'] = (block, directory) =>
+      this.node && this.durableOf(this.node)?.prepare(block, directory);
+    this.context = {
+      files,
+      place,
+      notes: notes.value,
+      prepare,
+      poolRests: new Map(),
+      restMs,
+      wallMs,
+    };
     return createBlockKeeper(this.context, (event) => this.events.push(event));
   }
 

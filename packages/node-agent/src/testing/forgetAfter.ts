@@ -43,7 +43,7 @@ function observerOf(node: SimNode, afterMs: number): () => void {
         cluster.wronglyForgotten.add(member);
       cluster.tried.add('forget');
       cluster.say(() => `— ${node.name} forgets ${member} after ${afterMs} ms`);
-      tellForget(node, member, false);
+      tellForget(node, member, false, false);
     }
   };
 }

@@ -1,9 +1,11 @@
 /** The main mix: what ships is always on, and each other feature and each fault is drawn independently. */
+
 import type { Tuning } from '@hedgerow/core/cluster';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import type { Pool } from '@hedgerow/core/pool';
 import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
 import {
+  allCheckers,
   type ClusterOptions,
   type FaultEvent,
   type FaultName,
@@ -15,6 +17,7 @@ import {
   survivableFaultEvents,
 } from '@hedgerow/core/testing';
 import { claimsRunDir } from './claimsRunDir.ts';
+import { durableKept, durableNames } from './durable.ts';
 import { forgetAfter } from './forgetAfter.ts';
 import { hasZonedPools, zoneActions, zoneEvents } from './zones.ts';
 
@@ -64,6 +67,7 @@ const faultEvents: readonly FaultEvent[] = [
   }),
   forgetAfter,
   ...zoneEvents,
+  durableNames,
 ];
 
 /** The features of a seed. */
@@ -86,12 +90,21 @@ export function mainMix(seed: number): ReturnType<Preset> {
   const nodes = has('partialMesh') ? 10 + random.below(3) : 3 + random.below(6);
   const afterMs = Math.round(random.scaled(has('defaultTimers') ? 180_000 : 30_000, 300_000));
   const actions = has('forgetAfter') ? [{ atMs: 0, name: forgetAfter.name, args: [afterMs] }] : [];
+  // A stream of its own keeps the other draws of a seed as they are.
+  const durable = new Random(seed, 47);
+  if (durable.chance(0.35))
+    actions.push({
+      atMs: 0,
+      name: durableNames.name,
+      args: [Math.round(durable.scaled(2_000, 40_000))],
+    });
   const older = featureLevel - 1;
   const options: ClusterOptions = {
     ...poolsOf(has, random),
     tuning: tuningOf(has, random),
     faultEvents,
     runDir: claimsRunDir,
+    checkers: () => [...allCheckers(), durableKept()],
     checkpoints: { entries: 20, everyMs: Math.round(random.scaled(5_000, 120_000)) },
     featureLevels: has('olderAgents') ? [older, featureLevel, older] : [featureLevel],
     countsWaiters: true,

@@ -72,14 +72,19 @@ function namesCheckpoint(message: Message): boolean {
   return 'checkpoint' in message && message.checkpoint !== undefined;
 }
 
-/** The key `promisedTo` in CBOR. It may stand in a grant, and in every estate and change that a message carries. */
-const promiseKey = Buffer.from('\x6apromisedTo');
+/** The CBOR strings of promised and durable addresses. They may stand in every estate and change that a message carries. */
+const newStrings = [
+  'promisedTo',
+  'durableSerial',
+  'bindDurable',
+  'unbindDurable',
+  'releaseDurable',
+].map((text) => Buffer.from(String.fromCharCode(0x60 + text.length) + text));
 
-/** Without the field, an older agent would take a promised address for free space. */
+/** Without the field, an older agent would take such an address for free space. */
 function unlessPromised(bytes: Uint8Array): Uint8Array | undefined {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).includes(promiseKey)
-    ? undefined
-    : bytes;
+  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  return newStrings.some((text) => buffer.includes(text)) ? undefined : bytes;
 }
 
 /** Released with 45f18412. */

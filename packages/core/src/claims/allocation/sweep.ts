@@ -6,11 +6,13 @@
  * record; an attachment without claims; a rest that is over. A record that leads nowhere is not garbage:
  * its ADD may be on its way. GC and DEL undo those.
  */
+
 import type { Address } from '../../address/types.ts';
 import { namesIn } from '../layout/access.ts';
 import {
   type Attachment,
   attachmentPath,
+  durableNetwork,
   parseOwnerText,
   preparedPath,
   recordPath,
@@ -85,6 +87,7 @@ function* sweepEntries(
     }
     const owner = ownerOf(files, place, entry);
     if (owner === undefined || (network !== undefined && owner.network !== network)) continue;
+    if (owner.network === durableNetwork) continue;
     if (!isAbsent(files.lstat(recordPath(place, owner, claim)))) continue;
     if (!hasAllRecords(files, place, owner.network)) continue;
     if (removeEntry(files, place, { claim, pool, block, address }, owner) === undefined) entries++;

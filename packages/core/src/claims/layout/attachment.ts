@@ -21,6 +21,8 @@ const maxIfnameBytes = 15;
 
 /** Checks a network's name. */
 export function checkNetworkName(name: string): Result<string, Refusal<'bad-name'>> {
+  if (name === durableNetwork)
+    return refuse('bad-name', `the network name ${name} is reserved for durable allocations`);
   return checkName('network name', name);
 }
 
@@ -65,7 +67,7 @@ function ifnameProblem(name: string): string | undefined {
 export function checkAttachment(attachment: Attachment): Result<Attachment, Refusal<'bad-name'>> {
   const { network, containerId, ifname } = attachment;
   for (const check of [
-    checkNetworkName(network),
+    checkName('network name', network),
     checkContainerId(containerId),
     checkIfname(ifname),
   ]) {

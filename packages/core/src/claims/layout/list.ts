@@ -5,6 +5,7 @@ import { namesIn } from './access.ts';
 import {
   type Attachment,
   attachmentPath,
+  durableNetwork,
   networkPath,
   parseOwnerText,
   recordPath,
@@ -138,6 +139,8 @@ export function ownerOf(files: Files, place: RunPlace, entry: ListedEntry): Atta
 /** True when the record of an entry is gone: killed programs leave such, and whoever removes records does. */
 export function hasNoRecord(files: Files, place: RunPlace, entry: ListedEntry): boolean {
   const owner = entry.claim === '' ? undefined : ownerOf(files, place, entry);
+  // The register is the record of a durable address.
+  if (owner?.network === durableNetwork) return false;
   return owner !== undefined && isAbsent(files.lstat(recordPath(place, owner, entry.claim)));
 }
 

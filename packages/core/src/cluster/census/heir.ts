@@ -11,7 +11,9 @@
 import { overlaps, prefixOf } from '../../address/index.ts';
 import { sha256Hex, utf8 } from '../../crypto/bytes.ts';
 import type { MemberId } from '../../crypto/types.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import type { GiveUpOrder } from '../../entries/order.ts';
+import { isReleaseConfirmed } from '../../estate/durable.ts';
 import {
   consented,
   encodeOverride,
@@ -22,7 +24,7 @@ import {
 } from '../../register/index.ts';
 import { isRetired } from '../../replica/checkpoints.ts';
 import type { CensusAnswer, CensusOf, Input, Piece } from '../contract/index.ts';
-import { isPublishing, publishProof } from '../guarding/index.ts';
+import { isPublishing, knownDurable, publishProof } from '../guarding/index.ts';
 import { isInReach, isOwnSealed } from '../members/index.ts';
 import { reportEnd } from '../recovery/index.ts';
 import { trustAlone } from '../register/index.ts';
@@ -55,12 +57,12 @@ type GiveUp = Extract<Input, { type: 'giveUp' }>;
 const mostAsked = 64;
 
 /** An operator gives members up whose registers have no quorum left. */
-export function onGiveUp(turn: Turn, { orders, now }: GiveUp): void {
+export function onGiveUp(turn: Turn, { orders, now, releaseDurable }: GiveUp): void {
   const named = [...new Set(orders.map(({ member }) => member))].sort();
   // An operator whose command did not wait long enough types it again.
   const { taken } = turn.state.censuses;
   if (taken?.named.join() === named.join() && taken.now === now) return;
-  const problem = unsafeProblem(turn, named, orders);
+  const problem = unsafeProblem(turn, named, orders) ?? durableProblem(turn, named, releaseDurable);
   if (problem !== undefined) {
     for (const each of named) reportEnd(turn, each, 'refused', `${problem}; nothing was changed`);
     return;
@@ -73,6 +75,17 @@ export function onGiveUp(turn: Turn, { orders, now }: GiveUp): void {
     (each) => !registers.isGone(each) || registers.isOverridden(each) || hasLeftovers(turn, each),
   );
   startCensus(turn, { named, owners, orders, now });
+}
+
+function durableProblem(
+  { state, env }: Turn,
+  members: readonly MemberId[],
+  confirmed?: number,
+): string | undefined {
+  const count = members.reduce((sum, member) => sum + knownDurable(state, env, member), 0);
+  return isReleaseConfirmed(count, confirmed)
+    ? undefined
+    : notForgotten('durable', { members, count });
 }
 
 /** Begins to ask. `named`: whose end is told. */

@@ -71,6 +71,8 @@ export type Message =
         /** Grants that I accepted from it, and grants of mine that it acknowledged. */
         readonly taken: number;
         readonly given: number;
+        /** The `serial` of the durable addresses that it announced last. */
+        readonly durableSerial?: number;
       };
       /** What the sender's log begins with: it shows that the sender is a member. Founders need none. */
       readonly proof?: Update;
@@ -261,6 +263,8 @@ export type Errand =
       readonly want: 'forget';
       readonly now: boolean;
       readonly order?: Order;
+      /** The number of durable addresses that the operator agreed to release. */
+      readonly releaseDurable?: number;
       readonly anyway?: true;
     };
 

@@ -8,6 +8,7 @@ import type { SpaceWish } from '../../claims/messages/wanted.ts';
 import type { MemberId, Signer, Verify } from '../../crypto/types.ts';
 import type { GiveUpOrder, Order } from '../../entries/order.ts';
 import type { ClusterEntry, MemberBody, RecordId, SignedRecord } from '../../entries/types.ts';
+import type { DurableChange } from '../../estate/changes.ts';
 import type { Estate } from '../../estate/types.ts';
 import type { FenceStep } from '../../fence/index.ts';
 import type { Dispute } from '../../ownership/types.ts';
@@ -113,6 +114,8 @@ export type Input =
       readonly now: boolean;
       /** Of an authority, where this node is none whose own word counts. */
       readonly order?: Order;
+      /** The number of durable addresses that the operator agreed to release. */
+      readonly releaseDurable?: number | undefined;
     }
   /**
    * The same of members that were lost together, where no quorum is left: by a census of all that live. One order for each, which
@@ -120,9 +123,13 @@ export type Input =
    */
   | {
       readonly type: 'giveUp';
+      /** The number of durable addresses that the operator agreed to release. */
+      readonly releaseDurable?: number | undefined;
       readonly now: boolean;
       readonly orders: readonly [GiveUpOrder, ...(readonly GiveUpOrder[])];
     }
+  /** Changes of durable addresses. The stored register shows the outcome. Not stable: programs call `Agent.allocateDurable`. */
+  | { readonly type: 'durable'; readonly changes: readonly DurableChange[] }
   /** Hand everything over and stop. Ends in an event `left`; progress is in `waiting`. */
   | { readonly type: 'leave' }
   /** A `persist` effect is durable. Exactly one of these two follows each `persist`. */

@@ -11,10 +11,12 @@
  *  6. It is the next one, but the sender did not own the space, or this record was accepted before: refused for good,
  *     with an alarm. So is one below the floor, which may have been accepted before.
  */
+
 import { covers, overlaps, prefixOf } from '../../address/index.ts';
 import type { MemberId } from '../../crypto/types.ts';
 import { alarm } from '../../diagnostics/index.ts';
 import type { SignedRecord } from '../../entries/types.ts';
+import { weightOf } from '../../estate/durable.ts';
 import { type Change, type Estate, heldPrefixes, stamp } from '../../estate/index.ts';
 import { promiseOf } from '../../estate/promises.ts';
 import type { Update } from '../../replica/types.ts';
@@ -98,7 +100,8 @@ function acknowledgeAgain(turn: Turn, from: MemberId, { record }: Grant, accepte
 function isFull(estate: Estate): boolean {
   const { length } = estate.holdings;
   return (
-    length >= mostHoldings || (length >= maxCounted && heldPrefixes(estate).length >= maxCounted)
+    weightOf(estate) >= mostHoldings ||
+    (length >= maxCounted && heldPrefixes(estate).length >= maxCounted)
   );
 }
 

@@ -6,6 +6,7 @@ import { signLevel } from '../../membership/levels.ts';
 import type { Input } from '../contract/index.ts';
 import { sliceOf, type Turn } from '../state/index.ts';
 import { intend } from '../writes/index.ts';
+import { durableNews } from './durable.ts';
 
 /** What this node wants the others to know of it. */
 export function onAnnounce(turn: Turn, input: Extract<Input, { type: 'announce' }>): void {
@@ -42,17 +43,21 @@ export function announce(turn: Turn, isCutOff: boolean = false): void {
   if (announcement === undefined || (!state.booted && !mayTellEarly(turn, isCutOff))) return;
   if (!env.replica.admissions.isAdmitted(state.member)) return;
   const known = env.replica.members.get(state.member);
-  const isAnnounced = known !== undefined && isSame(known, announcement);
+  const news = durableNews(turn);
+  const durable = news ?? known?.durable;
+  const isAnnounced = known !== undefined && isSame(known, announcement) && !news;
   const isLevelKnown = level === 0 || (env.replica.levels?.of(state.member) ?? level) >= level;
   if (isAnnounced && isLevelKnown) return;
   if (state.queue.some((intent) => intent.kind === 'publish')) return;
   const body: MemberBody = {
     ...announcement,
+    ...(durable && { durable }),
     network: state.network,
     member: state.member,
     sequence: (known?.sequence ?? 0) + 1,
   };
   if (!state.booted) sliceOf(state, 'members').toldEarlyMs = env.nowMs;
+  if (news) sliceOf(state, 'members').toldDurableMs = env.nowMs;
   const entries: SignedEntry[] = isLevelKnown ? [] : [signLevel(env.signer, state.network, level)];
   if (!isAnnounced) entries.push(signMember(env.signer, body));
   intend(turn, { kind: 'publish', entries });

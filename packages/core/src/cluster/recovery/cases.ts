@@ -27,6 +27,7 @@ export function startRecovery(
     readonly now?: boolean;
     readonly delayMs?: number;
     readonly order?: Order | undefined;
+    readonly releaseDurable?: number | undefined;
     /** Also where this node cannot take yet what a forgotten member owned: nobody else can. */
     readonly anyway?: boolean;
   } = {},
@@ -38,6 +39,7 @@ export function startRecovery(
   if (kind === 'forget' && known?.kind === 'forget') {
     known.now &&= options.now ?? false;
     known.order ??= options.order;
+    known.releaseDurable = options.releaseDurable ?? known.releaseDurable;
   }
   // A case that was opened to replace a guardian may still be waiting for something when the reclaim delay ends.
   if (kind === 'reclaim' && known?.kind === 'settle') known.kind = kind;
@@ -64,6 +66,7 @@ export function startRecovery(
     askers: new Map(known?.askers),
     operators: new Set(),
     order: options.order,
+    releaseDurable: options.releaseDurable,
   });
   return true;
 }
@@ -104,19 +107,25 @@ function startErrand(
   turn: Turn,
   owner: MemberId,
   kind: RecoveryKind,
-  { now = false, order }: { readonly now?: boolean; readonly order?: Order | undefined },
+  {
+    now = false,
+    order,
+    releaseDurable,
+  }: Partial<Pick<RecoveryCase, 'now' | 'order' | 'releaseDurable'>>,
 ): boolean {
   const { state, env } = turn;
   const { errands } = sliceOf(state, 'recovery');
   if (kind === 'reclaim' || kind === 'settle') return false;
   const known = errands.get(owner);
   if (kind === 'forget' && known?.kind === 'forget') known.now &&= now;
+  if (known !== undefined && releaseDurable !== undefined) known.releaseDurable = releaseDurable;
   if (known !== undefined && (kind !== 'forget' || known.kind === 'forget')) return true;
   errands.set(owner, {
     owner,
     kind,
     now,
     order,
+    releaseDurable,
     asked: undefined,
     askedAtMs: env.nowMs,
     tried: new Set(),

@@ -31,7 +31,7 @@ export function errandsDue(turn: Turn): void {
 
 function ask(turn: Turn, errand: ErrandCase): void {
   const { state, env } = turn;
-  const { owner, kind, now, order, tried } = errand;
+  const { owner, kind, now, order, releaseDurable, tried } = errand;
   const to = guardianFor(turn, errand);
   errand.nextAtMs = env.nowMs + state.tuning.registerMaxMs * (0.75 + env.random() / 2);
   if (to === undefined) {
@@ -53,6 +53,7 @@ function ask(turn: Turn, errand: ErrandCase): void {
             want: 'forget',
             now,
             ...(order === undefined ? {} : { order }),
+            ...(releaseDurable ? { releaseDurable } : {}),
             ...(errand.failures === 0 ? {} : { anyway: true }),
           }
         : { want: 'read', accepted },
@@ -60,10 +61,11 @@ function ask(turn: Turn, errand: ErrandCase): void {
 }
 
 /** None of the others could take what the member owned, and this node keeps its register as well: then it is the heir, once it can. */
-function doesItself(turn: Turn, { owner, now, order }: ErrandCase): boolean {
+function doesItself(turn: Turn, { owner, now, order, releaseDurable }: ErrandCase): boolean {
   const set = guardiansKnown(turn, owner);
   if (set === undefined || !isKeptHere(turn.state, set)) return false;
-  if (!startRecovery(turn, owner, 'forget', { now, order, anyway: true })) return false;
+  if (!startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway: true }))
+    return false;
   sliceOf(turn.state, 'recovery').errands.delete(owner);
   sliceOf(turn.state, 'recovery').recoveries.get(owner)?.operators.add(turn.state.member);
   return true;

@@ -12,8 +12,10 @@
  */
 
 import type { MemberId } from '../../crypto/types.ts';
+import { notForgotten } from '../../diagnostics/index.ts';
 import { signRecord } from '../../entries/names.ts';
 import type { SignedRecord } from '../../entries/types.ts';
+import { durableCount, isReleaseConfirmed } from '../../estate/durable.ts';
 import { type Change, type Estate, reclaimBodies } from '../../estate/index.ts';
 import { type DecidedCell, silentHeartbeats } from '../../register/index.ts';
 import { ownStamp } from '../exchange/index.ts';
@@ -85,6 +87,12 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
   if (first !== undefined) return first;
   if (isForget && !hasValidOrder(turn, recovery))
     return { kind: 'refused', reason: unordered(turn, recovery.owner) };
+  const count = isForget ? durableCount(estate) : 0;
+  if (!isReleaseConfirmed(count, recovery.releaseDurable))
+    return {
+      kind: 'refused',
+      reason: notForgotten('durable', { members: [recovery.owner], count }),
+    };
   const kind = isForget ? 'seal' : 'reclaim';
   const bodies = reclaimBodies(estate, state.network, state.member, kind);
   if (!isForget && bodies.length === 0) return undefined;
@@ -95,6 +103,7 @@ function takeOver(turn: Turn, recovery: RecoveryCase, estate: Estate): NextStep 
     counter: (estate.out[state.member] ?? 0) + 1,
     records: bodies.map((body) => signRecord(env.signer, body)),
     ...ownStamp(turn),
+    ...(count > 0 && { releaseDurable: count }),
     ...(recovery.now ? { now: true } : {}),
     ...(recovery.order === undefined ? {} : { order: recovery.order }),
   };

@@ -43,12 +43,12 @@ export function onErrand(
   if (message !== undefined) {
     return answer({ outcome: isOwnSealed(turn) ? 'failed' : 'refused', message });
   }
-  const { now, anyway = false } = errand;
+  const { now, releaseDurable, anyway = false } = errand;
   const noHeir = anyway ? undefined : whyNoHeir(turn, owner);
   if (noHeir !== undefined) return answer({ outcome: 'failed', message: noHeir });
   // A word that nobody believes must not stand in the way of one that counts.
   const order = hasValidOrder(turn, { owner, order: errand.order }) ? errand.order : undefined;
-  if (startRecovery(turn, owner, 'forget', { now, order, anyway }))
+  if (startRecovery(turn, owner, 'forget', { now, order, releaseDurable, anyway }))
     sliceOf(state, 'recovery').recoveries.get(owner)?.operators.add(from);
 }
 

@@ -204,10 +204,13 @@ export function onCollect(turn: Turn, owner: MemberId): void {
 
 /** An operator says that a member is off for good: everything that it had comes to this node. */
 export function onForget(turn: Turn, input: Extract<Input, { type: 'forget' }>): void {
-  const { member, now } = input;
+  const { member, now, releaseDurable } = input;
   const problem = forgetProblem(turn, member);
   const order = input.order ?? ownOrder(turn, member);
-  if (problem === undefined && startRecovery(turn, member, 'forget', { now, order })) {
+  if (
+    problem === undefined &&
+    startRecovery(turn, member, 'forget', { now, order, releaseDurable })
+  ) {
     sliceOf(turn.state, 'recovery').recoveries.get(member)?.operators.add(turn.state.member);
     return;
   }

@@ -62,6 +62,7 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
   const { state, env } = turn;
   const { registers } = env.replica;
   const proof = env.replica.proof();
+  const durable = env.replica.members.get(member)?.durable;
   send(turn, member, {
     type: 'hello',
     network: state.network,
@@ -77,6 +78,7 @@ function greet(turn: Turn, member: MemberId, more: Pick<Hello, 'asks'> = {}): vo
       taken: registers.isOverridden(member) ? 0 : (estateOf(state).in[member] ?? 0),
       // Grants that were taken back count as acknowledged here, and a member that is gone never had them.
       given: registers.isGone(member) ? 0 : acknowledgedCounter(estateOf(state), member),
+      ...(durable && { durableSerial: durable.serial }),
     },
     ...(proof === undefined ? {} : { proof }),
     ...(isLargeCluster(state) ? {} : { isSmall: true }),

@@ -1,7 +1,14 @@
 /** Which room an input, or a message of another member, is for. */
 
 import type { MemberId } from '../../crypto/types.ts';
-import { endWiped, onProbed, onWithheld, openingDue, startHoldDowns } from '../blocks/index.ts';
+import {
+  endWiped,
+  onDurable,
+  onProbed,
+  onWithheld,
+  openingDue,
+  startHoldDowns,
+} from '../blocks/index.ts';
 import { answerOwn, onCensus, onCensusAnswer, onGiveUp } from '../census/index.ts';
 import {
   hasOtherCheckpoint,
@@ -140,6 +147,8 @@ function onHostInput(turn: Turn, input: Input): void {
   switch (input.type) {
     case 'usage':
       return onUsage(turn, input);
+    case 'durable':
+      return onDurable(turn, input.changes);
     case 'withheld':
       return onWithheld(turn, input);
     case 'wanted':

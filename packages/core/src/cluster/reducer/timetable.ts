@@ -19,7 +19,7 @@ import {
   tellStillUsed,
 } from '../guarding/index.ts';
 import { handoversWakeMs } from '../handover/index.ts';
-import { dropPastPeers } from '../members/index.ts';
+import { dropPastPeers, durableDueMs } from '../members/index.ts';
 import { namesWakeMs } from '../names/index.ts';
 import { peersChanged } from '../peering/index.ts';
 import { dropRetired, errandsDue, recoveriesDue, watchKept } from '../recovery/index.ts';
@@ -106,6 +106,8 @@ export function nextWakeMs(state: State, env: Env): number {
   atMs = Math.min(atMs, state.tellOn.atMs ?? atMs, tellAllMs(state));
   if (state.differing.size > 0) atMs = Math.min(atMs, state.diffFrom?.untilMs ?? atMs);
   if (state.zoneGrantsAtMs > env.nowMs) atMs = Math.min(atMs, state.zoneGrantsAtMs);
+  const durableMs = durableDueMs(state, env);
+  if (durableMs > env.nowMs) atMs = Math.min(atMs, durableMs);
   const firstLookMs = firstLookEndsMs(state) ?? 0;
   if (firstLookMs > env.nowMs) atMs = Math.min(atMs, firstLookMs);
   for (const { to } of estateOf(state).outbox) {

@@ -19,9 +19,10 @@ import { estateOf, type PeerCounters, type Turn } from '../state/index.ts';
 export function contradicts(
   { state, env }: Turn,
   from: MemberId,
-  { taken, given }: PeerCounters,
+  { taken, given, durableSerial = 0 }: PeerCounters,
 ): boolean {
   const estate = estateOf(state);
+  if (durableSerial > (estate.durableSerial ?? 0)) return true;
   // What somebody was given who is gone for good is forgotten after a while.
   const forgotten = env.replica.registers.isGone(from) ? Number.POSITIVE_INFINITY : 0;
   return taken > (estate.out[from] ?? forgotten) || given > (estate.in[from] ?? 0);

@@ -51,6 +51,8 @@ export interface RecoveryCase {
   readonly askers: Map<MemberId, number>;
   /** A forget: the operator's signed word. Without it no guardian votes for the seal. */
   order: Order | undefined;
+  /** The number of durable addresses that the operator agreed to release. */
+  releaseDurable?: number | undefined;
   /** Where an operator typed the forget: these nodes are told how it ends. */
   readonly operators: Set<MemberId>;
 }
@@ -61,6 +63,8 @@ export interface ErrandCase {
   readonly kind: 'collect' | 'lookUp' | 'forget';
   now: boolean;
   readonly order: Order | undefined;
+  /** The number of durable addresses that the operator agreed to release. */
+  releaseDurable?: number | undefined;
   /** The guardian that was asked last, and since when it is at it. */
   asked: MemberId | undefined;
   askedAtMs: number;

@@ -101,6 +101,7 @@ export interface OwnRegister {
 export interface PeerCounters {
   readonly taken: number;
   readonly given: number;
+  readonly durableSerial?: number;
 }
 
 /**

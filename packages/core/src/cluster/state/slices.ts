@@ -102,6 +102,8 @@ export interface PublicSlices {
     level?: number;
     /** When it last told that before it had booted. */
     toldEarlyMs: number;
+    /** When this start last announced a change of its durable addresses. */
+    toldDurableMs?: number;
     /** In the order in which this node met them. */
     readonly peers: Map<MemberId, Peer>;
     /** Connected, and no members as far as this node knows: nothing that they say counts. */

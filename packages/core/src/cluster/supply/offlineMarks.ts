@@ -5,10 +5,11 @@
  * every marked block is still this node's after any crash, unless an operator moved it. A mark is dropped only as a result of what an
  * operator or a Byzantine member did, because a restored disk brings dropped marks back.
  */
+
 import { alarm } from '../../diagnostics/index.ts';
 import type { Estate } from '../../estate/index.ts';
 import type { Pool } from '../../pool/types.ts';
-import { estateFor, openAgain } from '../blocks/index.ts';
+import { estateFor, hasDurable, openAgain } from '../blocks/index.ts';
 import type { Input, OfflineMarks, Piece } from '../contract/index.ts';
 import {
   blockKey,
@@ -70,6 +71,8 @@ export function onOfflineStored(turn: Turn, failure: string | undefined): void {
 
 /** Returns a withdrawn block to the reserve, once it has no mark. */
 export function release(turn: Turn, block: Piece): void {
+  // The run directory lost the claims of its durable addresses. Opening the block restores them.
+  if (hasDurable(turn.state, block)) return openAgain(turn, block);
   const { pool, prefix } = block;
   if (isMarkedOffline(turn.state, pool, prefix))
     sliceOf(turn.state, 'supply').offline?.withdrawn.set(blockKey(pool, prefix), block);

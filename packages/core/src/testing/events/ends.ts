@@ -1,4 +1,6 @@
 /** Machines that fail permanently or leave, what operators do about them, and machines that run although they should be off. */
+import { knownDurable } from '../../cluster/guarding/index.ts';
+import { durableCount } from '../../estate/durable.ts';
 import type { FaultEvent, Machine, World } from '../contract/index.ts';
 import { bury } from '../machine/index.ts';
 import { canLose } from '../truth/index.ts';
@@ -72,7 +74,11 @@ export function tellGiveUp(heir: Machine, lost: readonly string[], now: boolean 
   const [first, ...others] = lost.map((member) => replicas.giveUp(member, heir.member));
   if (first === undefined) return;
   for (const member of lost) givenUp.members.add(member);
-  heir.take({ type: 'giveUp', orders: [first, ...others], now });
+  const { state, replica } = heir;
+  const counts =
+    state && replica ? lost.map((member) => knownDurable(state, { replica }, member)) : [];
+  const releaseDurable = counts.reduce((sum, count) => sum + count, 0);
+  heir.take({ type: 'giveUp', orders: [first, ...others], now, releaseDurable });
 }
 
 /** Every machine of it is off. A copy that ended is not the member that it was a copy of. */
@@ -110,11 +116,17 @@ export const wrongForget: FaultEvent = fault('wrongForget', (cluster, [pick, whi
 });
 
 /** Runs `forget` on `node`, with an authority's key if the node may not order it itself. */
-export function tellForget(node: Machine, member: string, now: boolean): void {
+export function tellForget(
+  node: Machine,
+  member: string,
+  now: boolean,
+  releasesDurable: boolean = true,
+): void {
   const { replica, cluster } = node;
   const counts = replica?.admissions.mayOrder(node.member) === true;
   const order = counts ? {} : { order: cluster.replicas.order(member) };
-  node.take({ type: 'forget', member, now, ...order });
+  const [releaseDurable] = releasesDurable ? cluster.registers.of(member).map(durableCount) : [];
+  node.take({ type: 'forget', member, now, releaseDurable, ...order });
 }
 
 /** Other members that are there and stay. */

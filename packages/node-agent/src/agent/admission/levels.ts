@@ -68,7 +68,7 @@ export function checkJoinerLevel({ replica }: Pick<Env, 'replica'>, level: numbe
   if (!lacksCheckpoints && level >= (replica.levels?.needed ?? 0)) return ok(undefined);
   const why = lacksCheckpoints
     ? 'whose history has been replaced by a checkpoint'
-    : 'whose pools have settings';
+    : 'whose pools have settings or durable addresses';
   return refuse(
     'too-old',
     `This version of Hedgerow is too old for the cluster, ${why} that it cannot read. Upgrade Hedgerow on ` +

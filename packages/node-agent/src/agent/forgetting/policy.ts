@@ -67,7 +67,7 @@ export function dueToForget(
   const most = mostBooked(seen, memberCount, Object.keys(forgotten).length);
   const forget: PeerStatus[] = [];
   const due = tracked
-    .filter(({ isDue }) => isDue)
+    .filter(({ isDue, peer }) => isDue && !peer.durable)
     .sort((a, b) => (seen.isConcurrent ? (a.key < b.key ? -1 : 1) : b.gone - a.gone));
   for (const { peer, key } of due) {
     if (forgotten[key] === undefined && Object.keys(forgotten).length >= most) continue;
@@ -77,11 +77,21 @@ export function dueToForget(
   return {
     memory: { gone: Object.fromEntries(tracked.map(({ key, gone }) => [key, gone])), forgotten },
     forget,
-    problems: [...shared].map(
-      (name) =>
-        `two members are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
-    ),
+    problems: [
+      ...tracked.flatMap(durableProblem),
+      ...[...shared].map(
+        (name) =>
+          `two members are named ${name}: neither is forgotten automatically; run "hedgerow forget" with the id of the one that is off`,
+      ),
+    ],
   };
+}
+
+function durableProblem({ isDue, peer: { name, durable } }: Judged): readonly string[] {
+  if (!isDue || !durable) return [];
+  return [
+    `${name} has durable addresses, so it is not forgotten automatically; to release them, run "hedgerow forget ${name} --release-durable ${durable}"`,
+  ];
 }
 
 /** How many members may count as forgotten within the last hour after this observation, where `booked` did before it. */

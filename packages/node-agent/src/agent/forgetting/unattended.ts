@@ -112,7 +112,7 @@ export function forgetInMs(
   peer: PeerStatus,
   { afterMs, passedMs }: Pick<Contacts, 'afterMs' | 'passedMs'>,
 ): number | undefined {
-  if (peer.connected || peer.gone || peer.revoked) return undefined;
+  if (peer.connected || peer.gone || peer.revoked || peer.durable) return undefined;
   if (isInContact(peer, afterMs))
     return peer.apart ? undefined : afterMs + graceMs(afterMs) - (peer.lastHeardMs ?? 0);
   const seconds = watch.gone[keyOf(peer.member)];

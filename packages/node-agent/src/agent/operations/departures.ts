@@ -1,5 +1,6 @@
 /** The operations that remove members. */
-import { ok, type Result, refuse } from '@hedgerow/core';
+
+import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import { alarmsOf, waitingOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
@@ -11,13 +12,17 @@ import {
   signLeaveOrder,
 } from '@hedgerow/core/entries';
 import { refusal } from '@hedgerow/core/internal/diagnostics';
+import { isReleaseConfirmed, knownDurable, knowsDurable } from '@hedgerow/core/internal/durable';
 import type {
   DepartureMethods,
+  ForgetOptions,
   ForgetReport,
+  LeaveOptions,
   LeaveReport,
   Unsafe,
 } from '../../contract/departures.ts';
 import type { NamedMember } from '../../contract/members.ts';
+import { plural } from '../../support/text.ts';
 import type { Forgotten, Parts } from '../runtime/parts.ts';
 import { reportedSize } from '../status/mapReport.ts';
 import { namedIn, silentFor } from '../status/peers.ts';
@@ -29,22 +34,30 @@ import type { Binding } from './guard.ts';
 const ordersNeeded =
   'forget: `unsafe` needs `orders`, because only an authority may force-forget a member. Nothing was changed. Sign an order for each lost member with `signGiveUp` of @hedgerow/core/entries.';
 
+const forgetKinds = {
+  now: 'true or false?',
+  unsafe: 'an object?',
+  order: 'an object?',
+  releaseDurable: 'a number?',
+} as const;
+
 /** Binds this area's operations to an agent. */
 export function departureMethods({ parts, guard }: Binding): DepartureMethods {
-  const guardedForget = guard(forget, {
-    member: 'a text',
-    now: 'true or false?',
-    unsafe: 'an object?',
-    order: 'an object?',
-  });
+  const guardedForget = guard(forget, { member: 'a text', ...forgetKinds });
   return {
     aboutForget: guard(aboutForget, { member: 'a text' }),
-    // Release 623671a took `unsafe.others`.
-    forget: (member, now = false, unsafe, order) =>
-      unsafe instanceof Object && !Array.isArray(unsafe.orders)
-        ? refuse('input', ordersNeeded)
-        : guardedForget(member, now, unsafe, order),
-    leave: guard(leave, {}),
+    forget(member, second, ...rest) {
+      const options =
+        second instanceof Object ? second : { now: second, unsafe: rest[0], order: rest[1] };
+      const given = checkOptions<ForgetOptions>(options, forgetKinds);
+      if (!given.ok) return given;
+      const { now = false, unsafe, order, releaseDurable } = given.value;
+      // Release 623671a took `unsafe.others`.
+      if (unsafe instanceof Object && !Array.isArray(unsafe.orders))
+        return refuse('input', ordersNeeded);
+      return guardedForget(member, now, unsafe, order, releaseDurable);
+    },
+    leave: guard(leave, { options: 'an object?' }),
     orderLeave: guard(orderLeave, { member: 'a text', order: 'an object?' }),
     leaving: () => leaveReport(parts),
   };
@@ -72,12 +85,15 @@ export function forget(
   now: boolean,
   unsafe?: Unsafe,
   order?: Order,
+  releaseDurable?: number,
 ): Result<ForgetReport> {
+  if (releaseDurable !== undefined && releaseDurable !== releaseDurable >>> 0)
+    return refuse('bad-option', '`releaseDurable` must be a whole number of addresses.');
   const found = findMember(parts, text);
   if (!found.ok) return found;
   const member = found.value;
   if (unsafe !== undefined) {
-    const begun = giveUp(parts, member, now, unsafe);
+    const begun = giveUp(parts, member, now, unsafe, releaseDurable);
     return begun.ok ? ok(forgetReport(parts, member)) : begun;
   }
   if (
@@ -88,7 +104,7 @@ export function forget(
   }
   parts.departures.forgets.set(member, undefined);
   const said = order === undefined ? {} : { order };
-  parts.shell.dispatch({ type: 'forget', member, now, ...said });
+  parts.shell.dispatch({ type: 'forget', member, now, releaseDurable, ...said });
   return ok(forgetReport(parts, member));
 }
 
@@ -106,6 +122,7 @@ function forgetReport(parts: Parts, member: MemberId): ForgetReport {
   const waits = waitingOf(shell.state, env).find(
     (waiting) => waiting.code === 'forget' && waiting.member === member,
   );
+  const durable = knownDurable(shell.state, env, member);
   const message = end?.message ?? waits?.message;
   return {
     ...namedIn(env, member),
@@ -119,6 +136,7 @@ function forgetReport(parts: Parts, member: MemberId): ForgetReport {
       prefix,
       size: reportedSize(prefix),
     })),
+    ...(durable > 0 && { durable }),
     restMs: shell.state.tuning.forgetRestMs,
     state: end?.outcome ?? (isAsked ? 'running' : 'none'),
     ...(message === undefined ? {} : { message: withNames(parts, message) }),
@@ -138,7 +156,9 @@ function triedOf(
 }
 
 /** See `Agent.leave`. */
-export function leave(parts: Parts): Result<LeaveReport> {
+export function leave(parts: Parts, options: LeaveOptions = {}): Result<LeaveReport> {
+  const given = checkOptions(options, { releaseDurable: 'a number?' });
+  if (!given.ok) return given;
   const { env, shell, state, departures } = parts;
   const { members, registers } = env.replica;
   const others = [...members.keys()].filter(
@@ -146,13 +166,32 @@ export function leave(parts: Parts): Result<LeaveReport> {
   );
   if (others.length === 0) return refusal('alone', 'leave', {});
   if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
+  const { bound, pending } = parts.durable;
+  const count = [...new Set([...bound.keys(), ...pending.keys()])].filter(
+    (id) => pending.get(id)?.kind !== 'unbindDurable',
+  ).length;
+  if (!isReleaseConfirmed(count, options.releaseDurable)) return keepsDurable('This node', count);
+  if (count > 0 && (pending.size > 0 || !knowsDurable(shell.state)))
+    return refuse(
+      'durable',
+      'The durable addresses of this node are changing or unconfirmed. Nothing was changed; try again.',
+    );
   if (departures.own === 'no') {
     const noted = state.store.putNotes({ [leavingNote]: 'yes' });
     if (!noted.ok) return noted;
     departures.own = 'leaving';
     void parts.tasks.kernel.look().then(() => shell.dispatch({ type: 'leave' }));
   }
+  for (const binding of bound.values()) parts.durable.change('unbindDurable', binding);
+  parts.tasks.durable.look();
   return ok(leaveReport(parts));
+}
+
+function keepsDurable(who: string, count: number): Result<never> {
+  return refuse(
+    'durable',
+    `${who} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, run "hedgerow leave" on that node with \`releaseDurable\` ${count}.`,
+  );
 }
 
 /** In quarantine nothing is handed over: what belongs to others already, or may do so, is nobody's to give. */
@@ -195,7 +234,13 @@ export function leaveReport(parts: Parts): LeaveReport {
  * Has the reducer begin, with `member` and all that were lost together with it. Codes: `not-authority`, and those of
  * `findMember`.
  */
-function giveUp(parts: Parts, member: MemberId, now: boolean, { orders }: Unsafe): Result<void> {
+function giveUp(
+  parts: Parts,
+  member: MemberId,
+  now: boolean,
+  { orders }: Unsafe,
+  releaseDurable?: number,
+): Result<void> {
   const own = orders.find((order) => order.member === member);
   if (own === undefined) return notOrdered(orders[0]?.by);
   for (const order of orders) {
@@ -205,7 +250,7 @@ function giveUp(parts: Parts, member: MemberId, now: boolean, { orders }: Unsafe
   }
   for (const each of orders) parts.departures.forgets.set(each.member, undefined);
   const others = orders.filter((order) => order !== own);
-  parts.shell.dispatch({ type: 'giveUp', orders: [own, ...others], now });
+  parts.shell.dispatch({ type: 'giveUp', orders: [own, ...others], now, releaseDurable });
   return ok(undefined);
 }
 
@@ -245,6 +290,8 @@ async function orderLeave(parts: Parts, text: string, said?: Order): Promise<Res
     );
   }
   const name = env.replica.members.get(member)?.name ?? '';
+  const count = knownDurable(parts.shell.state, env, member);
+  if (count > 0) return keepsDurable(name || member, count);
   const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });
   return refuse(

@@ -1,4 +1,5 @@
 /** Assembles the public `Agent` from the methods of each area, and adds those of its life cycle. */
+
 import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent } from '../../contract/agent.ts';
 import type { Outlet } from '../runtime/outlet.ts';
@@ -9,6 +10,7 @@ import { checkpointMethods } from './checkpoints.ts';
 import { clusterViewMethods } from './clusterView.ts';
 import { departureMethods } from './departures.ts';
 import { disputeMethods } from './disputes.ts';
+import { durableMethods } from './durable.ts';
 import { createBinding, stopped } from './guard.ts';
 import { memberMethods } from './members.ts';
 import { migrationMethods } from './migrations.ts';
@@ -33,6 +35,7 @@ export function agentHandle(parts: Parts, { on, off }: Outlet, stop: () => Promi
     ...statusMethods(binding),
     ...addressMethods(binding),
     ...clusterViewMethods(binding),
+    ...durableMethods(binding),
     ...tokenMethods(binding),
     ...memberMethods(binding),
     ...poolMethods(binding),

@@ -6,6 +6,7 @@ import type { Address } from '@hedgerow/core/address';
 import { blockOf, bookPool } from '@hedgerow/core/book';
 import { defaultRestMs, defaultRunDir, type RunPlace, runPlace } from '@hedgerow/core/claims';
 import { createNode, type Env, type Input } from '@hedgerow/core/cluster';
+import { hasEnded } from '@hedgerow/core/internal/durable';
 import type { Pool } from '@hedgerow/core/pool';
 import type { Replica } from '@hedgerow/core/replica';
 import type { AgentEvents, AgentOptions } from '../../contract/agent.ts';
@@ -15,6 +16,7 @@ import { signerOf, verify } from '../../identity/keys/index.ts';
 import {
   type AddressPlace,
   createRunDirectory,
+  DurableAddresses,
   nodeFiles,
   type RunDirectory,
   readBootId,
@@ -53,8 +55,14 @@ export async function assemble(
     register.estate.holdings,
     options.zone,
   );
-  const runDirectory = openRunDirectory(node, pools, (mayReuse) => tasks.kernel.look(mayReuse));
+  const runDirectory = openRunDirectory(
+    node,
+    pools,
+    (mayReuse) => tasks.kernel.look(mayReuse),
+    (block, directory) => durable.prepare(block, directory),
+  );
   if (!runDirectory.ok) return runDirectory;
+  const durable = durableOf(node);
   const preSharedKeys = PreSharedKeys.open(node);
   if (!preSharedKeys.ok) return preSharedKeys;
   const access = { guests: new Guests(env, shell.state), preSharedKeys: preSharedKeys.value };
@@ -63,6 +71,7 @@ export async function assemble(
     ...node,
     ...access,
     transport,
+    durable,
     rollCall: createRollCall(transport, env.replica),
     runDirectory: runDirectory.value,
     poolFiles: createPoolFiles(() => parts),
@@ -139,15 +148,29 @@ function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
   return { events, journal };
 }
 
+function durableOf(node: StoredNode): DurableAddresses {
+  const { state, shell, env } = node;
+  return new DurableAddresses({
+    files: nodeFiles,
+    place: placeOf(node),
+    notes: state.store,
+    state: shell.state,
+    dispatch: (input) => shell.dispatch(input),
+    hasEnded: () => hasEnded(shell.state, env),
+  });
+}
+
 function openRunDirectory(
   { options, log, name, state, shell, bootId }: StoredNode,
   pools: readonly Pool[],
   look: Look,
+  prepare: DurableAddresses['prepare'],
 ): Result<RunDirectory> {
   return createRunDirectory({
     runDir: options.runDir ?? defaultRunDir,
     files: nodeFiles,
     notes: state.store,
+    prepare,
     member: state.key.member,
     name,
     cluster: state.store.identity.network,

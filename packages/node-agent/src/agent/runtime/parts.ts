@@ -12,7 +12,7 @@ import type { LeaveReport } from '../../contract/departures.ts';
 import type { Log } from '../../contract/log.ts';
 import type { TunnelStatus } from '../../contract/status.ts';
 import type { Route, RouteProblem, Routes } from '../../host/routes/index.ts';
-import type { RunDirectory } from '../../rundir/index.ts';
+import type { DurableAddresses, RunDirectory } from '../../rundir/index.ts';
 import type { State } from '../../store/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import type { Guests } from '../admission/access.ts';
@@ -60,6 +60,7 @@ export interface Parts extends StoredNode {
   readonly startedMs: number;
   readonly departures: Departures;
   readonly tasks: Tasks;
+  readonly durable: DurableAddresses;
   readonly poolFiles: PoolFiles;
   /** Why some prefixes got no route in the last round. */
   readonly routeProblems: () => readonly RouteProblem[];

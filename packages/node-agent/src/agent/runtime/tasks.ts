@@ -39,6 +39,12 @@ export interface Tasks {
     /** Call when the reducer's table has changed. */
     changed(): void;
   };
+  readonly durable: Task & {
+    /** Call it after each step of the reducer, and after queuing a change. */
+    look(): void;
+    /** Resolves with true once the condition holds, or with false after `waitMs` or when the signal aborts. */
+    until(condition: () => boolean, waitMs: number, signal: AbortSignal): Promise<boolean>;
+  };
   readonly effects: Task & { registerWrites(): number };
   readonly host: Task & {
     near(): Neighbourhood;

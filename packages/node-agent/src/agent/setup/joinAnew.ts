@@ -1,8 +1,10 @@
 /** A new member in the place of one that has ended, where nothing uses its addresses any more. */
+
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir, listAttachments, ownerText, podOf, runPlace } from '@hedgerow/core/claims';
+import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { machineNamespaces, namespaceState } from '../../host/leaks/index.ts';
 import { decodeToken } from '../../identity/token/index.ts';
 import { nodeFiles, readBootId } from '../../rundir/index.ts';
@@ -138,6 +140,8 @@ export function livingHere({
   if (typeof found === 'string')
     return [`unknown containers (cannot read ${place.boot}: ${found})`];
   return found.flatMap(({ attachment, claims }) => {
+    // Durable addresses end with their member, whose `forget` the operator confirms.
+    if (attachment.network === durableNetwork) return [];
     const mayLive = claims.some(
       ({ record }) =>
         record !== undefined && namespaceState(machineNamespaces, record.netns) !== 'gone',

@@ -19,6 +19,8 @@ export function startOf(parts: Parts): Result<Start> {
   const { adopt = false, alone = false, machine = readMachine() } = options;
   const acceptors = state.store.loadAcceptors();
   if (!acceptors.ok) return acceptors;
+  const durable = parts.durable.load(register.estate);
+  if (!durable.ok) return durable;
   const marks = loadOfflineMarks(state.store);
   if (!marks.ok) return marks;
   const bootNonce = randomBytes(16).toString('hex');

@@ -19,6 +19,7 @@ import {
   type WaitingArguments,
   waiting,
 } from '@hedgerow/core/internal/diagnostics';
+import { knownDurable } from '@hedgerow/core/internal/durable';
 import { isServingOffline, offlineBlocksOf, offlineTerm } from '@hedgerow/core/internal/offline';
 import { prefixesOf, withheldSpans } from '@hedgerow/core/internal/pool';
 import {
@@ -207,7 +208,9 @@ function peersOf(parts: Parts, among?: ReadonlySet<MemberId>): readonly PeerStat
     const lastHeardMs = silentFor(parts, member);
     const apart = !connected && isApart(parts, member);
     const revoked = !gone && admissions.isRevoked(member);
+    const durable = knownDurable(parts.shell.state, parts.env, member);
     const more = {
+      ...(durable > 0 && { durable }),
       ...(gone ? { gone } : {}),
       ...(apart ? { apart } : {}),
       ...(revoked ? { revoked } : {}),

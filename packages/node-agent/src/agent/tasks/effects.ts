@@ -49,7 +49,9 @@ function storagePorts(parts: Parts, onRegisterWrite: () => void): StoragePorts {
           updates: [...waiting, ...own],
         }),
       );
-      if (stored.ok && register !== undefined) onRegisterWrite();
+      if (!stored.ok || register === undefined) return stored;
+      parts.durable.stored(register.estate);
+      onRegisterWrite();
       return stored;
     },
     persistAcceptor: (record) => {
@@ -110,6 +112,7 @@ function portsOf(parts: Parts, onRegisterWrite: () => void): ShellPorts {
       isPruningDue = false;
       telling.soon();
       hints.look();
+      parts.tasks.durable.look();
       updateRoutes();
     },
     fail: (error) => {

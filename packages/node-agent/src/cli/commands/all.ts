@@ -7,6 +7,7 @@ import { departureCommands } from './departures.ts';
 import { disputeCommands } from './disputes.ts';
 import { docker } from './docker.ts';
 import { doctor } from './doctor.ts';
+import { durableCommands } from './durable.ts';
 import { importCommands } from './import.ts';
 import { import623671a } from './import623671a.ts';
 import { init } from './init.ts';
@@ -30,6 +31,7 @@ export const sections: Readonly<Record<string, readonly CommandSpec[]>> = {
     map,
     doctor,
     events,
+    ...durableCommands,
     ...addressCommands,
     ...checkpointCommands,
   ],

@@ -32,6 +32,7 @@ export function forgetPlanText(report: ForgetReport, now: boolean): string {
     owned.length === 0 ? 'This node knows of no address space that it owns.' : 'It owns:',
     ...rows,
     ...(more > 0 ? [`  and ${plural(more, 'more prefix')}`] : []),
+    ...(report.durable ? [`This releases its ${plural(report.durable, 'durable address')}.`] : []),
     `All its space passes permanently to this node or to one of its guardians. ${restText(report, now)}`,
     'Power it off first: if it still runs, new containers will get the same addresses as its containers.',
     offlineRisk,
@@ -103,6 +104,19 @@ interface Flags {
   readonly timeout: string;
 }
 
+const durableFlag = [
+  '--release-durable <count>',
+  'confirm that this many durable addresses are released',
+] as const;
+
+function durableOption({ command }: CommandContext): Result<{ readonly releaseDurable?: number }> {
+  const { releaseDurable: text } = command.opts<{ releaseDurable?: string }>();
+  if (text === undefined) return ok({});
+  return /^\d{1,9}$/.test(text)
+    ? ok({ releaseDurable: Number(text) })
+    : refuse('usage', `--release-durable needs the number of addresses, not "${text}".`);
+}
+
 type Reports = readonly [ForgetReport, ...(readonly ForgetReport[])];
 
 /** Says what will happen, asks, and waits for the end. */
@@ -117,6 +131,7 @@ const forget: CommandSpec = {
         '--unsafe',
         'force-forget members whose guardians have lost their quorum, by polling all remaining members',
       )
+      .option(...durableFlag)
       .option('--timeout <time>', 'how long to wait for the result, such as 30s or 5m', '1m');
     withAuthorityKey(command, 'authority key; on an operator node, only --unsafe needs it');
   },
@@ -125,6 +140,8 @@ const forget: CommandSpec = {
     const { now = false, yes = false, unsafe = false, timeout } = command.opts<Flags>();
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
+    const durable = durableOption(context);
+    if (!durable.ok) return durable;
     if (command.args.length > 1 && !unsafe) {
       return refuse(
         'usage',
@@ -155,7 +172,7 @@ const forget: CommandSpec = {
       const meant = yes ? ok(undefined) : await confirm(io, plans.value.map(nameOrId).join(' '));
       if (!meant.ok) return meant;
     }
-    const asked = { member, now, ...orders.value };
+    const asked = { member, now, ...durable.value, ...orders.value };
     const begun = await callAgent(config.run, 'POST /v1/forget', asked);
     if (!begun.ok) return begun;
     const ended: ForgetReport[] = [];
@@ -270,6 +287,7 @@ export const leave: CommandSpec = {
       'how long to wait until this node has left, such as 30s or 5m',
       '10m',
     );
+    command.option(...durableFlag);
     command.option('--yes', 'do not ask for confirmation on a terminal while containers run');
     withAuthorityKey(
       command,
@@ -282,11 +300,18 @@ export const leave: CommandSpec = {
     const timeoutMs = parseDuration(timeout);
     if (timeoutMs === undefined) return badTimeout(timeout);
     const [other] = command.args;
+    const durable = durableOption(context);
+    if (!durable.ok) return durable;
+    if (other !== undefined && 'releaseDurable' in durable.value)
+      return refuse(
+        'usage',
+        `--release-durable works only on the node that leaves: run it on ${other}.`,
+      );
     if (other !== undefined) return leaveThere(context, other);
     const lost = await rightsLost(context);
     const meant = await confirmLeave(context, lost);
     if (!meant.ok) return meant;
-    const begun = await callAgent(config.run, 'POST /v1/leave');
+    const begun = await callAgent(config.run, 'POST /v1/leave', durable.value);
     if (!begun.ok) return begun;
     if (lost !== undefined) io.err(`warning: ${lost}`);
     const key = await keyLeftIn(context);

@@ -2,6 +2,7 @@
  * All claims of this node with their namespaces, cheap enough for a look a minute: what a claim's record
  * says never changes, so that only attachments that changed are read again.
  */
+
 import {
   type Attachment,
   attachmentPath,
@@ -17,6 +18,7 @@ import {
   type RunPlace,
   recordPath,
 } from '@hedgerow/core/claims';
+import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { inTurns, type Steps } from '../../support/turns.ts';
 
 /** A claim, and the path of the namespace for which it was made. */
@@ -43,7 +45,7 @@ interface Known {
 /** File systems tell times no better than this. */
 const tickMs = 1_000;
 
-/** Lists all claims. Calls may overlap. */
+/** Lists all claims but the durable ones. Calls may overlap. */
 export type ClaimList = () => Promise<readonly NamedClaim[]>;
 
 /** The list remembers what it read for the next time. */
@@ -53,6 +55,7 @@ export function createClaimList(files: Files, place: RunPlace): ClaimList {
     const next = new Map<string, Known>();
     const claims: NamedClaim[] = [];
     for (const network of namesIn(files, attachmentsPath(place))) {
+      if (network === durableNetwork) continue;
       for (const name of namesIn(files, networkPath(place, network))) {
         yield;
         const text = `${network}/${name}`;

@@ -1,0 +1,138 @@
+/**
+ * The claims of durable addresses. They are ordinary claims, so plugins of every version see the addresses as allocated. The register
+ * decides which exist, and only the agent writes them.
+ */
+import { prefixOf } from '../../address/index.ts';
+import type { DurableBinding } from '../../estate/changes.ts';
+import { claimOne } from '../allocation/claim.ts';
+import { undoClaim } from '../allocation/undo.ts';
+import { namesIn, unlessThere } from '../layout/access.ts';
+import {
+  type Attachment,
+  attachmentPath,
+  durableNetwork,
+  onlyInterface,
+  ownerText,
+  recordPath,
+} from '../layout/attachment.ts';
+import { claimId, removeAttachment } from '../layout/ending.ts';
+import type { HeldAddress } from '../layout/entry.ts';
+import { holderAt, listAttachment } from '../layout/list.ts';
+import { blockState } from '../layout/marks.ts';
+import { addressName, type RunPlace } from '../layout/paths.ts';
+import { namePod } from '../layout/podName.ts';
+import { formatRecord } from '../layout/record.ts';
+import { openNetwork } from '../layout/records.ts';
+import type { FileError, Files } from '../types.ts';
+
+interface Where {
+  readonly files: Files;
+  readonly place: RunPlace;
+}
+
+/** Identifies a name's allocation in one pool. */
+export function durableId({ key, pool }: Pick<DurableBinding, 'key' | 'pool'>): string {
+  return `${key}.${pool}`;
+}
+
+function attachmentOf(id: string): Attachment {
+  return { network: durableNetwork, containerId: id, ifname: onlyInterface };
+}
+
+/** The address of a binding, with its pool and block. */
+export function placeOfBinding({
+  pool,
+  block: cidr,
+  offset,
+}: DurableBinding): Omit<HeldAddress, 'claim'> {
+  const block = prefixOf(cidr);
+  return {
+    pool,
+    block,
+    address: { family: block.family, value: block.value + BigInt(`0x${offset}`) },
+  };
+}
+
+/** The id of the ADD in a restored claim. It is the same at each attempt, so an interrupted one can be repeated. */
+function addOf(binding: DurableBinding): string {
+  return (
+    binding.key.replace(/./g, (char) => char.charCodeAt(0).toString(16)) +
+    placeOfBinding(binding).address.value.toString(16)
+  );
+}
+
+/** Empties the directory of a block that is not open yet. */
+export function clearPrepared(files: Files, directory: string): void {
+  for (const name of namesIn(files, directory)) {
+    const path = `${directory}/${name}`;
+    for (const claim of namesIn(files, path)) files.unlink(`${path}/${claim}`);
+    files.rmdir(path);
+  }
+}
+
+/** Writes a claim into that directory, so that the block opens with it. */
+export function prepareClaim(
+  { files, place }: Where,
+  directory: string,
+  binding: DurableBinding,
+  label: string | undefined,
+): FileError {
+  const { pool, block, address } = placeOfBinding(binding);
+  const attachment = attachmentOf(durableId(binding));
+  const add = addOf(binding);
+  const claim = claimId(add, 0);
+  const record = formatRecord({ pool, block, candidates: [address], netns: '' });
+  const entry = `${directory}/${addressName(address)}`;
+  const error =
+    openNetwork(files, place, durableNetwork) ??
+    unlessThere(files.mkdir(attachmentPath(place, attachment))) ??
+    unlessThere(files.symlink(record, recordPath(place, attachment, claim))) ??
+    unlessThere(files.mkdir(entry)) ??
+    unlessThere(files.symlink(ownerText(attachment), `${entry}/${claim}`));
+  if (label !== undefined) namePod(files, place, attachment, add, label);
+  return error;
+}
+
+/** Claims the address if it is free. True if no container has it or can get it: the claim exists, or the block is not open. */
+export function secureClaim(
+  { files, place }: Where,
+  binding: DurableBinding,
+  label: string | undefined,
+): boolean {
+  const at = placeOfBinding(binding);
+  const attachment = attachmentOf(durableId(binding));
+  const holder = holderAt(files, place, at);
+  if (holder !== undefined) return ownerText(holder.attachment) === ownerText(attachment);
+  const state = blockState(files, place, at.pool, at.block);
+  if (state === 'absent') return true;
+  const claim = claimId(addOf(binding), 0);
+  undoClaim(files, place, attachment, claim);
+  const area = state === 'open' ? 'blocks' : 'draining';
+  const context = { files, place, attachment, area, netns: '', newClaim: () => claim } as const;
+  const { kind } = claimOne(context, at.pool, at.block, [at.address], () => false);
+  if (label !== undefined) namePod(files, place, attachment, addOf(binding), label);
+  return kind === 'held' || kind === 'withdrawn';
+}
+
+/** Releases an allocation's claims, except that of `kept`. `former` finds a claim whose record was removed. */
+export function dropClaims(
+  { files, place }: Where,
+  id: string,
+  kept: DurableBinding | undefined,
+  former: DurableBinding | undefined,
+): FileError {
+  const attachment = attachmentOf(id);
+  const keptValue = kept && placeOfBinding(kept).address.value;
+  let error: FileError;
+  for (const { claim, held } of listAttachment(files, place, attachment)?.claims ?? []) {
+    if (held === undefined || held.address.value !== keptValue)
+      error ??= undoClaim(files, place, attachment, claim);
+  }
+  const at = former && placeOfBinding(former);
+  const holder = at && at.address.value !== keptValue && holderAt(files, place, at);
+  if (holder && ownerText(holder.attachment) === ownerText(attachment))
+    error ??= undoClaim(files, place, attachment, holder.claim, {
+      record: { ...at, candidates: [at.address] },
+    });
+  return error ?? removeAttachment(files, place, attachment);
+}

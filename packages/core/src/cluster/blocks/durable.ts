@@ -1,0 +1,39 @@
+/** Queues the changes of durable addresses, and says when this node may make them. */
+
+import type { DurableChange } from '../../estate/changes.ts';
+import { isRetired } from '../../replica/checkpoints.ts';
+import type { Env, Piece } from '../contract/index.ts';
+import { estateOf, mayOpen, type NodeState, type Turn } from '../state/index.ts';
+import { intend, isChangeOnItsWay } from '../writes/index.ts';
+
+/** True once this start has confirmed its register, and has no reason to doubt it. */
+export function knowsDurable(state: NodeState): boolean {
+  return mayOpen(state) && state.register.doubt === undefined;
+}
+
+/** The shell repeats a change until the stored register shows it. */
+export function onDurable(turn: Turn, changes: readonly DurableChange[]): void {
+  if (!knowsDurable(turn.state)) return;
+  for (const change of changes) intend(turn, { kind: 'change', change });
+}
+
+/** True while such a change is queued, proposed or being stored. */
+export function isWritingDurable(state: NodeState): boolean {
+  return isChangeOnItsWay(state, 'bindDurable') || isChangeOnItsWay(state, 'unbindDurable');
+}
+
+/** True for a block with a durable address. */
+export function hasDurable(state: NodeState, { pool, prefix }: Piece): boolean {
+  return estateOf(state).holdings.some(
+    (each) => each.durableKeys !== undefined && each.prefix === prefix && each.pool === pool,
+  );
+}
+
+/** True once this member has left or was forgotten, and so has no durable addresses. */
+export function hasEnded(state: NodeState, { replica }: Pick<Env, 'replica'>): boolean {
+  return (
+    estateOf(state).sealed === true ||
+    replica.registers.isGone(state.member) ||
+    isRetired(replica, state.member)
+  );
+}

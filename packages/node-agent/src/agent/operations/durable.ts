@@ -1,0 +1,311 @@
+/** The operations for durable allocations. `rundir/durable.ts` explains the order of their steps. */
+import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import {
+  contains,
+  formatAddress,
+  formatPrefix,
+  parseAddress,
+  prefixOf,
+} from '@hedgerow/core/address';
+import { bookPool } from '@hedgerow/core/book';
+import { defaultWaitMs } from '@hedgerow/core/claims';
+import {
+  type DurableBinding,
+  durableKey,
+  knowsDurable,
+  maxDurable,
+  mostHoldings,
+  weightOf,
+} from '@hedgerow/core/internal/durable';
+import { durableId, durableNetwork, placeOfBinding } from '@hedgerow/core/internal/durableClaims';
+import { durableLevel } from '@hedgerow/core/internal/levels';
+import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
+import type { Pool } from '@hedgerow/core/pool';
+import { allocate as allocateOn, wishKinds } from '../../allocator/allocate.ts';
+import { allocationOf, nodeHost } from '../../allocator/ground.ts';
+import type {
+  DurableAllocation,
+  DurableMethods,
+  DurableRequest,
+  DurableSelector,
+} from '../../contract/durable.ts';
+import { checkHolderName, labelOf } from '../../support/holderNames.ts';
+import { eachInTurns } from '../../support/turns.ts';
+import { checkLevel } from '../admission/levels.ts';
+import { placeIn, placeOf } from '../runtime/assemble.ts';
+import type { Parts } from '../runtime/parts.ts';
+import { type Binding, stopped } from './guard.ts';
+
+type Outcome = Promise<Result<readonly DurableAllocation[]>>;
+
+/** One call. `until` waits for a condition, and resolves with false at the call's time limit. */
+interface Call {
+  readonly parts: Parts;
+  readonly signal: AbortSignal;
+  until(condition: () => boolean, leastMs?: number): Promise<boolean>;
+}
+
+/** A name's allocation in one pool. */
+interface Slot {
+  readonly id: string;
+  readonly key: string;
+  readonly pool: Pool;
+  readonly requested: readonly string[];
+}
+
+const requestKinds: OptionKinds<DurableRequest> = {
+  ...wishKinds,
+  name: 'a text',
+  pools: 'a list of texts',
+};
+const selectorKinds: OptionKinds<DurableSelector> = {
+  name: 'a text?',
+  pool: 'a text?',
+  address: 'a text?',
+};
+
+const notReady =
+  'This node has not confirmed its register, or cannot reach a quorum of its guardians. Nothing was changed. "hedgerow status" shows why.';
+const unconfirmed =
+  'The change is not stored yet, and may still take effect. Repeat the request; "hedgerow status" shows what this node waits for.';
+
+/** Binds this area's operations to an agent. */
+export function durableMethods({ parts, ending }: Binding): DurableMethods {
+  async function run(
+    work: (call: Call) => Outcome,
+    { waitMs = defaultWaitMs, signal: own = ending }: Partial<DurableRequest> = {},
+  ): Outcome {
+    const signal = AbortSignal.any([own, ending]);
+    const until: Call['until'] = (condition, leastMs = 0) =>
+      parts.tasks.durable.until(condition, Math.max(waitMs, leastMs), signal);
+    const outcome = await work({ parts, signal, until });
+    if (outcome.ok || !signal.aborted) return outcome;
+    if (ending.aborted) return stopped();
+    return outcome.error.code === 'not-ready'
+      ? refuse('aborted', 'The caller stopped waiting; nothing was allocated.')
+      : outcome;
+  }
+  return {
+    async allocateDurable(request) {
+      const given = checkOptions(request, requestKinds);
+      return given.ok ? run((call) => allocate(call, request), request) : given;
+    },
+    async releaseDurable(selector) {
+      const given = checkOptions(selector, selectorKinds);
+      return given.ok ? run((call) => release(call, selector)) : given;
+    },
+    listDurable: () => run(list),
+  };
+}
+
+async function allocate(call: Call, request: DurableRequest): Outcome {
+  const { parts } = call;
+  const { durable, shell } = parts;
+  const slots = slotsOf(parts, request);
+  if (!slots.ok) return slots;
+  const ids = slots.value.map(({ id }) => id);
+  const isPossible = (): boolean =>
+    ids.every((id) => durable.bound.has(id)) || hasConfirmedQuorum(shell.state);
+  return exclusively(call, ids, isPossible, async () => {
+    const claimed = await claimMissing(call, slots.value, request);
+    if (!claimed.ok) return claimed;
+    const named = durable.name(ids, request.name);
+    if (!named.ok && claimed.value.length > 0) return named;
+    for (const binding of claimed.value) durable.change('bindDurable', binding);
+    if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
+    const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
+    if (bindings.length < ids.length || !knowsDurable(shell.state))
+      return refuse('unconfirmed', unconfirmed);
+    if (ids.every((id) => durable.reconcile(id)))
+      return ok(bindings.flatMap((each) => reportOf(parts, each)));
+    return refuse(
+      'taken',
+      `An address of ${labelOf(request.name)} cannot be claimed: a container got it while this node was offline, or the run directory is not writable. See "hedgerow addr ls", or release the name and allocate it again.`,
+    );
+  });
+}
+
+/** Runs `work` once the register is confirmed, and no other call or write concerns these allocations. */
+async function exclusively(
+  { parts, until }: Call,
+  ids: readonly string[],
+  isPossible: () => boolean,
+  work: () => Outcome,
+): Outcome {
+  const { durable, shell, tasks } = parts;
+  const isBusy = (): boolean =>
+    ids.some((id) => durable.claiming.has(id) || durable.pending.has(id));
+  const enter = (): boolean => {
+    if (!knowsDurable(shell.state) || isBusy() || !isPossible()) return false;
+    for (const id of ids) durable.claiming.add(id);
+    return true;
+  };
+  if (!(await until(enter)))
+    return isBusy() ? refuse('unconfirmed', unconfirmed) : refuse('not-ready', notReady);
+  try {
+    return await work();
+  } finally {
+    for (const id of ids) {
+      durable.claiming.delete(id);
+      durable.recheck(id);
+    }
+    tasks.durable.look();
+  }
+}
+
+function untilStored({ parts, until }: Call, ids: readonly string[]): Promise<boolean> {
+  return until(() => !ids.some((id) => parts.durable.pending.has(id)), defaultWaitMs);
+}
+
+function slotsOf(
+  parts: Parts,
+  { name, pools, requested = [] }: DurableRequest,
+): Result<readonly Slot[]> {
+  const checked = checkHolderName(name);
+  if (!checked.ok) return checked;
+  if (pools.length === 0 || new Set(pools).size < pools.length)
+    return refuse('bad-option', 'Name at least one pool, and each only once.');
+  const key = durableKey(name);
+  const slots = [];
+  for (const each of pools) {
+    const pool = parts.pools.find((one) => one.name === each);
+    if (pool === undefined) return unknownPool(parts, each);
+    const id = durableId({ key, pool: each });
+    const other = parts.durable.names.get(id) ?? name;
+    if (other !== name)
+      return refuse(
+        'bad-name',
+        `The name has the same hash as ${labelOf(other)}. Use another name.`,
+      );
+    slots.push({ id, key, pool, requested: [] as string[] });
+  }
+  for (const text of requested) {
+    const address = parseAddress(text.replace(/\/\d+$/, ''));
+    if (!address.ok) return refuse('bad-request', address.error.message);
+    const slot = slots.find(({ pool }) => contains(prefixOf(pool.prefix), address.value));
+    if (slot === undefined)
+      return refuse('outside', `${text} is not in pool ${pools.join(' or ')}.`);
+    slot.requested.push(formatAddress(address.value));
+  }
+  return ok(slots);
+}
+
+function unknownPool({ pools }: Parts, name: string): Result<never> {
+  return refuse(
+    'unknown-pool',
+    `There is no pool ${labelOf(name)}. Available pools: ${pools.map((pool) => pool.name).join(', ')}.`,
+  );
+}
+
+/** Claims an address for each slot that has none. After a refusal, `settle` drops those claims. */
+async function claimMissing(
+  { parts, signal }: Call,
+  slots: readonly Slot[],
+  { name, ...wish }: DurableRequest,
+): Promise<Result<readonly DurableBinding[]>> {
+  const host = { ...nodeHost, bootId: () => parts.bootId };
+  const ground = { host, root: placeOf(parts).root, network: durableNetwork, isDurable: true };
+  const claimed: DurableBinding[] = [];
+  for (const { id, key, pool, requested } of slots) {
+    const bound = parts.durable.bound.get(id);
+    if (bound && requested.some((each) => each !== addressOf(bound)))
+      return refuse(
+        'held',
+        `${labelOf(name)} already has ${addressOf(bound)} in pool ${pool.name}. Release it first; nothing was changed.`,
+      );
+    if (bound) continue;
+    const allowed = checkRoom(parts, 1);
+    if (!allowed.ok) return allowed;
+    parts.durable.reconcile(id);
+    const given = await allocateOn(ground, {
+      ...wish,
+      attachment: id,
+      pod: labelOf(name),
+      pools: [pool.name],
+      requested,
+      signal,
+    });
+    const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
+    if (!address.ok) return address;
+    const { block } = placeIn(pool, address.value);
+    claimed.push({
+      pool: pool.name,
+      block: formatPrefix(block),
+      key,
+      offset: (address.value.value - block.value).toString(16),
+    });
+  }
+  // Other calls, or a `leave`, may have come in between.
+  const allowed = claimed.length === 0 ? ok(undefined) : checkRoom(parts, claimed.length);
+  return allowed.ok ? ok(claimed) : allowed;
+}
+
+function checkRoom(parts: Parts, more: number): Result<void> {
+  const { durable, shell, departures } = parts;
+  if (departures.own !== 'no')
+    return refuse('leaving', 'This node is leaving the cluster. Allocate on another node.');
+  const count = durable.bound.size + durable.pending.size;
+  if (count + more > maxDurable || weightOf(shell.state.register.value.estate) >= mostHoldings)
+    return refuse(
+      'limit',
+      `This node's register is full, with ${count} durable addresses. Release some, or allocate on another node.`,
+    );
+  return checkLevel(parts, durableLevel, 'A durable allocation');
+}
+
+async function release(call: Call, { name, pool, address }: DurableSelector): Outcome {
+  const { parts } = call;
+  const { durable, shell } = parts;
+  if (name === undefined && address === undefined)
+    return refuse('bad-option', 'Specify the name or the address to release.');
+  const pools = parts.pools.map((each) => each.name).filter((each) => each === (pool ?? each));
+  if (pool !== undefined && pools.length === 0) return unknownPool(parts, pool);
+  const parsed = address === undefined ? undefined : parseAddress(address);
+  if (parsed?.ok === false) return parsed;
+  const slots = name === undefined ? undefined : slotsOf(parts, { name, pools });
+  if (slots?.ok === false) return slots;
+  if (!(await call.until(() => knowsDurable(shell.state)))) return refuse('not-ready', notReady);
+  const text = parsed && formatAddress(parsed.value);
+  const matches = (each: DurableBinding): boolean =>
+    pools.includes(each.pool) && (text === undefined || addressOf(each) === text);
+  const ids =
+    slots?.value.map(({ id }) => id) ?? [...durable.bound.values()].filter(matches).map(durableId);
+  return exclusively(
+    call,
+    ids,
+    () => hasConfirmedQuorum(shell.state),
+    async () => {
+      const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []).filter(matches);
+      const released = bindings.flatMap((each) => reportOf(parts, each));
+      for (const binding of bindings) durable.change('unbindDurable', binding);
+      if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
+      for (const binding of bindings) durable.reconcile(durableId(binding));
+      return ok(released);
+    },
+  );
+}
+
+async function list({ parts, until }: Call): Outcome {
+  if (!(await until(() => knowsDurable(parts.shell.state)))) return refuse('not-ready', notReady);
+  const all: DurableAllocation[] = [];
+  await eachInTurns([...parts.durable.bound.values()], (each) =>
+    all.push(...reportOf(parts, each)),
+  );
+  return ok(all);
+}
+
+function addressOf(binding: DurableBinding): string {
+  return formatAddress(placeOfBinding(binding).address);
+}
+
+function reportOf({ env, durable }: Parts, binding: DurableBinding): readonly DurableAllocation[] {
+  const pool = env.replica.pools.current.get(binding.pool);
+  if (pool === undefined) return [];
+  const name = durable.names.get(durableId(binding));
+  return [
+    {
+      ...(name !== undefined && { name }),
+      ...allocationOf({ ...bookPool(pool), restMs: 0 }, placeOfBinding(binding).address),
+    },
+  ];
+}

@@ -1,0 +1,44 @@
+/** Drives the changes of durable addresses, and wakes the calls that wait for them. */
+import { oncePerTurn } from '../../support/turns.ts';
+import type { Parts } from '../runtime/parts.ts';
+import type { Tasks } from '../runtime/tasks.ts';
+
+export function settleDurable({ durable }: Parts): Tasks['durable'] {
+  const waiters = new Set<() => void>();
+  let isStopped = false;
+  const look: () => void = oncePerTurn(() => {
+    if (isStopped) return;
+    if (durable.settle()) look();
+    for (const wake of waiters) wake();
+  });
+  const until: Tasks['durable']['until'] = (condition, waitMs, signal) =>
+    new Promise((resolve) => {
+      let isLate = false;
+      const timer = setTimeout(
+        () => {
+          isLate = true;
+          wake();
+        },
+        Math.min(waitMs, 2 ** 31 - 1),
+      );
+      const wake = (): void => {
+        const isMet = !isStopped && condition();
+        if (!isMet && !isLate && !signal.aborted) return;
+        clearTimeout(timer);
+        waiters.delete(wake);
+        signal.removeEventListener('abort', wake);
+        resolve(isMet);
+      };
+      waiters.add(wake);
+      signal.addEventListener('abort', wake);
+      wake();
+      look();
+    });
+  return {
+    look,
+    until,
+    stop() {
+      isStopped = true;
+    },
+  };
+}

@@ -1,0 +1,50 @@
+/** Operations on durable allocations. */
+import * as z from 'zod';
+import type { DurableAllocation, DurableSelector } from '../contract/durable.ts';
+import { type Handlers, type Nothing, nothing, type Route } from './operation.ts';
+
+interface Request {
+  readonly name: string;
+  readonly pools: readonly string[];
+  readonly requested?: readonly string[] | undefined;
+}
+
+/** The routes for durable allocations. */
+export interface DurableRoutes {
+  'GET /v1/durable': Route<Nothing, readonly DurableAllocation[]>;
+  'POST /v1/durable': Route<Request, readonly DurableAllocation[]>;
+  'POST /v1/durable/release': Route<DurableSelector, readonly DurableAllocation[]>;
+}
+
+const text = z.string();
+
+/** Their handlers. */
+export const durable: Handlers<DurableRoutes> = {
+  'GET /v1/durable': {
+    id: 'listDurable',
+    summary: 'The durable allocations of this node',
+    input: nothing,
+    run: (agent) => agent.listDurable(),
+  },
+  'POST /v1/durable': {
+    id: 'allocateDurable',
+    summary: 'Allocate an address of each pool to a name until it is released; safe to repeat',
+    input: z.strictObject({
+      name: text,
+      pools: z.array(text),
+      requested: z.array(text).optional(),
+    }),
+    run: (agent, { name, pools, requested = [] }) =>
+      agent.allocateDurable({ name, pools, requested }),
+  },
+  'POST /v1/durable/release': {
+    id: 'releaseDurable',
+    summary: 'Release durable allocations by name or address; safe to repeat',
+    input: z.strictObject({
+      name: text.optional(),
+      pool: text.optional(),
+      address: text.optional(),
+    }),
+    run: (agent, selector) => agent.releaseDurable(selector),
+  },
+};

@@ -1,0 +1,63 @@
+/** `hedgerow addr add` and `addr rm`: durable allocations. */
+import { callAgent } from '../../api/index.ts';
+import type { DurableAllocation } from '../../contract/durable.ts';
+import { show } from '../ask.ts';
+import type { CommandSpec } from './types.ts';
+
+const collect = (value: string, before: readonly string[] = []): readonly string[] => [
+  ...before,
+  ...value.split(','),
+];
+
+const addrAdd: CommandSpec = {
+  group: 'addr',
+  usage: 'add <name>',
+  help: 'allocate a durable address, which the name keeps on this node through reboots; safe to repeat',
+  setUp: (command) => {
+    command
+      .option(
+        '--pool <name>',
+        'the pool, "default" if omitted; repeat it for one address of each',
+        collect,
+      )
+      .option('--address <address>', 'request this address; at most one for each pool', collect);
+  },
+  run: (context) => {
+    const { pool = ['default'], address } = context.command.opts<{
+      pool?: string[];
+      address?: string[];
+    }>();
+    const body = { name: context.command.args[0] ?? '', pools: pool, requested: address };
+    return show(context, callAgent(context.config.run, 'POST /v1/durable', body), (all) =>
+      all.map((each) => each.address).join('\n'),
+    );
+  },
+};
+
+const addrRm: CommandSpec = {
+  group: 'addr',
+  usage: 'rm [name]',
+  help: "release a name's durable addresses on this node",
+  setUp: (command) => {
+    command
+      .option('--pool <name>', 'release only the address of this pool')
+      .option('--address <address>', 'release only this address; the name is then optional');
+  },
+  run: (context) => {
+    const { pool, address } = context.command.opts<{ pool?: string; address?: string }>();
+    const body = { name: context.command.args[0], pool, address };
+    return show(
+      context,
+      callAgent(context.config.run, 'POST /v1/durable/release', body),
+      releasedText,
+    );
+  },
+};
+
+function releasedText(all: readonly DurableAllocation[]): string {
+  if (all.length === 0) return 'nothing was released: this node has no such durable address';
+  return all.map(({ address, pool }) => `released ${address} of pool ${pool}`).join('\n');
+}
+
+/** The commands of this file, in the order of the help. */
+export const durableCommands: readonly CommandSpec[] = [addrAdd, addrRm];

@@ -1,0 +1,40 @@
+/** The types and methods for durable allocations. */
+import type { Result } from '@hedgerow/core';
+import type { AddressWish, Allocation } from './allocator.ts';
+
+/** The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for the register. */
+export interface DurableRequest extends AddressWish {
+  /** Any string of 1 to 256 bytes of UTF-8. Each node has its own names. */
+  readonly name: string;
+  /** The name gets one address from each pool. If a pool has none, it gets no new address. */
+  readonly pools: readonly string[];
+}
+
+/** Selects the durable allocations that match all given fields. `name` or `address` is required. */
+export interface DurableSelector {
+  readonly name?: string | undefined;
+  readonly pool?: string | undefined;
+  readonly address?: string | undefined;
+}
+
+/** An address that a name holds until it is released. */
+export interface DurableAllocation extends Allocation {
+  /** Absent if the disk was restored from before the allocation, until the name is requested again. */
+  readonly name?: string;
+}
+
+/** The agent's methods for allocations that outlast reboots. */
+export interface DurableMethods {
+  /**
+   * Allocates addresses that last until `releaseDurable`, through restarts, reboots and power loss. Resolves once they are on this
+   * node's disk and on a quorum of its guardians. Repeating the call returns the same addresses, in the order of `pools`.
+   *
+   * Codes: those of `allocate`, `not-ready`, `leaving`, `limit`, `too-old`, `version-unknown`, `storage-...`, and `unconfirmed`. After
+   * `unconfirmed` or `stopped`, the allocation may still take effect: repeat the call, or release the name.
+   */
+  allocateDurable(request: DurableRequest): Promise<Result<readonly DurableAllocation[]>>;
+  /** Releases durable allocations of this node and returns them; an empty list is not an error. Codes: `not-ready`, `unconfirmed`. */
+  releaseDurable(selector: DurableSelector): Promise<Result<readonly DurableAllocation[]>>;
+  /** The durable allocations of this node. Code: `not-ready`, if it has not confirmed its register within 5 s. */
+  listDurable(): Promise<Result<readonly DurableAllocation[]>>;
+}

@@ -1,0 +1,203 @@
+/**
+ * Keeps the run directory in line with the durable addresses in this node's register.
+ *
+ * An allocation claims its address first, and binds it in the register second. A release goes the other way. A block opens with the
+ * claims of its bindings already in it, so a bound address never looks free. A claim without a binding is dropped only when this start
+ * has confirmed its register, and no write that could bind it is pending.
+ *
+ * The database has the names, for lists. The register has only their keys, which suffice to answer a name after a restored disk.
+ */
+import { ok, type Result } from '@hedgerow/core';
+import { type FileError, namesIn, networkPath } from '@hedgerow/core/claims';
+import type { Input, NodeState } from '@hedgerow/core/cluster';
+import type { Estate, Holding } from '@hedgerow/core/estate';
+import {
+  applyDurable,
+  bindingsOf,
+  type DurableBinding,
+  type DurableChange,
+  isWritingDurable,
+  knowsDurable,
+} from '@hedgerow/core/internal/durable';
+import {
+  clearPrepared,
+  dropClaims,
+  durableId,
+  durableNetwork,
+  prepareClaim,
+  secureClaim,
+} from '@hedgerow/core/internal/durableClaims';
+import { labelOf } from '../support/holderNames.ts';
+import { stepsPerTurn } from '../support/turns.ts';
+import type { NoteStore } from './blockNotes.ts';
+import type { BlockContext, BlockRef } from './blocks.ts';
+
+const notePrefix = 'durable ';
+
+interface Context extends Pick<BlockContext, 'files' | 'place'> {
+  readonly notes: NoteStore;
+  readonly state: NodeState;
+  readonly dispatch: (input: Input) => void;
+  /** True once this member has left or was forgotten. */
+  readonly hasEnded: () => boolean;
+}
+
+/** The durable addresses of one start of the agent. All maps but `#blocks` are by `durableId`. */
+export class DurableAddresses {
+  /** Allocations whose caller is claiming addresses. */
+  readonly claiming: Set<string> = new Set();
+  readonly #context: Context;
+  readonly #bound = new Map<string, DurableBinding>();
+  readonly #pending = new Map<string, DurableChange>();
+  readonly #names = new Map<string, string>();
+  /** Allocations whose claims may differ from the register, with their former bindings. */
+  readonly #unchecked = new Map<string, DurableBinding | undefined>();
+  #blocks = new Map<string, Holding>();
+
+  constructor(context: Context) {
+    this.#context = context;
+  }
+
+  /** Reads what earlier starts left. Call it once, with the stored register. */
+  load(estate: Estate): Result<void> {
+    const { files, place, notes } = this.#context;
+    const names = notes.notes(notePrefix);
+    if (!names.ok) return names;
+    for (const [note, text] of names.value)
+      this.#names.set(note.slice(notePrefix.length), JSON.parse(text));
+    for (const name of [
+      ...this.#names.keys(),
+      ...namesIn(files, networkPath(place, durableNetwork)),
+    ])
+      this.recheck(name.replace(/:.*/, ''));
+    this.stored(estate);
+    return ok(undefined);
+  }
+
+  /** The bindings that are on this node's disk. */
+  get bound(): ReadonlyMap<string, DurableBinding> {
+    return this.#bound;
+  }
+
+  /** The changes that are not. Each is repeated until it is stored or has become impossible. */
+  get pending(): ReadonlyMap<string, DurableChange> {
+    return this.#pending;
+  }
+
+  /** May lack names that are newer than a restored disk. */
+  get names(): ReadonlyMap<string, string> {
+    return this.#names;
+  }
+
+  /** Call it after each write of the register to the disk. Only changed blocks are read. */
+  stored({ holdings }: Pick<Estate, 'holdings'>): void {
+    const before = this.#blocks;
+    this.#blocks = new Map(
+      holdings.filter((each) => each.durableKeys).map((each) => [each.prefix, each]),
+    );
+    const old = changedBindings(before, this.#blocks);
+    const fresh = changedBindings(this.#blocks, before);
+    for (const id of new Set([...old.keys(), ...fresh.keys()])) {
+      const [was, is] = [old.get(id), fresh.get(id)];
+      if (was?.block === is?.block && was?.offset === is?.offset) continue;
+      if (is === undefined) this.#bound.delete(id);
+      else this.#bound.set(id, is);
+      this.#unchecked.set(id, was);
+    }
+  }
+
+  /** Writes the claims of a block into its directory, before that is moved into place. */
+  prepare({ prefix }: BlockRef, directory: string): FileError {
+    const holding = this.#blocks.get(prefix);
+    const pending = [...this.#pending.values()].filter(({ block }) => block === prefix);
+    clearPrepared(this.#context.files, directory);
+    let error: FileError;
+    for (const binding of [...(holding ? bindingsOf(holding) : []), ...pending])
+      error ??= prepareClaim(this.#context, directory, binding, this.#label(binding));
+    return error;
+  }
+
+  /** Stores the name of these allocations. */
+  name(ids: readonly string[], name: string): Result<void> {
+    const unnamed = ids.filter((id) => !this.#names.has(id));
+    const stored = this.#putNames(unnamed, JSON.stringify(name));
+    if (stored.ok) for (const id of unnamed) this.#names.set(id, name);
+    return stored;
+  }
+
+  /** Queues a change for the next `settle`. The address of a new binding must be claimed already. */
+  change(kind: DurableChange['kind'], binding: DurableBinding): void {
+    this.#pending.set(durableId(binding), { ...binding, kind });
+  }
+
+  /** Has the next `settle` compare an allocation's claims with the register. */
+  recheck(id: string): void {
+    if (!this.#unchecked.has(id)) this.#unchecked.set(id, undefined);
+  }
+
+  /** Makes an allocation's claims match the register. False if that fails, such as while a container has the bound address. */
+  reconcile(id: string): boolean {
+    const binding = this.#bound.get(id);
+    if (dropClaims(this.#context, id, binding, this.#unchecked.get(id)) !== undefined) return false;
+    return binding === undefined || secureClaim(this.#context, binding, this.#label(binding));
+  }
+
+  /** Does the next slice of work. Returns true if it should be called again at once. Do not call it within a step of the reducer. */
+  settle(): boolean {
+    const { state, hasEnded } = this.#context;
+    if (hasEnded()) {
+      this.#pending.clear();
+      this.stored({ holdings: [] });
+    } else if (!knowsDurable(state)) return false;
+    if (!isWritingDurable(state)) this.#write();
+    const done: string[] = [];
+    for (const id of this.#unchecked.keys()) {
+      if (this.claiming.has(id) || this.#pending.has(id) || !this.reconcile(id)) continue;
+      this.#unchecked.delete(id);
+      if (done.push(id) === stepsPerTurn) break;
+    }
+    // If this fails, the next start removes the names.
+    this.#putNames(
+      done.filter((id) => !this.#bound.has(id) && this.#names.delete(id)),
+      undefined,
+    );
+    return done.length === stepsPerTurn;
+  }
+
+  /** All changes that have gathered since the last write share the next one. */
+  #write(): void {
+    const { state, dispatch } = this.#context;
+    const changes: DurableChange[] = [];
+    for (const [id, change] of this.#pending) {
+      const applied = applyDurable(state.register.value.estate, change);
+      const isStored = this.#bound.has(id) === (change.kind === 'bindDurable');
+      if (applied.ok) changes.push(change);
+      else if (isStored || applied.error.code !== 'nothing') this.#pending.delete(id);
+      this.recheck(id);
+    }
+    if (changes.length > 0) dispatch({ type: 'durable', changes });
+  }
+
+  #putNames(ids: readonly string[], text: string | undefined): Result<void> {
+    if (ids.length === 0) return ok(undefined);
+    return this.#context.notes.putNotes(
+      Object.fromEntries(ids.map((id) => [notePrefix + id, text])),
+    );
+  }
+
+  #label(binding: DurableBinding): string | undefined {
+    const name = this.#names.get(durableId(binding));
+    return name && labelOf(name);
+  }
+}
+
+/** The bindings of those blocks that differ in `others`. */
+function changedBindings(
+  blocks: ReadonlyMap<string, Holding>,
+  others: ReadonlyMap<string, Holding>,
+): ReadonlyMap<string, DurableBinding> {
+  const changed = [...blocks.values()].filter(
+    (each) => each.durableKeys !== others.get(each.prefix)?.durableKeys,
+  );
+  return new Map(changed.flatMap(bindingsOf).map((binding) => [durableId(binding), binding]));
+}

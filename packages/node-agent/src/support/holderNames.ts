@@ -1,0 +1,22 @@
+/** The names that programs give to the holders of addresses. */
+import { ok, type Refusal, type Result, refuse } from '@hedgerow/core';
+
+const maxBytes = 256;
+
+/** Accepts any string of 1 to 256 bytes of UTF-8. */
+export function checkHolderName(name: string): Result<string, Refusal<'bad-name'>> {
+  if (/\p{Surrogate}/u.test(name))
+    return refuse('bad-name', 'The name is not valid Unicode: it has an unpaired surrogate.');
+  const bytes = Buffer.byteLength(name);
+  if (bytes > 0 && bytes <= maxBytes) return ok(name);
+  return refuse('bad-name', `The name has ${bytes} bytes; use 1 to ${maxBytes} bytes of UTF-8.`);
+}
+
+/** The name as lists show it: as a JSON string if a terminal or a claim's pod link would misread it. */
+export function labelOf(name: string): string {
+  if (!/\p{Cc}|^"|^(answered|undone)$/u.test(name)) return name;
+  return JSON.stringify(name).replace(
+    /\p{Cc}/gu,
+    (char) => `\\u00${char.charCodeAt(0).toString(16)}`,
+  );
+}
