@@ -138,7 +138,7 @@ function tidy(project: ProjectReflection): void {
 /** The headings of `Agent`'s methods, in order, by the interface that declares them. */
 const TASKS: Readonly<Record<string, readonly string[]>> = {
   'Wait, listen and stop': ['Agent'],
-  'Allocate, find and release addresses': ['AddressMethods'],
+  'Allocate, find and release addresses': ['AddressMethods', 'DurableMethods'],
   'Read the status': ['StatusMethods', 'ClusterViewMethods'],
   'Change pools': ['PoolMethods'],
   'Admit members and change keys': ['TokenMethods', 'MemberMethods'],

@@ -17,6 +17,7 @@ const scratch = join(tmpdir(), `hedgerow-examples-${process.pid}`);
 const printed: Readonly<Record<string, RegExp>> = {
   'embed.ts': /^pod-1 has 10\.9\.\d+\.\d+\/16, gateway 10\.9\.0\.1$/m,
   'simulate.ts': /^2 runs, \d+ steps, \d+ deployments: all invariants held$/m,
+'wireguard.ts': /# west\n(\[Peer\]\n.*\nAllowedIPs = 10\.8\..*, fd00:8::.*)\n\n# west, after a restart\n\1/,
 };
 
 beforeAll(() => mkdirSync(scratch));
@@ -37,5 +38,5 @@ test.each(examples)('%s', async (name) => {
 test('an example that is not there is refused with the names of those that are', async () => {
   const { code, stderr } = await run(process.execPath, [tasks, 'example', 'simulation']);
   expect(code).toBe(1);
-  expect(stderr.trim()).toBe('There is no example "simulation". There are: embed, simulate.');
+  expect(stderr.trim()).toBe('There is no example "simulation". There are: embed, simulate, wireguard.');
 });

@@ -1,3 +1,4 @@
+import { durable } from './durable.ts';
 import { accepting } from './accepting.ts';
 import { advising } from './advising.ts';
 import { batching } from './batching.ts';
@@ -54,4 +55,5 @@ export const mutants: readonly Mutant[] = [
   ...names,
   ...handover,
   ...zones,
+...durable,
 ];

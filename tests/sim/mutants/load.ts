@@ -1,7 +1,7 @@
 // Builds core's testing folder, or a test file, with one mutant in it: the sources stay untouched.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type * as testing from '@hedgerow/core/testing';
 import { build, stop } from 'esbuild';
@@ -48,8 +48,8 @@ export async function bundle(entry: string, mutant: Mutant | undefined): Promise
             path: import.meta.resolve(path),
             external: true,
           }));
-          onLoad({ filter: new RegExp(`/(${[...files].join('|')})$`) }, ({ path }) => {
-            const file = path.slice(core.length + 1);
+          onLoad({ filter: new RegExp(`/(${[...files].map((file) => basename(file)).join('|')})$`) }, ({ path }) => {
+            const file = relative(core, path);
             if (mutant === undefined || !files.has(file)) return undefined;
             return { contents: mutated(mutant, file), loader: 'ts' };
           });

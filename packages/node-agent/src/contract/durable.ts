@@ -2,7 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import type { AddressWish, Allocation } from './allocator.ts';
 
-/** The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for the register. */
+/** The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for a quorum. */
 export interface DurableRequest extends AddressWish {
   /** Any string of 1 to 256 bytes of UTF-8. Each node has its own names. */
   readonly name: string;

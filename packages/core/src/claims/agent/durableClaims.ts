@@ -20,7 +20,7 @@ import type { HeldAddress } from '../layout/entry.ts';
 import { holderAt, listAttachment } from '../layout/list.ts';
 import { blockState } from '../layout/marks.ts';
 import { addressName, type RunPlace } from '../layout/paths.ts';
-import { namePod } from '../layout/podName.ts';
+import { namePod, podOf } from '../layout/podName.ts';
 import { formatRecord } from '../layout/record.ts';
 import { openNetwork } from '../layout/records.ts';
 import type { FileError, Files } from '../types.ts';
@@ -102,7 +102,10 @@ export function secureClaim(
   const at = placeOfBinding(binding);
   const attachment = attachmentOf(durableId(binding));
   const holder = holderAt(files, place, at);
-  if (holder !== undefined) return ownerText(holder.attachment) === ownerText(attachment);
+const isOwn = holder !== undefined && ownerText(holder.attachment) === ownerText(attachment);
+// A restored disk may have lacked the name when the block opened.
+if (isOwn && label !== undefined && podOf(files, place, attachment) === undefined) namePod(files, place, attachment, addOf(binding), label);
+if (holder !== undefined) return isOwn;
   const state = blockState(files, place, at.pool, at.block);
   if (state === 'absent') return true;
   const claim = claimId(addOf(binding), 0);

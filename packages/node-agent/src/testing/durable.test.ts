@@ -1,0 +1,161 @@
+// Durable allocations under scripted and random faults. The mutants in tests/sim/mutants/durable.ts name these tests.
+import { durableCount } from '@hedgerow/core/internal/durable';
+import { featureLevel } from '@hedgerow/core/internal/levels';
+import { allCheckers, Cluster, type ClusterOptions, type SimNode, simulate, survivableFaultEvents, tellForget } from '@hedgerow/core/testing';
+import { expect, it } from 'vitest';
+import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
+import { answersOf, durableKept, durableNames } from './durable.ts';
+
+const options: ClusterOptions = {
+  pools: [{ name: 'default', prefix: '10.96.0.0/25', blockLength: 29, subnet: 'pool' }],
+  tuning: { heartbeatMs: 10_000, lowFree: 2, highFree: 4, withdrawAfterMs: 5_000, reclaimMs: 60_000 },
+  runDir: claimsRunDir,
+  featureLevels: [featureLevel],
+  checkers: () => [...allCheckers(), durableKept()],
+  faultEvents: [...survivableFaultEvents, durableNames],
+};
+
+/** A cluster whose second node has two durable addresses. Callers get their answers, and make no further calls. */
+function stage(nodes: number, more: ClusterOptions = {}) {
+  const cluster = new Cluster(1, nodes, { ...options, ...more });
+  const wait = (ms: number): void => {
+    cluster.runUntil(cluster.nowMs + ms);
+    expect(cluster.violation).toBe(undefined);
+  };
+  wait(60_000);
+  durableNames.play(cluster, [Number.POSITIVE_INFINITY]);
+  const [other, owner] = cluster.nodes as readonly SimNode[] as [SimNode, SimNode];
+  const run = owner.run as ClaimsRunDir;
+  const claim = (char: string) => run.claimDurable(char.repeat(12), 'default') ?? expect.fail('no free address');
+  const add = (char: string): void => run.durableOf(owner)?.change('bindDurable', claim(char));
+  for (const char of 'ab') {
+    add(char);
+    wait(2_000);
+  }
+  expect(answersOf(cluster).size).toBe(2);
+  const powerOff = (): void => {
+    owner.crash('power loss', true);
+    run.reboot();
+  };
+  /** Containers try every few milliseconds, so one gets the first address that looks free. */
+  const fill = (): void => {
+    for (let ms = 0; ms < 30_000 && owner.containers.running.length < 5; ms += 5) {
+      if (run.stock('default', []).length > 0) owner.containers.add();
+      wait(5);
+    }
+    expect(owner.containers.running.length).toBeGreaterThanOrEqual(5);
+  };
+  const isolate = (): void => {
+    for (const node of cluster.nodes.filter((each) => each !== owner)) {
+      cluster.links.cut(owner, node);
+      cluster.links.cut(node, owner);
+    }
+  };
+  return { cluster, other, owner, run, add, claim, wait, powerOff, fill, isolate };
+}
+
+it('survives random reboots and torn writes', () => {
+  const faults = { reboot: 30, tornWrite: 30, crashBeforePersist: 20, crashAfterPersist: 20, diskFull: 6 };
+  const events = { faults, actions: [{ atMs: 0, name: durableNames.name, args: [8_000] }] };
+  const { violation, cluster } = simulate({ seed: 1, nodes: 3, lastsMs: 300_000, events }, options);
+  expect(violation).toBe(undefined);
+  expect(cluster.coverage.faults.get('durableAnswer')).toBeGreaterThan(10);
+  expect(cluster.registers.all().map(durableCount)).toEqual([0, 0, 0]);
+});
+
+it('opens offline blocks with their durable addresses', () => {
+  const { owner, powerOff, fill, isolate } = stage(3, { offlineBlocks: 2 });
+  powerOff();
+  isolate();
+  owner.start();
+  fill();
+  expect(owner.state?.booted).toBe(false);
+});
+
+it('learns them from its guardians after a restored disk', () => {
+  const { owner, powerOff, fill } = stage(4, { checkers: () => [durableKept()] });
+  powerOff();
+  while (durableCount(owner.disk.register.estate) > 0) owner.disk.rollBack(1);
+  owner.start();
+  fill();
+  expect(durableCount(owner.disk.register.estate)).toBe(2);
+});
+
+it('keeps claims that a restored disk lacks until its guardians answer', () => {
+  const { owner, run, wait, isolate } = stage(4, { checkers: () => [durableKept()] });
+  const before = run.stock('default', []);
+  owner.crash('stop', false);
+  while (durableCount(owner.disk.register.estate) > 0) owner.disk.rollBack(1);
+  isolate();
+  owner.start();
+  wait(40_000);
+  expect(run.stock('default', [])).toEqual(before);
+});
+
+it('does not start from a restored disk without guardians', () => {
+  const { owner, powerOff, wait } = stage(2, { checkers: () => [durableKept()] });
+  powerOff();
+  while (durableCount(owner.disk.register.estate) > 1) owner.disk.rollBack(1);
+  owner.start();
+  wait(30_000);
+  expect(owner.alarms.map(({ code }) => code)).toContain('rolled-back');
+});
+
+it('answers nothing on a full disk, and keeps the claim until the write ends', () => {
+  const { cluster, owner, add, wait, fill } = stage(3, { checkers: () => [durableKept()] });
+  owner.disk.isFull = true;
+  add('c');
+  wait(40_000);
+  expect(answersOf(cluster).size).toBe(2);
+  for (let count = 0; count < 16; count++) owner.containers.add();
+  owner.disk.isFull = false;
+  wait(10_000);
+  fill();
+  expect(answersOf(cluster).size).toBe(3);
+});
+
+it('drops the claim of an allocation that a crash interrupted', () => {
+  const { owner, claim, wait } = stage(3);
+  claim('c');
+  owner.crash('before the write', false);
+  owner.start();
+  wait(60_000);
+  expect([...(owner.state?.blocks.values() ?? [])].reduce((sum, { used }) => sum + used, 0)).toBe(2);
+});
+
+it.each(['wipe', 'tidy'] as const)('restores the claims after an accepted loss by %s', (loss) => {
+  const { owner, run, wait, fill } = stage(3, { checkers: () => [durableKept()] });
+  run[loss]();
+  owner.pollSoon(10);
+  wait(5_000);
+  run.acceptLoss();
+  owner.pollSoon(10);
+  wait(120_000);
+  expect([...(owner.state?.blocks.values() ?? [])].reduce((sum, { used }) => sum + used, 0)).toBe(2);
+  fill();
+});
+
+it('is forgotten only with the number, also through a guardian', () => {
+  const { cluster, owner, powerOff, wait } = stage(8, { checkers: () => [durableKept()] });
+  const guardians = owner.disk.register.estate.guardians.members.map(({ member }) => member);
+  const outsider = cluster.nodes.find((each) => each !== owner && !guardians.includes(each.member)) as SimNode;
+  powerOff();
+  wait(120_000);
+  tellForget(outsider, owner.member, false, false);
+  wait(20_000);
+  expect(outsider.forgotten).toMatchObject([{ outcome: 'refused', message: expect.stringContaining('released: 2 on') }]);
+  tellForget(outsider, owner.member, false);
+  wait(20_000);
+  expect(outsider.forgotten.at(-1)?.outcome).toBe('done');
+});
+
+it('needs the number for a force-forget', () => {
+  const { cluster, other, owner, powerOff, wait } = stage(2, { checkers: () => [] });
+  powerOff();
+  wait(60_000);
+  for (const releaseDurable of [undefined, 3, 2]) {
+    other.take({ type: 'giveUp', orders: [cluster.replicas.giveUp(owner.member, other.member)], now: false, releaseDurable });
+    wait(20_000);
+  }
+  expect(other.forgotten.map(({ outcome }) => outcome)).toEqual(['refused', 'refused', 'done']);
+});
