@@ -29,8 +29,7 @@ try {
   await agent.untilReady();
   for (const name of ['n1', 'n2']) await (await enter(cleanup, optionsOf(name), must(agent.createToken()))).untilReady();
   const add = async (name: string) => must(await agent.allocateDurable({ name, pools: ['vpn'], waitMs: 120_000 }));
-  await until('all versions are known', () => add('0'));
-  let [count, totalMs] = [1, 0];
+  let [count, totalMs] = [0, 0];
   const fill = async (goal: number): Promise<void> => {
     while (count < goal) await add(String(count++));
   };

@@ -40,3 +40,11 @@ test('an example that is not there is refused with the names of those that are',
   expect(code).toBe(1);
   expect(stderr.trim()).toBe('There is no example "simulation". There are: embed, simulate, wireguard.');
 });
+
+test('the blocks of docs/how-to/library.md run as one program', async () => {
+  const page = readFileSync(join(folder, '../docs/how-to/library.md'), 'utf8');
+  const program = [...page.matchAll(/^```js\n(.*?)^```$/gms)].map(([, block]) => block).join('');
+  const node = [process.execPath, '--input-type=module', '-e', program];
+  const { stdout } = await mustRun('env', ['-C', folder, ...node], { env: { TMPDIR: scratch } });
+  expect(stdout).toMatch(/^10\.8\.\S+\/20 10\.8\.\S+ fd00:8::\w+\nunknown-pool\nwest has the change\n$/);
+});

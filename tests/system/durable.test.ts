@@ -44,8 +44,7 @@ beforeAll(async () => {
   birch = await join('birch');
   cedar = await join('cedar');
   await (await join('elm')).untilReady();
-  await until('birch has four guardians', () => birch.status().guardians?.members.length === 4);
-  await until('birch knows all versions', () => add(names[0] ?? ''));
+  await until('birch has four guardians', () => birch.status().guardians.members.length === 4);
 });
 afterAll(() => cleanup.run());
 
@@ -128,7 +127,7 @@ test('an address stays through a reboot in a sticky, a disabled and an excluding
   const authority = must(loadAuthority(`${optionsOf('alder').stateDir}/authority.key`));
   for (const [pool, change] of [['lan', `exclude=${held[0]}`], ['six', 'disabled=true']] as const) {
     const plan = must(alder.planPool(pool, [change], authority.member));
-    must(await alder.publish([encodeEntry(signProperties(authority, plan.change))]));
+    must(alder.publishMembership([encodeEntry(signProperties(authority, plan.change))]));
   }
   await until('birch knows', () => birch.pools().some(({ disabled }) => disabled));
   const before = birch.addresses();

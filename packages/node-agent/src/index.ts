@@ -11,6 +11,7 @@ export { createAgent } from './agent/createAgent.ts';
 export type { Born } from './agent/setup/born.ts';
 export { type Founded, type InitOptions, initCluster } from './agent/setup/initCluster.ts';
 export { type JoinOptions, joinCluster } from './agent/setup/joinCluster.ts';
+export { loadAuthority } from './agent/setup/loadAuthority.ts';
 export type { AddressWish, Allocation, AllocationRefusal } from './allocator/index.ts';
 export type {
   AddressDetail,

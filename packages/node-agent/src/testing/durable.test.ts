@@ -1,4 +1,5 @@
 // Durable allocations under scripted and random faults. The mutants in tests/sim/mutants/durable.ts name these tests.
+import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
 import { durableCount } from '@hedgerow/core/internal/durable';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import { allCheckers, Cluster, type ClusterOptions, type SimNode, simulate, survivableFaultEvents, tellForget } from '@hedgerow/core/testing';
@@ -93,11 +94,12 @@ it('keeps claims that a restored disk lacks until its guardians answer', () => {
 });
 
 it('does not start from a restored disk without guardians', () => {
-  const { owner, powerOff, wait } = stage(2, { checkers: () => [durableKept()] });
+  const { owner, powerOff, wait } = stage(2, { checkers: () => [durableKept()], replica: createYjsReplica, encoding: yjsEncoding });
   powerOff();
   while (durableCount(owner.disk.register.estate) > 1) owner.disk.rollBack(1);
   owner.start();
   wait(30_000);
+expect(owner.state?.booted).toBe(false);
   expect(owner.alarms.map(({ code }) => code)).toContain('rolled-back');
 });
 

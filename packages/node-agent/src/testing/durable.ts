@@ -76,7 +76,7 @@ function serve(node: Machine, random: Random | undefined): void {
     if (random && !isOver) call(node, durable, random);
   }
   durable.settle();
-  if (isBusy || isOver) node.pollSoon(1_000);
+  if (isBusy || isOver || cluster.nowMs % 5_000 < everyMs) node.pollSoon(1_000);
 }
 
 function call(node: Machine, durable: DurableAddresses, random: Random): void {

@@ -199,7 +199,7 @@ function unknownPool({ pools }: Parts, name: string): Result<never> {
 
 /** Claims an address for each slot that has none. After a refusal, `settle` drops those claims. */
 async function claimMissing(
-  { parts, signal }: Call,
+  { parts, signal, until }: Call,
   slots: readonly Slot[],
   { name, ...wish }: DurableRequest,
 ): Promise<Result<readonly DurableBinding[]>> {
@@ -214,6 +214,8 @@ async function claimMissing(
         `${labelOf(name)} already has ${addressOf(bound)} in pool ${pool.name}. Release it first; nothing was changed.`,
       );
     if (bound) continue;
+// A member that has just joined announces its level in a moment.
+await until(() => checkLevel(parts, durableLevel, '').ok);
     const allowed = checkRoom(parts, 1);
     if (!allowed.ok) return allowed;
     parts.durable.reconcile(id);
