@@ -24,18 +24,28 @@ try {
   const home = createHome(cleanup);
   const run = mkdtempSync('/dev/shm/hedgerow-');
   cleanup.add(run, () => rmSync(run, { recursive: true }));
-  const optionsOf = (name: string) => ({ ...quickOptions(home, name), runDir: `${run}/${name}`, tuning: {} });
+  const optionsOf = (name: string) => ({
+    ...quickOptions(home, name),
+    runDir: `${run}/${name}`,
+    tuning: {},
+  });
   let agent = await found(cleanup, optionsOf('n0'), 'vpn=10.8.0.0/16,routes=none');
   await agent.untilReady();
-  for (const name of ['n1', 'n2']) await (await enter(cleanup, optionsOf(name), must(agent.createToken()))).untilReady();
-  const add = async (name: string) => must(await agent.allocateDurable({ name, pools: ['vpn'], waitMs: 120_000 }));
+  for (const name of ['n1', 'n2'])
+    await (await enter(cleanup, optionsOf(name), must(agent.createToken()))).untilReady();
+  const add = async (name: string) =>
+    must(await agent.allocateDurable({ name, pools: ['vpn'], waitMs: 120_000 }));
   let [count, totalMs] = [0, 0];
   const fill = async (goal: number): Promise<void> => {
     while (count < goal) await add(String(count++));
   };
   const section = createSection('Durable allocations');
-  section.print(`${callers} concurrent callers allocate on one of three agents (\`npm run bench -- --only durable\`). The figures are the CPU time of all three. ${machine(tmpdir())}\n`);
-  section.print('| addresses | all allocations, s | one more by a single caller, ms | a reboot, s |\n| ---: | ---: | ---: | ---: |');
+  section.print(
+    `${callers} concurrent callers allocate on one of three agents (\`npm run bench -- --only durable\`). The figures are the CPU time of all three. ${machine(tmpdir())}\n`,
+  );
+  section.print(
+    '| addresses | all allocations, s | one more by a single caller, ms | a reboot, s |\n| ---: | ---: | ---: | ---: |',
+  );
   for (const goal of [1_000, 10_000]) {
     totalMs += await cpuMs(() => Promise.all(Array.from({ length: callers }, () => fill(goal))));
     const oneMs = (await cpuMs(() => fill(goal + 100))) / 100;
@@ -44,9 +54,14 @@ try {
     const bootMs = await cpuMs(async () => {
       agent = await start(cleanup, { ...optionsOf('n0'), bootId: randomUUID() });
       await agent.untilReady();
-      await until('all claims are back', async () => (await agent.listAddresses()).length === count);
+      await until(
+        'all claims are back',
+        async () => (await agent.listAddresses()).length === count,
+      );
     });
-    section.print(`| ${goal.toLocaleString('en')} | ${(totalMs / 1000).toFixed(1)} | ${oneMs.toFixed(0)} | ${(bootMs / 1000).toFixed(1)} |`);
+    section.print(
+      `| ${goal.toLocaleString('en')} | ${(totalMs / 1000).toFixed(1)} | ${oneMs.toFixed(0)} | ${(bootMs / 1000).toFixed(1)} |`,
+    );
   }
   if (process.argv.includes('--write')) section.write();
 } finally {

@@ -49,7 +49,7 @@ const parts: Readonly<Record<string, Part>> = {
     flags: ['--expose-gc', '--max-old-space-size=12000', '--max-semi-space-size=64'],
   },
   library: { file: 'library.ts', what: 'the import of the library beside 0.1.2: a minute' },
-durable: { file: 'durable.ts', what: '1,000 and 10,000 durable allocations: two minutes' },
+  durable: { file: 'durable.ts', what: '1,000 and 10,000 durable allocations: two minutes' },
   names: {
     file: 'names.ts',
     what: 'a sticky name moves between three agents: a minute',

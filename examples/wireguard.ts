@@ -14,7 +14,9 @@ export async function setUp(home: string, token?: string): Promise<void> {
 
 /** Run this at every start. Real gateways listen on a fixed port of an address that the others can reach. */
 export async function start(home: string, listen = '/ip4/127.0.0.1/tcp/0'): Promise<Agent> {
-  const agent = must(await createAgent({ stateDir: `${home}/state`, runDir: `${home}/run`, listen: [listen] }));
+  const agent = must(
+    await createAgent({ stateDir: `${home}/state`, runDir: `${home}/run`, listen: [listen] }),
+  );
   agent.on('alarm', ({ message }) => console.error(message));
   return agent;
 }

@@ -75,15 +75,21 @@ describe.each(releases)('a cluster of %s', (release) => {
 
       await stretch(c);
       await upgrade(a, 'hedgerowIpam');
-expect(await a.cli('addr', 'add', 'peer')).toMatchObject({ code: 1, stderr: expect.stringContaining('Too old: b, c') });
+      expect(await a.cli('addr', 'add', 'peer')).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('Too old: b, c'),
+      });
       await stretch(a);
       await upgrade(b, 'hedgerow');
       await stretch(c);
       await upgrade(c, 'hedgerow');
 
-const durable = await a.json('addr', 'add', 'peer');
-expect(await a.cli('leave', '--release-durable', '2')).toMatchObject({ code: 1, stderr: expect.stringContaining('--release-durable 1') });
-expect(await a.json('addr', 'rm', 'peer')).toEqual(durable);
+      const durable = await a.json('addr', 'add', 'peer');
+      expect(await a.cli('leave', '--release-durable', '2')).toMatchObject({
+        code: 1,
+        stderr: expect.stringContaining('--release-durable 1'),
+      });
+      expect(await a.json('addr', 'rm', 'peer')).toEqual(durable);
 
       for (const node of nodes)
         expect(await workload.listedOn(node)).toEqual(workload.liveOn(node));

@@ -17,7 +17,8 @@ const scratch = join(tmpdir(), `hedgerow-examples-${process.pid}`);
 const printed: Readonly<Record<string, RegExp>> = {
   'embed.ts': /^pod-1 has 10\.9\.\d+\.\d+\/16, gateway 10\.9\.0\.1$/m,
   'simulate.ts': /^2 runs, \d+ steps, \d+ deployments: all invariants held$/m,
-'wireguard.ts': /# west\n(\[Peer\]\n.*\nAllowedIPs = 10\.8\..*, fd00:8::.*)\n\n# west, after a restart\n\1/,
+  'wireguard.ts':
+    /# west\n(\[Peer\]\n.*\nAllowedIPs = 10\.8\..*, fd00:8::.*)\n\n# west, after a restart\n\1/,
 };
 
 beforeAll(() => mkdirSync(scratch));
@@ -38,7 +39,9 @@ test.each(examples)('%s', async (name) => {
 test('an example that is not there is refused with the names of those that are', async () => {
   const { code, stderr } = await run(process.execPath, [tasks, 'example', 'simulation']);
   expect(code).toBe(1);
-  expect(stderr.trim()).toBe('There is no example "simulation". There are: embed, simulate, wireguard.');
+  expect(stderr.trim()).toBe(
+    'There is no example "simulation". There are: embed, simulate, wireguard.',
+  );
 });
 
 test('the blocks of docs/how-to/library.md run as one program', async () => {
@@ -46,5 +49,7 @@ test('the blocks of docs/how-to/library.md run as one program', async () => {
   const program = [...page.matchAll(/^```js\n(.*?)^```$/gms)].map(([, block]) => block).join('');
   const node = [process.execPath, '--input-type=module', '-e', program];
   const { stdout } = await mustRun('env', ['-C', folder, ...node], { env: { TMPDIR: scratch } });
-  expect(stdout).toMatch(/^10\.8\.\S+\/20 10\.8\.\S+ fd00:8::\w+\nunknown-pool\nwest has the change\n$/);
+  expect(stdout).toMatch(
+    /^10\.8\.\S+\/20 10\.8\.\S+ fd00:8::\w+\nunknown-pool\nwest has the change\n$/,
+  );
 });

@@ -82,43 +82,59 @@ async function createGateway(project: string, name: string) {
   async function boot(...token: readonly string[]): Promise<string> {
     writeFileSync(`${home}.boot`, `${randomUUID()}\n`);
     Object.assign(counts, { answers: 0, containers: 0 });
-    child = spawn('unshare', [...unshare, process.execPath, 'driver.mjs', home, listen, ...token], { cwd: project, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+    child = spawn('unshare', [...unshare, process.execPath, 'driver.mjs', home, listen, ...token], {
+      cwd: project,
+      stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
+    });
     runtime = runContainers();
     const [ready] = await once(child, 'message', { signal: AbortSignal.timeout(120_000) });
     child.on('message', ({ key, section }: { key: string; section: string }) => {
       counts.answers++;
       if ((sections.get(key) ?? section) !== section) problems.push(`${key} lost its addresses`);
       sections.set(key, section);
-      for (const cidr of section.split('AllowedIPs = ')[1]?.split(', ') ?? []) hold(cidr.split('/')[0] ?? '', key);
+      for (const cidr of section.split('AllowedIPs = ')[1]?.split(', ') ?? [])
+        hold(cidr.split('/')[0] ?? '', key);
     });
     child.send(keys.reverse());
     return ready.token;
   }
 
   cleanup.add(name, powerOff);
-  const served = (peers: number) => until(`${name} has served ${peers} peers`, () => counts.answers >= peers && counts.containers >= 60, 300_000);
+  const served = (peers: number) =>
+    until(
+      `${name} has served ${peers} peers`,
+      () => counts.answers >= peers && counts.containers >= 60,
+      300_000,
+    );
   return { boot, powerOff, served };
 }
 
-test.skipIf(requires({ root: true, netns: true }))('1,000 peers keep their addresses', async () => {
-  const home = createHome(cleanup);
-  const project = join(home, 'project');
-  await installInProject(project, await packLibraries(home));
-  copyFileSync(new URL('../../examples/wireguard.ts', import.meta.url), join(project, 'wireguard.mts'));
-  writeFileSync(join(project, 'driver.mjs'), driver);
-  const east = await createGateway(project, 'east');
-  const west = await createGateway(project, 'west');
-  await west.boot(await east.boot());
-  // The first round interrupts allocations, and the second has all peers.
-  for (const peers of [150, 500]) {
-    for (const gateway of [west, east]) {
-      await gateway.served(peers);
-      await gateway.powerOff();
-      await gateway.boot();
+test.skipIf(requires({ root: true, netns: true }))(
+  '1,000 peers keep their addresses',
+  async () => {
+    const home = createHome(cleanup);
+    const project = join(home, 'project');
+    await installInProject(project, await packLibraries(home));
+    copyFileSync(
+      new URL('../../examples/wireguard.ts', import.meta.url),
+      join(project, 'wireguard.mts'),
+    );
+    writeFileSync(join(project, 'driver.mjs'), driver);
+    const east = await createGateway(project, 'east');
+    const west = await createGateway(project, 'west');
+    await west.boot(await east.boot());
+    // The first round interrupts allocations, and the second has all peers.
+    for (const peers of [150, 500]) {
+      for (const gateway of [west, east]) {
+        await gateway.served(peers);
+        await gateway.powerOff();
+        await gateway.boot();
+      }
     }
-  }
-  for (const gateway of [east, west]) await gateway.served(500);
-  for (const gateway of [east, west]) await gateway.powerOff();
-  expect(problems).toEqual([]);
-  expect([sections.size, holders.size]).toEqual([1_000, 2_000]);
-}, patienceMs);
+    for (const gateway of [east, west]) await gateway.served(500);
+    for (const gateway of [east, west]) await gateway.powerOff();
+    expect(problems).toEqual([]);
+    expect([sections.size, holders.size]).toEqual([1_000, 2_000]);
+  },
+  patienceMs,
+);

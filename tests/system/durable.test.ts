@@ -2,7 +2,13 @@
 import { randomUUID } from 'node:crypto';
 import { cpSync, readFileSync, rmSync } from 'node:fs';
 import { encodeEntry, signProperties } from '@hedgerow/core/entries';
-import { type Agent, type AgentOptions, initCluster, loadAuthority, must } from '@hedgerow/node-agent';
+import {
+  type Agent,
+  type AgentOptions,
+  initCluster,
+  loadAuthority,
+  must,
+} from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
@@ -13,30 +19,46 @@ import { until } from '../support/until.ts';
 
 const cleanup = createCleanup();
 const home = createHome(cleanup);
-const optionsOf = (name: string): AgentOptions => ({ ...quickOptions(home, name), tuning: { ...quick, heartbeatMs: 1_000 } });
+const optionsOf = (name: string): AgentOptions => ({
+  ...quickOptions(home, name),
+  tuning: { ...quick, heartbeatMs: 1_000 },
+});
 const runDir = `${home}/birch/run`;
 const waitMs = 60_000;
-const names = ['q2V/9kX+fT0=', 'é'.repeat(128), '../..', 'a b:c\n\0\u001b[2J', 'answered', '__proto__'];
+const names = [
+  'q2V/9kX+fT0=',
+  'é'.repeat(128),
+  '../..',
+  'a b:c\n\0\u001b[2J',
+  'answered',
+  '__proto__',
+];
 let alder: Agent;
 let birch: Agent;
 let cedar: Agent;
 let bootId: string;
 
 async function add(name: string, pools = ['lan'], requested: string[] = []): Promise<string[]> {
-  return must(await birch.allocateDurable({ name, pools, requested, waitMs })).map(({ address }) => address);
+  return must(await birch.allocateDurable({ name, pools, requested, waitMs })).map(
+    ({ address }) => address,
+  );
 }
 
 async function reboot(meanwhile?: () => void): Promise<void> {
   await birch.stop();
   meanwhile?.();
-bootId = randomUUID();
-birch = await start(cleanup, { ...optionsOf('birch'), bootId });
+  bootId = randomUUID();
+  birch = await start(cleanup, { ...optionsOf('birch'), bootId });
 }
 
 const refused = (code: string) => ({ error: { code } });
 
 beforeAll(async () => {
-  const pools = ['lan=10.61.0.0/24,block=28', 'six=fd61::/112', 'vms=10.62.0.0/28,block=32,sticky=1h'];
+  const pools = [
+    'lan=10.61.0.0/24,block=28',
+    'six=fd61::/112',
+    'vms=10.62.0.0/28,block=32,sticky=1h',
+  ];
   must(initCluster({ stateDir: optionsOf('alder').stateDir, cluster: 'test', pools }));
   alder = await start(cleanup, optionsOf('alder'));
   await alder.untilReady();
@@ -53,7 +75,8 @@ test('any name gets one address of each pool, also from concurrent calls', async
   expect(all.slice(names.length)).toEqual(all.slice(0, names.length));
   expect(new Set(all.flat()).size).toBe(2 * names.length);
   expect(new Set(must(await birch.listDurable()).map(({ name }) => name))).toEqual(new Set(names));
-  for (const row of birch.addresses()) expect(row).toMatchObject({ durable: true, pod: expect.stringMatching(/^\P{Cc}+$/u) });
+  for (const row of birch.addresses())
+    expect(row).toMatchObject({ durable: true, pod: expect.stringMatching(/^\P{Cc}+$/u) });
 });
 
 test('any name also works until the next boot', async () => {
@@ -80,7 +103,9 @@ test('a name can request an address, and a refused request leaves nothing', asyn
     ['held', { name: 'router', requested: ['10.61.0.78'] }],
     ['aborted', { signal: AbortSignal.abort() }],
   ] as const)
-    expect(await birch.allocateDurable({ name: 'new', pools: ['six', 'lan'], ...request })).toMatchObject(refused(code));
+    expect(
+      await birch.allocateDurable({ name: 'new', pools: ['six', 'lan'], ...request }),
+    ).toMatchObject(refused(code));
   await expect.poll(() => birch.addresses(), { timeout: waitMs }).toEqual(before);
 });
 
@@ -90,17 +115,34 @@ test('only releaseDurable releases one, even if its record was removed', async (
   expect(birch.releaseAddress('10.61.0.77', true)).toMatchObject(refused('durable'));
   expect(openAllocator({ network, runDir })).toMatchObject(refused('bad-name'));
   const { container = '' } = must(birch.showAddress('10.61.0.77')).holder ?? {};
-  expect(birch.release({ attachment: { network, container, interface: 'lib0' } })).toMatchObject(refused('bad-name'));
+  expect(birch.release({ attachment: { network, container, interface: 'lib0' } })).toMatchObject(
+    refused('bad-name'),
+  );
   for (const name of ['pods', network]) {
-    const config = { ...networkOf(runDir, { pool: 'lan' }), name, cniVersion: '1.1.0', 'cni.dev/valid-attachments': [] };
-    expect((await callCni({ plugin: hedgerowIpam, verb: 'GC', config, containerId: '' })).ok).toBe(name === 'pods');
-    await callCni({ plugin: hedgerowIpam, verb: 'DEL', config, containerId: container, ifname: 'lib0' });
+    const config = {
+      ...networkOf(runDir, { pool: 'lan' }),
+      name,
+      cniVersion: '1.1.0',
+      'cni.dev/valid-attachments': [],
+    };
+    expect((await callCni({ plugin: hedgerowIpam, verb: 'GC', config, containerId: '' })).ok).toBe(
+      name === 'pods',
+    );
+    await callCni({
+      plugin: hedgerowIpam,
+      verb: 'DEL',
+      config,
+      containerId: container,
+      ifname: 'lib0',
+    });
   }
   const boot = readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
   rmSync(`${runDir}/${boot}/attachments/${network}/${container}:lib0`, { recursive: true });
   expect((await birch.collectGarbage()).leaks).toEqual([]);
   expect(birch.addresses().map(({ address }) => address)).toEqual(before);
-  expect(must(await birch.releaseDurable({ address: '10.61.0.77' }))).toMatchObject([{ name: 'router' }]);
+  expect(must(await birch.releaseDurable({ address: '10.61.0.77' }))).toMatchObject([
+    { name: 'router' },
+  ]);
   expect(must(await birch.releaseDurable({ name: 'router' }))).toEqual([]);
   expect(birch.addresses()).toHaveLength(before.length - 1);
 });
@@ -118,14 +160,24 @@ test('a restored disk keeps later allocations, and forgets later releases', asyn
   });
   expect(await add('old')).not.toEqual(reused);
   expect(await add('new')).toEqual(reused);
-  await until('the list has the name again', () => birch.addresses().some(({ pod }) => pod === 'new'));
+  await until('the list has the name again', () =>
+    birch.addresses().some(({ pod }) => pod === 'new'),
+  );
 });
 
-test('an address stays through a reboot in a sticky, a disabled and an excluding pool', async () => {
+test('an address stays through a reboot in a pool that is disabled, excludes it, or serves another zone', async () => {
   const pools = ['lan', 'six', 'vms'];
   const held = await add('vm', pools);
+  expect(
+    (await alder.allocate({ pool: 'vms', attachment: 'c', requested: held.slice(2), waitMs: 500 }))
+      .ok,
+  ).toBe(false);
   const authority = must(loadAuthority(`${optionsOf('alder').stateDir}/authority.key`));
-  for (const [pool, change] of [['lan', `exclude=${held[0]}`], ['six', 'disabled=true']] as const) {
+  for (const [pool, change] of [
+    ['lan', `exclude=${held[0]}`],
+    ['vms', 'zone=elsewhere'],
+    ['six', 'disabled=true'],
+  ] as const) {
     const plan = must(alder.planPool(pool, [change], authority.member));
     must(alder.publishMembership([encodeEntry(signProperties(authority, plan.change))]));
   }
@@ -135,7 +187,9 @@ test('an address stays through a reboot in a sticky, a disabled and an excluding
   expect(await add('vm', pools)).toEqual(held);
   await expect.poll(() => birch.addresses(), { timeout: waitMs }).toEqual(before);
   expect((await birch.allocateDurable({ name: 'late', pools: ['six'], waitMs: 0 })).ok).toBe(false);
-  expect((await alder.allocate({ pool: 'vms', attachment: 'c', requested: held.slice(2), waitMs: 500 })).ok).toBe(false);
+  expect(await birch.allocateDurable({ name: 'late', pools: ['vms'] })).toMatchObject(
+    refused('outside'),
+  );
 });
 
 test('forget needs the number, and the forgotten node then drops its claims', async () => {
@@ -150,12 +204,16 @@ test('forget needs the number, and the forgotten node then drops its claims', as
       return report.state !== 'running' && report;
     });
   };
-  await until('only the number is missing', async () => (await forget()).message?.includes(`released: ${count} on birch`));
+  await until('only the number is missing', async () =>
+    (await forget()).message?.includes(`released: ${count} on birch`),
+  );
   expect((await forget(count + 1)).state).toBe('refused');
   expect((await forget(count)).state).toBe('done');
   birch = await start(cleanup, { ...optionsOf('birch'), bootId });
   await until('the claims are gone', () => birch.addresses().length === 0);
-  expect(await birch.allocateDurable({ name: 'vm', pools: ['lan'], waitMs: 0 })).toMatchObject(refused('not-ready'));
+  expect(await birch.allocateDurable({ name: 'vm', pools: ['lan'], waitMs: 0 })).toMatchObject(
+    refused('not-ready'),
+  );
 });
 
 test('leave needs the number', async () => {
@@ -163,6 +221,8 @@ test('leave needs the number', async () => {
   must(await cedar.allocateDurable(request));
   expect(cedar.leave()).toMatchObject(refused('durable'));
   must(cedar.leave({ releaseDurable: 1 }));
-  expect(await cedar.allocateDurable({ ...request, name: 'late' })).toMatchObject(refused('leaving'));
+  expect(await cedar.allocateDurable({ ...request, name: 'late' })).toMatchObject(
+    refused('leaving'),
+  );
   await until('cedar has left', () => cedar.leaving().state === 'left');
 });

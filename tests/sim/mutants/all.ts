@@ -1,4 +1,3 @@
-import { durable } from './durable.ts';
 import { accepting } from './accepting.ts';
 import { advising } from './advising.ts';
 import { batching } from './batching.ts';
@@ -6,6 +5,7 @@ import { believing } from './believing.ts';
 import { bursts } from './bursts.ts';
 import { checkpoints } from './checkpoints.ts';
 import { coalescing } from './coalescing.ts';
+import { durable } from './durable.ts';
 import { estates } from './estates.ts';
 import { fencing } from './fencing.ts';
 import { floors } from './floors.ts';
@@ -55,5 +55,5 @@ export const mutants: readonly Mutant[] = [
   ...names,
   ...handover,
   ...zones,
-...durable,
+  ...durable,
 ];

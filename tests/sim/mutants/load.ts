@@ -48,11 +48,14 @@ export async function bundle(entry: string, mutant: Mutant | undefined): Promise
             path: import.meta.resolve(path),
             external: true,
           }));
-          onLoad({ filter: new RegExp(`/(${[...files].map((file) => basename(file)).join('|')})$`) }, ({ path }) => {
-            const file = relative(core, path);
-            if (mutant === undefined || !files.has(file)) return undefined;
-            return { contents: mutated(mutant, file), loader: 'ts' };
-          });
+          onLoad(
+            { filter: new RegExp(`/(${[...files].map((file) => basename(file)).join('|')})$`) },
+            ({ path }) => {
+              const file = relative(core, path);
+              if (mutant === undefined || !files.has(file)) return undefined;
+              return { contents: mutated(mutant, file), loader: 'ts' };
+            },
+          );
         },
       },
     ],

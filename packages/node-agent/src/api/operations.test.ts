@@ -64,7 +64,12 @@ const answered: readonly (readonly [string, unknown, Verb, readonly unknown[]])[
   ['POST /v1/run-dir/loss', { ignoreBlind: true }, 'acceptLoss', [true]],
   ['GET /v1/forget?member=birch', undefined, 'aboutForget', ['birch']],
   ['POST /v1/forget', { member: 'birch' }, 'forget', ['birch', {}]],
-['POST /v1/forget', { member: 'birch', releaseDurable: 2 }, 'forget', ['birch', { releaseDurable: 2 }]],
+  [
+    'POST /v1/forget',
+    { member: 'birch', releaseDurable: 2 },
+    'forget',
+    ['birch', { releaseDurable: 2 }],
+  ],
   [
     'POST /v1/forget',
     { member: 'birch', now: true, unsafe: { orders: [{ ...giveUpOrder, signature: 'AQ==' }] } },

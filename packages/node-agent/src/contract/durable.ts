@@ -6,7 +6,7 @@ import type { AddressWish, Allocation } from './allocator.ts';
 export interface DurableRequest extends AddressWish {
   /** Any string of 1 to 256 bytes of UTF-8. Each node has its own names. */
   readonly name: string;
-  /** The name gets one address from each pool. If a pool has none, it gets no new address. */
+  /** The name gets one address from each pool. If a pool has none, or excludes this node's zone, the name gets no new address. */
   readonly pools: readonly string[];
 }
 

@@ -1,15 +1,30 @@
 // Durable allocations under scripted and random faults. The mutants in tests/sim/mutants/durable.ts name these tests.
-import { createYjsReplica, yjsEncoding } from '@hedgerow/core/replica';
+
 import { durableCount } from '@hedgerow/core/internal/durable';
 import { featureLevel } from '@hedgerow/core/internal/levels';
-import { allCheckers, Cluster, type ClusterOptions, type SimNode, simulate, survivableFaultEvents, tellForget } from '@hedgerow/core/testing';
+import {
+  allCheckers,
+  Cluster,
+  type ClusterOptions,
+  type SimNode,
+  simulate,
+  survivableFaultEvents,
+  tellForget,
+} from '@hedgerow/core/testing';
 import { expect, it } from 'vitest';
+import { dueToForget } from '../agent/forgetting/policy.ts';
 import { type ClaimsRunDir, claimsRunDir } from './claimsRunDir.ts';
 import { answersOf, durableKept, durableNames } from './durable.ts';
 
 const options: ClusterOptions = {
   pools: [{ name: 'default', prefix: '10.96.0.0/25', blockLength: 29, subnet: 'pool' }],
-  tuning: { heartbeatMs: 10_000, lowFree: 2, highFree: 4, withdrawAfterMs: 5_000, reclaimMs: 60_000 },
+  tuning: {
+    heartbeatMs: 10_000,
+    lowFree: 2,
+    highFree: 4,
+    withdrawAfterMs: 5_000,
+    reclaimMs: 60_000,
+  },
   runDir: claimsRunDir,
   featureLevels: [featureLevel],
   checkers: () => [...allCheckers(), durableKept()],
@@ -27,7 +42,8 @@ function stage(nodes: number, more: ClusterOptions = {}) {
   durableNames.play(cluster, [Number.POSITIVE_INFINITY]);
   const [other, owner] = cluster.nodes as readonly SimNode[] as [SimNode, SimNode];
   const run = owner.run as ClaimsRunDir;
-  const claim = (char: string) => run.claimDurable(char.repeat(12), 'default') ?? expect.fail('no free address');
+  const claim = (char: string) =>
+    run.claimDurable(char.repeat(12), 'default') ?? expect.fail('no free address');
   const add = (char: string): void => run.durableOf(owner)?.change('bindDurable', claim(char));
   for (const char of 'ab') {
     add(char);
@@ -56,7 +72,13 @@ function stage(nodes: number, more: ClusterOptions = {}) {
 }
 
 it('survives random reboots and torn writes', () => {
-  const faults = { reboot: 30, tornWrite: 30, crashBeforePersist: 20, crashAfterPersist: 20, diskFull: 6 };
+  const faults = {
+    reboot: 30,
+    tornWrite: 30,
+    crashBeforePersist: 20,
+    crashAfterPersist: 20,
+    diskFull: 6,
+  };
   const events = { faults, actions: [{ atMs: 0, name: durableNames.name, args: [8_000] }] };
   const { violation, cluster } = simulate({ seed: 1, nodes: 3, lastsMs: 300_000, events }, options);
   expect(violation).toBe(undefined);
@@ -77,6 +99,7 @@ it('learns them from its guardians after a restored disk', () => {
   const { owner, powerOff, fill } = stage(4, { checkers: () => [durableKept()] });
   powerOff();
   while (durableCount(owner.disk.register.estate) > 0) owner.disk.rollBack(1);
+  owner.memory.forget();
   owner.start();
   fill();
   expect(durableCount(owner.disk.register.estate)).toBe(2);
@@ -87,6 +110,7 @@ it('keeps claims that a restored disk lacks until its guardians answer', () => {
   const before = run.stock('default', []);
   owner.crash('stop', false);
   while (durableCount(owner.disk.register.estate) > 0) owner.disk.rollBack(1);
+  owner.memory.forget();
   isolate();
   owner.start();
   wait(40_000);
@@ -94,12 +118,15 @@ it('keeps claims that a restored disk lacks until its guardians answer', () => {
 });
 
 it('does not start from a restored disk without guardians', () => {
-  const { owner, powerOff, wait } = stage(2, { checkers: () => [durableKept()], replica: createYjsReplica, encoding: yjsEncoding });
+  const { owner, powerOff, wait } = stage(2, {
+    checkers: () => [durableKept()],
+  });
   powerOff();
   while (durableCount(owner.disk.register.estate) > 1) owner.disk.rollBack(1);
+  owner.memory.forget();
   owner.start();
   wait(30_000);
-expect(owner.state?.booted).toBe(false);
+  expect(owner.state?.booted).toBe(false);
   expect(owner.alarms.map(({ code }) => code)).toContain('rolled-back');
 });
 
@@ -122,7 +149,9 @@ it('drops the claim of an allocation that a crash interrupted', () => {
   owner.crash('before the write', false);
   owner.start();
   wait(60_000);
-  expect([...(owner.state?.blocks.values() ?? [])].reduce((sum, { used }) => sum + used, 0)).toBe(2);
+  expect([...(owner.state?.blocks.values() ?? [])].reduce((sum, { used }) => sum + used, 0)).toBe(
+    2,
+  );
 });
 
 it.each(['wipe', 'tidy'] as const)('restores the claims after an accepted loss by %s', (loss) => {
@@ -133,19 +162,25 @@ it.each(['wipe', 'tidy'] as const)('restores the claims after an accepted loss b
   run.acceptLoss();
   owner.pollSoon(10);
   wait(120_000);
-  expect([...(owner.state?.blocks.values() ?? [])].reduce((sum, { used }) => sum + used, 0)).toBe(2);
+  expect([...(owner.state?.blocks.values() ?? [])].reduce((sum, { used }) => sum + used, 0)).toBe(
+    2,
+  );
   fill();
 });
 
 it('is forgotten only with the number, also through a guardian', () => {
   const { cluster, owner, powerOff, wait } = stage(8, { checkers: () => [durableKept()] });
   const guardians = owner.disk.register.estate.guardians.members.map(({ member }) => member);
-  const outsider = cluster.nodes.find((each) => each !== owner && !guardians.includes(each.member)) as SimNode;
+  const outsider = cluster.nodes.find(
+    (each) => each !== owner && !guardians.includes(each.member),
+  ) as SimNode;
   powerOff();
   wait(120_000);
   tellForget(outsider, owner.member, false, false);
   wait(20_000);
-  expect(outsider.forgotten).toMatchObject([{ outcome: 'refused', message: expect.stringContaining('released: 2 on') }]);
+  expect(outsider.forgotten).toMatchObject([
+    { outcome: 'refused', message: expect.stringContaining('released: 2 on') },
+  ]);
   tellForget(outsider, owner.member, false);
   wait(20_000);
   expect(outsider.forgotten.at(-1)?.outcome).toBe('done');
@@ -156,8 +191,28 @@ it('needs the number for a force-forget', () => {
   powerOff();
   wait(60_000);
   for (const releaseDurable of [undefined, 3, 2]) {
-    other.take({ type: 'giveUp', orders: [cluster.replicas.giveUp(owner.member, other.member)], now: false, releaseDurable });
+    other.take({
+      type: 'giveUp',
+      orders: [cluster.replicas.giveUp(owner.member, other.member)],
+      now: false,
+      releaseDurable,
+    });
     wait(20_000);
   }
   expect(other.forgotten.map(({ outcome }) => outcome)).toEqual(['refused', 'refused', 'done']);
+});
+
+it('is never due for an automatic forget', () => {
+  const peer = { member: 'm', name: 'birch', connected: false, lastHeardMs: null };
+  const verdict = (durable: number) =>
+    dueToForget(
+      { gone: {}, forgotten: {} },
+      { status: { name: 'alder', peers: [{ ...peer, durable }] }, passedMs: 0, afterMs: 1 },
+      () => 'off',
+    );
+  expect(verdict(0).forget).toHaveLength(1);
+  expect(verdict(2)).toMatchObject({
+    forget: [],
+    problems: [expect.stringContaining('--release-durable 2')],
+  });
 });

@@ -19,7 +19,7 @@ import { checkLevel } from '../agent/admission/levels.ts';
 import type { DurableAddresses } from '../rundir/durable.ts';
 import type { ClaimsRunDir } from './claimsRunDir.ts';
 
-const invariant = 'S20';
+const invariant = 'S21';
 const everyMs = 250;
 const keys = ['a', 'b', 'c', 'd'].map(durableKey);
 

@@ -2,6 +2,7 @@
  * The claims of durable addresses. They are ordinary claims, so plugins of every version see the addresses as allocated. The register
  * decides which exist, and only the agent writes them.
  */
+
 import { prefixOf } from '../../address/index.ts';
 import type { DurableBinding } from '../../estate/changes.ts';
 import { claimOne } from '../allocation/claim.ts';
@@ -15,7 +16,8 @@ import {
   ownerText,
   recordPath,
 } from '../layout/attachment.ts';
-import { claimId, removeAttachment } from '../layout/ending.ts';
+import { allocationLine, changesPath } from '../layout/changes.ts';
+import { beAnswered, claimId, removeAttachment } from '../layout/ending.ts';
 import type { HeldAddress } from '../layout/entry.ts';
 import { holderAt, listAttachment } from '../layout/list.ts';
 import { blockState } from '../layout/marks.ts';
@@ -61,6 +63,20 @@ function addOf(binding: DurableBinding): string {
   );
 }
 
+/** Shows a restored claim in lists and in the allocation log. */
+function completeClaim(
+  { files, place }: Where,
+  binding: DurableBinding,
+  label: string | undefined,
+): void {
+  const attachment = attachmentOf(durableId(binding));
+  const add = addOf(binding);
+  if (label !== undefined) namePod(files, place, attachment, add, label);
+  beAnswered(files, place, attachment);
+  const held = { ...placeOfBinding(binding), claim: claimId(add, 0) };
+  files.appendTimed?.(changesPath(place), allocationLine(held, attachment, label));
+}
+
 /** Empties the directory of a block that is not open yet. */
 export function clearPrepared(files: Files, directory: string): void {
   for (const name of namesIn(files, directory)) {
@@ -79,8 +95,7 @@ export function prepareClaim(
 ): FileError {
   const { pool, block, address } = placeOfBinding(binding);
   const attachment = attachmentOf(durableId(binding));
-  const add = addOf(binding);
-  const claim = claimId(add, 0);
+  const claim = claimId(addOf(binding), 0);
   const record = formatRecord({ pool, block, candidates: [address], netns: '' });
   const entry = `${directory}/${addressName(address)}`;
   const error =
@@ -89,7 +104,7 @@ export function prepareClaim(
     unlessThere(files.symlink(record, recordPath(place, attachment, claim))) ??
     unlessThere(files.mkdir(entry)) ??
     unlessThere(files.symlink(ownerText(attachment), `${entry}/${claim}`));
-  if (label !== undefined) namePod(files, place, attachment, add, label);
+  if (error === undefined) completeClaim({ files, place }, binding, label);
   return error;
 }
 
@@ -102,10 +117,11 @@ export function secureClaim(
   const at = placeOfBinding(binding);
   const attachment = attachmentOf(durableId(binding));
   const holder = holderAt(files, place, at);
-const isOwn = holder !== undefined && ownerText(holder.attachment) === ownerText(attachment);
-// A restored disk may have lacked the name when the block opened.
-if (isOwn && label !== undefined && podOf(files, place, attachment) === undefined) namePod(files, place, attachment, addOf(binding), label);
-if (holder !== undefined) return isOwn;
+  const isOwn = holder !== undefined && ownerText(holder.attachment) === ownerText(attachment);
+  // A restored disk may have lacked the name when the block opened.
+  if (isOwn && label !== undefined && podOf(files, place, attachment) === undefined)
+    namePod(files, place, attachment, addOf(binding), label);
+  if (holder !== undefined) return isOwn;
   const state = blockState(files, place, at.pool, at.block);
   if (state === 'absent') return true;
   const claim = claimId(addOf(binding), 0);
@@ -113,7 +129,7 @@ if (holder !== undefined) return isOwn;
   const area = state === 'open' ? 'blocks' : 'draining';
   const context = { files, place, attachment, area, netns: '', newClaim: () => claim } as const;
   const { kind } = claimOne(context, at.pool, at.block, [at.address], () => false);
-  if (label !== undefined) namePod(files, place, attachment, addOf(binding), label);
+  if (kind === 'held') completeClaim({ files, place }, binding, label);
   return kind === 'held' || kind === 'withdrawn';
 }
 

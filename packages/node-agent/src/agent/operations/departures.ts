@@ -164,13 +164,14 @@ export function leave(parts: Parts, options: LeaveOptions = {}): Result<LeaveRep
   const others = [...members.keys()].filter(
     (member) => member !== state.key.member && !registers.isGone(member),
   );
-  if (others.length === 0) return refusal('alone', 'leave', {});
-  if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
   const { bound, pending } = parts.durable;
   const count = [...new Set([...bound.keys(), ...pending.keys()])].filter(
     (id) => pending.get(id)?.kind !== 'unbindDurable',
   ).length;
   if (!isReleaseConfirmed(count, options.releaseDurable)) return keepsDurable('This node', count);
+  // After the confirmation: `hedgerow down` ends the cluster when it gets `alone`.
+  if (others.length === 0) return refusal('alone', 'leave', {});
+  if (shell.state.quarantined) return refuse('quarantined', whyNotLeaving(parts));
   if (count > 0 && (pending.size > 0 || !knowsDurable(shell.state)))
     return refuse(
       'durable',
@@ -190,7 +191,7 @@ export function leave(parts: Parts, options: LeaveOptions = {}): Result<LeaveRep
 function keepsDurable(who: string, count: number): Result<never> {
   return refuse(
     'durable',
-    `${who} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, run "hedgerow leave" on that node with \`releaseDurable\` ${count}.`,
+    `${who} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, run the command on that node with \`releaseDurable\` ${count}.`,
   );
 }
 

@@ -214,8 +214,8 @@ async function claimMissing(
         `${labelOf(name)} already has ${addressOf(bound)} in pool ${pool.name}. Release it first; nothing was changed.`,
       );
     if (bound) continue;
-// A member that has just joined announces its level in a moment.
-await until(() => checkLevel(parts, durableLevel, '').ok);
+    // A member that has just joined announces its level in a moment.
+    await until(() => checkLevel(parts, durableLevel, '').ok);
     const allowed = checkRoom(parts, 1);
     if (!allowed.ok) return allowed;
     parts.durable.reconcile(id);

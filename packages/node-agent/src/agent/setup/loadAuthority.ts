@@ -5,7 +5,10 @@ import { loadAuthorityKey, signerOf } from '../../identity/keys/index.ts';
 
 /** Reads an authority's key file, for the `sign...` functions of `@hedgerow/core/entries`. Codes: `bad-option`, `key-...`. */
 export function loadAuthority(path: string, passphrase?: string): Result<Signer> {
-  const given = checkOptions({ path, passphrase }, { path: 'a text', passphrase: 'a text?' });
+  const given = checkOptions<Record<string, unknown>>(
+    { path, passphrase },
+    { path: 'a text', passphrase: 'a text?' },
+  );
   const key = given.ok ? loadAuthorityKey(path, passphrase) : given;
   return key.ok ? ok(signerOf(key.value)) : key;
 }

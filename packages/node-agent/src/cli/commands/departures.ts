@@ -104,7 +104,8 @@ interface Flags {
   readonly timeout: string;
 }
 
-const durableFlag = [
+/** The flag of all commands that end a member. */
+export const durableFlag = [
   '--release-durable <count>',
   'confirm that this many durable addresses are released',
 ] as const;

@@ -1,13 +1,10 @@
 /** `hedgerow addr add` and `addr rm`: durable allocations. */
+
 import { callAgent } from '../../api/index.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import { show } from '../ask.ts';
+import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
-
-const collect = (value: string, before: readonly string[] = []): readonly string[] => [
-  ...before,
-  ...value.split(','),
-];
 
 const addrAdd: CommandSpec = {
   group: 'addr',

@@ -1,8 +1,10 @@
 /** `hedgerow up` and `down`: the whole set-up of a host in one command, and its removal. */
+
 import type { Command } from 'commander';
 import { daemonOptions, initOptions, nodeOptions } from '../config/index.ts';
 import { tokenOptions, waitOption } from '../joining.ts';
 import { collect } from '../options.ts';
+import { durableFlag } from './departures.ts';
 import type { CommandSpec } from './types.ts';
 
 /** Succeeds only if the host is ready for containers. */
@@ -24,7 +26,7 @@ export const up: CommandSpec = {
 export const down: CommandSpec = {
   usage: 'down',
   help: 'leave the cluster, and remove the networks, firewall rules and files that `up` created',
-  setUp: planOptions,
+  setUp: (command) => planOptions(command.option(...durableFlag)),
   run: async (context) => (await import('../up/index.ts')).takeDown(context),
 };
 

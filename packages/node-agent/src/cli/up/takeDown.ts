@@ -7,7 +7,7 @@ import { apiSocketPath, callAgent } from '../../api/index.ts';
 import { removeRouting } from '../../host/routes/index.ts';
 import { moveState } from '../../store/index.ts';
 import { answers } from '../../support/sockets.ts';
-import { listed } from '../../support/text.ts';
+import { listed, plural } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { waitFor } from '../ask.ts';
 import { leave } from '../commands/departures.ts';
@@ -32,6 +32,8 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   const idle = checkIdle(config);
   const member = idle.ok ? await findMember(config) : idle;
   if (!member.ok) return member;
+  const confirmed = member.value?.end ? ok(undefined) : await checkDurable(context);
+  if (!confirmed.ok) return confirmed;
   for (const { name, obstacle } of runtimes.value)
     if (obstacle)
       io.err(`warning: a ${name} network may remain: ${obstacle}, and repeat "hedgerow down"`);
@@ -62,6 +64,17 @@ function checkIdle({ run }: Config): Result<void> {
   );
 }
 
+/** Refuses before any network is removed. If the agent does not answer now, `leave` refuses later. */
+async function checkDurable({ config, command }: CommandContext): Promise<Result<void>> {
+  const all = await callAgent(config.run, 'GET /v1/durable');
+  const count = all.ok ? all.value.length : 0;
+  if (count === 0 || command.opts()['releaseDurable'] === String(count)) return ok(undefined);
+  return refuse(
+    'durable',
+    `This host has ${plural(count, 'durable address')}. Nothing was changed. Once their holders no longer use them, run "hedgerow down --release-durable ${count}".`,
+  );
+}
+
 async function findMember({ state, run }: Config): Promise<Result<Member | undefined>> {
   const status = await callAgent(run, 'GET /v1/status');
   if (!status.ok) return memberIn({ stateDir: state, runDir: run, ends: [] });
@@ -84,7 +97,7 @@ function memberSteps(context: CommandContext, member: Member): readonly Step[] {
 
 async function leaveCluster(context: CommandContext): Promise<Result<unknown>> {
   const { config, command } = context;
-  const { timeout } = command.opts<{ timeout: string }>();
+  const { timeout, releaseDurable } = command.opts<{ timeout: string; releaseDurable?: string }>();
   const isRunning = (): Promise<boolean> => answers(apiSocketPath(config.run));
   // Only a running agent knows that it is the last. Without systemd, the user stops it between two runs.
   const lastMarker = join(config.run, 'last-node');
@@ -95,7 +108,7 @@ async function leaveCluster(context: CommandContext): Promise<Result<unknown>> {
   } else if (existsSync(lastMarker) && !(await isRunning())) {
     return ok(undefined);
   }
-  const left = await call(leave, context, { yes: true, timeout });
+  const left = await call(leave, context, { yes: true, timeout, releaseDurable });
   if (left.ok || left.error.code !== 'alone') return left;
   writeFileSync(lastMarker, '');
   return ok(undefined);
