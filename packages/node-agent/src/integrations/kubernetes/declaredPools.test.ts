@@ -91,7 +91,7 @@ test('a declaration without block= matches a pool that has the former default si
   expect(steps.map(({ changes }) => changes)).toEqual([['sticky=1m']]);
 });
 
-it('sets and resets the zones of a declared pool', () => {
+test('sets and resets the zones of a declared pool', () => {
   const plain = 'lan=192.0.2.0/24';
   const zoned = `${plain},zone=eu-west-1a,zone=eu-west-1b`;
   const lan = {
