@@ -132,7 +132,7 @@ const table: Table = {
     level: 3,
     key: 'zone',
     form: 'NAME',
-    help: 'only nodes with this --zone use the pool, repeatable',
+    help: 'only nodes in this zone use the pool, repeatable',
     schema: z.array(z.string().max(63)).max(maxZones),
     listed: 'lines',
     parse: parseZones,

@@ -16,7 +16,7 @@ export interface ZoneChoice {
 
 /** What to do about a pool that does not serve the node. */
 export const zoneAdvice =
-  "use a pool of this node's zone, restart the agent with another --zone, or run `hedgerow pool set POOL zone+=ZONE`";
+  "use a pool of this node's zone, restart the agent in another zone, or run `hedgerow pool set POOL zone+=ZONE`";
 
 /** A message names at most this many pools. */
 const maxNamed = 8;
