@@ -1,6 +1,6 @@
 // Three real agents that are attacked, and what is looked at meanwhile.
 
-import { readdirSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import type { Cleanup } from '../support/cleanup.ts';
@@ -68,11 +68,14 @@ export async function settled(stand: Pick<Stand, 'nodes'>): Promise<void> {
   });
 }
 
+/** The log lines of the ADDs and DELs that measure latency. The attacker does not cause them. */
+const ownAdds = /^.*"code":"(allocated|released)".*\n/gm;
+
 /** What the agents use now. */
 export function useOf({ agents }: Pick<Stand, 'agents'>): Use {
   const each = agents.map(({ pid, place }) => ({
     ...usageOf(pid),
-    logBytes: statSync(place.logFile).size,
+    logBytes: Buffer.byteLength(readFileSync(place.logFile, 'utf8').replaceAll(ownAdds, '')),
     files: readdirSync(`/proc/${pid}/fd`).length,
   }));
   const most = (field: keyof Use): number => Math.max(...each.map((use) => use[field]));

@@ -69,7 +69,7 @@ describe('addr show', () => {
     });
     expect(shown).toMatch(new RegExp(`owner +b ${other.member.slice(0, 16)}, .* 10.96.0.\\d+/`));
     expect(shown).toMatch(/not on this node/);
-    expect(shown).toMatch(/held by +no container on this node/);
+    expect(shown).toMatch(/held by +library\/on-b/);
     const released = await hedgerow('addr', 'release', address);
     expect(released.err).toMatch(/belongs to b:/);
     await until('the plugin can say so too', async () => {

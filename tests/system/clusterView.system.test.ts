@@ -167,3 +167,16 @@ it("counts a forgotten member's blocks as held down, and nothing of a disabled p
     .poll(() => totals(), patience)
     .toMatchObject({ inUse: '1', free: '0', neverAllocatable: '4', unknown: '0' });
 });
+
+it('shows, counts and logs a durable name', async () => {
+  const name = 'laptop Zoë/9kX+f=';
+  await birch.json('addr', 'add', name, '--pool', 'six');
+  const { addresses } = await alder.json<AddressPage>('addr', 'ls', '--all', '--name', name);
+  expect(addresses).toMatchObject([{ durable: true, node: { name: 'birch' } }]);
+  expect(await shown(`addr show ${addresses[0]?.address}`)).toContain(name);
+  expect(await totals('six')).toMatchObject({ inUse: '621' });
+  await birch.json('addr', 'rm', name);
+  await expect
+    .poll(() => logged('name', name), patience)
+    .toMatchObject([{ code: 'allocated' }, { code: 'released' }]);
+});
