@@ -198,6 +198,7 @@ export const refusalExamples: Examples<RefusalArguments> = {
     'census-running': [{}],
     'census-begun': [{ member }],
     'quorum-reachable': [{ member }],
+    durable: [{ members: ['birch'], count: 40 }],
     'census-incomplete': [{ members }],
   },
   connected: { forget: [{ member }] },

@@ -148,7 +148,8 @@ export const testAgent: AgentHandle = {
   acceptLoss: async () => ok(loss),
   aboutForget: (member) =>
     member === 'self' ? refuse('self', 'that is us') : ok({ ...forgotten, member }),
-  forget: (member, now = false, unsafe = undefined) => {
+  forget: (member, options) => {
+    const { now = false, unsafe } = typeof options === 'object' ? options : {};
     if (member === 'self') return refuse('self', 'that is us');
     return ok({
       ...forgotten,

@@ -69,7 +69,8 @@ async function serve(parts: {
       asked.push(`about ${member}`);
       return parts.forgets[Math.min(at++, parts.forgets.length - 1)] as Result<ForgetReport>;
     },
-    forget: (member, now, unsafe) => {
+    forget: (member, options) => {
+      const { now, unsafe } = typeof options === 'object' ? options : {};
       const lost = (unsafe?.orders ?? []).filter((order) => isGiveUpOrdered(network, trust, order));
       const orders = lost.map((order) => `, ${order.member} to ${order.heir}`).join('');
       asked.push(`forget ${member}${now === true ? ' now' : ''}${orders}`);

@@ -71,7 +71,7 @@ export function releaseHeld(
   if (holder.durable)
     return refuse(
       'durable',
-      `${address} is the durable address of ${holder.pod ?? 'a name'}. Nothing was changed. To release it, run "hedgerow addr rm --address ${address}".`,
+      `${address} is the durable address of ${holder.pod ?? 'a name'}. Nothing was changed. To release it, run "hedgerow addr rm".`,
     );
   const { network, container: containerId, interface: ifname } = holder;
   const attachment = { network, containerId, ifname };

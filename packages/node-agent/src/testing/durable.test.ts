@@ -213,6 +213,6 @@ it('is never due for an automatic forget', () => {
   expect(verdict(0).forget).toHaveLength(1);
   expect(verdict(2)).toMatchObject({
     forget: [],
-    problems: [expect.stringContaining('--release-durable 2')],
+    problems: [expect.stringContaining('durable addresses (2)')],
   });
 });

@@ -90,7 +90,7 @@ export function dueToForget(
 function durableProblem({ isDue, peer: { name, durable } }: Judged): readonly string[] {
   if (!isDue || !durable) return [];
   return [
-    `${name} has durable addresses, so it is not forgotten automatically; to release them, run "hedgerow forget ${name} --release-durable ${durable}"`,
+    `${name} has durable addresses (${durable}), so it is not forgotten automatically; to release them, run "hedgerow forget ${name}"`,
   ];
 }
 
