@@ -41,6 +41,10 @@ export async function findDocker(io: Io): Promise<readonly Runtime[]> {
       obstacle: listed.ok ? clash : '"docker network ls" fails. Start Docker',
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
       async create(pools, cluster) {
+        if (existing && !JSON.stringify(existing.IPAM).includes(`"${pools[0]?.prefix}"`))
+          io.err(
+            `warning: the Docker network ${existing.Name} does not have the subnet ${pools[0]?.prefix}. To replace it, remove it and repeat "hedgerow up"`,
+          );
         const driver = await installDriver(io);
         return driver.ok && existing === undefined ? createNetwork(pools, cluster) : driver;
       },

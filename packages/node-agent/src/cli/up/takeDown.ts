@@ -11,6 +11,7 @@ import { listed, plural } from '../../support/text.ts';
 import { say } from '../answer.ts';
 import { waitFor } from '../ask.ts';
 import { leave } from '../commands/departures.ts';
+import { status } from '../commands/status.ts';
 import type { CommandContext } from '../commands/types.ts';
 import { type Config, parseDuration } from '../config/index.ts';
 import { poolsIn } from '../doctor/gatherHost.ts';
@@ -76,10 +77,10 @@ async function checkDurable({ config, command }: CommandContext): Promise<Result
 }
 
 async function findMember({ state, run }: Config): Promise<Result<Member | undefined>> {
-  const status = await callAgent(run, 'GET /v1/status');
-  if (!status.ok) return memberIn({ stateDir: state, runDir: run, ends: [] });
-  const end = status.value.alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
-  return ok({ ...status.value, end: end?.code });
+  const node = await callAgent(run, 'GET /v1/status');
+  if (!node.ok) return memberIn({ stateDir: state, runDir: run, ends: [] });
+  const end = node.value.alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
+  return ok({ ...node.value, end: end?.code });
 }
 
 function memberSteps(context: CommandContext, member: Member): readonly Step[] {
@@ -108,7 +109,13 @@ async function leaveCluster(context: CommandContext): Promise<Result<unknown>> {
   } else if (existsSync(lastMarker) && !(await isRunning())) {
     return ok(undefined);
   }
-  const left = await call(leave, context, { yes: true, timeout, releaseDurable });
+  const tryLeave = (): Promise<Result<unknown>> =>
+    call(leave, context, { yes: true, timeout, releaseDurable });
+  const first = await tryLeave();
+  if (first.ok || first.error.code !== 'alone') return first;
+  // A node that has only just joined knows no other member either, until it is ready.
+  const ready = await call(status, context, { wait: 'ready', timeout });
+  const left = ready.ok ? await tryLeave() : ready;
   if (left.ok || left.error.code !== 'alone') return left;
   writeFileSync(lastMarker, '');
   return ok(undefined);
