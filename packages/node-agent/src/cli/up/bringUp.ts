@@ -155,7 +155,7 @@ function networkSteps(
 
 /** One pool of each family that serves this zone, preferably `default` and `default6`. */
 function networkPools(routed: readonly PoolReport[]): readonly PoolReport[] {
-  const usable = routed.filter(({ disabled, outsideZone }) => !disabled && !outsideZone);
+  const usable = routed.filter((pool) => !pool.disabled && !('outsideZone' in pool));
   return [4, 6].flatMap((family) => {
     const pools = usable.filter(({ prefix }) => familyOf(prefix) === family);
     return pools.find(({ name }) => /^default6?$/.test(name)) ?? pools[0] ?? [];

@@ -61,7 +61,7 @@ async function joinWith(context: CommandContext, token: string): Promise<Result<
   if (joined.ok || !/^token-(used|expired)$/.test(joined.error.code)) return joined;
   return refuse(
     joined.error.code,
-    `${joined.error.message} "hedgerow up" on one of the first three hosts prints a new line.`,
+    `${joined.error.message}\nOr repeat "hedgerow up" on the first host or another operator, which prints a new line.`,
   );
 }
 
