@@ -169,7 +169,7 @@ function unknownOption(command: Command, typed: string): string {
   const flags = command.options.flatMap(({ long }) => long ?? []);
   if (flags.includes(flag)) return `${flag} takes no value.`;
   const owners = subcommands(command).filter(({ options }) => options.some((o) => o.long === flag));
-  const [owner] = owners;
+  const owner = owners.find((each) => command.args.includes(each.name())) ?? owners[0];
   if (owner !== undefined) {
     return `${flag} is not an option of ${nameOf(command)}: write it after the command, as in ${nameOf(owner)} ${flag}.`;
   }
