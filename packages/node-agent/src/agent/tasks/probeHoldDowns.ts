@@ -350,7 +350,7 @@ function trackFormerHosts({ state, shell, env, log }: Parts): () => FormerHosts 
     for (const { prefix, record, use, promisedTo } of held) {
       // If the target is forgotten, the address gets a hold-down, and no record names that host.
       const target = promisedTo && env.replica.members.get(promisedTo.member);
-      const targets = target ? [[...target.nodeAddresses, target.member]] : known[prefix];
+      const targets = target ? [[...target.nodeAddresses, promisedTo.member]] : known[prefix];
       if (targets !== undefined) next[prefix] = targets;
       if (use !== 'resting') continue;
       if (known[record] === undefined) transfers ??= transfersIn(env.replica);
