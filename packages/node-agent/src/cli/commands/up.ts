@@ -19,7 +19,7 @@ export const up: CommandSpec = {
     waitOption(command);
     planOptions(command);
   },
-  run: async (context) => (await import('../up/index.ts')).bringUp(context),
+  run: async (context) => (await import('./up/index.ts')).bringUp(context),
 };
 
 /** Refuses while containers have addresses. */
@@ -27,7 +27,7 @@ export const down: CommandSpec = {
   usage: 'down',
   help: 'leave the cluster, and remove the networks, firewall rules and files that `up` created',
   setUp: (command) => planOptions(command.option(...durableFlag)),
-  run: async (context) => (await import('../up/index.ts')).takeDown(context),
+  run: async (context) => (await import('./up/index.ts')).takeDown(context),
 };
 
 function planOptions(command: Command): void {

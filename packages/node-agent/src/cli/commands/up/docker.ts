@@ -1,12 +1,12 @@
 /** Docker's network: a bridge with the IPAM driver, as docs/how-to/docker.md describes it. */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
-import type { PoolReport } from '../../contract/pools.ts';
-import { tunnelDevice } from '../../host/routes/index.ts';
-import { rowsOf } from '../../host/routes/runIp.ts';
-import { defaultSocket } from '../../integrations/docker/places.ts';
-import { familyOf } from '../../support/addresses.ts';
-import type { Io } from '../io.ts';
+import type { PoolReport } from '../../../contract/pools.ts';
+import { tunnelDevice } from '../../../host/routes/index.ts';
+import { rowsOf } from '../../../host/routes/runIp.ts';
+import { defaultSocket } from '../../../integrations/docker/places.ts';
+import { familyOf } from '../../../support/addresses.ts';
+import type { Io } from '../../io.ts';
 import { writeOwn } from './ownFiles.ts';
 import { rangesIn } from './ranges.ts';
 import { bridgeName, nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';

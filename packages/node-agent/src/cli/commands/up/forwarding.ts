@@ -1,9 +1,9 @@
 /** Forwarding, firewall rules and masquerading for the pools: a script, and a unit that runs it at each boot. */
 import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
-import { familyOf } from '../../support/addresses.ts';
-import { textOrEmpty } from '../../support/files.ts';
-import type { Io } from '../io.ts';
+import { familyOf } from '../../../support/addresses.ts';
+import { textOrEmpty } from '../../../support/files.ts';
+import type { Io } from '../../io.ts';
 import { writeOwn } from './ownFiles.ts';
 import { bridgeName } from './runtime.ts';
 import { exec, hasService, systemPath } from './steps.ts';

@@ -1,6 +1,6 @@
 /** What `up` and `down` know of a container runtime. */
 import type { Result } from '@hedgerow/core';
-import type { PoolReport } from '../../contract/pools.ts';
+import type { PoolReport } from '../../../contract/pools.ts';
 import type { UsedRange } from './ranges.ts';
 
 /** The name of the network in every runtime. */

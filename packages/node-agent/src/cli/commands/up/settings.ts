@@ -2,11 +2,11 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { defaultRunDir } from '@hedgerow/core/claims';
 import { stringify } from 'yaml';
-import type { CommandContext } from '../commands/types.ts';
-import { commonOptions, daemonOptions, nodeOptions, variableOf } from '../config/index.ts';
-import { readFileConfig } from '../config/load.ts';
-import { defaultConfigFile, defaultStateDir, upConfigFile } from '../config/places.ts';
-import { camelCase, valuesOf } from '../options.ts';
+import { commonOptions, daemonOptions, nodeOptions, variableOf } from '../../config/index.ts';
+import { readFileConfig } from '../../config/load.ts';
+import { defaultConfigFile, defaultStateDir, upConfigFile } from '../../config/places.ts';
+import { camelCase, valuesOf } from '../../options.ts';
+import type { CommandContext } from '../types.ts';
 import { isUsers } from './ownFiles.ts';
 
 const stored = [

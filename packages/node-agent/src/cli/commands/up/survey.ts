@@ -1,8 +1,8 @@
 /** The checks and the search for runtimes with which both `up` and `down` begin. Changes nothing. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { badTimeout } from '../ask.ts';
-import type { CommandContext } from '../commands/types.ts';
-import { parseDuration } from '../config/index.ts';
+import { badTimeout } from '../../ask.ts';
+import { parseDuration } from '../../config/index.ts';
+import type { CommandContext } from '../types.ts';
 import { findCni, findPodman } from './cni.ts';
 import { findDocker } from './docker.ts';
 import type { Runtime } from './runtime.ts';

@@ -1,12 +1,12 @@
 /** The networks of the runtimes that call the standard CNI plugins: Podman, containerd and Nomad. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { PoolReport } from '../../contract/pools.ts';
-import { rowsOf } from '../../host/routes/runIp.ts';
-import { familyOf } from '../../support/addresses.ts';
-import { namesIn, textOrEmpty } from '../../support/files.ts';
-import { builtAt } from '../commands/install.ts';
-import type { Io } from '../io.ts';
+import type { PoolReport } from '../../../contract/pools.ts';
+import { rowsOf } from '../../../host/routes/runIp.ts';
+import { familyOf } from '../../../support/addresses.ts';
+import { namesIn, textOrEmpty } from '../../../support/files.ts';
+import type { Io } from '../../io.ts';
+import { builtAt } from '../install.ts';
 import { type Content, writeOwn } from './ownFiles.ts';
 import { rangesIn, type UsedRange } from './ranges.ts';
 import { nameTaken, networkName, ownLabel, type Runtime } from './runtime.ts';

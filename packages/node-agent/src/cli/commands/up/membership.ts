@@ -1,13 +1,13 @@
 /** The first step of `up`: create a cluster, join one, or remain a member. */
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { decodeGenesis } from '@hedgerow/core/membership';
-import { decodeToken } from '../../identity/token/index.ts';
-import { checkUnused, openState } from '../../store/index.ts';
-import { init, parsePools } from '../commands/init.ts';
-import { join, memberHere } from '../commands/join.ts';
-import type { CommandContext } from '../commands/types.ts';
-import { initOptions } from '../config/index.ts';
-import { earlierCluster } from '../earlierCluster.ts';
+import { decodeToken } from '../../../identity/token/index.ts';
+import { checkUnused, openState } from '../../../store/index.ts';
+import { initOptions } from '../../config/index.ts';
+import { earlierCluster } from '../../earlierCluster.ts';
+import { init, parsePools } from '../init.ts';
+import { join, memberHere } from '../join.ts';
+import type { CommandContext } from '../types.ts';
 import { ownPaths } from './ownFiles.ts';
 import { checkFree, freePool, hostRanges, type UsedRange } from './ranges.ts';
 import { call, type Step } from './steps.ts';

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, refuse } from '@hedgerow/core';
 import { Command } from 'commander';
-import { runProgram } from '../../support/programs.ts';
-import { confirm } from '../answer.ts';
-import type { CommandContext, CommandSpec } from '../commands/types.ts';
+import { runProgram } from '../../../support/programs.ts';
+import { confirm } from '../../answer.ts';
+import type { CommandContext, CommandSpec } from '../types.ts';
 
 /** One line of the plan. Running it twice has the same effect as running it once. */
 export interface Step {

@@ -9,9 +9,9 @@ import {
   parseAddress,
   prefixOf,
 } from '@hedgerow/core/address';
-import { addressesSeen } from '../../host/leaks/index.ts';
-import { rowsOf } from '../../host/routes/runIp.ts';
-import { textOrEmpty } from '../../support/files.ts';
+import { addressesSeen } from '../../../host/leaks/index.ts';
+import { rowsOf } from '../../../host/routes/runIp.ts';
+import { textOrEmpty } from '../../../support/files.ts';
 import { exec } from './steps.ts';
 
 /** A range that something other than Hedgerow uses. */

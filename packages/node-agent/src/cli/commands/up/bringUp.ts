@@ -1,15 +1,15 @@
 /** The plan of `hedgerow up`. Each step looks at the host rather than at a log, so a repeated run completes a killed one. */
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { apiSocketPath, callAgent } from '../../api/index.ts';
-import type { PoolReport } from '../../contract/pools.ts';
-import { defaultSocket } from '../../integrations/docker/places.ts';
-import { familyOf } from '../../support/addresses.ts';
-import { textOrEmpty } from '../../support/files.ts';
-import { answers } from '../../support/sockets.ts';
-import { status } from '../commands/status.ts';
-import type { CommandContext } from '../commands/types.ts';
-import { upConfigFile } from '../config/places.ts';
-import { givenToken } from '../joining.ts';
+import { apiSocketPath, callAgent } from '../../../api/index.ts';
+import type { PoolReport } from '../../../contract/pools.ts';
+import { defaultSocket } from '../../../integrations/docker/places.ts';
+import { familyOf } from '../../../support/addresses.ts';
+import { textOrEmpty } from '../../../support/files.ts';
+import { answers } from '../../../support/sockets.ts';
+import { upConfigFile } from '../../config/places.ts';
+import { givenToken } from '../../joining.ts';
+import { status } from '../status.ts';
+import type { CommandContext } from '../types.ts';
 import { cniRanges } from './cni.ts';
 import { scriptFile, startForwarding } from './forwarding.ts';
 import { memberOutcome, membershipStep } from './membership.ts';

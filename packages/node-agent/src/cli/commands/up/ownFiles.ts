@@ -6,9 +6,9 @@ import { hash } from 'node:crypto';
 import { lstatSync, mkdirSync, readlinkSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ok, type Result } from '@hedgerow/core';
-import { textOrEmpty } from '../../support/files.ts';
-import type { Io } from '../io.ts';
-import { placeFile } from '../placeFile.ts';
+import { textOrEmpty } from '../../../support/files.ts';
+import type { Io } from '../../io.ts';
+import { placeFile } from '../../placeFile.ts';
 
 /** One line for each version of a file: a SHA-256 of its text or link target, and its path. */
 const recordFile = '/etc/hedgerow/up.sums';
