@@ -1,7 +1,7 @@
 // The cluster-wide view and the allocation log of docs/how-to/monitoring.md, on two current agents and one of 0.1.2.
 import { readFileSync } from 'node:fs';
 import { must } from '@hedgerow/core';
-import type { AddressPage, PoolTotals } from '@hedgerow/node-agent';
+import type { ClusterAddress, PoolTotals } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
@@ -98,11 +98,12 @@ it('lists several pages, and keeps control characters from the terminal', async 
     const pod = `peer-${at}\u001b[2J\n${'é'.repeat(600)}`;
     must(await allocator.allocate({ attachment: `p${at}`, pools: ['six'], pod, waitMs: 20_000 }));
   }
-  const { addresses, missing } = await alder.json<AddressPage>('addr', 'ls', '--all');
+  const listed = await alder.cli('addr', 'ls', '--all', '--json');
+  const addresses: ClusterAddress[] = JSON.parse(listed.stdout);
   expect(addresses.map(({ address }) => address)).toEqual(
     (await owner.ask<{ address: string }[]>('/v1/addresses')).map(({ address }) => address),
   );
-  expect(missing).toMatchObject([{ name: 'cedar', reason: 'too-old' }]);
+  expect(listed).toMatchObject({ code: 1, stderr: expect.stringContaining('cedar cannot reply') });
   expect((await shown('addr ls --all --name PEER-619')).trimEnd().split('\n')).toEqual([
     expect.stringContaining('NODE'),
     expect.stringMatching(/birch +peer-619\ufffd\[2J\ufffd/),
@@ -171,7 +172,7 @@ it("counts a forgotten member's blocks as held down, and nothing of a disabled p
 it('shows, counts and logs a durable name', async () => {
   const name = 'laptop Zoë/9kX+f=';
   await birch.json('addr', 'add', name, '--pool', 'six');
-  const { addresses } = await alder.json<AddressPage>('addr', 'ls', '--all', '--name', name);
+  const addresses = await alder.json<ClusterAddress[]>('addr', 'ls', '--all', '--name', name);
   expect(addresses).toMatchObject([{ durable: true, node: { name: 'birch' } }]);
   expect(await shown(`addr show ${addresses[0]?.address}`)).toContain(name);
   expect(await totals('six')).toMatchObject({ inUse: '621' });

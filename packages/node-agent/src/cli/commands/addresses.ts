@@ -1,6 +1,6 @@
 /** `hedgerow addr`: inspect and release this node's addresses. */
 
-import { ok, type Result } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { compareAddress, prefixOf } from '@hedgerow/core/address';
 import { callAgent } from '../../api/index.ts';
 import type {
@@ -19,8 +19,8 @@ import type {
 } from '../../contract/clusterView.ts';
 import { missingText } from '../../contract/clusterWords.ts';
 import { matchesName, withLength } from '../../support/addresses.ts';
-import { nameOrId, plural, shortId, timeText } from '../../support/text.ts';
-import { say } from '../answer.ts';
+import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
+import { alreadySaid, say } from '../answer.ts';
 import { show } from '../ask.ts';
 import { table, titled } from '../text/terminal.ts';
 import { acceptLoss } from './runDir.ts';
@@ -44,7 +44,16 @@ const addrLs: CommandSpec = {
   async run(context) {
     const { all, name } = context.command.opts<{ all?: boolean; name?: string }>();
     const { run } = context.config;
-    if (all) return show(context, listCluster(run, name), clusterText);
+    if (all) {
+      const listed = await listCluster(run, name);
+      if (!listed.ok) return listed;
+      const { addresses, missing } = listed.value;
+      say(context, addresses, () => clusterText(printable(listed.value)));
+      if (!context.config.json || missing.length === 0) return ok(undefined);
+      // A script must not take a partial list for the whole.
+      for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
+      return refuse(alreadySaid, 'The list is incomplete.');
+    }
     const local = await callAgent(run, 'GET /v1/addresses');
     if (!local.ok) return local;
     const rows = local.value.filter((row) => matchesName(row, name ?? ''));
