@@ -5,10 +5,10 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
-import { bundledPackages, licenceTexts } from '../package/contents/parts.ts';
 import { root } from '../setup/paths.mjs';
 import { writePackages } from './bundledPackages.mjs';
 import { common } from './bundleOptions.mjs';
+import { bundledPackages, licenceTexts } from './licences.ts';
 
 const [outdir] = process.argv.slice(2);
 const source = join(root, 'packages', 'node-agent', 'src');

@@ -1,51 +1,12 @@
 // What of others is in a package: read from the bundles, not from what was meant to be in them.
 
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { AGENT_PACKAGES, PLUGIN_PACKAGES } from '../../build/bundledPackages.mjs';
+import type { Part } from '../../build/licences.ts';
 import { findQuickJs } from '../../plugin/quickjs.mjs';
-import { root } from '../../setup/paths.mjs';
 import { Failure } from '../../setup/progress.mjs';
 
-/** Somebody else's work that is passed on. */
-export interface Part {
-  readonly name: string;
-  readonly version: string;
-  /** As its authors name it: an expression of SPDX. Absent where only the texts say it. */
-  readonly licence?: string;
-  /** Package URL, by which scanners know it. */
-  readonly purl: string;
-  /** Files with the texts of its licence. */
-  readonly licences: readonly string[];
-}
-
-/** Packages of npm whose code is in the agent or the plugin, by name. */
-export function bundledPackages(
-  listFiles: readonly string[] = [AGENT_PACKAGES, PLUGIN_PACKAGES],
-): readonly Part[] {
-  const lists = listFiles.map((path): readonly string[] => JSON.parse(readFileSync(path, 'utf8')));
-  const parts = new Map<string, Part>();
-  for (const folder of lists.flat()) {
-    const part = describe(join(root, folder));
-    parts.set(part.purl, part);
-  }
-  return [...parts.values()].sort((a, b) => (a.purl < b.purl ? -1 : 1));
-}
-
-function describe(folder: string): Part {
-  const { name, version, license } = JSON.parse(
-    readFileSync(join(folder, 'package.json'), 'utf8'),
-  ) as { name: string; version: string; license?: string };
-  if (license === undefined) throw new Failure(`${name} does not declare a licence`);
-  const texts = readdirSync(folder).filter((file) => /^(licen[cs]e|copying|notice)/i.test(file));
-  return {
-    name,
-    version,
-    licence: license,
-    purl: `pkg:npm/${name.replace('@', '%40')}@${version}`,
-    licences: texts.sort().map((file) => join(folder, file)),
-  };
-}
+export { bundledPackages, licenceTexts, type Part } from '../../build/licences.ts';
 
 /** The engine and the C library that the plugin is linked with. */
 export async function pluginParts(): Promise<readonly Part[]> {
@@ -77,23 +38,4 @@ export function nodePart(folder: string): Part {
     purl: `pkg:generic/node@${version}`,
     licences: [licence],
   };
-}
-
-/** One text with the licences of all, each under the name of the work. */
-export function licenceTexts(parts: readonly Part[]): string {
-  const rule = '='.repeat(78);
-  return parts
-    .map(({ name, version, licence, licences }) => {
-      const texts = licences.map((path) => readFileSync(path, 'utf8').trim());
-      const word = licence ?? 'see below';
-      if (texts.length === 0) texts.push(textless(word));
-      return `${rule}\n${name} ${version}\nLicence: ${word}\n${rule}\n\n${texts.join('\n\n')}\n`;
-    })
-    .join('\n');
-}
-
-/** Some packages name their licence and bring no text. Ours is under one of the usual two. */
-function textless(licence: string): string {
-  const ours = 'It has no licence text, and is distributed under Apache-2.0: see LICENSE.';
-  return licence.includes('Apache-2.0') ? ours : 'It has no licence text.';
 }
