@@ -28,6 +28,7 @@ const config: KnipConfig = {
         // Started by bench/main.ts; the last three by hand, for figures in docs.
         'bench/{routes,main,bytes,churn,cluster,cni,crowd,docker,held,listing,liveMap,members,podman,replica,thousands,view,weight}.ts',
         'bench/{checkpoints,guardianSets,zones,library,names,replacements,simulator,unattended}.ts',
+        'bench/durable.ts',
         'bench/spawner/entry.ts',
         'bench/held/probe.mjs',
         'examples/*.ts',
