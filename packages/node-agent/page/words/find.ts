@@ -1,4 +1,4 @@
-/** Finds what somebody types: an address, a prefix, a member, or a container. Pure. */
+/** Finds what the user searches for: an address, a prefix, a member, or a container. Pure. */
 import { contains, type Prefix, parsePrefix, prefixOf } from '@hedgerow/core/address';
 import type { MemberId } from '@hedgerow/core/crypto';
 import type { Snapshot } from '../../src/api/map/snapshot.ts';
