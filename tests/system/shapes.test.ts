@@ -26,7 +26,8 @@ it('answers status and map in the shapes that programs rely on', async () => {
   const told = { version: text, upMs: count, clockAheadMs: count, pools: [pool] };
   const node = (name: string, state: string) => {
     const owned = [{ pool: 'default', addresses: count }];
-    return { member: text, name, zone: '', state, dial: expect.any(Array), owned, told };
+    const addresses = { dial: expect.any(Array), nodeAddresses: expect.any(Array) };
+    return { member: text, name, zone: '', state, ...addresses, owned, told };
   };
   await until('the first sees the second, which has taken what it gave', async () => {
     const { peers, waiting } = await first.status();

@@ -79,9 +79,15 @@ describe('an address for a program', () => {
     });
   });
 
-  it('is refused for a name that no directory can have', async () => {
-    expect(await take('a/b')).toMatchObject({ ok: false });
-    expect(agent.release({ attachment: 'a/b' })).toMatchObject({ ok: false });
+  it('is allocated and released for a name that no directory can have', async () => {
+    const { address } = must(await take('a/b'));
+    expect(must(await take('a/b')).address).toBe(address);
+    expect(agent.release({ attachment: 'a/b' })).toEqual(ok(undefined));
+  });
+
+  it.each(['', 'x'.repeat(257)])('is refused for a name of a bad length', async (name) => {
+    expect(await take(name)).toMatchObject({ ok: false });
+    expect(agent.release({ attachment: name })).toMatchObject({ ok: false });
   });
 
   it('is freed once, and rests', async () => {
