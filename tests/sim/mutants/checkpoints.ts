@@ -13,6 +13,14 @@ const one = (situation: Situation, ...parts: Parameters<typeof mutant>): Mutant 
 
 const deciding: readonly Mutant[] = [
   one(
+    'offForLong',
+    'ownBlocksContradicted',
+    'a node reports that a checkpoint gives away blocks that are still its own',
+    'cluster/blocks/disputes.ts',
+    "each.use === 'committed' && isContradicted(state, env.replica.view, each)",
+    "each.use === 'committed'",
+  ),
+  one(
     'falseRows',
     'checkpointUnchecked',
     'a member supports a base without comparing its id',

@@ -57,6 +57,8 @@ function concernsGivenUp({ cluster, member }: Machine, other: MemberId | undefin
 function isCheckpointAlarmRight(node: Machine, cause: string | undefined): boolean {
   if (cause === 'overdue' || cause === 'unconfirmed') return true;
   if (cause === 'conflict' && node.cluster.checkpoints?.forged.size) return true;
+  // A stated limit: a clone can grant away the blocks that the original has open.
+  if (cause === 'space-lost' && node.cluster.nodesOf(node.member).length > 1) return true;
   return node.cluster.liars.size > 0 || concernsGivenUp(node, undefined);
 }
 
