@@ -75,6 +75,7 @@ function recorded(): readonly MutantResult[] {
 function told({ message, seeds, situation, invariant, events }: Kill): string {
   if (message === undefined) return `survived ${situation ?? `${seeds} seeds`}`;
   if (situation !== undefined) return `situation ${situation}: ${message}`;
+  if (seeds === 0) return 'its unit test fails';
   return `seeds: ${seeds}, ${invariant}, ${events ?? '-'} events`;
 }
 

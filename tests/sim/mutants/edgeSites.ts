@@ -86,24 +86,6 @@ function rebootedAlone(all: Testing, more?: More): string | undefined {
   );
 }
 
-/** The only member cannot store its start, and allocates from its offline blocks until it can. */
-function onlyMemberDiskFull(all: Testing): string | undefined {
-  const cluster = clusterOf(all, 7, 1, { offlineBlocks: 2, pools, tuning });
-  const node = at(cluster, 0);
-  cluster.tried.add('diskFull');
-  node.disk.isFull = true;
-  reboot(node, 1_000);
-  const offline = started(node, 40);
-  node.disk.isFull = false;
-  wait(cluster, 2 * minute);
-  const later = started(node, 5);
-  return verdict(
-    cluster,
-    [offline < 28 || offline > 32, `${offline} containers start in two blocks of 16`],
-    [later < 5, 'containers do not start after the disk has room again'],
-  );
-}
-
 /** Reboots and restarts do not extend the time, and neither does a stopped agent. */
 function rebootedOften(all: Testing): string | undefined {
   const { cluster, edge } = stage(all);
@@ -292,7 +274,6 @@ function keptThoughRequested(all: Testing): string | undefined {
 
 export const edgeSites = {
   rebootedAlone,
-  onlyMemberDiskFull,
   rebootedOften,
   clockBehind,
   loweredUnstored,

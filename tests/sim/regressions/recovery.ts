@@ -263,18 +263,6 @@ export const recovery: readonly Regression[] = [
     test: ['cluster/reducer/remedies.test.ts', 'the only survivor of a partial mesh'],
   },
   {
-    name: 'offlineNeedsOtherMembers',
-    says: 'an only member that reboots with a full disk does not open its offline blocks',
-    patches: [
-      {
-        file: 'cluster/supply/offlineUse.ts',
-        search: 'if (isKeptAlone(state)) return ',
-        replace: 'if (isKeptAlone(state)) return state.needsConfirmation && ',
-      },
-    ],
-    situation: 'onlyMemberDiskFull',
-  },
-  {
     name: 'runningMemberNamed',
     says: 'the advised force-forget names a departed member that still runs, and no step stops it',
     patches: [

@@ -25,11 +25,12 @@ function mutantsSection(mutants: readonly MutantResult[]): string {
   const alike = mutants.filter(({ equivalent }) => equivalent !== undefined);
   const killed = mutants.filter(({ message }) => message !== undefined);
   const played = killed.filter(({ situation }) => situation !== undefined);
+  const random = killed.filter(({ seeds }) => seeds > 0);
   return [
     TITLE,
     '',
     `\`npm run sim:mutants -- --record\` puts deliberate bugs into the protocol, one at a time. The checkers and core's own assertions ("own") detect ${killed.length} of ${mutants.length}:`,
-    `${killed.length - played.length} in random runs, and ${played.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${alike.length} are equivalent to the original code.`,
+    `${random.length} in random runs, ${killed.length - random.length - played.length} in a unit test, and ${played.length} in a scripted situation (\`tests/sim/mutants/situations.ts\`). ${alike.length} are equivalent to the original code.`,
     'A violation counts only if the original code passes the same run. "Seeds needed" is an upper bound, because `--again` tries the recorded seed first. "Events" is the length of the trace when it was last shrunk.',
     'The reverted fixes in `tests/sim/regressions` are further mutants, which their own tests must kill.',
     '',
@@ -41,8 +42,9 @@ function rowOf({ name, says, equivalent, ...found }: MutantResult): readonly str
   const { message, seeds, situation, invariant, events, commit = '0.1.2 or earlier' } = found;
   const seedsNeeded = message === undefined ? `not in ${seeds}` : `${seeds}`;
   const missed = equivalent === undefined ? '**survived**' : `equivalent: ${equivalent}`;
-  const by = message === undefined ? missed : (invariant ?? `situation ${situation}`);
-  return [name, says, situation === undefined ? seedsNeeded : '-', by, `${events ?? '-'}`, commit];
+  const script = situation === undefined ? 'a unit test' : `situation ${situation}`;
+  const by = message === undefined ? missed : (invariant ?? script);
+  return [name, says, seeds > 0 ? seedsNeeded : '-', by, `${events ?? '-'}`, commit];
 }
 
 /** The page with this section in place of the one that it has, or at its end. */

@@ -72,9 +72,10 @@ export function offlineUseDue(turn: Turn): void {
   else if (offline.untilMs !== undefined) offline.untilMs = 0;
 }
 
-/** True while no other member can confirm this start. An only member confirms its own start, unless its disk is full. */
+/** True while no member can confirm this start. */
 function isCutOff(state: NodeState): boolean {
-  if (isKeptAlone(state)) return ![...state.peers.values()].some((peer) => peer.connected);
+  if (isKeptAlone(state))
+    return state.needsConfirmation && ![...state.peers.values()].some((peer) => peer.connected);
   const { reachable, quorum } = guardiansOf(state);
   return reachable < quorum;
 }

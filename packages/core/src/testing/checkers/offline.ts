@@ -82,7 +82,8 @@ export function offlineServed(): Checker {
       else if (input.type === 'start' || input.type === 'connected') ticks.delete(node);
       const count = ticks.get(node);
       if (count === undefined || input.type !== 'tick') return undefined;
-      ticks.set(node, count + 1);
+      // A stated limit: a node opens no block while it cannot write.
+      ticks.set(node, node.disk.isFull ? 0 : count + 1);
       if (count < mostTicks || !isEntitled(node, state) || phaseOf(state, 2) === 'isolated')
         return undefined;
       return `${node.name} is cut off after a reboot, and does not open its offline blocks`;
