@@ -96,11 +96,24 @@ function entry(command: Command, rows: readonly Row[], shared: readonly Row[]): 
   });
   const help = shortened(command.description()).replace(/\.$/, '');
   const isShared = (row: Row): boolean => shared.some((other) => isSame(row, other));
-  const named = rows.filter(isShared).map(([flags]) => flags.replace(/ <.*>/, ''));
-  const own = rows.filter((row) => !isShared(row));
+  const agentRows = name === 'up' ? rowsOfAgent(command) : [];
+  const isOfAgent = (row: Row): boolean =>
+    !isShared(row) && agentRows.some((other) => isSame(row, other));
+  const own = rows.filter((row) => !isShared(row) && !isOfAgent(row));
   const usage = code([name, ...words].join(' '));
-  const takes = named.length > 0 ? ` [Takes](#shared-options) ${named.join(', ')}.` : '';
+  const takes =
+    flagSentence('[Takes](#shared-options)', rows.filter(isShared)) +
+    flagSentence('[As for `agent`](#hedgerow-agent):', rows.filter(isOfAgent));
   return `**${usage}**: ${help}.${takes}\n${own.length > 0 ? `\n${optionList(own)}` : ''}`;
+}
+
+function rowsOfAgent(sibling: Command): readonly Row[] {
+  return sibling.parent?.commands.find((each) => each.name() === 'agent')?.options.map(rowOf) ?? [];
+}
+
+function flagSentence(start: string, rows: readonly Row[]): string {
+  const names = rows.map(([flags]) => flags.replace(/ <.*>/, ''));
+  return names.length > 0 ? ` ${start} ${names.join(', ')}.` : '';
 }
 
 function ownRows(command: Command, root: Command): readonly Row[] {
