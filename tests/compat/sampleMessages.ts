@@ -67,6 +67,7 @@ export const sampleMessages: readonly object[] = [
   { type: 'heartbeatReply', bootNonce },
   { type: 'collect', owner: member },
   { type: 'stillHeard', owner: member },
+  { type: 'holdDown', owner: member, blocks: [{ record: hash.slice(0, 16), leftMs: 1 }] },
   { type: 'stillUsed', ...piece },
   { type: 'census', ...census, orders: [{ member, heir: member, by: member, signature }] },
   {

@@ -105,6 +105,7 @@ const typesOfVersion10: ReadonlySet<string> = new Set([
   'survey',
   'stock',
   'names',
+  'holdDown',
   'checkpoint',
   'checkpointRequest',
   'checkpointPart',
