@@ -112,6 +112,10 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     const second = await birch.sh(script.replace('TOKEN', tokenIn(first)).replace('ADDRESS', web));
     expect(second).toContain('3 packets received');
     token = tokenIn(second);
+    expect(second).toMatch(/Step 1 of \d: Join.*here use default\..*On the next host,/s);
+    const repeated = await birch.sh('hedgerow up');
+    expect(repeated).toMatch(/fewer than 3 operators.*on the first host/s);
+    expect(tokenIn(repeated)).toBe('none');
     expect(await alder.sh('cat /run/docker.pid')).toBe(dockerd);
     expect(await alder.sh('iptables -S FORWARD')).toContain('-P FORWARD DROP');
   });
@@ -123,7 +127,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
       'hedgerow import host-local',
     );
     await cedar.sh(`test ! -e ${conflist}; rm ${oldFile}`);
-    for (const step of ['2', '3', '4', '\\(.\\) of \\1']) await killAt(cedar, up, step);
+    for (const step of ['2', '3']) await killAt(cedar, up, step);
+    expect((await cedar.try('hedgerow doctor')).stdout).toContain('repeat "hedgerow up"');
+    for (const step of ['4', '\\(.\\) of \\1']) await killAt(cedar, up, step);
     expect(await cedar.sh(up)).toContain('On each further host');
     expect(JSON.parse(await cedar.sh('hedgerow status --json'))).toMatchObject({
       zone: '01',
@@ -202,6 +208,13 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await cedar.sh(`busybox ping -c 1 ${web}`);
   });
 
+  it('says how to find the name of a Docker container', async () => {
+    expect(await refusal(alder, 'hedgerow down --yes')).toContain('docker ps --filter');
+    const shown = await cedar.sh(`hedgerow addr show ${web} 2>&1`);
+    expect(shown).toMatch(/pod +web|docker network inspect/);
+    expect(shown).toContain('not recorded');
+  });
+
   it('works again after a power cut', async () => {
     await alder.sh('docker rm -f web site');
     await alder.reboot();
@@ -219,7 +232,9 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await until('the container is gone', () => cedar.sh('hedgerow down --dry-run'));
     expect(await refusal(cedar, 'hedgerow down')).toContain('--yes');
     for (const step of ['1', '2']) await killAt(cedar, 'hedgerow down --yes', step);
-    for (const host of [cedar, birch, alder]) await host.sh('hedgerow down --yes');
+    await cedar.sh('hedgerow down --yes');
+    expect(await birch.sh('hedgerow down --yes')).toContain('continues with 1 node');
+    expect(await alder.sh('hedgerow down --yes')).toContain('because this is its last node');
     expect(
       await birch.sh(`test -e ${conflist}; docker network ls; podman network ls`),
     ).not.toContain('hedgerow');
@@ -228,6 +243,22 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(
       await alder.sh('test -s /var/lib/hedgerow/down-*/authority.key; hedgerow down'),
     ).toContain('already down');
+  });
+
+  it('lists the zones, and refuses the networks of a former zone', async () => {
+    const pools = '--pool r1=10.1.0.0/16,zone=rack1 --pool r2=10.2.0.0/16,zone=rack2';
+    expect(await refusal(birch, `rm ${conflist}; hedgerow up ${pools}`)).toMatch(
+      /--zone ZONE.*rack1, rack2/,
+    );
+    await birch.sh('hedgerow up --zone rack2');
+    expect(await refusal(birch, 'hedgerow up --zone rack1')).toContain(
+      '"docker network rm hedgerow" and "podman network rm hedgerow"',
+    );
+    const start = 'run --rm --network hedgerow busybox ip address';
+    expect(await refusal(birch, `podman ${start}`)).not.toContain(conflist);
+    await birch.sh('docker network rm hedgerow; podman network rm hedgerow; hedgerow up');
+    for (const runtime of ['docker', 'podman'])
+      expect(await birch.sh(`${runtime} ${start}`)).toContain('inet 10.1.');
   });
 
   it('says how to run the agent without systemd, and finishes once it runs', async () => {

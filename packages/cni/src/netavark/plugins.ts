@@ -33,7 +33,10 @@ export function callPlugin(
   const { status, output } = port.run([path], variables, JSON.stringify(config));
   const answer = parseObject(output);
   if (status === 0) return ok(answer);
-  const said = [textIn(answer, 'msg'), textIn(answer, 'details')].filter((text) => text !== '');
+  // A CNI file with this network's name belongs to another runtime.
+  const said = [textIn(answer, 'msg'), textIn(answer, 'details')]
+    .filter((text) => text !== '')
+    .map((text) => text.replace(/(\(network [\w.-]+), in [^)]*/, '$1'));
   const why = said.join(': ') || `it exited with status ${status}`;
   return refuse(`cni-${Number(answer['code'] ?? 0)}`, `${type}: ${why}`);
 }

@@ -208,9 +208,9 @@ export const refusals: Catalogue<RefusalArguments> = {
     runbook: 'docs/runbooks/node-not-ready.md#the-agent-is-down',
     messages: {
       'not-running': ({ socket }) =>
-        `No agent runs here: nothing answers on ${socket}. Start it with "hedgerow agent", after "hedgerow init" or "hedgerow join" on a node that is in no cluster yet, or ${orOtherDirectory}.`,
+        `No agent runs here: nothing answers on ${socket}. On a new host, run "hedgerow up". Otherwise start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${orOtherDirectory}.`,
       failed: ({ socket, detail }) =>
-        `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} Resolve that and start it with "hedgerow agent", or ${orOtherDirectory}.`,
+        `No agent runs here: nothing answers on ${socket}. The last agent reported: ${detail.replace(/\.?$/, '.')} Resolve that and start it with "systemctl start hedgerow" ("hedgerow agent" without the service), or ${orOtherDirectory}.`,
       'no-permission': ({ socket }) =>
         `Only the agent's user may use ${socket}. Run this as that user.`,
       ended: () => 'The agent stopped, which ended its event stream.',

@@ -464,7 +464,7 @@ export const waits: Catalogue<WaitingArguments> = {
     runbook: 'docs/how-to/membership.md#retire-a-node',
     messages: {
       containers: ({ blocks }) =>
-        `this node is leaving and still has ${counted(blocks, 'block')} to close. Stop the containers that \`hedgerow addr ls\` lists`,
+        `this node is leaving and still has ${counted(blocks, 'block')} to close. It waits for the cooldown of released addresses, and for you to stop any container that \`hedgerow addr ls\` lists`,
       'hold-down': ({ blocks }) =>
         `this node is leaving once the hold-down ends for ${counted(blocks, 'block')} of a forgotten member`,
       migration: ({ addresses }) =>

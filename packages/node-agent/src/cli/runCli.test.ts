@@ -112,7 +112,9 @@ describe('join is refused', () => {
 test('commands that ask say so when no agent runs', async () => {
   for (const args of ['status', 'map', 'addr ls', 'token create', 'leave', 'forget birch']) {
     const { code, err } = await hedgerow(args);
-    expect(err).toMatch(/No agent runs here.*hedgerow agent/);
+    expect(err).toMatch(
+      /No agent runs here.*hedgerow up.*systemctl start hedgerow.*hedgerow agent/,
+    );
     expect(code).toBe(1);
   }
   expect(await hedgerow('agent')).toMatchObject({ code: 1, err: expect.stringMatching(/init/) });

@@ -27,6 +27,8 @@ import { acceptLoss } from './runDir.ts';
 import type { CommandSpec } from './types.ts';
 
 const group = 'addr';
+const dockerHint =
+  'note: Docker 28 and older supply no container name. On its host, run "docker network inspect NETWORK"';
 
 /** `hedgerow addr ls` */
 const addrLs: CommandSpec = {
@@ -49,6 +51,7 @@ const addrLs: CommandSpec = {
       if (!listed.ok) return listed;
       const { addresses, missing } = listed.value;
       say(context, addresses, () => clusterText(printable(listed.value)));
+      if (name && addresses.length === 0 && !context.config.json) context.io.err(dockerHint);
       if (!context.config.json || missing.length === 0) return ok(undefined);
       // A script must not take a partial list for the whole.
       for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
@@ -94,6 +97,8 @@ const addrShow: CommandSpec = {
   async run(context) {
     const [{ run }, address] = [context.config, context.command.args[0] ?? ''];
     const detail = await callAgent(run, 'GET /v1/cluster/address', { address });
+    const holder = detail.ok ? detail.value.holder : undefined;
+    if (holder?.network === 'docker' && !holder.pod) context.io.err(dockerHint);
     if (detail.ok) return say(context, detail.value, addressText);
     if (!['not-found', 'agent-version'].includes(detail.error.code)) return detail;
     // An agent of an earlier release knows only its own containers.
@@ -168,13 +173,13 @@ export function addressesText(
   addresses: readonly (AddressReport & Partial<ClusterAddress>)[],
 ): string {
   if (addresses.length === 0) return 'no addresses are allocated on this node';
-  const titles = ['ADDRESS', 'NODE', 'POD', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
+  const titles = ['ADDRESS', 'NODE', 'NAME', 'CONTAINER', 'INTERFACE', 'NETWORK', 'POOL', 'BLOCK'];
   const rows = addresses.map((row) => [
     row.address,
     row.node ? `${nameOrId(row.node)}${row.unowned ? ' (not the owner)' : ''}` : '',
     row.pod ?? '',
     // Of a container with a name the start of its id is enough to find it.
-    row.pod === undefined ? row.container : row.container.slice(0, 12),
+    row.durable ? '(durable)' : row.container.slice(0, row.pod ? 12 : undefined),
     row.interface,
     row.network,
     row.pool,
@@ -235,7 +240,7 @@ function holderRows(holder: AddressHolder): readonly (readonly [string, string])
   return [
     ...(holder.pod === undefined ? [] : [['pod', holder.pod] as const]),
     ['since', holder.since ?? 'unknown: its record is gone'],
-    ['namespace', `${holder.netns ?? 'unknown'}  ${holder.netnsState}`],
+    ['namespace', holder.netns ? `${holder.netns}  ${holder.netnsState}` : 'not recorded'],
     ['claim', holder.claim],
   ];
 }

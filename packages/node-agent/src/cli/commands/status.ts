@@ -54,7 +54,7 @@ export const status: CommandSpec = {
 
 /** An agent that is not there yet is waited for too: it may be starting. */
 async function untilReady(
-  { config }: CommandContext,
+  { config, command }: CommandContext,
   wanted: string,
   timeout: string,
 ): Promise<Result<unknown>> {
@@ -66,12 +66,19 @@ async function untilReady(
     const answer = await callAgent(config.run, 'GET /v1/status');
     why = answer.ok ? reasonOf(answer.value) : answer.error.message;
     if (!answer.ok) return answer.error.code === 'agent-down' ? ok(false) : answer;
+    // Only `up` stops here: an agent with --rejoin can still become ready.
+    if (command.opts()['unlessRemoved'] && removalOf(answer.value)) return refuse('forgotten', why);
     // One that is cut off from all others gives addresses too.
     return ok(/^(ready|isolated)$/.test(answer.value.state));
   };
   const last = await waitFor(look, (isReady) => isReady, timeoutMs);
   if (!last.ok || last.value) return last;
   return refuse('timeout', `Not ready within ${timeout}. ${why}`);
+}
+
+/** The code of the alarm which says that this node is no longer a member. */
+export function removalOf({ alarms }: Status): string | undefined {
+  return alarms.find(({ code }) => code === 'forgotten' || code === 'revoked')?.code;
 }
 
 function reasonOf({ state, waiting, alarms }: Status): string {

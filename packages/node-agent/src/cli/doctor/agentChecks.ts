@@ -57,9 +57,10 @@ export function checkAgent({ agent, run, version }: Facts): readonly Finding[] {
 }
 
 /** Are they there, and only ours? */
-export function checkDirectories({ config, state, run }: Facts): readonly Finding[] {
+export function checkDirectories({ config, state, run, isHalfUp }: Facts): readonly Finding[] {
   const makers = { state: 'hedgerow init or hedgerow join', run: 'the agent' };
   return [
+    ...(isHalfUp ? [problem('"hedgerow up" did not finish', 'repeat "hedgerow up"')] : []),
     ...aboutDirectory('state directory', config.state, state, makers.state),
     ...aboutDirectory('run directory', config.run, run, makers.run),
   ];

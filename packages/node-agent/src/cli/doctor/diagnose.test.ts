@@ -171,6 +171,15 @@ const cases: readonly (readonly [string, Partial<Facts>, RegExp])[] = [
     { firewall: [parseIptables('iptables-nft', '-P FORWARD DROP')] },
     /^problem .*FORWARD .*DROP.* pool default.*do: .*iptables-nft -I FORWARD -s 10\.0\.0\.0\/16 /,
   ],
+  ['directories', { isHalfUp: true }, /^problem .*repeat "hedgerow up"/],
+  [
+    'routes',
+    {
+      agent: { status: { ...status, routes: 'export' } },
+      probes: [{ name: 'birch', mode: 'export', addresses: ['10.0.1.2'], answered: [] }],
+    },
+    /^problem no answer .*BIRD or FRR .*table \d+/,
+  ],
   ['routes', { probes: [] }, /^skipped 3 routes .* not probed/],
   [
     'routes',

@@ -9,6 +9,8 @@ export interface Facts {
   readonly config: Pick<Config, 'state' | 'run' | 'routes'>;
   /** Of this program. */
   readonly version: string;
+  /** True if `up` wrote its first file, but not its last. */
+  readonly isHalfUp?: boolean;
   readonly agent: AgentFacts;
   readonly state: DirectoryFacts;
   readonly run: DirectoryFacts;

@@ -1,5 +1,6 @@
 /** Collects what checks look at. Each part works whatever became of the others. */
 
+import { existsSync } from 'node:fs';
 import { connect } from 'node:net';
 import { callAgent } from '../../api/index.ts';
 import { hostWarningsOf, type NodeReport } from '../../contract/status.ts';
@@ -7,6 +8,7 @@ import { forwardingSwitches, readSwitch } from '../../host/machine/forwarding.ts
 import { checkStateDirectory, openState } from '../../store/index.ts';
 import { version } from '../../support/version.ts';
 import type { Config } from '../config/index.ts';
+import { defaultStateDir, scriptFile, upConfigFile } from '../config/places.ts';
 import type { AgentFacts, Facts, PortFacts, TryFacts } from './facts.ts';
 import { gatherFirewall } from './firewall/gather.ts';
 import { type CniPlaces, gatherCni } from './gatherCni.ts';
@@ -51,6 +53,8 @@ export async function gatherFacts(config: Config, places: CniPlaces): Promise<Fa
   return {
     config,
     version,
+    isHalfUp:
+      config.state === defaultStateDir && existsSync(upConfigFile) && !existsSync(scriptFile),
     agent,
     state,
     run: aboutDirectory(config.run, () => runProblem(config.run)),

@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import { prefixOf } from '@hedgerow/core/address';
 import type { Pool } from '@hedgerow/core/pool';
+import { defaultExportTable } from '../../contract/routing.ts';
 import type { Status } from '../../contract/status.ts';
 import { forwardingSwitches } from '../../host/machine/forwarding.ts';
 import { familyOf } from '../../support/addresses.ts';
@@ -95,9 +96,10 @@ function judgeProbe({ routes, tunnel }: Status, probe: Facts['probes'][number]):
     const message = `${name} has routes: ${way(probe.mode, probe.port)}, but this node has ${own}`;
     return [problem(message, 'give all agents the same routes and tunnel-port, and restart them')];
   }
-  const todo = tunnel
-    ? `allow UDP port ${tunnel.port} between the hosts, in both directions`
-    : 'use routes: vxlan if the network between the hosts drops pool addresses';
+  let todo = 'use routes: vxlan if the network between the hosts drops pool addresses';
+  if (tunnel) todo = `allow UDP port ${tunnel.port} between the hosts, in both directions`;
+  if (routes === 'export')
+    todo = `check on both hosts that BIRD or FRR runs, announces kernel table ${defaultExportTable} (or your export-table), and installs the routes that it learns`;
   return [...Map.groupBy(addresses, isIP).values()].map((tried) => {
     const reached = tried.find((address) => answered.includes(address));
     if (reached !== undefined) return fine(`${reached} on ${name} answers through ${own}`);

@@ -11,6 +11,7 @@ import {
   contains,
   covers,
   formatPrefix,
+  halves,
   mergePrefixes,
   type Prefix,
   parseAddress,
@@ -109,8 +110,15 @@ export function onlyRouted(
     if (pool?.routes === 'none') return false;
     return !networks.some((network) => isThere(network, prefix, pool, via));
   };
+  const wanted = routes.filter(({ prefix, via, tunnel }) => isRouted(prefix, tunnel?.host ?? via));
+  // A container bridge has the route for its whole subnet, so only longer prefixes can lead to a member that owns all of it.
+  const taken = new Set(networks.map(({ prefix }) => formatPrefix(prefix)));
+  const split = (route: Route): readonly Route[] => {
+    const parts = taken.has(route.prefix) ? halves(prefixOf(route.prefix)) : undefined;
+    return parts?.map((half) => ({ ...route, prefix: formatPrefix(half) })) ?? [route];
+  };
   return {
-    routes: routes.filter(({ prefix, via, tunnel }) => isRouted(prefix, tunnel?.host ?? via)),
+    routes: wanted.flatMap(split),
     unroutable: unroutable.filter(({ prefix }) => isRouted(prefix)),
   };
 }

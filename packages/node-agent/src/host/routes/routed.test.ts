@@ -57,6 +57,14 @@ test('what cannot be routed is no trouble where no route is wanted', () => {
   expect(narrow.unroutable).toEqual([]);
 });
 
+test("a route for a whole pool is split, because the pool's bridge has that route", () => {
+  const bridge = network('hedgerow0', '10.244.0.1/16', true);
+  expect(routed(['default=10.244.0.0/16'], [eth0, bridge], '10.244.0.0/16')).toEqual([
+    '10.244.0.0/17',
+    '10.244.128.0/17',
+  ]);
+});
+
 test('a pool that meets a network, a route or Docker is told with what to do', () => {
   const docker = network('docker0', '172.17.0.1/16', true);
   const vpn = { prefix: enclosingPrefix(must(parseAddress('10.0.0.0')), 8), way: 'dev tun0' };

@@ -132,7 +132,7 @@ function refuseForeign(text: string): Result<never> {
   }
   return refuse(
     'token-malformed',
-    `This is not a join token: a token begins with "${mark}". Use the last line that "hedgerow init" or "hedgerow token create" printed.`,
+    `This is not a join token: a token begins with "${mark}". Copy it from the output of "hedgerow up", "hedgerow init" or "hedgerow token create" on a member.`,
   );
 }
 

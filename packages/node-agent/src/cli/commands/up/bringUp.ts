@@ -3,17 +3,17 @@ import { ok, type Result, refuse } from '@hedgerow/core';
 import { apiSocketPath, callAgent } from '../../../api/index.ts';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { defaultSocket } from '../../../integrations/docker/places.ts';
-import { familyOf } from '../../../support/addresses.ts';
 import { textOrEmpty } from '../../../support/files.ts';
 import { answers } from '../../../support/sockets.ts';
-import { upConfigFile } from '../../config/places.ts';
+import { scriptFile, upConfigFile } from '../../config/places.ts';
 import { givenToken } from '../../joining.ts';
 import { status } from '../status.ts';
 import type { CommandContext } from '../types.ts';
 import { cniRanges } from './cni.ts';
-import { scriptFile, startForwarding } from './forwarding.ts';
-import { memberOutcome, membershipStep } from './membership.ts';
+import { startForwarding } from './forwarding.ts';
+import { memberOutcome, membershipStep, removed } from './membership.ts';
 import { isUsers, writeOwn } from './ownFiles.ts';
+import { checkStored, networkPools } from './pools.ts';
 import { checkFree, type UsedRange } from './ranges.ts';
 import { report } from './report.ts';
 import { networkName, type Runtime } from './runtime.ts';
@@ -97,10 +97,9 @@ function agentStep(context: CommandContext, runtimes: readonly Runtime[]): Step 
     async run() {
       const started = await start();
       if (!started.ok) return started;
-      const ready = await call(status, context, {
-        wait: 'ready',
-        timeout: command.opts()['timeout'],
-      });
+      const flags = { wait: 'ready', unlessRemoved: true, timeout: command.opts()['timeout'] };
+      const ready = await call(status, context, flags);
+      if (!ready.ok && ready.error.code === 'forgotten') return removed;
       if (ready.ok || !hasService()) return ready;
       return refuse(
         ready.error.code,
@@ -116,24 +115,19 @@ function networkSteps(
   used: readonly UsedRange[],
 ): readonly Step[] {
   const withPools = async (
-    use: (routed: readonly PoolReport[]) => Promise<Result<unknown>>,
+    use: (all: readonly PoolReport[]) => Promise<Result<unknown>>,
   ): Promise<Result<unknown>> => {
     const pools = await callAgent(config.run, 'GET /v1/pools');
-    return pools.ok ? use(pools.value.filter(({ routes }) => routes !== 'none')) : pools;
+    return pools.ok ? use(pools.value) : pools;
   };
-  const create = async (
-    runtime: Runtime,
-    routed: readonly PoolReport[],
-  ): Promise<Result<unknown>> => {
-    const pools = networkPools(routed);
-    if (pools.length === 0)
-      return refuse(
-        'install',
-        'No routed pool serves this host. Add one with "hedgerow pool add", or write a network for a LAN (docs/how-to/cni-runtimes.md).',
-      );
-    const free = checkFree(pools, used, memberOutcome);
+  const create = async (runtime: Runtime, all: readonly PoolReport[]): Promise<Result<unknown>> => {
+    const pools = networkPools(all);
+    if (!pools.ok) return pools;
+    // One refusal names the networks of all runtimes.
+    const usable = runtime === runtimes[0] ? checkStored(io, runtimes, all) : pools;
+    const free = usable.ok ? checkFree(pools.value, used, memberOutcome) : usable;
     const node = free.ok ? await callAgent(config.run, 'GET /v1/status') : free;
-    return node.ok ? runtime.create(pools, node.value.network) : node;
+    return node.ok ? runtime.create(pools.value, node.value.network) : node;
   };
   return [
     ...runtimes.map((runtime) => ({
@@ -142,22 +136,7 @@ function networkSteps(
     })),
     {
       text: `Turn on forwarding, let containers through the firewall, and masquerade their outbound traffic (${scriptFile})`,
-      run: () =>
-        withPools((pools) =>
-          startForwarding(
-            io,
-            pools.map(({ prefix }) => prefix),
-          ),
-        ),
+      run: () => withPools((pools) => startForwarding(io, pools)),
     },
   ];
-}
-
-/** One pool of each family that serves this zone, preferably `default` and `default6`. */
-function networkPools(routed: readonly PoolReport[]): readonly PoolReport[] {
-  const usable = routed.filter((pool) => !pool.disabled && !('outsideZone' in pool));
-  return [4, 6].flatMap((family) => {
-    const pools = usable.filter(({ prefix }) => familyOf(prefix) === family);
-    return pools.find(({ name }) => /^default6?$/.test(name)) ?? pools[0] ?? [];
-  });
 }

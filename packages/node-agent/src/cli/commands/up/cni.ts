@@ -23,6 +23,7 @@ interface PodmanNetwork {
   readonly name: string;
   readonly driver: string;
   readonly subnets?: unknown;
+  readonly options?: Readonly<Record<string, string>>;
   readonly labels?: Readonly<Record<string, string>>;
 }
 
@@ -40,6 +41,7 @@ export async function findPodman(io: Io): Promise<readonly Runtime[]> {
   const networks = listed.ok ? rowsOf<PodmanNetwork>(listed.value) : [];
   const others = networks.filter(({ driver }) => driver !== 'hedgerow');
   const existing = networks.find(({ name }) => name === networkName);
+  const { pools: named = 'default', fallback = '' } = existing?.options ?? {};
   let obstacle = listed.ok ? missingPlugins() : `${listed.error.message}. Fix this`;
   if (existing && others.includes(existing)) obstacle = nameTaken;
   if (info.ok && / 4\.[0-4]\./.test(info.value))
@@ -53,6 +55,10 @@ export async function findPodman(io: Io): Promise<readonly Runtime[]> {
       ),
       obstacle,
       example,
+      stored: existing && {
+        uses: ({ name }) => `${named}+${fallback}`.split(/[+,\s]/).includes(name),
+        removal: `podman network rm ${networkName}`,
+      },
       async create(pools) {
         const isPackaged = existsSync('/usr/lib/netavark/hedgerow');
         const driver = isPackaged
@@ -60,19 +66,10 @@ export async function findPodman(io: Io): Promise<readonly Runtime[]> {
           : link('/usr/local/lib/netavark/hedgerow', builtAt('hedgerow'));
         const written = writeOwn(io, { ...pluginLink(), ...driver });
         if (!written.ok || existing) return written;
-        const options = [
-          '--opt=masquerade=false',
-          `--opt=pools=${pools.map(({ name }) => name).join('+')}`,
-        ];
-        return exec(
-          'podman',
-          'network',
-          'create',
-          '--driver=hedgerow',
-          ...options,
-          `--label=${ownLabel}=true`,
-          networkName,
-        );
+        const names = pools.map(({ name }) => name).join('+');
+        const options = ['--driver=hedgerow', '--opt=masquerade=false', `--opt=pools=${names}`];
+        const label = `--label=${ownLabel}=true`;
+        return exec('podman', 'network', 'create', ...options, label, networkName);
       },
       ...(existing?.labels?.[ownLabel] && {
         remove: () => exec('podman', 'network', 'rm', networkName),

@@ -1,6 +1,7 @@
 /** Docker's network: a bridge with the IPAM driver, as docs/how-to/docker.md describes it. */
 import { existsSync } from 'node:fs';
 import { ok, type Result, refuse } from '@hedgerow/core';
+import { overlaps, prefixOf } from '@hedgerow/core/address';
 import type { PoolReport } from '../../../contract/pools.ts';
 import { tunnelDevice } from '../../../host/routes/index.ts';
 import { rowsOf } from '../../../host/routes/runIp.ts';
@@ -30,6 +31,7 @@ export async function findDocker(io: Io): Promise<readonly Runtime[]> {
   const others = networks.filter(({ IPAM }) => IPAM.Driver !== 'hedgerow');
   // A second bridge for one pool would not be reachable.
   const existing = networks.find((each) => each.Driver === 'bridge' && !others.includes(each));
+  const subnets = rangesIn(JSON.stringify(existing?.IPAM ?? {}), 'Docker');
   const clash = others.some(({ Name }) => Name === networkName) ? nameTaken : undefined;
   const isOwn = networks.some(({ Name, Labels }) => Name === networkName && Labels?.[ownLabel]);
   return [
@@ -40,11 +42,11 @@ export async function findDocker(io: Io): Promise<readonly Runtime[]> {
       ),
       obstacle: listed.ok ? clash : '"docker network ls" fails. Start Docker',
       example: `docker run --rm -it --network ${existing?.Name ?? networkName} busybox`,
+      stored: existing && {
+        uses: (pool) => subnets.some(({ prefix }) => overlaps(prefix, prefixOf(pool.prefix))),
+        removal: `docker network rm ${existing.Name}`,
+      },
       async create(pools, cluster) {
-        if (existing && !JSON.stringify(existing.IPAM).includes(`"${pools[0]?.prefix}"`))
-          io.err(
-            `warning: the Docker network ${existing.Name} does not have the subnet ${pools[0]?.prefix}. To replace it, remove it and repeat "hedgerow up"`,
-          );
         const driver = await installDriver(io);
         return driver.ok && existing === undefined ? createNetwork(pools, cluster) : driver;
       },

@@ -1,15 +1,14 @@
 /** Forwarding, firewall rules and masquerading for the pools: a script, and a unit that runs it at each boot. */
 import { existsSync } from 'node:fs';
 import { ok, type Result } from '@hedgerow/core';
+import type { PoolReport } from '../../../contract/pools.ts';
 import { familyOf } from '../../../support/addresses.ts';
 import { textOrEmpty } from '../../../support/files.ts';
+import { scriptFile } from '../../config/places.ts';
 import type { Io } from '../../io.ts';
 import { writeOwn } from './ownFiles.ts';
 import { bridgeName } from './runtime.ts';
 import { exec, hasService, systemPath } from './steps.ts';
-
-/** Adds the rules, or with the argument `stop` removes them. */
-export const scriptFile = '/etc/hedgerow/forwarding.sh';
 
 const unit = 'hedgerow-forwarding.service';
 const unitText = `[Unit]
@@ -74,11 +73,12 @@ function rulesOf(pool: string, all: readonly string[]): readonly string[] {
   ];
 }
 
-/** Writes the script for these prefixes, and runs it. Code: `install`. */
+/** Writes the script for the routed pools, and runs it. Code: `install`. */
 export async function startForwarding(
   io: Io,
-  prefixes: readonly string[],
+  pools: readonly PoolReport[],
 ): Promise<Result<unknown>> {
+  const prefixes = pools.filter(({ routes }) => routes !== 'none').map(({ prefix }) => prefix);
   const script = [
     scriptHead,
     ...prefixes.flatMap((prefix) => rulesOf(prefix, prefixes)),

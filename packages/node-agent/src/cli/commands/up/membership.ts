@@ -11,10 +11,17 @@ import type { CommandContext } from '../types.ts';
 import { ownPaths } from './ownFiles.ts';
 import { checkFree, freePool, hostRanges, type UsedRange } from './ranges.ts';
 import { call, type Step } from './steps.ts';
+import { findMember } from './takeDown.ts';
 
 /** Ends the refusal of a pool on a host that is a member. */
 export const memberOutcome =
   'This host is a member, and no network was created. Repeat "hedgerow up" afterwards, or leave with "hedgerow down".';
+
+/** The refusal on a host that was forgotten or revoked. */
+export const removed: Result<never> = refuse(
+  'forgotten',
+  'This host was removed from its cluster. Remove its containers, run "hedgerow down", and then the line that "hedgerow up" prints on an operator.',
+);
 
 /** `networks`: the ranges of other allocators. */
 export async function membershipStep(
@@ -27,6 +34,8 @@ export async function membershipStep(
   if (read?.ok === false) return read;
   const member = await memberHere(context);
   if (!member.ok) return member;
+  const known = member.value && (await findMember(config));
+  if (known?.ok && known.value?.end) return removed;
   // Once an agent has run, the host's routes and containers include its own.
   const hasRun =
     member.value && (ownPaths().length > 0 || earlierCluster(config.run) !== undefined);

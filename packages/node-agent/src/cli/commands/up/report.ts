@@ -9,16 +9,19 @@ import { decodeToken } from '../../../identity/token/index.ts';
 import { nameOrId, plural } from '../../../support/text.ts';
 import { alreadySaid, say } from '../../answer.ts';
 import { waitFor } from '../../ask.ts';
+import { scriptFile } from '../../config/places.ts';
 import type { Diagnosis } from '../../doctor/diagnose.ts';
 import { diagnose, doctorText, gatherFacts } from '../../doctor/index.ts';
 import { binDirs, confDirs } from '../doctor.ts';
 import type { CommandContext } from '../types.ts';
-import { scriptFile } from './forwarding.ts';
+import { networkPools } from './pools.ts';
 import type { Runtime } from './runtime.ts';
 import { hasService } from './steps.ts';
 
 /** Ownership is replicated from this many members up. They all become operators. */
 const safeSize = 3;
+
+const fewOperators = `The cluster has fewer than ${safeSize} operators, and only the first host's line adds one. Without it, admit a member ("hedgerow token create") and promote it: hedgerow token create --role operator --for MEMBER_ID --authority-key FILE`;
 
 /** How long other members get to install their routes to a new one. */
 const settleMs = 15_000;
@@ -42,7 +45,10 @@ export async function report(
   if (!all.ok) return all;
   const members = all.value.filter(({ isGone }) => !isGone);
   const operators = members.filter(({ role }) => role === 'operator');
-  const { token, uses } = await nextToken(config.run, operators.length, given);
+  const { token, uses } = await nextToken(config.run, operators.length, members.length, given);
+  const known = await callAgent(config.run, 'GET /v1/pools');
+  const chosen = known.ok ? networkPools(known.value) : known;
+  const used = chosen.ok ? chosen.value.map(({ name }) => name).join(' and ') : 'none';
   const { member, network, routes, pools } = status.value;
   const flags = [
     ...(routes === 'vxlan' ? [] : [`--routes ${routes}`]),
@@ -54,21 +60,21 @@ export async function report(
   const lines = [
     `\ndoctor: ${doctorText(doctor.value, io)}\n`,
     isReady
-      ? `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}.`
+      ? `This host is up. Pools: ${pools.map(({ name, prefix }) => `${name}=${prefix}`).join(', ')}. The networks that "up" creates here use ${used}.`
       : 'This host is not ready for containers. Fix the problems above, and repeat "hedgerow up".',
     ...(routes === 'vxlan'
       ? ['Traffic between hosts uses VXLAN, which is neither encrypted nor authenticated.']
       : []),
     ...(hasService() ? [] : [`Run "sh ${scriptFile}" at each boot, after Docker has started.`]),
     `To survive the loss of the first host: ${todo.join(', and ')}.`,
+    ...(operators.length < safeSize && !uses ? [fewOperators] : []),
     token === undefined
-      ? `\nTo add a host, get its line from "hedgerow up" on an operator: ${operators.map(nameOrId).join(', ')}.`
-      : `\nOn ${uses ? `the next ${plural(uses, 'host')}` : 'each further host'}, within 24 h (keep this line secret):\n  hedgerow up ${[...flags, token].join(' ')}`,
+      ? `\nTo add a host, get its line from "hedgerow up" on ${members.length < safeSize ? 'the first host' : `an operator: ${operators.map(nameOrId).join(', ')}`}.`
+      : `\nOn ${uses ? `the next ${uses === 1 ? 'host' : `${uses} hosts`}` : 'each further host'}, within 24 h (keep this line secret):\n  hedgerow up ${[...flags, token].join(' ')}`,
     ...(examples.length > 0 ? ['Start a container:', ...examples.map((line) => `  ${line}`)] : []),
   ];
-  const told = say(context, { member, network, token, todo, examples, doctor: doctor.value }, () =>
-    lines.join('\n'),
-  );
+  const result = { member, network, token, todo, examples, doctor: doctor.value };
+  const told = say(context, result, () => lines.join('\n'));
   return isReady ? told : refuse(alreadySaid, 'the host is not ready');
 }
 
@@ -92,6 +98,7 @@ async function examine(
 async function nextToken(
   run: string,
   operators: number,
+  members: number,
   given = '',
 ): Promise<{ token?: string; uses?: number }> {
   const uses = safeSize - operators;
@@ -100,6 +107,7 @@ async function nextToken(
     if (made.ok) return { token: made.value.token, uses };
     const read = decodeToken(given);
     if (read.ok && read.value.invitation.role === 'operator') return { token: given, uses };
+    if (members < safeSize) return {};
   }
   const made = await callAgent(run, 'POST /v1/tokens', {});
   return made.ok ? made.value : {};

@@ -21,6 +21,8 @@ export interface Runtime {
   readonly obstacle?: string | undefined;
   /** How to start a container on the network. */
   readonly example: string;
+  /** The network that the runtime already stores, and the command that removes it. */
+  readonly stored?: { uses(pool: PoolReport): boolean; readonly removal: string } | undefined;
   /** Creates the network unless it exists. `pools` has at most one pool of each family, IPv4 first. */
   create(pools: readonly PoolReport[], cluster: string): Promise<Result<unknown>>;
   /** Present if the runtime itself stores a network that `up` created. */

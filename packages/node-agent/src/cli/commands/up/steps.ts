@@ -30,7 +30,7 @@ export async function carryOut(
   const confirmed = mustAsk && !yes ? await confirm(io, 'yes') : ok(undefined);
   if (!confirmed.ok) return confirmed;
   for (const [at, step] of steps.entries()) {
-    tell(`Step ${at + 1} of ${steps.length}`);
+    tell(`Step ${at + 1} of ${steps.length}: ${step.text.split(/, | \(/)[0]}`);
     const done = await Promise.resolve().then(step.run).catch(asRefusal);
     if (!done.ok) return done;
   }

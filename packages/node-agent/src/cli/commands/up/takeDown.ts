@@ -13,7 +13,7 @@ import { waitFor } from '../../ask.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
 import { poolsIn } from '../../doctor/gatherHost.ts';
 import { leave } from '../departures.ts';
-import { status } from '../status.ts';
+import { removalOf, status } from '../status.ts';
 import type { CommandContext } from '../types.ts';
 import { isNeeded } from './cni.ts';
 import { stopForwarding } from './forwarding.ts';
@@ -42,7 +42,7 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
     ...runtimes.value.flatMap(({ name, remove }) =>
       remove ? { text: `Remove the ${name} network ${networkName}`, run: remove } : [],
     ),
-    ...(member.value ? memberSteps(context, member.value) : []),
+    ...(member.value ? await memberSteps(context, member.value) : []),
     ...(ownPaths().length > 0 ? [filesStep(context)] : []),
   ];
   if (steps.length === 0)
@@ -61,7 +61,7 @@ function checkIdle({ run }: Config): Result<void> {
   if (living.length === 0) return ok(undefined);
   return refuse(
     'in-use',
-    `Containers on this host still have addresses: ${listed(living)}. Remove them, and repeat "hedgerow down". "hedgerow addr ls" lists them.`,
+    `Containers on this host still have addresses: ${listed(living)}. Remove them, and repeat "hedgerow down". "hedgerow addr ls" lists them, and "docker ps --filter network=${networkName}" names those of Docker.`,
   );
 }
 
@@ -76,24 +76,32 @@ async function checkDurable({ config, command }: CommandContext): Promise<Result
   );
 }
 
-async function findMember({ state, run }: Config): Promise<Result<Member | undefined>> {
+/** The member of this host, whether or not its agent runs. */
+export async function findMember({ state, run }: Config): Promise<Result<Member | undefined>> {
   const node = await callAgent(run, 'GET /v1/status');
   if (!node.ok) return memberIn({ stateDir: state, runDir: run, ends: [] });
-  const end = node.value.alarms.find(({ code }) => code === 'forgotten' || code === 'revoked');
-  return ok({ ...node.value, end: end?.code });
+  return ok({ ...node.value, end: removalOf(node.value) });
 }
 
-function memberSteps(context: CommandContext, member: Member): readonly Step[] {
+async function memberSteps(context: CommandContext, member: Member): Promise<readonly Step[]> {
   const archive = join(context.config.state, `down-${member.member.slice(-8)}`);
-  const leaving = {
-    text: 'Leave the cluster permanently, after the address cooldown. If this is its last node, the cluster ends',
-    run: () => leaveCluster(context),
-  };
+  const leaving = { text: await leaveText(context), run: () => leaveCluster(context) };
   const stopping = {
     text: `Stop the agent, remove its routes, and move its state and keys to ${archive}`,
     run: () => retire(context.config, member, archive),
   };
   return member.end ? [stopping] : [leaving, stopping];
+}
+
+async function leaveText({ config, command }: CommandContext): Promise<string> {
+  const count = Number(command.opts()['releaseDurable']);
+  const release = count > 0 ? `, and release ${plural(count, 'durable address')}` : '';
+  const members = await callAgent(config.run, 'GET /v1/members');
+  const leaving = `Leave the cluster permanently${release}, after the address cooldown (30 s by default)`;
+  if (!members.ok) return `${leaving}. If the stopped agent knows no other node, the cluster ends`;
+  const others = members.value.filter(({ isGone }) => !isGone).length - 1;
+  if (others > 0) return `${leaving}. The cluster continues with ${plural(others, 'node')}`;
+  return `End the cluster, because this is its last node${release}`;
 }
 
 async function leaveCluster(context: CommandContext): Promise<Result<unknown>> {
