@@ -208,11 +208,13 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     await cedar.sh(`busybox ping -c 1 ${web}`);
   });
 
-  it('says how to find the name of a Docker container', async () => {
-    expect(await refusal(alder, 'hedgerow down --yes')).toContain('docker ps --filter');
-    const shown = await cedar.sh(`hedgerow addr show ${web} 2>&1`);
-    expect(shown).toMatch(/pod +web|docker network inspect/);
-    expect(shown).toContain('not recorded');
+  it('names a Docker container on its host, and says how to find it elsewhere', async () => {
+    expect(await refusal(alder, 'hedgerow down --yes')).toMatch(/addresses: .*web/);
+    expect(await alder.sh('hedgerow addr ls --name web')).toContain(web);
+    expect(await alder.sh(`hedgerow addr show ${web}`)).toMatch(/pod +web.*not recorded/s);
+    expect(await cedar.sh(`hedgerow addr show ${web} 2>&1`)).toMatch(
+      /pod +web|docker network inspect/,
+    );
   });
 
   it('works again after a power cut', async () => {

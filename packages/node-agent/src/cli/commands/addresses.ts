@@ -22,13 +22,12 @@ import { matchesName, withLength } from '../../support/addresses.ts';
 import { nameOrId, plural, printable, shortId, timeText } from '../../support/text.ts';
 import { alreadySaid, say } from '../answer.ts';
 import { show } from '../ask.ts';
+import { dockerHint, isUnnamed, withDockerNames } from '../dockerNames.ts';
 import { table, titled } from '../text/terminal.ts';
 import { acceptLoss } from './runDir.ts';
 import type { CommandSpec } from './types.ts';
 
 const group = 'addr';
-const dockerHint =
-  'note: Docker 28 and older supply no container name. On its host, run "docker network inspect NETWORK"';
 
 /** `hedgerow addr ls` */
 const addrLs: CommandSpec = {
@@ -51,7 +50,8 @@ const addrLs: CommandSpec = {
       if (!listed.ok) return listed;
       const { addresses, missing } = listed.value;
       say(context, addresses, () => clusterText(printable(listed.value)));
-      if (name && addresses.length === 0 && !context.config.json) context.io.err(dockerHint);
+      const mayLackName = addresses.some(isUnnamed) || (name && addresses.length === 0);
+      if (mayLackName && !context.config.json) context.io.err(dockerHint);
       if (!context.config.json || missing.length === 0) return ok(undefined);
       // A script must not take a partial list for the whole.
       for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
@@ -59,7 +59,7 @@ const addrLs: CommandSpec = {
     }
     const local = await callAgent(run, 'GET /v1/addresses');
     if (!local.ok) return local;
-    const rows = local.value.filter((row) => matchesName(row, name ?? ''));
+    const rows = (await withDockerNames(local.value)).filter((row) => matchesName(row, name ?? ''));
     const none = (): string => 'no address on this node matches; add --all to search all nodes';
     return say(context, rows, name && rows.length === 0 ? none : addressesText);
   },
@@ -79,7 +79,8 @@ async function listCluster(run: string, name?: string): Promise<Result<AddressPa
     .map((row) => ({ row, key: prefixOf(withLength(row.address)) }))
     .sort((a, b) => compareAddress(a.key, b.key))
     .map(({ row }) => row);
-  return ok({ addresses, missing: pages.flatMap((page) => page.missing) });
+  const missing = pages.flatMap((page) => page.missing);
+  return ok({ addresses: await withDockerNames(addresses), missing });
 }
 
 function clusterText({ addresses, missing }: AddressPage): string {
@@ -97,8 +98,12 @@ const addrShow: CommandSpec = {
   async run(context) {
     const [{ run }, address] = [context.config, context.command.args[0] ?? ''];
     const detail = await callAgent(run, 'GET /v1/cluster/address', { address });
-    const holder = detail.ok ? detail.value.holder : undefined;
-    if (holder?.network === 'docker' && !holder.pod) context.io.err(dockerHint);
+    if (detail.ok && detail.value.holder && isUnnamed(detail.value.holder)) {
+      const { holder } = detail.value;
+      const pod = (await withDockerNames([{ ...holder, address: detail.value.address }]))[0]?.pod;
+      if (pod) return say(context, { ...detail.value, holder: { ...holder, pod } }, addressText);
+      context.io.err(dockerHint);
+    }
     if (detail.ok) return say(context, detail.value, addressText);
     if (!['not-found', 'agent-version'].includes(detail.error.code)) return detail;
     // An agent of an earlier release knows only its own containers.

@@ -11,6 +11,7 @@ import { listed, plural } from '../../../support/text.ts';
 import { say } from '../../answer.ts';
 import { waitFor } from '../../ask.ts';
 import { type Config, parseDuration } from '../../config/index.ts';
+import { withDockerNames } from '../../dockerNames.ts';
 import { poolsIn } from '../../doctor/gatherHost.ts';
 import { leave } from '../departures.ts';
 import { removalOf, status } from '../status.ts';
@@ -30,7 +31,7 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   const { config, io } = context;
   const runtimes = await survey(context);
   if (!runtimes.ok) return runtimes;
-  const idle = checkIdle(config);
+  const idle = await checkIdle(config);
   const member = idle.ok ? await findMember(config) : idle;
   if (!member.ok) return member;
   const confirmed = member.value?.end ? ok(undefined) : await checkDurable(context);
@@ -56,12 +57,14 @@ export async function takeDown(context: CommandContext): Promise<Result<unknown>
   );
 }
 
-function checkIdle({ run }: Config): Result<void> {
+async function checkIdle({ run }: Config): Promise<Result<void>> {
   const living = livingHere({ runDir: run }).filter((name) => !name.includes('hedgerow-tunnel'));
   if (living.length === 0) return ok(undefined);
+  const rows = living.map((text) => ({ text, container: /^docker\/(.+):/.exec(text)?.[1] ?? '' }));
+  const names = (await withDockerNames(rows)).map(({ pod, text }) => pod ?? text);
   return refuse(
     'in-use',
-    `Containers on this host still have addresses: ${listed(living)}. Remove them, and repeat "hedgerow down". "hedgerow addr ls" lists them, and "docker ps --filter network=${networkName}" names those of Docker.`,
+    `Containers on this host still have addresses: ${listed(names)}. Remove them, and repeat "hedgerow down". "hedgerow addr ls" lists them.`,
   );
 }
 
@@ -141,7 +144,7 @@ async function retire(
   if (!stopped.ok) return stopped;
   if (await answers(apiSocketPath(config.run)))
     return refuse('agent-runs', 'Stop "hedgerow agent", and repeat "hedgerow down" to finish.');
-  const idle = checkIdle(config);
+  const idle = await checkIdle(config);
   if (!idle.ok) return idle;
   await removeRouting(network, poolsIn(config.run));
   rmSync(config.run, { recursive: true, force: true });

@@ -1,0 +1,27 @@
+/** Docker 28 and older tell the driver only a container's MAC address, so commands ask this host's Docker for the name. */
+import { readAllNetworks } from '../integrations/docker/engine.ts';
+import { defaultEngine } from '../integrations/docker/places.ts';
+
+type Row = { readonly container: string; readonly pod?: string };
+
+/** How to find a container that has no name here. */
+export const dockerHint =
+  'note: Docker 28 and older name a container only on its own host. There, run "hedgerow addr ls" or "docker network inspect NETWORK"';
+
+/** True for a container that is known only by its MAC address. */
+export function isUnnamed({ container, pod }: Row): boolean {
+  return pod === undefined && /^(\w\w-){5}\w\w$/.test(container);
+}
+
+/** Sets `pod` where Docker answers and knows the container. */
+export async function withDockerNames<T extends Row & { readonly address?: string }>(
+  rows: readonly T[],
+): Promise<readonly (T & Row)[]> {
+  const networks = rows.some(isUnnamed) ? await readAllNetworks(defaultEngine) : undefined;
+  const all = networks?.ok ? [...networks.value.values()].flatMap((each) => each.endpoints) : [];
+  return rows.map((row) => {
+    const same = all.filter(({ mac }) => mac && mac.replaceAll(':', '-') === row.container);
+    const found = same.find(({ address }) => address === (row.address ?? address));
+    return found ? { ...row, pod: found.name } : row;
+  });
+}
