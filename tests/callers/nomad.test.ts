@@ -65,7 +65,9 @@ describe.skipIf(requires({ root: true, netns: true, binaries }))('Nomad', () => 
     expect(new Set(inNomad.map(({ address }) => address)).size).toBe(count);
     const held = (await allHeld()).map(({ container, address }) => ({ container, address }));
     expect(new Set(held)).toEqual(new Set(inNomad));
-    expect(await oneOn(first)).toMatchObject({ pod: expect.stringMatching(/^default\/.+\/.+/) });
+    expect(await oneOn(first)).toMatchObject({
+      pod: expect.stringMatching(/^default\/.+\/.+@global$/),
+    });
   }
 
   it('reads the version of the plugin', async () => {

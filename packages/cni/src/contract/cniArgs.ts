@@ -52,13 +52,14 @@ function parsePod(text: string): string | undefined {
   return namespace === '' ? pod : `${namespace}/${pod}`;
 }
 
-/** `namespace/job/group`. It is not a sticky name, because all instances of a task group share it. */
+/** `namespace/job/group@region`. It is not a sticky name, because all instances of a task group share it. */
 function nomadName(text: string): Names {
-  if (!text.includes('NOMAD_JOB_ID=')) return {};
-  const names = ['NAMESPACE', 'JOB_ID', 'GROUP_NAME'].map(
+  if (!text.includes('NOMAD_NAMESPACE=')) return {};
+  // Nomad omits a job or group whose name has a semicolon.
+  const [region, ...names] = ['REGION', 'NAMESPACE', 'JOB_ID', 'GROUP_NAME'].map(
     (name) => readCniArgs(text)?.find(({ key }) => key === `NOMAD_${name}`)?.value,
   );
-  return { pod: names.join('/').slice(0, 512) };
+  return { pod: (names.join('/') + (region ? `@${region}` : '')).slice(0, 512) };
 }
 
 /** `stickyName`: gets its address again where the pool keeps addresses for names. */
