@@ -13,7 +13,7 @@ import { openAllocator } from '@hedgerow/node-agent/allocator';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
 import { callCni } from '../support/cni.ts';
-import { enter, quick, quickOptions, start } from '../support/embedded.ts';
+import { enter, found, quick, quickOptions, start } from '../support/embedded.ts';
 import { createHome, hedgerowIpam, networkOf } from '../support/testNode.ts';
 import { until } from '../support/until.ts';
 
@@ -49,6 +49,10 @@ async function reboot(meanwhile?: () => void): Promise<void> {
   meanwhile?.();
   bootId = randomUUID();
   birch = await start(cleanup, { ...optionsOf('birch'), bootId });
+}
+
+function losses(agent: Agent): string[] {
+  return agent.journal().flatMap(({ cause, message }) => (cause === 'durable-lost' ? message : []));
 }
 
 const refused = (code: string) => ({ error: { code } });
@@ -109,6 +113,31 @@ test('a name can request an address, and a refused request leaves nothing', asyn
   await expect.poll(() => birch.addresses(), { timeout: waitMs }).toEqual(before);
 });
 
+test('flags can be an options object, and a misspelled key changes nothing', async () => {
+  const { address } = must(await birch.allocate({ pool: 'lan', attachment: 'job', waitMs }));
+  const typo = { forse: true } as never;
+  for (const result of [
+    birch.releaseAddress(address, typo),
+    birch.releaseAddress(address, { force: 'no' } as never),
+    birch.leave(typo),
+    alder.changeKey(typo),
+    alder.changeKey({} as never, true),
+    alder.forget('birch', typo),
+    await birch.acceptLoss(typo),
+    await birch.listClusterAddresses(typo),
+    await birch.releaseDurable({ name: 'router', pools: ['six'] } as never),
+    await birch.allocateDurable({ name: 'new', pools: ['lan'], address } as never),
+  ])
+    expect(result).toMatchObject(refused('bad-option'));
+  await expect(birch.collectGarbage(typo)).rejects.toMatchObject({ code: 'bad-option' });
+  for (const dryRun of [true, false])
+    expect(await birch.collectGarbage({ dryRun })).toMatchObject({ dryRun });
+  expect(await birch.acceptLoss({ ignoreBlind: true })).toEqual(await birch.acceptLoss(true));
+  expect(alder.changeKey({ isEnd: true })).toMatchObject(refused('key-change'));
+  expect(birch.releaseAddress(address, { force: false }).ok).toBe(false);
+  must(birch.releaseAddress(address, { force: true }));
+});
+
 test('only releaseDurable releases one, even if its record was removed', async () => {
   const network = 'hedgerow.durable';
   const before = birch.addresses().map(({ address }) => address);
@@ -163,6 +192,7 @@ test('a restored disk keeps later allocations, and forgets later releases', asyn
   await until('the list has the name again', () =>
     birch.addresses().some(({ pod }) => pod === 'new'),
   );
+  expect(losses(birch)).toEqual([]);
 });
 
 test('an address stays through a reboot in a pool that is disabled, excludes it, or serves another zone', async () => {
@@ -225,4 +255,36 @@ test('leave needs the number', async () => {
     refused('leaving'),
   );
   await until('cedar has left', () => cedar.leaving().state === 'left');
+  expect(losses(cedar)).toEqual([]);
+});
+
+test('a sole member recovers later allocations from its run directory, and names the rest', async () => {
+  const options = optionsOf('sole');
+  let sole = await found(cleanup, options, 'lan=10.63.0.0/24,block=27');
+  const allocate = async (name: string, ...requested: string[]) =>
+    must(await sole.allocateDurable({ name, pools: ['lan'], requested, waitMs }));
+  const kept = [...(await allocate('early', '10.63.0.20'))];
+  await sole.stop();
+  cpSync(options.stateDir, `${home}/sole/snapshot`, { recursive: true });
+  sole = await start(cleanup, options);
+  for (const name of names) kept.push(...(await allocate(name)));
+  await allocate('in a new block', '10.63.0.200');
+  must(await sole.releaseDurable({ name: 'early' }));
+  must(await sole.allocate({ pool: 'lan', attachment: 'job', requested: ['10.63.0.20'], waitMs }));
+  await sole.stop();
+  rmSync(options.stateDir, { recursive: true });
+  cpSync(`${home}/sole/snapshot`, options.stateDir, { recursive: true });
+  sole = await start(cleanup, options);
+  expect(new Set(must(await sole.listDurable()))).toEqual(new Set(kept));
+  await expect
+    .poll(() => losses(sole), { timeout: waitMs })
+    .toEqual([
+      expect.stringContaining('10.63.0.20 of early cannot be claimed'),
+      expect.stringContaining('10.63.0.200 of in a new block'),
+    ]);
+  kept.push(...(await allocate('in a new block', '10.63.0.200')));
+  await sole.stop();
+  sole = await start(cleanup, { ...options, bootId: randomUUID() });
+  expect(new Set(must(await sole.listDurable()))).toEqual(new Set(kept));
+  expect(losses(sole)).toEqual([]);
 });

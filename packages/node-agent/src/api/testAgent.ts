@@ -140,7 +140,7 @@ export const testAgent: AgentHandle = {
       ? ok({ address, pool: 'default', holder })
       : refuse('in-use', 'its container runs'),
   collectGarbage: async (dryRun = false) => ({
-    dryRun,
+    dryRun: dryRun === true,
     leaks: [],
     swept: { entries: 0, leftovers: 0 },
   }),

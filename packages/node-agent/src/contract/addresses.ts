@@ -191,13 +191,17 @@ export interface AddressMethods {
    * Releases an address on this node at an operator's request. Unless `force` is set, refuses while the container's network
    * namespace exists or its state is unknown.
    */
+  releaseAddress(address: string, options: { readonly force?: boolean }): Result<ReleaseReport>;
+  /** The same, with positional arguments. */
   releaseAddress(address: string, force?: boolean): Result<ReleaseReport>;
   /**
    * Stops keeping an address for the name that it follows, on all nodes. The name's next container gets another address. Releases
    * nothing. Codes: `address`, `not-kept`.
    */
   dropName(address: string): Result<DroppedName>;
-  /** Releases leaked addresses now. With `dryRun`, only reports what it would release. */
+  /** Releases leaked addresses now. With `dryRun`, only reports what it would release. Rejects with `bad-option`. */
+  collectGarbage(options: { readonly dryRun?: boolean }): Promise<GcReport>;
+  /** The same, with positional arguments. */
   collectGarbage(dryRun?: boolean): Promise<GcReport>;
   /** Reports what was lost from the run directory while containers may have been running. The affected blocks are closed. */
   aboutLoss(): Promise<LossReport>;
@@ -205,6 +209,8 @@ export interface AddressMethods {
    * Confirms that no running container has an address in the lost blocks, and reopens them. Refuses with `in-use` while such a
    * container is visible, and with `blind` while a network namespace cannot be inspected, unless `ignoreBlind`. Returns what was lost.
    */
+  acceptLoss(options: { readonly ignoreBlind?: boolean }): Promise<Result<LossReport>>;
+  /** The same, with positional arguments. */
   acceptLoss(ignoreBlind?: boolean): Promise<Result<LossReport>>;
   /**
    * Allocates one address from a pool. Repeating the call for an attachment returns the same address. Waits for a new block if no

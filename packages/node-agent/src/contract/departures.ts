@@ -82,15 +82,10 @@ export interface DepartureMethods {
    * - `now` skips the hold-down.
    * - `unsafe` replaces a lost quorum of its guardians with a census of all remaining members.
    * - `order` is signed by an authority. It is required unless this node has the operator role.
-   *
-   * The second argument may instead be an object with these options and `releaseDurable`.
    */
-  forget(
-    member: string,
-    now?: boolean | ForgetOptions,
-    unsafe?: Unsafe,
-    order?: Order,
-  ): Result<ForgetReport>;
+  forget(member: string, options: ForgetOptions): Result<ForgetReport>;
+  /** The same, with positional arguments. */
+  forget(member: string, now?: boolean, unsafe?: Unsafe, order?: Order): Result<ForgetReport>;
   /** Starts handing over all of this node's space and duties. The event `left` reports completion. Codes: `alone`, `quarantined`, `durable`. */
   leave(options?: LeaveOptions): Result<LeaveReport>;
   /** The progress of `leave`. */

@@ -95,6 +95,8 @@ export interface MemberMethods {
    * Rotates the pre-shared key and distributes the new one. Members accept both keys until a call with `isEnd` retires the old one.
    * Codes: `not-allowed`, `key-change`, and `lacking` if that would lock members out and `isForced` is not set.
    */
+  changeKey(options: { isEnd?: boolean; isForced?: boolean }): Result<KeyChangeReport>;
+  /** The same, with positional arguments. */
   changeKey(isEnd?: boolean, isForced?: boolean): Result<KeyChangeReport>;
   /** Publishes encoded entries that an authority signed. Codes: `entry`, `not-authority`, `revoked`, `storage`, `too-old`, `version-unknown`. */
   publishMembership(entries: readonly Uint8Array[]): Result<void>;

@@ -6,6 +6,7 @@
  * has confirmed its register, and no write that could bind it is pending.
  *
  * The database has the names, for lists. The register has only their keys, which suffice to answer a name after a restored disk.
+ * A name is stored before its claim and removed after it, so a claim without a name proves that the database was restored.
  */
 import { ok, type Result } from '@hedgerow/core';
 import { type FileError, namesIn, networkPath } from '@hedgerow/core/claims';
@@ -20,14 +21,16 @@ import {
   knowsDurable,
 } from '@hedgerow/core/internal/durable';
 import {
+  addressOf,
   clearPrepared,
   dropClaims,
   durableId,
   durableNetwork,
   prepareClaim,
+  readClaim,
   secureClaim,
 } from '@hedgerow/core/internal/durableClaims';
-import { labelOf } from '../support/holderNames.ts';
+import { labelOf, nameOfLabel } from '../support/holderNames.ts';
 import { stepsPerTurn } from '../support/turns.ts';
 import type { NoteStore } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
@@ -40,6 +43,7 @@ interface Context extends Pick<BlockContext, 'files' | 'place'> {
   readonly dispatch: (input: Input) => void;
   /** True once this member has left or was forgotten. */
   readonly hasEnded: () => boolean;
+  readonly onLost?: (message: string) => void;
 }
 
 /** The durable addresses of one start of the agent. All maps but `#blocks` are by `durableId`. */
@@ -52,6 +56,9 @@ export class DurableAddresses {
   readonly #names = new Map<string, string>();
   /** Allocations whose claims may differ from the register, with their former bindings. */
   readonly #unchecked = new Map<string, DurableBinding | undefined>();
+  /** Bindings that may have ended without a release. `reconcile` reports those that did. */
+  readonly #endangered = new Map<string, [DurableBinding, label: string | undefined]>();
+  readonly #contested = new Set<string>();
   #blocks = new Map<string, Holding>();
 
   constructor(context: Context) {
@@ -65,13 +72,21 @@ export class DurableAddresses {
     if (!names.ok) return names;
     for (const [note, text] of names.value)
       this.#names.set(note.slice(notePrefix.length), JSON.parse(text));
-    for (const name of [
-      ...this.#names.keys(),
-      ...namesIn(files, networkPath(place, durableNetwork)),
-    ])
-      this.recheck(name.replace(/:.*/, ''));
+    for (const id of this.#names.keys()) this.recheck(id);
     this.stored(estate);
+    for (const entry of namesIn(files, networkPath(place, durableNetwork)))
+      this.#recover(entry.replace(/:.*/, ''));
     return ok(undefined);
+  }
+
+  /** Binds a claim again if it is newer than the database. */
+  #recover(id: string): void {
+    this.recheck(id);
+    const isInterrupted = this.#names.has(id) && !this.#bound.has(id);
+    const [binding, label = ''] = isInterrupted ? [] : readClaim(this.#context, id);
+    if (!binding || (this.#names.has(id) && isSame(binding, this.#bound.get(id)))) return;
+    this.#endangered.set(id, [binding, label]);
+    if (!this.#bound.has(id)) this.change('bindDurable', binding);
   }
 
   /** The bindings that are on this node's disk. */
@@ -82,6 +97,11 @@ export class DurableAddresses {
   /** The changes that are not. Each is repeated until it is stored or has become impossible. */
   get pending(): ReadonlyMap<string, DurableChange> {
     return this.#pending;
+  }
+
+  /** True until the claims that this start found have been compared with the register. */
+  get isRecovering(): boolean {
+    return this.#endangered.size > 0;
   }
 
   /** May lack names that are newer than a restored disk. */
@@ -99,10 +119,12 @@ export class DurableAddresses {
     const fresh = changedBindings(this.#blocks, before);
     for (const id of new Set([...old.keys(), ...fresh.keys()])) {
       const [was, is] = [old.get(id), fresh.get(id)];
-      if (was?.block === is?.block && was?.offset === is?.offset) continue;
+      if (isSame(was, is)) continue;
       if (is === undefined) this.#bound.delete(id);
       else this.#bound.set(id, is);
       this.#unchecked.set(id, was);
+      if (was && !this.#pending.has(id) && knowsDurable(this.#context.state))
+        this.#endangered.set(id, [was, this.#label(was)]);
     }
   }
 
@@ -127,6 +149,7 @@ export class DurableAddresses {
 
   /** Queues a change for the next `settle`. The address of a new binding must be claimed already. */
   change(kind: DurableChange['kind'], binding: DurableBinding): void {
+    if (kind === 'unbindDurable') this.#endangered.delete(durableId(binding));
     this.#pending.set(durableId(binding), { ...binding, kind });
   }
 
@@ -138,8 +161,21 @@ export class DurableAddresses {
   /** Makes an allocation's claims match the register. False if that fails, such as while a container has the bound address. */
   reconcile(id: string): boolean {
     const binding = this.#bound.get(id);
+    const [former, label] = this.#endangered.get(id) ?? [];
+    this.#endangered.delete(id);
+    if (former && !isSame(former, binding)) this.#report(former, label, 'is no longer stored');
+    else if (label) this.name([id], nameOfLabel(label));
     if (dropClaims(this.#context, id, binding, this.#unchecked.get(id)) !== undefined) return false;
-    return binding === undefined || secureClaim(this.#context, binding, this.#label(binding));
+    if (!binding || secureClaim(this.#context, binding, this.#label(binding))) return true;
+    if (!this.#contested.has(id)) this.#report(binding, this.#label(binding), 'cannot be claimed');
+    this.#contested.add(id);
+    return false;
+  }
+
+  #report(binding: DurableBinding, label: string | undefined, what: string): void {
+    this.#context.onLost?.(
+      `the durable address ${addressOf(binding)} of ${label ?? 'an unknown name'} ${what}, so another holder may have it. Request it again with "hedgerow addr add", or stop using it`,
+    );
   }
 
   /** Does the next slice of work. Returns true if it should be called again at once. Do not call it within a step of the reducer. */
@@ -189,6 +225,10 @@ export class DurableAddresses {
     const name = this.#names.get(durableId(binding));
     return name && labelOf(name);
   }
+}
+
+function isSame(one?: DurableBinding, other?: DurableBinding): boolean {
+  return one?.block === other?.block && one?.offset === other?.offset;
 }
 
 /** The bindings of those blocks that differ in `others`. */

@@ -20,3 +20,8 @@ export function labelOf(name: string): string {
     (char) => `\\u00${char.charCodeAt(0).toString(16)}`,
   );
 }
+
+/** The inverse of `labelOf`. */
+export function nameOfLabel(label: string): string {
+  return /^"([^"\\\p{Cc}]|\\["\\bfnrt]|\\u[\da-f]{4})*"$/u.test(label) ? JSON.parse(label) : label;
+}

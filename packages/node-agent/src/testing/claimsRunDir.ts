@@ -3,7 +3,7 @@
 // runtime then repeats the call, as runtimes do.
 
 import { must, ok, refuse } from '@hedgerow/core';
-import { bitsOf, type Cidr, formatAddress, formatPrefix, prefixOf } from '@hedgerow/core/address';
+import { bitsOf, type Cidr, formatAddress, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import {
   type Attachment,
@@ -30,7 +30,7 @@ import {
 } from '@hedgerow/core/claims';
 import type { BlockUsage } from '@hedgerow/core/cluster';
 import { type DurableBinding, hasEnded } from '@hedgerow/core/internal/durable';
-import { durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
+import { bindingAt, durableId, durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { seenNames, writeNames } from '@hedgerow/core/internal/nameFiles';
 import { isFollowing } from '@hedgerow/core/internal/names';
 import { type BlockStock, blockStock } from '@hedgerow/core/internal/noSpace';
@@ -305,14 +305,7 @@ export class ClaimsRunDir implements RunDir {
     };
     const done = attach(context, [{ pool: readBy('', pool, files, place), excluded: [] }]);
     const [held] = done.ok ? done.value : [];
-    return (
-      held && {
-        pool: name,
-        block: formatPrefix(held.block),
-        key,
-        offset: (held.address.value - held.block.value).toString(16),
-      }
-    );
+    return held && bindingAt(key, held);
   }
 
   private layOut(): void {

@@ -1,5 +1,7 @@
 // Durable allocations under scripted and random faults. The mutants in tests/sim/mutants/durable.ts name these tests.
 
+import { fakeSigner } from '@hedgerow/core/crypto';
+import { recordId, signRecord } from '@hedgerow/core/entries';
 import { durableCount } from '@hedgerow/core/internal/durable';
 import { featureLevel } from '@hedgerow/core/internal/levels';
 import {
@@ -200,6 +202,35 @@ it('needs the number for a force-forget', () => {
     wait(20_000);
   }
   expect(other.forgotten.map(({ outcome }) => outcome)).toEqual(['refused', 'refused', 'done']);
+});
+
+it('yields a disputed block only after its durable addresses are released, also after a reboot', () => {
+  const { cluster, other, owner, run, powerOff, wait } = stage(3, { checkers: () => [] });
+  const holding = owner.disk.register.estate.holdings.find(({ durableKeys }) => durableKeys);
+  const grant = [...(owner.replica?.ids() ?? [])]
+    .map((id) => owner.replica?.get(id))
+    .find((each) => each?.type === 'ownership' && recordId(each.body) === holding?.record);
+  if (grant?.type !== 'ownership') expect.fail('the block was not granted');
+  const rival = cluster.nodes.find(
+    ({ member }) => member !== owner.member && member !== grant.writer,
+  ) as SimNode;
+  const second = signRecord(fakeSigner(grant.writer), { ...grant.body, owner: rival.member });
+  const { network } = grant.body;
+  const ruling = { network, sequence: 1, stands: [recordId(second.body)], yields: [owner.member] };
+  powerOff();
+  other.take({ type: 'membership', entries: [second as never, cluster.replicas.rule(ruling)] });
+  for (const _ of ['learns of the ruling', 'starts with it']) {
+    if (owner.isUp) powerOff();
+    owner.start();
+    wait(120_000);
+    expect(durableCount(owner.disk.register.estate)).toBe(2);
+    expect(owner.alarms.map(({ code }) => code)).toContain('strays');
+    expect(other.replica?.rulings.waiting).toMatchObject([{ missing: [owner.member] }]);
+  }
+  const durable = run.durableOf(owner);
+  for (const binding of durable?.bound.values() ?? []) durable?.change('unbindDurable', binding);
+  wait(120_000);
+  expect(other.replica?.rulings.standing).toEqual(ruling.stands);
 });
 
 it('is never due for an automatic forget', () => {

@@ -3,7 +3,7 @@
  * decides which exist, and only the agent writes them.
  */
 
-import { prefixOf } from '../../address/index.ts';
+import { formatAddress, formatPrefix, prefixOf } from '../../address/index.ts';
 import type { DurableBinding } from '../../estate/changes.ts';
 import { claimOne } from '../allocation/claim.ts';
 import { undoClaim } from '../allocation/undo.ts';
@@ -41,18 +41,31 @@ function attachmentOf(id: string): Attachment {
   return { network: durableNetwork, containerId: id, ifname: onlyInterface };
 }
 
+type Located = Omit<HeldAddress, 'claim'>;
+
 /** The address of a binding, with its pool and block. */
-export function placeOfBinding({
-  pool,
-  block: cidr,
-  offset,
-}: DurableBinding): Omit<HeldAddress, 'claim'> {
+export function placeOfBinding({ pool, block: cidr, offset }: DurableBinding): Located {
   const block = prefixOf(cidr);
-  return {
-    pool,
-    block,
-    address: { family: block.family, value: block.value + BigInt(`0x${offset}`) },
-  };
+  const value = block.value + BigInt(`0x${offset}`);
+  return { pool, block, address: { family: block.family, value } };
+}
+
+/** The address of a binding, as text. */
+export function addressOf(binding: DurableBinding): string {
+  return formatAddress(placeOfBinding(binding).address);
+}
+
+/** The inverse of `placeOfBinding`. */
+export function bindingAt(key: string, { pool, block, address }: Located): DurableBinding {
+  const offset = (address.value - block.value).toString(16);
+  return { pool, block: formatPrefix(block), key, offset };
+}
+
+/** The binding and the label that the run directory has for an allocation. */
+export function readClaim({ files, place }: Where, id: string): [DurableBinding, string] | [] {
+  const held = listAttachment(files, place, attachmentOf(id))?.claims.find((one) => one.held)?.held;
+  const label = podOf(files, place, attachmentOf(id));
+  return held && label ? [bindingAt(id.replace(/\..*/, ''), held), label] : [];
 }
 
 /** The id of the ADD in a restored claim. It is the same at each attempt, so an interrupted one can be repeated. */

@@ -75,7 +75,7 @@ export class Journal {
     const introduced = this.#introductions.introduced(status, nowMs);
     const peers = this.#swapPeers(introduced, among);
     const before = this.#before && { ...this.#before, peers };
-    for (const news of changesBetween(before, introduced)) this.#write(news);
+    for (const news of changesBetween(before, introduced)) this.write(news);
     this.#before = introduced;
     this.#tellRecords(status);
     const conditions = conditionsOf(status);
@@ -84,13 +84,13 @@ export class Journal {
       this.#lasting.set(name, lasting);
       if (lasting.isTold || nowMs - lasting.sinceMs < is.patienceMs) continue;
       lasting.isTold = true;
-      this.#write(is.begins);
+      this.write(is.begins);
     }
     for (const [name, { is, isTold }] of this.#lasting) {
       if (conditions.has(name)) continue;
       this.#lasting.delete(name);
       if (isTold && is.isEnded?.(status) !== false)
-        this.#write({ ...is.begins, level: 'info', message: is.ends, isOver: true });
+        this.write({ ...is.begins, level: 'info', message: is.ends, isOver: true });
     }
   }
 
@@ -101,7 +101,7 @@ export class Journal {
 
   /** Pools that an authority changed, as they are now. */
   pools(pools: readonly Pool[]): void {
-    for (const pool of pools) this.#write(poolNews(pool));
+    for (const pool of pools) this.write(poolNews(pool));
   }
 
   /** Notes peers as they are, and returns them as they were. */
@@ -121,11 +121,12 @@ export class Journal {
     this.#untold = untold.filter(({ record }) => awaited.has(record.body.owner));
     for (const { record, nameOf } of untold) {
       const news = awaited.has(record.body.owner) ? undefined : spaceNews(record, nameOf);
-      if (news !== undefined) this.#write(news);
+      if (news !== undefined) this.write(news);
     }
   }
 
-  #write(news: News): void {
+  /** Adds an entry, within the rate limit of its code. */
+  write(news: News): void {
     const more = this.#allowance(news.code);
     if (more === undefined) return;
     this.#number += 1;

@@ -1,5 +1,5 @@
 /** The operations that allocate, inspect and release addresses. */
-import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { checkOptions, must, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import {
   type Address,
   addressAt,
@@ -39,22 +39,33 @@ import { placeIn, placeOf, restMsOf } from '../runtime/assemble.ts';
 import { type Held, heldInForce } from '../runtime/findings.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { withoutHostsHere } from '../runtime/poolsHere.ts';
-import { type Binding, stopped } from './guard.ts';
+import { type Binding, flagsOf, stopped } from './guard.ts';
 
 /** Binds this area's operations to an agent. */
 export function addressMethods({ parts, ending, guard }: Binding): AddressMethods {
   const { runDirectory } = parts;
+  const flag = 'true or false?';
+  const guardedRelease = guard(releaseAddress, { address: 'a text', force: flag });
   return {
     addresses: () => runDirectory.addresses(),
     listAddresses: () => runDirectory.listAddresses(),
     podUse: () => runDirectory.podUse(),
-    collectGarbage: (dryRun = false) => runDirectory.collect(dryRun),
+    async collectGarbage(options?: unknown) {
+      const { dryRun = false } = must(flagsOf<{ dryRun?: boolean }>([options], { dryRun: flag }));
+      return runDirectory.collect(dryRun);
+    },
     aboutLoss: () => runDirectory.loss.report(),
-    acceptLoss: async (ignoreBlind) =>
-      ending.aborted ? stopped() : runDirectory.loss.accept(ignoreBlind),
+    async acceptLoss(options?: unknown) {
+      if (ending.aborted) return stopped();
+      const given = flagsOf<{ ignoreBlind?: boolean }>([options], { ignoreBlind: flag });
+      return given.ok ? runDirectory.loss.accept(given.value.ignoreBlind) : given;
+    },
     showAddress: guard(showAddress, { address: 'a text' }),
     showBlock: guard(showBlock, { block: 'a text' }),
-    releaseAddress: guard(releaseAddress, { address: 'a text', force: 'true or false?' }),
+    releaseAddress(address: string, options?: unknown) {
+      const given = flagsOf<{ force?: boolean }>([options], { force: flag });
+      return given.ok ? guardedRelease(address, given.value.force) : given;
+    },
     dropName: guard(dropName, { address: 'a text' }),
     allocate: async (wish) => {
       if (ending.aborted) return stopped();

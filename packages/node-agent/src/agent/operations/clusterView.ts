@@ -1,5 +1,6 @@
 /** Shows and lists the addresses of all members. A member without a valid reply is always named. */
-import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import * as z from 'zod';
 import type {
   AddressPage,
@@ -15,11 +16,14 @@ import { knownMembers } from '../status/nodes.ts';
 import { namedIn } from '../status/peers.ts';
 import { showAddress } from './addresses.ts';
 import { askMember, decode } from './addressQueries.ts';
-import { type Binding, stopped } from './guard.ts';
+import { type Binding, checkExactly, stopped } from './guard.ts';
 import { createTotals } from './poolTotals.ts';
 
 /** `maxPages` ends the listing of a member that never sends a last page. */
 const [membersPerPage, maxPages] = [16, 500];
+
+/** Replies that arrive together are decrypted in one turn, so each question waits up to this long for the earlier replies. */
+const staggerMs = 50;
 
 /** Members are listed in the order of their ids. `last` was started last, and those in `open` have more pages. */
 const cursors = z.object({
@@ -35,7 +39,7 @@ export function clusterViewMethods({ parts, ending, guard }: Binding): ClusterVi
     showClusterAddress: async (address) => guard(showOnOwner, { address: 'a text' })(address),
     listClusterAddresses: async (options = {}) => {
       if (ending.aborted) return stopped();
-      const checked = checkOptions(options, { name: 'a text?', cursor: 'a text?' });
+      const checked = checkExactly(options, { name: 'a text?', cursor: 'a text?' });
       return checked.ok ? listPage(parts, options.name, options.cursor) : checked;
     },
     poolTotals: async () => (ending.aborted ? stopped() : ok(await totals())),
@@ -79,7 +83,12 @@ async function listPage(parts: Parts, name = '', cursor?: string): Promise<Resul
       addresses.push({ ...row, node, ...(owner !== member && { unowned: true }) });
     });
   }
-  await Promise.all([...from.open, ...started.map((member): Position => [member, 0])].map(list));
+  const asked: Promise<void>[] = [];
+  for (const position of [...from.open, ...started.map((member): Position => [member, 0])]) {
+    asked.push(list(position));
+    await Promise.race([Promise.all(asked), sleep(staggerMs)]);
+  }
+  await Promise.all(asked);
   if (open.length + waiting.length === 0) return ok({ addresses, missing });
   const next = JSON.stringify({ last: started.at(-1) ?? from.last, open });
   return ok({ addresses, missing, next: Buffer.from(next).toString('base64url') });

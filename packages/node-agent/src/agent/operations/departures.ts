@@ -1,6 +1,6 @@
 /** The operations that remove members. */
 
-import { checkOptions, ok, type Result, refuse } from '@hedgerow/core';
+import { ok, type Result, refuse } from '@hedgerow/core';
 import { alarmsOf, waitingOf } from '@hedgerow/core/cluster';
 import type { MemberId } from '@hedgerow/core/crypto';
 import {
@@ -29,7 +29,7 @@ import { namedIn, silentFor } from '../status/peers.ts';
 import { statusOf, withNames } from '../status/reports.ts';
 import { answeringMembers } from '../status/waiting.ts';
 import { findMember } from './findMember.ts';
-import type { Binding } from './guard.ts';
+import { type Binding, checkExactly, flagsOf } from './guard.ts';
 
 const ordersNeeded =
   'forget: `unsafe` needs `orders`, because only an authority may force-forget a member. Nothing was changed. Sign an order for each lost member with `signGiveUp` of @hedgerow/core/entries.';
@@ -46,10 +46,8 @@ export function departureMethods({ parts, guard }: Binding): DepartureMethods {
   const guardedForget = guard(forget, { member: 'a text', ...forgetKinds });
   return {
     aboutForget: guard(aboutForget, { member: 'a text' }),
-    forget(member, second, ...rest) {
-      const options =
-        second instanceof Object ? second : { now: second, unsafe: rest[0], order: rest[1] };
-      const given = checkOptions<ForgetOptions>(options, forgetKinds);
+    forget(member: string, ...flags: readonly unknown[]) {
+      const given = flagsOf<ForgetOptions>(flags, forgetKinds);
       if (!given.ok) return given;
       const { now = false, unsafe, order, releaseDurable } = given.value;
       // Release 623671a took `unsafe.others`.
@@ -157,7 +155,7 @@ function triedOf(
 
 /** See `Agent.leave`. */
 export function leave(parts: Parts, options: LeaveOptions = {}): Result<LeaveReport> {
-  const given = checkOptions(options, { releaseDurable: 'a number?' });
+  const given = checkExactly(options, { releaseDurable: 'a number?' });
   if (!given.ok) return given;
   const { env, shell, state, departures } = parts;
   const { members, registers } = env.replica;

@@ -1,12 +1,6 @@
 /** The operations for durable allocations. `rundir/durable.ts` explains the order of their steps. */
-import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
-import {
-  contains,
-  formatAddress,
-  formatPrefix,
-  parseAddress,
-  prefixOf,
-} from '@hedgerow/core/address';
+import { type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
+import { contains, formatAddress, parseAddress, prefixOf } from '@hedgerow/core/address';
 import { bookPool } from '@hedgerow/core/book';
 import { defaultWaitMs } from '@hedgerow/core/claims';
 import {
@@ -17,7 +11,13 @@ import {
   mostHoldings,
   weightOf,
 } from '@hedgerow/core/internal/durable';
-import { durableId, durableNetwork, placeOfBinding } from '@hedgerow/core/internal/durableClaims';
+import {
+  addressOf,
+  bindingAt,
+  durableId,
+  durableNetwork,
+  placeOfBinding,
+} from '@hedgerow/core/internal/durableClaims';
 import { durableLevel } from '@hedgerow/core/internal/levels';
 import { hasConfirmedQuorum } from '@hedgerow/core/internal/recovery';
 import type { Pool } from '@hedgerow/core/pool';
@@ -34,7 +34,7 @@ import { eachInTurns } from '../../support/turns.ts';
 import { checkLevel } from '../admission/levels.ts';
 import { placeIn, placeOf } from '../runtime/assemble.ts';
 import type { Parts } from '../runtime/parts.ts';
-import { type Binding, stopped } from './guard.ts';
+import { type Binding, checkExactly, stopped } from './guard.ts';
 
 type Outcome = Promise<Result<readonly DurableAllocation[]>>;
 
@@ -87,11 +87,11 @@ export function durableMethods({ parts, ending }: Binding): DurableMethods {
   }
   return {
     async allocateDurable(request) {
-      const given = checkOptions(request, requestKinds);
+      const given = checkExactly(request, requestKinds);
       return given.ok ? run((call) => allocate(call, request), request) : given;
     },
     async releaseDurable(selector) {
-      const given = checkOptions(selector, selectorKinds);
+      const given = checkExactly(selector, selectorKinds);
       return given.ok ? run((call) => release(call, selector)) : given;
     },
     listDurable: () => run(list),
@@ -107,10 +107,10 @@ async function allocate(call: Call, request: DurableRequest): Outcome {
   const isPossible = (): boolean =>
     ids.every((id) => durable.bound.has(id)) || hasConfirmedQuorum(shell.state);
   return exclusively(call, ids, isPossible, async () => {
+    const named = durable.name(ids, request.name);
+    if (!named.ok && !ids.every((id) => durable.bound.has(id))) return named;
     const claimed = await claimMissing(call, slots.value, request);
     if (!claimed.ok) return claimed;
-    const named = durable.name(ids, request.name);
-    if (!named.ok && claimed.value.length > 0) return named;
     for (const binding of claimed.value) durable.change('bindDurable', binding);
     if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
     const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []);
@@ -229,13 +229,7 @@ async function claimMissing(
     });
     const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
     if (!address.ok) return address;
-    const { block } = placeIn(pool, address.value);
-    claimed.push({
-      pool: pool.name,
-      block: formatPrefix(block),
-      key,
-      offset: (address.value.value - block.value).toString(16),
-    });
+    claimed.push(bindingAt(key, placeIn(pool, address.value)));
   }
   // Other calls, or a `leave`, may have come in between.
   const allowed = claimed.length === 0 ? ok(undefined) : checkRoom(parts, claimed.length);
@@ -288,16 +282,13 @@ async function release(call: Call, { name, pool, address }: DurableSelector): Ou
 }
 
 async function list({ parts, until }: Call): Outcome {
-  if (!(await until(() => knowsDurable(parts.shell.state)))) return refuse('not-ready', notReady);
+  const isKnown = (): boolean => knowsDurable(parts.shell.state) && !parts.durable.isRecovering;
+  if (!(await until(isKnown))) return refuse('not-ready', notReady);
   const all: DurableAllocation[] = [];
   await eachInTurns([...parts.durable.bound.values()], (each) =>
     all.push(...reportOf(parts, each)),
   );
   return ok(all);
-}
-
-function addressOf(binding: DurableBinding): string {
-  return formatAddress(placeOfBinding(binding).address);
 }
 
 function reportOf({ env, durable }: Parts, binding: DurableBinding): readonly DurableAllocation[] {

@@ -1,5 +1,5 @@
 /** Checks the calls of an agent's methods. A program that embeds the agent may have no type checker, or may have stopped the agent. */
-import { checkOptions, type OptionKinds, refuse } from '@hedgerow/core';
+import { checkOptions, type OptionKinds, ok, type Result, refuse } from '@hedgerow/core';
 import type { Parts } from '../runtime/parts.ts';
 
 /** The names and kinds of a method's arguments, in order. */
@@ -31,6 +31,27 @@ export function createBinding(parts: Parts, ending: AbortSignal): Binding {
       return checked.ok ? operation(parts, ...Object.values(named)) : checked;
     };
   return { parts, ending, guard: guard as Binding['guard'] };
+}
+
+/** Like `checkOptions`, but also refuses unknown keys: a misspelled `dryRun` must not release anything. */
+export function checkExactly<T extends object>(options: T, kinds: OptionKinds<T>): Result<T> {
+  const checked = checkOptions(options, kinds);
+  const unknown = checked.ok && Object.keys(options).find((key) => !Object.hasOwn(kinds, key));
+  if (!unknown) return checked;
+  const known = Object.keys(kinds).join(', ');
+  return refuse('bad-option', `There is no option "${unknown}". Available options: ${known}.`);
+}
+
+/** A method's flags, given as one object or in the order of `kinds`. */
+export function flagsOf<T extends object>(
+  args: readonly unknown[],
+  kinds: OptionKinds<T>,
+): Result<T> {
+  const [first, ...rest] = args;
+  if (typeof first !== 'object' || first === null)
+    return ok(Object.fromEntries(Object.keys(kinds).map((key, at) => [key, args[at]])) as T);
+  if (rest.every((each) => each === undefined)) return checkExactly(first as T, kinds);
+  return refuse('bad-option', 'The options object must be the last argument.');
 }
 
 /** The refusal of an agent that was stopped. */

@@ -4,6 +4,7 @@ import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
 import { namesIn, poolsPath, restLeft } from '@hedgerow/core/claims';
 import { countAllocatable, inSpans, type Span, spanOf } from '@hedgerow/core/internal/pool';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
+import { servesZone } from '@hedgerow/core/internal/zones';
 import type { Pool } from '@hedgerow/core/pool';
 import { claimedNames, nodeFiles } from '../../rundir/index.ts';
 import { single } from '../../support/addresses.ts';
@@ -23,15 +24,7 @@ export type Counts = Record<(typeof states)[number] | 'disallowed', bigint>;
 
 /** All zero. */
 export function noCounts(): Counts {
-  return {
-    inUse: 0n,
-    kept: 0n,
-    cooldown: 0n,
-    heldDown: 0n,
-    withheld: 0n,
-    free: 0n,
-    disallowed: 0n,
-  };
+  return Object.fromEntries([...states, 'disallowed'].map((state) => [state, 0n])) as Counts;
 }
 
 /** The counts of each pool. */
@@ -53,10 +46,11 @@ function* countPool(parts: Parts, pool: Pool, claimed: readonly string[]): Steps
     withheld: [],
     free: [],
   };
+  const isClosed =
+    pool.disabled || parts.shell.state.quarantined || !servesZone(pool, parts.options.zone);
   for (const { prefix, use, closed } of poolStatus(parts, pool).holdings) {
     const area = prefixOf(prefix);
-    const isClosed = closed || pool.disabled || parts.shell.state.quarantined;
-    const state = use === 'resting' ? 'heldDown' : isClosed ? 'withheld' : 'free';
+    const state = use === 'resting' ? 'heldDown' : closed || isClosed ? 'withheld' : 'free';
     const count = countAllocatable(book, area, state === 'free' ? withheld : []);
     counts[state] += count;
     counts.withheld += countAllocatable(book, area) - count;

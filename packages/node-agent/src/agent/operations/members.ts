@@ -22,7 +22,7 @@ import { calledEachSecond, renewKey } from '../admission/preSharedKeys.ts';
 import type { Parts } from '../runtime/parts.ts';
 import { namedIn } from '../status/peers.ts';
 import { findMember } from './findMember.ts';
-import type { Binding } from './guard.ts';
+import { type Binding, flagsOf } from './guard.ts';
 
 /** Binds this area's operations to an agent. */
 export function memberMethods({ parts, guard }: Binding): MemberMethods {
@@ -31,7 +31,11 @@ export function memberMethods({ parts, guard }: Binding): MemberMethods {
     authorities: () => listAuthorities(parts),
     planRevocation: guard(planRevocation, { member: 'a text' }),
     planAuthorities: guard(planAuthorities, { keys: 'a list of texts', voter: 'a text' }),
-    changeKey: guard(changeKey, { isEnd: 'true or false?', isForced: 'true or false?' }),
+    changeKey(...flags: readonly unknown[]) {
+      const kinds = { isEnd: 'true or false?', isForced: 'true or false?' } as const;
+      const given = flagsOf<{ isEnd?: boolean; isForced?: boolean }>(flags, kinds);
+      return given.ok ? guard(changeKey, kinds)(given.value.isEnd, given.value.isForced) : given;
+    },
     publishMembership: guard(publishMembership, { entries: 'a list' }),
   };
 }

@@ -62,7 +62,9 @@ export async function assemble(
     (block, directory) => durable.prepare(block, directory),
   );
   if (!runDirectory.ok) return runDirectory;
-  const durable = durableOf(node);
+  const durable = durableOf(node, (message) =>
+    parts.journal.write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
+  );
   const preSharedKeys = PreSharedKeys.open(node);
   if (!preSharedKeys.ok) return preSharedKeys;
   const access = { guests: new Guests(env, shell.state), preSharedKeys: preSharedKeys.value };
@@ -148,7 +150,7 @@ function openJournal(log: Log): Pick<Parts, 'events' | 'journal'> {
   return { events, journal };
 }
 
-function durableOf(node: StoredNode): DurableAddresses {
+function durableOf(node: StoredNode, onLost: (message: string) => void): DurableAddresses {
   const { state, shell, env } = node;
   return new DurableAddresses({
     files: nodeFiles,
@@ -156,6 +158,7 @@ function durableOf(node: StoredNode): DurableAddresses {
     notes: state.store,
     state: shell.state,
     dispatch: (input) => shell.dispatch(input),
+    onLost,
     hasEnded: () => hasEnded(shell.state, env),
   });
 }

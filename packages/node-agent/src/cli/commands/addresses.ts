@@ -242,8 +242,9 @@ function holdText(detail: ClusterAddressDetail): string {
 }
 
 function holderRows(holder: AddressHolder): readonly (readonly [string, string])[] {
+  const title = holder.durable ? 'durable name' : 'pod';
   return [
-    ...(holder.pod === undefined ? [] : [['pod', holder.pod] as const]),
+    ...(holder.pod === undefined ? [] : [[title, holder.pod] as const]),
     ['since', holder.since ?? 'unknown: its record is gone'],
     ['namespace', holder.netns ? `${holder.netns}  ${holder.netnsState}` : 'not recorded'],
     ['claim', holder.claim],

@@ -36,7 +36,7 @@ export function ruledText({ disputes, waitsFor }: RulingPlan): string {
 }
 
 function waitsText(members: readonly NamedMember[]): string {
-  return `Some addresses stay closed until these members confirm that they use none of them: ${namesOf(members)}. A member confirms once its containers with those addresses have ended. If one is permanently off or compromised, revoke or forget it, then run "hedgerow dispute end" again.`;
+  return `Some addresses stay closed until these members confirm that they use none of them: ${namesOf(members)}. A member confirms once its containers with those addresses have ended, and its durable ones are released with "hedgerow addr rm". If one is permanently off or compromised, revoke or forget it, then run "hedgerow dispute end" again.`;
 }
 
 function namesOf(members: readonly NamedMember[]): string {
