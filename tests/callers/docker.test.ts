@@ -2,6 +2,7 @@
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createCleanup } from '../support/cleanup.ts';
+import { logLines } from '../support/logLines.ts';
 import { requires } from '../support/requires.ts';
 import { sample } from '../support/sample.ts';
 import { letPass } from '../support/timePasses.ts';
@@ -58,6 +59,20 @@ describe.skipIf(whyNot).each(suites)('Docker of %s', (suite) => {
     expect((await first.docker('run', ...wish)).stderr).toMatch(/is in use by docker\//);
     expect((await second.docker('run', ...wish)).stderr).toMatch(/belongs to node d1/);
     expect(await heldOn(second)).toEqual([]);
+  });
+
+  it('shows a container on another host, and logs one that ends at once', async () => {
+    const [first, second] = hosts;
+    const format = '{{.NetworkSettings.Networks.pods.MacAddress}}';
+    const mac = (await first.docker('inspect', '-f', format, 'db')).stdout.trim();
+    const { stdout } = await second.node.cli('addr', 'show', '10.244.0.9');
+    expect(stdout).toContain(`docker/${mac.replaceAll(':', '-')},`);
+    await first.type('docker run --rm --network pods --ip 10.244.0.11 busybox sleep 0');
+    const lines = () => logLines(first.node, 'address', '10.244.0.11');
+    await expect
+      .poll(lines, { timeout: 60_000 })
+      .toMatchObject([{ code: 'allocated', network: 'docker' }, { code: 'released' }]);
+    expect(lines().filter((line) => 'inferred' in line)).toEqual([]);
   });
 
   it('reaches the world, which has no route to containers, by the address of the host', async () => {

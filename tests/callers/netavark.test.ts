@@ -1,6 +1,7 @@
 // The driver for Podman by replay: no Podman is here. podman5.test.ts has that.
 
 import { expect, it } from 'vitest';
+import { logLines } from '../support/logLines.ts';
 import { describeCaller, expectNothingHeld } from './contract.ts';
 import { connect, createNetavark, type Netavark, typed } from './netavark.ts';
 import { heldBy } from './setting.ts';
@@ -72,6 +73,7 @@ describeCaller(
       const rules = await host.must('iptables', ['-t', 'nat', '-S']);
       expect(rules.stdout).toContain('--to-destination 10.244.0.77:80');
       expect(await masked()).toContain('10.244.0.77 comment');
+      expect((await setting.node.cli('addr', 'show', '10.244.0.77')).stdout).toMatch(/pod +web/);
       for (const _ of ['once', 'again']) {
         expect(await call(['teardown', '/run/netns/web'], said)).toEqual({
           code: 0,
@@ -82,6 +84,15 @@ describeCaller(
         '10.244.0.77',
       );
       await expectNothingHeld(setting);
+      await expect
+        .poll(() => logLines(setting.node, 'address', '10.244.0.77').slice(-2), { timeout: 60_000 })
+        .toMatchObject([
+          { code: 'allocated', name: 'web' },
+          { code: 'released', name: 'web' },
+        ]);
+      expect(
+        logLines(setting.node, 'address', '10.244.0.77').filter((line) => 'inferred' in line),
+      ).toEqual([]);
       await host.must('ip', ['netns', 'del', 'web']);
       expect((await call(['teardown', '/run/netns/web'], said)).code).toBe(0);
     });

@@ -51,6 +51,14 @@ describe.skipIf(blocked)('routes: vxlan', () => {
     expect(warnings).toEqual(membershipWarnings);
   });
 
+  test("the totals count each host's tunnel address as in use, and the list names it", async () => {
+    const pool = { inUse: '6', withheld: '0', unknown: '0' };
+    await expect
+      .poll(() => a.agent.ask('/v1/cluster/totals'), { timeout: 60_000 })
+      .toMatchObject([pool, pool]);
+    expect(await a.node.json('addr', 'ls', '--all', '--name', 'hedgerow-tunnel')).toHaveLength(6);
+  });
+
   test('containers with an MTU of 1500 download 5 MB', async () => {
     const file = `${cluster.home}/big`;
     const get = (host: string): string =>

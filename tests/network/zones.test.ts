@@ -169,7 +169,14 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
   it('drain from a node that changes its zone, which stays ready', async () => {
     await founder.node.json('pool', 'set', 'rack1', 'cooldown=0s');
     const address = addressOf(await call(one, 'ADD', 'kept'));
+    const peer = await one.node.json('addr', 'add', 'peer', '--pool', 'rack1');
     await restart(one, 'rack3');
+    expect(await one.node.json('addr', 'add', 'peer', '--pool', 'rack1')).toEqual(peer);
+    expect((await one.node.cli('addr', 'add', 'new', '--pool', 'rack1')).stderr).toContain('zone');
+    await expect
+      .poll(async () => (await founder.node.cli('pool', 'ls')).stdout, { timeout: 60_000 })
+      .toMatch(/rack1 +256 +3 +0 +0 +0 +0 +29 +224/);
+    await one.node.json('addr', 'rm', 'peer');
     await untilOwned('rack1', [`${address}/32`], one);
     expect((await call(one, 'ADD', 'new')).answer).toMatchObject({ code: 7 });
     expect((await one.node.cli('status')).stdout).toContain(
@@ -192,6 +199,9 @@ describe.skipIf(requires(needs))('pools by zone', { timeout: 180_000 }, () => {
       founder.node.json('forget', 'rack1-12', '--now', '--yes'),
     );
     expect((await founder.node.cli('pool', 'ls')).stdout).toContain('zone rack1 has no member');
+    expect(await founder.agent?.ask('/v1/cluster/totals')).toContainEqual(
+      expect.objectContaining({ pool: 'rack1', free: '0', withheld: '32' }),
+    );
     await founder.node.json('pool', 'set', 'rack1', 'zone+=rack3');
     await untilOwned('rack1', [], founder, late);
     const addresses = new Set<string>();

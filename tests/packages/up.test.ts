@@ -235,8 +235,16 @@ describe.skipIf(requires(needs))('hedgerow up and down', { timeout }, () => {
     expect(await refusal(cedar, 'hedgerow down')).toContain('--yes');
     for (const step of ['1', '2']) await killAt(cedar, 'hedgerow down --yes', step);
     await cedar.sh('hedgerow down --yes');
-    expect(await birch.sh('hedgerow down --yes')).toContain('continues with 1 node');
-    expect(await alder.sh('hedgerow down --yes')).toContain('because this is its last node');
+    for (const [host, outcome] of [
+      [birch, 'continues with 1 node'],
+      [alder, 'because this is its last node'],
+    ] as const) {
+      await until('a durable address is stored', () => host.sh('hedgerow addr add peer'));
+      for (const flag of ['', '--release-durable 2'])
+        expect(await refusal(host, `hedgerow down --yes ${flag}`)).toContain('--release-durable 1');
+      await host.sh('docker network inspect hedgerow');
+      expect(await host.sh('hedgerow down --yes --release-durable 1')).toContain(outcome);
+    }
     expect(
       await birch.sh(`test -e ${conflist}; docker network ls; podman network ls`),
     ).not.toContain('hedgerow');

@@ -1,5 +1,5 @@
 // The cluster-wide view and the allocation log of docs/how-to/monitoring.md, on two current agents and one of 0.1.2.
-import { readFileSync } from 'node:fs';
+
 import { must } from '@hedgerow/core';
 import type { ClusterAddress, PoolTotals } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { AgentProcess } from '../support/agentProcess.ts';
 import { createCleanup } from '../support/cleanup.ts';
 import { addressOf, callCni } from '../support/cni.ts';
+import { logLines } from '../support/logLines.ts';
 import { releaseBuild } from '../support/releases.ts';
 import {
   createHome,
@@ -38,10 +39,7 @@ async function add(containerId: string, args: string): Promise<string> {
   return addressOf(await callCni({ plugin: hedgerowIpam, verb: 'ADD', containerId, config, args }));
 }
 
-function logged(field: string, value: string): readonly Record<string, string>[] {
-  const lines = readFileSync(birch.place.logFile, 'utf8').match(/^\{.*\}$/gm) ?? [];
-  return lines.map((line) => JSON.parse(line)).filter((each) => each[field] === value);
-}
+const logged = (field: string, value: string) => logLines(birch, field, value);
 
 /** Also checks that the counts of every pool add up. */
 async function totals(name = 'default'): Promise<PoolTotals | undefined> {
@@ -74,12 +72,15 @@ afterAll(() => cleanup.run());
 
 it('names the pod and the Nomad task group of another node', async () => {
   orders = await add('db', 'K8S_POD_NAMESPACE=shop;K8S_POD_NAME=orders-0');
-  const task = await add('task', 'NOMAD_NAMESPACE=default;NOMAD_JOB_ID=café;NOMAD_GROUP_NAME=api');
+  const task = await add(
+    'task',
+    'NOMAD_NAMESPACE=default;NOMAD_JOB_ID=café;NOMAD_GROUP_NAME=api;NOMAD_REGION=eu',
+  );
   await expect.poll(() => shown(`addr show ${orders}`), patience).toContain('shop/orders-0');
-  expect(await shown(`addr show ${task}`)).toContain('default/café/api');
+  expect(await shown(`addr show ${task}`)).toContain('default/café/api@eu');
   await expect
     .poll(() => logged('address', task), patience)
-    .toMatchObject([{ name: 'default/café/api' }]);
+    .toMatchObject([{ name: 'default/café/api@eu' }]);
 });
 
 it('names a member of 0.1.2, whose agent serves the current plugin and command', async () => {
@@ -88,6 +89,8 @@ it('names a member of 0.1.2, whose agent serves the current plugin and command',
     .poll(() => shown(`addr show ${address}`), patience)
     .toContain('unknown: cedar cannot reply until it is upgraded');
   cedar.install(thisBuild);
+  expect((await cedar.cli('addr', 'add', 'peer')).stderr).toMatch(/version|release/);
+  expect((await birch.cli('addr', 'add', 'peer')).stderr).toContain('Too old: cedar');
   expect((await cedar.cli('addr', 'show', address)).stdout).toContain('pods/old');
   expect((await cedar.cni('DEL', 'old')).ok).toBe(true);
 });
@@ -148,7 +151,7 @@ it('counts nothing of an unreachable owner as free, and logs later what happened
   owner = birch.start(...flags);
   await expect.poll(() => logged('name', 'outdated'), patience).toMatchObject([{ inferred: true }]);
   const pair = [{ code: 'allocated' }, { code: 'released' }];
-  for (const name of ['night', 'shop/orders-0', 'default/café/api'])
+  for (const name of ['night', 'shop/orders-0', 'default/café/api@eu'])
     await expect.poll(() => logged('name', name), patience).toMatchObject(pair);
   expect(Date.parse(logged('name', 'night')[1]?.['at'] ?? '')).toBeLessThan(restartedMs);
   expect(logged('cause', 'unreported')).toHaveLength(1);

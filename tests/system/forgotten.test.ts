@@ -158,6 +158,28 @@ describe.skipIf(requires({ binaries: [hedgerow, hedgerowIpam] }))('a forgotten m
     addressOf(await victim.cni('ADD', 'c2'));
   });
 
+  it('keeps its durable addresses after a damaged disk and a rejoin, until they are confirmed', async () => {
+    await first.json('pool', 'set', 'default', 'cooldown=0s');
+    const [peer] = await until('it is stored', () =>
+      victim.json<{ address: string }[]>('addr', 'add', 'peer'),
+    );
+    const request = ['addr', 'add', 'peer', '--address', `${peer?.address}`];
+    await agent.stop();
+    writeFileSync(join(victim.place.stateDir, 'hedgerow.db'), 'damaged'.repeat(1000));
+    await victim.json('rejoin', token);
+    agent = victim.start(...timing);
+    await agent.untilReady();
+    expect(await agent.ask('/v1/durable')).toEqual([]);
+    expect((await victim.cli('events')).stdout).toContain(`${peer?.address} of peer`);
+    expect((await victim.cli(...request)).code).toBe(1);
+    const forget = ['forget', member, '--yes', '--now'];
+    await until('only the number is missing', async () =>
+      (await first.cli(...forget)).stderr.includes('--release-durable 1'),
+    );
+    await first.json(...forget, '--release-durable', '1');
+    expect(await until('the address is free', () => victim.json(...request))).toEqual([peer]);
+  });
+
   it('comes back by itself where its agent has a token, and waits for its containers', async () => {
     const file = join(victim.place.stateDir, '..', 'token');
     writeFileSync(file, `${token}\n`, { mode: 0o600 });
