@@ -1,5 +1,8 @@
 // The cluster-wide view and the allocation log of docs/how-to/monitoring.md, on two current agents and one of 0.1.2.
 
+import { rmSync } from 'node:fs';
+import { request } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { must } from '@hedgerow/core';
 import type { ClusterAddress, PoolTotals } from '@hedgerow/node-agent';
 import { openAllocator } from '@hedgerow/node-agent/allocator';
@@ -107,6 +110,7 @@ it('lists several pages, and keeps control characters from the terminal', async 
     (await owner.ask<{ address: string }[]>('/v1/addresses')).map(({ address }) => address),
   );
   expect(listed).toMatchObject({ code: 1, stderr: expect.stringContaining('cedar cannot reply') });
+  expect((await alder.cli('addr', 'ls', '--all', '--name', 'Zo')).code).toBe(1);
   expect((await shown('addr ls --all --name PEER-619')).trimEnd().split('\n')).toEqual([
     expect.stringContaining('NODE'),
     expect.stringMatching(/birch +peer-619\ufffd\[2J\ufffd/),
@@ -183,4 +187,55 @@ it('shows, counts and logs a durable name', async () => {
   await expect
     .poll(() => logged('name', name), patience)
     .toMatchObject([{ code: 'allocated' }, { code: 'released' }]);
+});
+
+it('refuses invalid input, with status 400 on the routes that are newer than 0.1.2', async () => {
+  const socketPath = `${birch.place.runDir}/api.sock`;
+  const headers = { 'content-type': 'application/json' };
+  for (const [path, body, status, code] of [
+    ['/v1/durable', '{"name":"","pools":["six"]}', 400, 'bad-name'],
+    ['/v1/durable', '{"name":"a","pools":["six"],"requested":["junk"]}', 400, 'bad-request'],
+    ['/v1/durable', '{"name":"\xff","pools":["six"]}', 400, 'input'],
+    ['/v1/durable', '{', 400, 'input'],
+    ['/v1/durable/release', '{}', 400, 'bad-option'],
+    ['/v1/cluster/addresses?cursor=x', '', 400, 'bad-option'],
+    ['/v1/address?address=junk', '', 409, 'address'],
+    ['/v1/gc', '{', 400, 'FST_ERR_CTP_INVALID_JSON_BODY'],
+  ] as const) {
+    const reply = await new Promise((resolve) => {
+      request({ socketPath, path, headers, method: body ? 'POST' : 'GET' }, async (response) =>
+        resolve([response.statusCode, await json(response)]),
+      ).end(body, 'latin1');
+    });
+    expect(reply).toMatchObject([status, { code }]);
+  }
+  for (const verb of ['add', 'rm'])
+    expect((await birch.cli('addr', verb, 'a\ufffd')).stderr).toContain('not valid UTF-8');
+});
+
+it('shows durable names without a run directory, and logs each change once', async () => {
+  for (const name of ['stays', 'before', 'during'])
+    await birch.json('addr', 'add', name, '--pool', 'six');
+  const address = logged('name', 'stays')[0]?.['address'];
+  const holder = async () =>
+    (
+      await owner.ask<{ holder: { since: string; claim: string } }>(
+        `/v1/address?address=${address}`,
+      )
+    ).holder;
+  const { since } = await holder();
+  await birch.json('addr', 'rm', 'before');
+  await owner.kill();
+  rmSync(birch.place.runDir, { recursive: true });
+  owner = birch.start(...flags);
+  await expect.poll(holder, patience).toMatchObject({ pod: 'stays', since, claim: '' });
+  await expect.poll(() => totals('six'), patience).toMatchObject({ inUse: '2' });
+  await until('the name is released', () => birch.json('addr', 'rm', 'during'));
+  expect(await alder.json('addr', 'ls', '--all')).toMatchObject([{ address, pod: 'stays' }]);
+  await birch.json('run-dir', 'accept-loss', '--yes', '--ignore-blind');
+  await expect.poll(holder, patience).toMatchObject({ since, claim: expect.stringMatching(/./) });
+  await owner.stop();
+  expect(logged('name', 'stays')).toHaveLength(1);
+  for (const name of ['before', 'during'])
+    expect(logged('name', name)).toMatchObject([{ code: 'allocated' }, { code: 'released' }]);
 });

@@ -37,6 +37,9 @@ let alder: Agent;
 let birch: Agent;
 let cedar: Agent;
 let bootId: string;
+const logged: object[] = [];
+const record = (fields: object): void => void logged.push(fields);
+const log = { debug() {}, info: record, warn: record, error: record };
 
 async function add(name: string, pools = ['lan'], requested: string[] = []): Promise<string[]> {
   return must(await birch.allocateDurable({ name, pools, requested, waitMs })).map(
@@ -64,7 +67,7 @@ beforeAll(async () => {
     'vms=10.62.0.0/28,block=32,sticky=1h',
   ];
   must(initCluster({ stateDir: optionsOf('alder').stateDir, cluster: 'test', pools }));
-  alder = await start(cleanup, optionsOf('alder'));
+  alder = await start(cleanup, { ...optionsOf('alder'), log });
   await alder.untilReady();
   const join = (name: string) => enter(cleanup, optionsOf(name), must(alder.createToken()));
   birch = await join('birch');
@@ -101,6 +104,8 @@ test('a name can request an address, and a refused request leaves nothing', asyn
     ['bad-name', { name: 'x'.repeat(257) }],
     ['bad-name', { name: '\ud800' }],
     ['bad-option', { pools: [] }],
+    ['bad-option', { waitMs: -1 }],
+    ['bad-request', { requested: ['junk'] }],
     ['unknown-pool', { pools: ['wan'] }],
     ['outside', { requested: ['10.1.1.1'] }],
     ['taken', { requested: ['10.61.0.77'] }],
@@ -111,6 +116,23 @@ test('a name can request an address, and a refused request leaves nothing', asyn
       await birch.allocateDurable({ name: 'new', pools: ['six', 'lan'], ...request }),
     ).toMatchObject(refused(code));
   await expect.poll(() => birch.addresses(), { timeout: waitMs }).toEqual(before);
+});
+
+test('a release keeps other pools, and a name moves once its block is empty', async () => {
+  const [, ...requested] = await add('mover', ['six', 'vms']);
+  const request = { name: 'other', pools: ['vms'], requested, waitMs: 1_000 };
+  const refusal = async (agent: Agent) => JSON.stringify(await agent.allocateDurable(request));
+  expect(await refusal(birch)).toContain('in use by mover (a durable name)');
+  await expect
+    .poll(() => refusal(cedar), { timeout: waitMs })
+    .toContain('durable names or containers');
+  expect(await birch.releaseDurable({ address: 'junk' })).toMatchObject(refused('bad-request'));
+  for (const pool of ['vms', 'six'])
+    expect(must(await birch.releaseDurable({ name: 'mover', pools: [pool] }))).toMatchObject([
+      { pool },
+    ]);
+  must(await cedar.allocateDurable({ ...request, waitMs }));
+  must(await cedar.releaseDurable({ name: 'other' }));
 });
 
 test('flags can be an options object, and a misspelled key changes nothing', async () => {
@@ -125,7 +147,7 @@ test('flags can be an options object, and a misspelled key changes nothing', asy
     alder.forget('birch', typo),
     await birch.acceptLoss(typo),
     await birch.listClusterAddresses(typo),
-    await birch.releaseDurable({ name: 'router', pools: ['six'] } as never),
+    await birch.releaseDurable({ name: 'router', pool: 'six' } as never),
     await birch.allocateDurable({ name: 'new', pools: ['lan'], address } as never),
   ])
     expect(result).toMatchObject(refused('bad-option'));
@@ -223,7 +245,8 @@ test('an address stays through a reboot in a pool that is disabled, excludes it,
 });
 
 test('forget needs the number, and the forgotten node then drops its claims', async () => {
-  const count = birch.addresses().length;
+  const rows = birch.addresses();
+  const count = rows.length;
   await until('alder knows the number', () => must(alder.aboutForget('birch')).durable === count);
   expect(await alder.orderLeave('birch')).toMatchObject(refused('durable'));
   await birch.stop();
@@ -239,6 +262,16 @@ test('forget needs the number, and the forgotten node then drops its claims', as
   );
   expect((await forget(count + 1)).state).toBe('refused');
   expect((await forget(count)).state).toBe('done');
+  await expect
+    .poll(() => logged, { timeout: waitMs })
+    .toContainEqual(expect.objectContaining({ code: 'allocation-gap', cause: 'forget' }));
+  const requested = rows
+    .filter(({ pod, pool }) => pod === 'new' && pool === 'lan')
+    .map(({ address }) => address);
+  const move = () => alder.allocateDurable({ name: 'new', pools: ['lan'], requested, waitMs: 500 });
+  await expect
+    .poll(async () => JSON.stringify(await move()), { timeout: waitMs })
+    .toMatch(/--now.*24 h/);
   birch = await start(cleanup, { ...optionsOf('birch'), bootId });
   await until('the claims are gone', () => birch.addresses().length === 0);
   expect(await birch.allocateDurable({ name: 'vm', pools: ['lan'], waitMs: 0 })).toMatchObject(
@@ -287,4 +320,14 @@ test('a sole member recovers later allocations from its run directory, and names
   sole = await start(cleanup, { ...options, bootId: randomUUID() });
   expect(new Set(must(await sole.listDurable()))).toEqual(new Set(kept));
   expect(losses(sole)).toEqual([]);
+});
+
+test('400 concurrent calls on two nodes succeed with the default wait', async () => {
+  const east = await found(cleanup, optionsOf('east'), 'vpn=10.64.0.0/20');
+  const west = await enter(cleanup, optionsOf('west'), must(east.createToken()));
+  await west.untilReady();
+  const calls = Array.from({ length: 400 }, (_, at) =>
+    (at % 2 ? east : west).allocateDurable({ name: `peer-${at}`, pools: ['vpn'] }),
+  );
+  expect(new Set((await Promise.all(calls)).map((each) => must(each)[0]?.address)).size).toBe(400);
 });

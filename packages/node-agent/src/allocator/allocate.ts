@@ -293,17 +293,17 @@ async function whyNot(
   wishes: readonly PoolWish[],
   shortage: string | undefined,
 ): Promise<Refused> {
-  const { code, message, pool = '' } = refused;
+  const { code, pool = '' } = refused;
+  const message = refused.message.replace(/\(hedgerow\.durable\/\S+\)/, '(a durable name)');
   switch (code) {
     case 'no-space': {
       const listens = await answers(agentSocketPath(place.root));
       const excluded = wishes[0]?.excluded ?? [];
       const notes = noSpaceNotes(wishes.map(chainOf), pool, shortage);
       const why = whyNoSpace({ ...host, isListening: () => listens }, place, pool, excluded);
-      return refuse(
-        code,
-        `${noSpaceMessage(host, place, pool, message, shortage)}${notes}: ${why}`,
-      );
+      const text = `${noSpaceMessage(host, place, pool, message, shortage)}${notes}: ${why}`;
+      const repeated = /(?<=^pool full.*)the pool is full: every address is .*Stop containers/;
+      return refuse(code, text.replace(repeated, 'release addresses'));
     }
     case 'tidied':
       return refuse(code, `${message}: ${rebootAdvice}`);

@@ -42,7 +42,7 @@ export const durable: Handlers<DurableRoutes> = {
     summary: 'Release durable allocations by name or address; safe to repeat',
     input: z.strictObject({
       name: text.optional(),
-      pool: text.optional(),
+      pools: z.array(text).optional(),
       address: text.optional(),
     }),
     run: (agent, selector) => agent.releaseDurable(selector),

@@ -1,4 +1,5 @@
 /** Routes HTTP requests by method and exact path, for the local API and the live map. Every error is JSON with a message. */
+import { isUtf8 } from 'node:buffer';
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http';
 import { type ParsedUrlQuery, parse as parseQuery } from 'node:querystring';
 import type { Duplex } from 'node:stream';
@@ -10,6 +11,10 @@ const maxBodyBytes = 64 * 1024;
 
 /** A parsed body, or the HTTP status and the reason for its rejection. */
 type Read = { readonly body: unknown } | (Refusal & { readonly status: number });
+
+/** The paths that answer all invalid input with status 400. Older ones keep the statuses and codes that were released. */
+export const strictPaths: RegExp = /^\/v1\/(durable|cluster\/)/;
+const notJson = { status: 400, code: 'input', message: 'The body is not valid JSON in UTF-8.' };
 
 // Clients of earlier releases match these codes.
 const rejections = {
@@ -40,7 +45,7 @@ function hasUnknownType(request: IncomingMessage): boolean {
 }
 
 /** JSON is parsed, and plain text is a string. Rejects if the client disconnects first. */
-async function readBody(request: IncomingMessage): Promise<Read> {
+async function readBody(request: IncomingMessage, path: string): Promise<Read> {
   if (hasUnknownType(request)) return rejections.type;
   const type = mediaType(request);
   if (type === undefined) return { body: undefined };
@@ -54,7 +59,9 @@ async function readBody(request: IncomingMessage): Promise<Read> {
     chunks.push(chunk);
   }
   const text = Buffer.concat(chunks).toString();
-  return type === 'text/plain' ? { body: text } : parseJson(text);
+  const read = type === 'text/plain' ? { body: text } : parseJson(text);
+  const isInvalid = 'status' in read || !isUtf8(Buffer.concat(chunks));
+  return isInvalid && strictPaths.test(path) ? notJson : read;
 }
 
 function parseJson(text: string): Read {
@@ -128,7 +135,7 @@ export class Router {
     }
     const respond = this.routes.get(`${method === 'HEAD' ? 'GET' : method} ${path}`);
     const hasBody = method === 'POST' && (respond !== undefined || !hasUnknownType(request));
-    const read = hasBody ? await readBody(request) : { body: undefined };
+    const read = hasBody ? await readBody(request, path) : { body: undefined };
     if ('status' in read) {
       response.setHeader('connection', 'close');
       return sendError(response, read.status, read);

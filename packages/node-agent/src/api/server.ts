@@ -16,6 +16,7 @@ import {
   send,
   sendError,
   sendJson,
+  strictPaths,
 } from './router.ts';
 import { clearSocket, listenPrivately } from './socket.ts';
 
@@ -107,8 +108,9 @@ async function perform(
   }
   if (!isGet && (await hasGone(request.socket))) return;
   const result = await operation.run(agent, input.data);
-  if (result.ok) send(response, 200, jsonType, await jsonInTurns(result.value));
-  else sendError(response, 409, result.error);
+  if (result.ok) return send(response, 200, jsonType, await jsonInTurns(result.value));
+  const isInvalid = strictPaths.test(operation.path) && /^(bad-|address$)/.test(result.error.code);
+  sendError(response, isInvalid ? 400 : 409, result.error);
 }
 
 /**

@@ -2,7 +2,7 @@
 import type { Result } from '@hedgerow/core';
 import type { AddressWish, Allocation } from './allocator.ts';
 
-/** The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for a quorum. */
+/** The argument of `Agent.allocateDurable`. `waitMs` also limits the wait for a quorum. Without it, the call waits up to 12 times while the node makes progress. */
 export interface DurableRequest extends AddressWish {
   /** Any string of 1 to 256 bytes of UTF-8. Each node has its own names. */
   readonly name: string;
@@ -13,7 +13,7 @@ export interface DurableRequest extends AddressWish {
 /** Selects the durable allocations that match all given fields. `name` or `address` is required. */
 export interface DurableSelector {
   readonly name?: string | undefined;
-  readonly pool?: string | undefined;
+  readonly pools?: readonly string[] | undefined;
   readonly address?: string | undefined;
 }
 

@@ -6,6 +6,7 @@ import * as fs from 'node:fs';
 import { formatAddress } from '@hedgerow/core/address';
 import type { RunPlace } from '@hedgerow/core/claims';
 import { changesPath, maxNotesBytes } from '@hedgerow/core/internal/addNotes';
+import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import type { Log } from '../contract/log.ts';
 import type { Steps } from '../support/turns.ts';
@@ -29,7 +30,7 @@ interface Change {
   readonly key: string;
   readonly claim: string;
   /** The fields to log. Absent in a release. */
-  readonly holder?: object;
+  readonly holder?: Readonly<Record<string, unknown>>;
 }
 
 function parseChange(line: string): Change | undefined {
@@ -122,7 +123,9 @@ export class AllocationLog {
     const code = holder ? 'allocated' : 'released';
     const fields = holder ?? parseChange(before?.line ?? '')?.holder;
     const at = new Date(atMs).toISOString();
-    this.#log.info({ code, at, ...fields, ...(inferred && { inferred }) }, `address ${code}`);
+    // Durable addresses outlast their claims, so `DurableAddresses` logs them.
+    if (fields?.['network'] !== durableNetwork)
+      this.#log.info({ code, at, ...fields, ...(inferred && { inferred }) }, `address ${code}`);
     if (!holder && !inferred) this.releasedMs.set(key, atMs);
     this.#remember(change);
     this.#unsaved.push(line);

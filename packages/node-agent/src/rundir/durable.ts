@@ -9,7 +9,7 @@
  * A name is stored before its claim and removed after it, so a claim without a name proves that the database was restored.
  */
 import { ok, type Result } from '@hedgerow/core';
-import { type FileError, namesIn, networkPath } from '@hedgerow/core/claims';
+import { type FileError, namesIn, networkPath, onlyInterface } from '@hedgerow/core/claims';
 import type { Input, NodeState } from '@hedgerow/core/cluster';
 import type { Estate, Holding } from '@hedgerow/core/estate';
 import {
@@ -26,10 +26,12 @@ import {
   dropClaims,
   durableId,
   durableNetwork,
+  placeOfBinding,
   prepareClaim,
   readClaim,
   secureClaim,
 } from '@hedgerow/core/internal/durableClaims';
+import type { AddressReport } from '../contract/addresses.ts';
 import { labelOf, nameOfLabel } from '../support/holderNames.ts';
 import { stepsPerTurn } from '../support/turns.ts';
 import type { NoteStore } from './blockNotes.ts';
@@ -43,10 +45,11 @@ interface Context extends Pick<BlockContext, 'files' | 'place'> {
   readonly dispatch: (input: Input) => void;
   /** True once this member has left or was forgotten. */
   readonly hasEnded: () => boolean;
+  readonly log?: (fields: object, message: string) => void;
   readonly onLost?: (message: string) => void;
 }
 
-/** The durable addresses of one start of the agent. All maps but `#blocks` are by `durableId`. */
+/** The durable addresses of one start of the agent. All maps but `blocks` are by `durableId`. */
 export class DurableAddresses {
   /** Allocations whose caller is claiming addresses. */
   readonly claiming: Set<string> = new Set();
@@ -59,7 +62,8 @@ export class DurableAddresses {
   /** Bindings that may have ended without a release. `reconcile` reports those that did. */
   readonly #endangered = new Map<string, [DurableBinding, label: string | undefined]>();
   readonly #contested = new Set<string>();
-  #blocks = new Map<string, Holding>();
+  /** The blocks that have bindings. Each write of the register replaces the map. */
+  blocks: ReadonlyMap<string, Holding> = new Map();
 
   constructor(context: Context) {
     this.#context = context;
@@ -71,9 +75,9 @@ export class DurableAddresses {
     const names = notes.notes(notePrefix);
     if (!names.ok) return names;
     for (const [note, text] of names.value)
-      this.#names.set(note.slice(notePrefix.length), JSON.parse(text));
+      this.#names.set(note.slice(notePrefix.length), [JSON.parse(text)].flat()[0]);
     for (const id of this.#names.keys()) this.recheck(id);
-    this.stored(estate);
+    this.stored(estate, false);
     for (const entry of namesIn(files, networkPath(place, durableNetwork)))
       this.#recover(entry.replace(/:.*/, ''));
     return ok(undefined);
@@ -109,20 +113,34 @@ export class DurableAddresses {
     return this.#names;
   }
 
+  /** When an allocation was made, in ISO 8601. */
+  since(id: string): string | undefined {
+    const notes = this.#context.notes.notes(notePrefix + id);
+    return notes.ok ? [JSON.parse(notes.value.get(notePrefix + id) ?? '[]')].flat()[1] : undefined;
+  }
+
+  /** The stored allocations of a block by address, whether or not they have claims. */
+  rowsIn(block: string): ReadonlyMap<bigint, AddressReport> {
+    const bindings = [this.blocks.get(block) ?? []].flat().flatMap(bindingsOf);
+    return new Map(bindings.map((each) => [placeOfBinding(each).address.value, this.#row(each)]));
+  }
+
   /** Call it after each write of the register to the disk. Only changed blocks are read. */
-  stored({ holdings }: Pick<Estate, 'holdings'>): void {
-    const before = this.#blocks;
-    this.#blocks = new Map(
+  stored({ holdings }: Pick<Estate, 'holdings'>, isLogged = true): void {
+    const before = this.blocks;
+    this.blocks = new Map(
       holdings.filter((each) => each.durableKeys).map((each) => [each.prefix, each]),
     );
-    const old = changedBindings(before, this.#blocks);
-    const fresh = changedBindings(this.#blocks, before);
+    const old = changedBindings(before, this.blocks);
+    const fresh = changedBindings(this.blocks, before);
     for (const id of new Set([...old.keys(), ...fresh.keys()])) {
       const [was, is] = [old.get(id), fresh.get(id)];
       if (isSame(was, is)) continue;
       if (is === undefined) this.#bound.delete(id);
       else this.#bound.set(id, is);
       this.#unchecked.set(id, was);
+      if (isLogged && was) this.#log('released', this.#row(was));
+      if (isLogged && is) this.#log('allocated', this.#row(is));
       if (was && !this.#pending.has(id) && knowsDurable(this.#context.state))
         this.#endangered.set(id, [was, this.#label(was)]);
     }
@@ -130,7 +148,7 @@ export class DurableAddresses {
 
   /** Writes the claims of a block into its directory, before that is moved into place. */
   prepare({ prefix }: BlockRef, directory: string): FileError {
-    const holding = this.#blocks.get(prefix);
+    const holding = this.blocks.get(prefix);
     const pending = [...this.#pending.values()].filter(({ block }) => block === prefix);
     clearPrepared(this.#context.files, directory);
     let error: FileError;
@@ -139,10 +157,11 @@ export class DurableAddresses {
     return error;
   }
 
-  /** Stores the name of these allocations. */
+  /** Stores the name of these allocations, and the time if they are new. */
   name(ids: readonly string[], name: string): Result<void> {
-    const unnamed = ids.filter((id) => !this.#names.has(id));
-    const stored = this.#putNames(unnamed, JSON.stringify(name));
+    const unnamed = ids.filter((id) => !this.#names.has(id) || !this.#bound.has(id));
+    const since = unnamed.some((id) => this.#bound.has(id)) ? [] : [new Date().toISOString()];
+    const stored = this.#putNames(unnamed, JSON.stringify([name, ...since]));
     if (stored.ok) for (const id of unnamed) this.#names.set(id, name);
     return stored;
   }
@@ -183,7 +202,7 @@ export class DurableAddresses {
     const { state, hasEnded } = this.#context;
     if (hasEnded()) {
       this.#pending.clear();
-      this.stored({ holdings: [] });
+      this.stored({ holdings: [] }, false);
     } else if (!knowsDurable(state)) return false;
     if (!isWritingDurable(state)) this.#write();
     const done: string[] = [];
@@ -193,10 +212,7 @@ export class DurableAddresses {
       if (done.push(id) === stepsPerTurn) break;
     }
     // If this fails, the next start removes the names.
-    this.#putNames(
-      done.filter((id) => !this.#bound.has(id) && this.#names.delete(id)),
-      undefined,
-    );
+    this.#putNames(done.filter((id) => !this.#bound.has(id) && this.#names.delete(id)));
     return done.length === stepsPerTurn;
   }
 
@@ -214,11 +230,20 @@ export class DurableAddresses {
     if (changes.length > 0) dispatch({ type: 'durable', changes });
   }
 
-  #putNames(ids: readonly string[], text: string | undefined): Result<void> {
+  #putNames(ids: readonly string[], text?: string): Result<void> {
     if (ids.length === 0) return ok(undefined);
-    return this.#context.notes.putNotes(
-      Object.fromEntries(ids.map((id) => [notePrefix + id, text])),
-    );
+    const notes = Object.fromEntries(ids.map((id) => [notePrefix + id, text]));
+    return this.#context.notes.putNotes(notes);
+  }
+
+  #log(code: string, { pod: name, ...row }: AddressReport): void {
+    this.#context.log?.({ code, at: new Date().toISOString(), name, ...row }, `address ${code}`);
+  }
+
+  #row(binding: DurableBinding): AddressReport {
+    const [{ pool, block }, pod] = [binding, this.#label(binding)];
+    const by = { network: durableNetwork, container: durableId(binding), interface: onlyInterface };
+    return { address: addressOf(binding), pool, block, ...by, ...(pod && { pod }), durable: true };
   }
 
   #label(binding: DurableBinding): string | undefined {

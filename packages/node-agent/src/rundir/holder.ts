@@ -1,7 +1,7 @@
 /** Who holds one address, and how an operator frees it. */
 
 import { ok, type Result, refuse } from '@hedgerow/core';
-import { type Address, formatAddress, type Prefix } from '@hedgerow/core/address';
+import { type Address, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
 import {
   type Attachment,
   calledText,
@@ -17,6 +17,7 @@ import {
 import { durableNetwork } from '@hedgerow/core/internal/durableClaims';
 import type { AddressHolder, ReleaseReport } from '../contract/addresses.ts';
 import { type Namespaces, namespaceState, readSight } from '../host/leaks/index.ts';
+import type { DurableAddresses } from './durable.ts';
 
 /** One address in its block. */
 export interface AddressPlace {
@@ -31,8 +32,15 @@ export function holderOf(
   place: RunPlace,
   namespaces: Namespaces,
   at: AddressPlace,
+  durable?: DurableAddresses,
 ): AddressHolder | undefined {
   const found = holderAt(files, place, at);
+  const row = durable?.rowsIn(formatPrefix(at.block)).get(at.address.value);
+  if (row && (found === undefined || found.attachment.containerId === row.container)) {
+    const { address, pool, block, ...holder } = row;
+    const since = durable?.since(row.container);
+    return { ...holder, claim: found?.claim ?? '', ...(since && { since }), netnsState: 'unknown' };
+  }
   if (found === undefined) return undefined;
   const { attachment, claim } = found;
   const stat = files.lstat(recordPath(place, attachment, claim));
@@ -62,9 +70,10 @@ export function releaseHeld(
   namespaces: Namespaces,
   at: AddressPlace,
   isForced: boolean,
+  durable?: DurableAddresses,
 ): Result<ReleaseReport> {
   const address = formatAddress(at.address);
-  const holder = holderOf(files, place, namespaces, at);
+  const holder = holderOf(files, place, namespaces, at, durable);
   if (holder === undefined) {
     return refuse('free', `${address} is not allocated on this node; nothing was changed.`);
   }

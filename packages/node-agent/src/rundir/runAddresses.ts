@@ -1,7 +1,13 @@
 /** What the run directory knows of single addresses, and what an operator may do with them. */
 
 import type { Result } from '@hedgerow/core';
-import { compareAddress, formatAddress, formatPrefix, type Prefix } from '@hedgerow/core/address';
+import {
+  compareAddress,
+  formatAddress,
+  formatPrefix,
+  type Prefix,
+  prefixOf,
+} from '@hedgerow/core/address';
 import {
   type Area,
   areaPath,
@@ -22,6 +28,7 @@ import type { AddressHolder, AddressReport, PodUse, ReleaseReport } from '../con
 import type { ClaimList, Namespaces } from '../host/leaks/index.ts';
 import { single } from '../support/addresses.ts';
 import { atOnce, eachInTurns, inTurns, type Steps } from '../support/turns.ts';
+import type { DurableAddresses } from './durable.ts';
 import { type AddressPlace, holderOf, releaseHeld } from './holder.ts';
 
 /** Questions about addresses, and the one thing that changes them. */
@@ -49,15 +56,16 @@ export function createRunAddresses(
   place: RunPlace,
   namespaces: Namespaces,
   claims: ClaimList,
+  durable?: DurableAddresses,
 ): RunAddresses {
   return {
-    addresses: (accepts) => atOnce(addressSteps(files, place, accepts)),
-    listAddresses: (accepts) => inTurns(addressSteps(files, place, accepts)),
+    addresses: (accepts) => atOnce(addressSteps(files, place, durable, accepts)),
+    listAddresses: (accepts) => inTurns(addressSteps(files, place, durable, accepts)),
     podUse: () => podUseOf(claims),
     claims,
-    holder: (at) => holderOf(files, place, namespaces, at),
+    holder: (at) => holderOf(files, place, namespaces, at, durable),
     isAllocated: (at) => holderAt(files, place, at) !== undefined,
-    release: (at, isForced) => releaseHeld(files, place, namespaces, at, isForced),
+    release: (at, isForced) => releaseHeld(files, place, namespaces, at, isForced, durable),
     setOwners: (pool, owners) => {
       writeOwners(files, place, pool, owners);
     },
@@ -80,19 +88,25 @@ interface PoolBlock {
 function* addressSteps(
   files: Files,
   place: RunPlace,
+  durable?: DurableAddresses,
   accepts: AddressFilter = () => true,
 ): Steps<readonly AddressReport[]> {
   const reports: AddressReport[] = [];
-  for (const { pool, block } of blocksOf(files, place)) {
+  for (const { pool, block } of blocksOf(files, place, durable)) {
     if (!accepts(pool, block)) continue;
     const names = namesInAreas(files, (area) => blockPath(place, pool, area, block));
-    const addresses = names.flatMap((name) => parseAddressName(name) ?? []).sort(compareAddress);
     const blockText = formatPrefix(block);
+    const stored = durable?.rowsIn(blockText);
+    const claimed = names.flatMap((name) => parseAddressName(name)?.value ?? []);
+    const values = [...new Set([...claimed, ...(stored?.keys() ?? [])])];
+    const addresses = values.map((value) => ({ family: block.family, value })).sort(compareAddress);
     yield;
     for (const address of addresses) {
       if (!accepts(pool, single(address))) continue;
       yield;
       const owner = holderAt(files, place, { pool, block, address })?.attachment;
+      const row = stored?.get(address.value);
+      if (row && !owner && durable?.bound.has(row.container)) reports.push(row);
       if (owner === undefined) continue;
       const pod = podOf(files, place, owner);
       reports.push({
@@ -124,12 +138,15 @@ export function* claimedNames(
   return claimed;
 }
 
-function blocksOf(files: Files, place: RunPlace): readonly PoolBlock[] {
+function blocksOf(files: Files, place: RunPlace, durable?: DurableAddresses): readonly PoolBlock[] {
   const all = namesIn(files, poolsPath(place)).flatMap((pool) =>
     namesInAreas(files, (area) => areaPath(place, pool, area))
       .flatMap((name) => parseBlockName(name) ?? [])
       .map((block) => ({ pool, block })),
   );
+  const present = new Set(durable?.blocks.size ? all.map(({ block }) => formatPrefix(block)) : []);
+  for (const { pool, prefix } of durable?.blocks.values() ?? [])
+    if (!present.has(prefix)) all.push({ pool, block: prefixOf(prefix) });
   return all.sort((a, b) => compareAddress(a.block, b.block));
 }
 

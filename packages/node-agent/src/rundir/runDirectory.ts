@@ -21,6 +21,7 @@ import { addressesSeen, machineNamespaces, type Namespaces } from '../host/leaks
 import { oncePerTurn } from '../support/turns.ts';
 import { type NoteStore, readBlockNotes } from './blockNotes.ts';
 import type { BlockContext, BlockRef } from './blocks.ts';
+import type { DurableAddresses } from './durable.ts';
 import {
   createHeartbeat,
   type Heartbeat,
@@ -48,6 +49,7 @@ export interface RunDirectoryOptions
   readonly runDir: string;
   readonly files: Files;
   readonly notes: NoteStore;
+  readonly durable?: DurableAddresses;
   readonly prepare?: BlockContext['prepare'];
   readonly pools: readonly Pool[];
   /** How long a freed address is not given again. Default 30 s. */
@@ -178,7 +180,7 @@ function start(
     stock: stockIn(context),
     setReadiness: followed(heartbeat.set, ({ pools }) => waiters.setNotes(pools)),
     hasExpired: heartbeat.hasExpired,
-    ...createRunAddresses(files, place, namespaces, upkeep.claims),
+    ...createRunAddresses(files, place, namespaces, upkeep.claims, options.durable),
     setPools: wanted.setPools,
     collect: upkeep.collect,
     loss: lossOf(options, context, keeper, upkeep),

@@ -65,9 +65,12 @@ export function departureMethods({ parts, guard }: Binding): DepartureMethods {
 const leavingNote = 'leaving';
 
 /** A `forget` ended. */
-export function onForgotten({ departures, events }: Parts, event: Forgotten): void {
-  departures.forgets.set(event.member, event);
-  events.emit('forgotten', event);
+export function onForgotten(parts: Parts, event: Forgotten): void {
+  parts.departures.forgets.set(event.member, event);
+  const { member, state } = forgetReport(parts, event.member);
+  const gap = { code: 'allocation-gap', cause: 'forget', member };
+  if (state === 'done') parts.log.info(gap, 'all addresses of a forgotten member are released');
+  parts.events.emit('forgotten', event);
 }
 
 /** See `Agent.aboutForget`. */
@@ -186,10 +189,10 @@ export function leave(parts: Parts, options: LeaveOptions = {}): Result<LeaveRep
   return ok(leaveReport(parts));
 }
 
-function keepsDurable(who: string, count: number): Result<never> {
+function keepsDurable(who: string, count: number, where = ''): Result<never> {
   return refuse(
     'durable',
-    `${who} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, run the command on that node with \`releaseDurable\` ${count}.`,
+    `${who} has ${plural(count, 'durable address')}, which leaving would release. Nothing was changed. Once their holders no longer use them, leave${where} with \`releaseDurable\` ${count}.`,
   );
 }
 
@@ -290,7 +293,7 @@ async function orderLeave(parts: Parts, text: string, said?: Order): Promise<Res
   }
   const name = env.replica.members.get(member)?.name ?? '';
   const count = knownDurable(parts.shell.state, env, member);
-  if (count > 0) return keepsDurable(name || member, count);
+  if (count > 0) return keepsDurable(name || member, count, ' on that node');
   const bytes = Buffer.concat([order.signature, Buffer.from(order.by)]);
   if (await transport.orderLeave(member, bytes)) return ok({ member, name });
   return refuse(

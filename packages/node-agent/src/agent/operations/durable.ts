@@ -60,7 +60,7 @@ const requestKinds: OptionKinds<DurableRequest> = {
 };
 const selectorKinds: OptionKinds<DurableSelector> = {
   name: 'a text?',
-  pool: 'a text?',
+  pools: 'a list of texts?',
   address: 'a text?',
 };
 
@@ -75,6 +75,7 @@ export function durableMethods({ parts, ending }: Binding): DurableMethods {
     work: (call: Call) => Outcome,
     { waitMs = defaultWaitMs, signal: own = ending }: Partial<DurableRequest> = {},
   ): Outcome {
+    if (waitMs < 0) return refuse('bad-option', `\`waitMs\` must be 0 or more, not ${waitMs}.`);
     const signal = AbortSignal.any([own, ending]);
     const until: Call['until'] = (condition, leastMs = 0) =>
       parts.tasks.durable.until(condition, Math.max(waitMs, leastMs), signal);
@@ -88,7 +89,15 @@ export function durableMethods({ parts, ending }: Binding): DurableMethods {
   return {
     async allocateDurable(request) {
       const given = checkExactly(request, requestKinds);
-      return given.ok ? run((call) => allocate(call, request), request) : given;
+      if (!given.ok) return given;
+      // A register write, of a new block or of other calls' addresses, renews the default wait.
+      for (let left = request.waitMs === undefined ? 11 : 0; ; left -= 1) {
+        const { blocks } = parts.durable;
+        const outcome = await run((call) => allocate(call, request), request);
+        const isLast = left === 0 || request.signal?.aborted || parts.durable.blocks === blocks;
+        if (outcome.ok || isLast || !/unconfirmed|no-space/.test(outcome.error.code))
+          return outcome;
+      }
     },
     async releaseDurable(selector) {
       const given = checkExactly(selector, selectorKinds);
@@ -166,10 +175,11 @@ function slotsOf(
   if (pools.length === 0 || new Set(pools).size < pools.length)
     return refuse('bad-option', 'Name at least one pool, and each only once.');
   const key = durableKey(name);
+  const available = `Available pools: ${parts.pools.map((pool) => pool.name).join(', ')}.`;
   const slots = [];
   for (const each of pools) {
     const pool = parts.pools.find((one) => one.name === each);
-    if (pool === undefined) return unknownPool(parts, each);
+    if (!pool) return refuse('unknown-pool', `There is no pool ${labelOf(each)}. ${available}`);
     const id = durableId({ key, pool: each });
     const other = parts.durable.names.get(id) ?? name;
     if (other !== name)
@@ -190,11 +200,14 @@ function slotsOf(
   return ok(slots);
 }
 
-function unknownPool({ pools }: Parts, name: string): Result<never> {
-  return refuse(
-    'unknown-pool',
-    `There is no pool ${labelOf(name)}. Available pools: ${pools.map((pool) => pool.name).join(', ')}.`,
-  );
+/** Rewords the plugin's messages, which are about containers. */
+function forNames(message: string): string {
+  const inUse = 'durable names or containers there use that block. Release all of its addresses';
+  const holdDown = 'That lasts 24 h by default; `hedgerow addr show` prints the time left';
+  return message
+    .replace(/(a container|containers) there use.*/, `${inUse}, or allocate on that node`)
+    .replace(/(?<=owner was forgotten).*/, ` without --now. ${holdDown}`)
+    .replace('start the container on', 'allocate on');
 }
 
 /** Claims an address for each slot that has none. After a refusal, `settle` drops those claims. */
@@ -228,7 +241,7 @@ async function claimMissing(
       signal,
     });
     const address = given.ok ? parseAddress(given.value[0]?.address ?? '') : given;
-    if (!address.ok) return address;
+    if (!address.ok) return refuse(address.error.code, forNames(address.error.message));
     claimed.push(bindingAt(key, placeIn(pool, address.value)));
   }
   // Other calls, or a `leave`, may have come in between.
@@ -249,36 +262,32 @@ function checkRoom(parts: Parts, more: number): Result<void> {
   return checkLevel(parts, durableLevel, 'A durable allocation');
 }
 
-async function release(call: Call, { name, pool, address }: DurableSelector): Outcome {
+async function release(call: Call, { name, pools: named, address }: DurableSelector): Outcome {
   const { parts } = call;
   const { durable, shell } = parts;
   if (name === undefined && address === undefined)
     return refuse('bad-option', 'Specify the name or the address to release.');
-  const pools = parts.pools.map((each) => each.name).filter((each) => each === (pool ?? each));
-  if (pool !== undefined && pools.length === 0) return unknownPool(parts, pool);
+  const pools = named ?? parts.pools.map((each) => each.name);
   const parsed = address === undefined ? undefined : parseAddress(address);
-  if (parsed?.ok === false) return parsed;
-  const slots = name === undefined ? undefined : slotsOf(parts, { name, pools });
-  if (slots?.ok === false) return slots;
+  if (parsed?.ok === false) return refuse('bad-request', parsed.error.message);
+  const slots = slotsOf(parts, { name: name ?? 'any', pools });
+  if (!slots.ok) return slots;
   if (!(await call.until(() => knowsDurable(shell.state)))) return refuse('not-ready', notReady);
   const text = parsed && formatAddress(parsed.value);
   const matches = (each: DurableBinding): boolean =>
     pools.includes(each.pool) && (text === undefined || addressOf(each) === text);
-  const ids =
-    slots?.value.map(({ id }) => id) ?? [...durable.bound.values()].filter(matches).map(durableId);
-  return exclusively(
-    call,
-    ids,
-    () => hasConfirmedQuorum(shell.state),
-    async () => {
-      const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []).filter(matches);
-      const released = bindings.flatMap((each) => reportOf(parts, each));
-      for (const binding of bindings) durable.change('unbindDurable', binding);
-      if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
-      for (const binding of bindings) durable.reconcile(durableId(binding));
-      return ok(released);
-    },
-  );
+  const ids = name
+    ? slots.value.map(({ id }) => id)
+    : [...durable.bound.values()].filter(matches).map(durableId);
+  const isPossible = (): boolean => hasConfirmedQuorum(shell.state);
+  return exclusively(call, ids, isPossible, async () => {
+    const bindings = ids.flatMap((id) => durable.bound.get(id) ?? []).filter(matches);
+    const released = bindings.flatMap((each) => reportOf(parts, each));
+    for (const binding of bindings) durable.change('unbindDurable', binding);
+    if (!(await untilStored(call, ids))) return refuse('unconfirmed', unconfirmed);
+    for (const binding of bindings) durable.reconcile(durableId(binding));
+    return ok(released);
+  });
 }
 
 async function list({ parts, until }: Call): Outcome {

@@ -2,6 +2,7 @@
 import { type Address, contains, type Prefix, prefixOf } from '@hedgerow/core/address';
 import { blockOf, bookPool, reservedReason } from '@hedgerow/core/book';
 import { namesIn, poolsPath, restLeft } from '@hedgerow/core/claims';
+import { placeOfBinding } from '@hedgerow/core/internal/durableClaims';
 import { countAllocatable, inSpans, type Span, spanOf } from '@hedgerow/core/internal/pool';
 import { parseAddressName } from '@hedgerow/core/internal/scans';
 import { servesZone } from '@hedgerow/core/internal/zones';
@@ -76,6 +77,10 @@ function* countPool(parts: Parts, pool: Pool, claimed: readonly string[]): Steps
   for (const name of claimed) {
     const address = parseAddressName(name);
     if (address) move(address, 'inUse');
+    yield;
+  }
+  for (const binding of parts.durable.bound.values()) {
+    if (binding.pool === pool.name) move(placeOfBinding(binding).address, 'inUse');
     yield;
   }
   const cooldown = { name: pool.name, restMs: restMsOf(parts.options, pool) };

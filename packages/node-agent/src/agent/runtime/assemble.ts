@@ -55,16 +55,11 @@ export async function assemble(
     register.estate.holdings,
     options.zone,
   );
-  const runDirectory = openRunDirectory(
-    node,
-    pools,
-    (mayReuse) => tasks.kernel.look(mayReuse),
-    (block, directory) => durable.prepare(block, directory),
-  );
-  if (!runDirectory.ok) return runDirectory;
   const durable = durableOf(node, (message) =>
     parts.journal.write({ level: 'error', code: 'alarm', cause: 'durable-lost', message }),
   );
+  const runDirectory = openRunDirectory(node, pools, (reuse) => tasks.kernel.look(reuse), durable);
+  if (!runDirectory.ok) return runDirectory;
   const preSharedKeys = PreSharedKeys.open(node);
   if (!preSharedKeys.ok) return preSharedKeys;
   const access = { guests: new Guests(env, shell.state), preSharedKeys: preSharedKeys.value };
@@ -159,6 +154,7 @@ function durableOf(node: StoredNode, onLost: (message: string) => void): Durable
     state: shell.state,
     dispatch: (input) => shell.dispatch(input),
     onLost,
+    log: (fields, message) => node.log.info(fields, message),
     hasEnded: () => hasEnded(shell.state, env),
   });
 }
@@ -167,13 +163,14 @@ function openRunDirectory(
   { options, log, name, state, shell, bootId }: StoredNode,
   pools: readonly Pool[],
   look: Look,
-  prepare: DurableAddresses['prepare'],
+  durable: DurableAddresses,
 ): Result<RunDirectory> {
   return createRunDirectory({
     runDir: options.runDir ?? defaultRunDir,
     files: nodeFiles,
     notes: state.store,
-    prepare,
+    durable,
+    prepare: (block, directory) => durable.prepare(block, directory),
     member: state.key.member,
     name,
     cluster: state.store.identity.network,

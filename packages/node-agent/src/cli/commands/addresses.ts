@@ -52,9 +52,10 @@ const addrLs: CommandSpec = {
       say(context, addresses, () => clusterText(printable(listed.value)));
       const mayLackName = addresses.some(isUnnamed) || (name && addresses.length === 0);
       if (mayLackName && !context.config.json) context.io.err(dockerHint);
-      if (!context.config.json || missing.length === 0) return ok(undefined);
+      if (missing.length === 0) return ok(undefined);
       // A script must not take a partial list for the whole.
-      for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
+      if (context.config.json)
+        for (const each of printable(missing)) context.io.err(`warning: ${missingText(each)}`);
       return refuse(alreadySaid, 'The list is incomplete.');
     }
     const local = await callAgent(run, 'GET /v1/addresses');

@@ -1,10 +1,14 @@
 /** `hedgerow addr add` and `addr rm`: durable allocations. */
 
+import { refuse } from '@hedgerow/core';
 import { callAgent } from '../../api/index.ts';
 import type { DurableAllocation } from '../../contract/durable.ts';
 import { show } from '../ask.ts';
 import { collect } from '../options.ts';
 import type { CommandSpec } from './types.ts';
+
+/** Node replaces invalid bytes in arguments with U+FFFD, so different names would become one. */
+const notUtf8 = refuse('bad-name', 'The name is not valid UTF-8, or contains U+FFFD. Use another.');
 
 const addrAdd: CommandSpec = {
   group: 'addr',
@@ -19,11 +23,9 @@ const addrAdd: CommandSpec = {
       )
       .option('--address <address>', 'request this address; at most one for each pool', collect);
   },
-  run: (context) => {
-    const { pool = ['default'], address } = context.command.opts<{
-      pool?: string[];
-      address?: string[];
-    }>();
+  run: async (context) => {
+    if (context.command.args[0]?.includes('\ufffd')) return notUtf8;
+    const { pool = ['default'], address } = context.command.opts<Record<string, string[]>>();
     const body = { name: context.command.args[0] ?? '', pools: pool, requested: address };
     return show(context, callAgent(context.config.run, 'POST /v1/durable', body), (all) =>
       all.map((each) => each.address).join('\n'),
@@ -37,17 +39,15 @@ const addrRm: CommandSpec = {
   help: "release a name's durable addresses on this node",
   setUp: (command) => {
     command
-      .option('--pool <name>', 'release only the address of this pool')
+      .option('--pool <name>', 'release only the address of this pool; repeatable', collect)
       .option('--address <address>', 'release only this address; the name is then optional');
   },
-  run: (context) => {
-    const { pool, address } = context.command.opts<{ pool?: string; address?: string }>();
-    const body = { name: context.command.args[0], pool, address };
-    return show(
-      context,
-      callAgent(context.config.run, 'POST /v1/durable/release', body),
-      releasedText,
-    );
+  run: async (context) => {
+    if (context.command.args[0]?.includes('\ufffd')) return notUtf8;
+    const { pool, address } = context.command.opts<{ pool?: string[]; address?: string }>();
+    const body = { name: context.command.args[0], pools: pool, address };
+    const released = callAgent(context.config.run, 'POST /v1/durable/release', body);
+    return show(context, released, releasedText);
   },
 };
 

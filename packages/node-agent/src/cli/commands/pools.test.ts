@@ -41,7 +41,7 @@ test('pools as they are written on a command line, with what containers keep', (
     '  lan      192.0.2.0/24  block=28  subnet=pool   gateway=192.0.2.254  routes=none     rest=30s  quota=90%',
     '    exclude=192.0.2.0/28',
     '    exclude=192.0.2.77/32',
-    '    The pool no longer allows these addresses. Containers on this node keep them until they end:',
+    '    The pool no longer allows these addresses. Containers and durable names on this node keep them until they are released:',
     '      192.0.2.77  lab/web-1 (pods/c1:eth0)',
   ]);
 });
@@ -59,7 +59,7 @@ test('what a change did', () => {
     'Changed pool lan:',
     '  exclude=192.0.2.0/28 192.0.2.77/32, was nothing',
     '  routes=none, was default',
-    'The pool no longer allows these addresses. Containers on this node keep them until they end:',
+    'The pool no longer allows these addresses. Containers and durable names on this node keep them until they are released:',
     '  192.0.2.77  lab/web-1 (pods/c1:eth0)',
     'Look out.',
   ]);

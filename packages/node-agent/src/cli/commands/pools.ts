@@ -232,7 +232,7 @@ function remainderLines({ remaining }: ListedPool): readonly string[] {
 function keptLines({ kept }: PoolReport): readonly string[] {
   if (kept.length === 0) return [];
   return [
-    'The pool no longer allows these addresses. Containers on this node keep them until they end:',
+    'The pool no longer allows these addresses. Containers and durable names on this node keep them until they are released:',
     ...kept.map((each) => `  ${each.address}  ${containerText(each)}`),
   ];
 }
