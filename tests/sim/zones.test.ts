@@ -40,6 +40,19 @@ it('breaks no invariant in the situation of the mutants', () => {
   expect(rezoned(testing)).toBe(undefined);
 });
 
+it('grants the pools of other zones together', () => {
+  const pools = Array.from({ length: 12 }, (_, index) => ({
+    ...pool,
+    name: `p${index}`,
+    prefix: `10.${index}.0.0/24`,
+  }));
+  const cluster = new testing.Cluster(1, 3, { zones: 2, pools, checkers: testing.allCheckers });
+  // In virtual time. With a pause after each pool, this would take 6 s.
+  cluster.runUntil(2_500);
+  expect(at(cluster, 0).disk.register.estate.holdings).toEqual([]);
+  expect(cluster.violation).toBe(undefined);
+});
+
 it('moves the whole pool in spite of a quota, with its static area and its growth', () => {
   const spare = { name: 'spare', prefix: '10.96.0.0/24', ...layout };
   const cluster = zoned(3, { quota: 25, static: ['10.96.0.32/27'] }, { spare });

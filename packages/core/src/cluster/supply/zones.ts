@@ -29,8 +29,10 @@ import { intend, isOnItsWay, isOutstanding } from '../writes/index.ts';
 
 /** The pause after a probe or a batch of grants. It also slows two nodes that disagree about the zones. Milliseconds. */
 const pauseMs = 500;
-/** The grants of one write. */
+/** The grants of one write to one recipient. */
 const maxBatch = 16;
+/** No further pool joins a write that has this many changes, which bounds the time of a step. */
+const maxQueued = 64;
 
 /** Takes the next step for all pools that do not serve this node. */
 export function zonesDue(turn: Turn): void {
@@ -41,8 +43,9 @@ export function zonesDue(turn: Turn): void {
   closeEmpty(turn);
   if (env.nowMs < state.zoneGrantsAtMs || !canTake(state)) return;
   if (isHalfFull(env.replica.published(state.member))) return;
+  if (isOnItsWay(state, ({ kind }) => kind === 'grant')) return;
   for (const pool of pools) {
-    if (isOnItsWay(state, ({ kind }) => kind === 'grant')) return;
+    if (state.queue.length >= maxQueued) return;
     grantReserve(turn, pool);
   }
 }
@@ -61,7 +64,7 @@ function grantReserve(turn: Turn, pool: Pool): void {
   const { name, zone = [] } = pool;
   if (countInZones(zone, env.replica.zones) === 0) return;
   if (ofUse(estateOf(state).holdings, name, 'reserve').length === 0) return;
-  const prefixes = wholeReserve(estateFor(turn, 'transfer'), name).slice(0, maxBatch);
+  const prefixes = wholeReserve(estateFor(turn, 'transfer'), name);
   if (prefixes.length === 0) return;
   const recipients = recipientsOf(turn, pool);
   // A grant cannot be cancelled, so it goes only to a member that answers now.
@@ -69,7 +72,8 @@ function grantReserve(turn: Turn, pool: Pool): void {
   if (to === undefined) return connectToOne(turn, recipients);
   sliceOf(state, 'supply').zoneGrantsAtMs = env.nowMs + pauseMs;
   if (contactWith(turn, to) === 'probing') return;
-  for (const prefix of prefixes) {
+  const queued = state.queue.filter((intent) => intent.kind === 'grant' && intent.to === to);
+  for (const prefix of prefixes.slice(0, maxBatch - queued.length)) {
     const { length } = prefixOf(prefix);
     intend(turn, { kind: 'grant', to, pool: name, length, minLeft: 0, prefix });
   }
