@@ -1,6 +1,6 @@
 import { must } from '@hedgerow/core';
 import { prefixOf } from '@hedgerow/core/address';
-import { type AgentFile, type PoolWish, readAgent } from '@hedgerow/core/claims';
+import { type AgentFile, areaPath, type PoolWish, readAgent } from '@hedgerow/core/claims';
 import { ticketsPath } from '@hedgerow/core/internal/noSpace';
 import { expect, test } from 'vitest';
 import type { Port } from '../port.ts';
@@ -46,6 +46,18 @@ test.each([
   const wait = waiter({ ...waiting, agent, mayExtend }, 5_000);
   while (wait(wish, none));
   expect(sleeps).toEqual(all);
+});
+
+test.each([
+  ['any address waits on', wish, 30_000],
+  ['a requested address does not wait on', { ...wish, requested: pool.prefix }, 5_000],
+])('while blocks open for others, the last ADD of a burst for %s', (_, wanted, totalMs) => {
+  const { files, place, sleeps, waiting } = stage(true);
+  const wait = waiter({ ...waiting, mayExtend: true }, 5_000);
+  wait(wanted, none);
+  files.touch(areaPath(place, pool.name, 'blocks'));
+  while (wait(wanted, none));
+  expect(sleeps.reduce((sum, ms) => sum + ms)).toBe(totalMs);
 });
 
 test('without a running agent an ADD wakes by itself once a second, and removes the ticket at the end', () => {

@@ -1,6 +1,7 @@
 /** Waiting for space: leaves a wish and a ticket for the agent, and sleeps until the agent wakes it. Without a ticket it polls. */
 import {
   type AgentFile,
+  areaPath,
   isRunning,
   type PoolWish,
   type RunPlace,
@@ -37,7 +38,7 @@ export function waiter(
 ): (wish: PoolWish, shortage: Shortage) => boolean {
   const { port, place, agent } = waiting;
   let pauseMs = firstPauseMs;
-  let mayExtend = waiting.mayExtend === true;
+  let mayExtend = waiting.mayExtend;
   let isServed: boolean | undefined;
   return (wish, shortage) => {
     waiting.patience ??= new Patience(port, () => port.nowMs(), new Asker(port), waitMs);
@@ -46,25 +47,30 @@ export function waiter(
     if (pause === undefined) return false;
     const { ticket, dueInMs, leftMs } = pause;
     isServed ??= agent?.wakesWaiters === true && isRunning(port, agent);
-    const sleepMs = isServed && wish.requested === undefined ? longestSleepMs : dueInMs;
-    if (leftMs > 0 && ticket !== undefined) ticket.sleepMs(Math.min(sleepMs, leftMs));
-    else if (leftMs > 0) port.sleepMs(Math.min(pauseMs, leftMs));
+    const sleepMs = isServed && !wish.requested ? longestSleepMs : dueInMs;
+    if (leftMs > 0) (ticket ?? port).sleepMs(Math.min(ticket ? sleepMs : pauseMs, leftMs));
     pauseMs = Math.min(longestPauseMs, pauseMs * 1.25);
     if (patience.woke() >= waitMs && mayExtend) {
       mayExtend = false;
-      if (isBurst(waiting, wish.pool.name)) patience.waitMs = burstWaitMs;
+      if (isBurst(waiting, wish, waitMs)) patience.waitMs = burstWaitMs;
     }
     return true;
   };
 }
 
-/** True if many ADDs wait for an agent that is alive and has reported no obstacle. */
-function isBurst({ port, place }: Waiting, pool: string): boolean {
+/**
+ * True if many ADDs wait, or blocks have opened during the wait and gone to others, as at the end of a burst. The agent must be alive, and
+ * have reported no obstacle.
+ */
+function isBurst({ port, place }: Waiting, { pool, requested }: PoolWish, waitMs: number): boolean {
   const tickets = port.files.readdir(ticketsPath(place));
-  if (typeof tickets === 'string' || tickets.length < burstSize) return false;
+  const blocks = port.files.lstat(areaPath(place, pool.name, 'blocks'));
+  if (typeof tickets === 'string' || typeof blocks === 'string') return false;
+  const isMoving = !requested && port.wallMs() - blocks.mtimeMs < waitMs;
+  if (tickets.length < burstSize && !isMoving) return false;
   const read = readAgent(port, place);
   const agent = read.ok ? read.value : undefined;
-  const { isBlocked, shortage } = agent?.pools[pool] ?? {};
-  if (agent?.ready !== true || isBlocked === true || shortage !== undefined) return false;
+  const { isBlocked, shortage } = agent?.pools[pool.name] ?? {};
+  if (!agent?.ready || isBlocked || shortage) return false;
   return isRunning(port, agent) || port.isListening?.(agentSocketPath(place.root)) === true;
 }
