@@ -106,5 +106,6 @@ export function searchOrder(blocks: readonly Prefix[], cursor?: Address): readon
   const start = sorted.findIndex(
     (block) => contains(block, cursor) || compareAddress(block, cursor) > 0,
   );
-  return start <= 0 ? sorted : [...sorted.slice(start), ...sorted.slice(0, start)];
+  const before = sorted.splice(0, start);
+  return [...sorted, ...before];
 }

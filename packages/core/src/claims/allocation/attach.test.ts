@@ -34,6 +34,20 @@ describe.each([true, false])('where directories count their links: %s', (countsL
     expect(given.at(-1)).toEqual(['10.244.0.8']);
   });
 
+  test('single-address blocks are allocated in order, without a listing of all blocks', () => {
+    const blocks = [5, 6, 9, 200].map((host) => `10.244.0.${host}/32`);
+    const pool = { ...smallPool().pool, blockLength: 32 };
+    const bed = createTestbed({ pools: [{ pool, blocks }], countsLinks });
+    let listings = 0;
+    const files = bed.hooked(({ name, path }) => {
+      if (name === 'readdir' && path.endsWith('/blocks')) listings += 1;
+    });
+    const add = (id: string): string => `${texts(bed.add(pod(id), { files }))}/32`;
+    expect(['a', 'b', 'c', 'd'].map(add)).toEqual(blocks);
+    // The first ADD has no cursor, and the last block is far from it.
+    expect(listings).toBe(2);
+  });
+
   test('a freed address rests while there are others, and the one that was freed first is given first', () => {
     const bed = createTestbed({ pools: [smallPool(block)], restMs: 30_000, countsLinks });
     for (const id of ['a', 'b', 'c', 'd']) bed.add(pod(id));

@@ -2,7 +2,7 @@
  * Where an ADD looks for a free address: in the block of the last one, after it and around; in other
  * blocks only when that one is full. What it yields are candidates, not promises: the rename decides.
  */
-import { contains } from '../../address/index.ts';
+import { contains, sizeOf } from '../../address/index.ts';
 import type { Address, Prefix } from '../../address/types.ts';
 import { blockOf, candidates, searchOrder } from '../../book/index.ts';
 import {
@@ -23,6 +23,8 @@ import type { FileErrorCode, Files } from '../types.ts';
 const blindCandidates = 8;
 /** How often a search follows a cursor that other ADDs have moved, before it lists blocks. */
 const blindTries = 3;
+/** Blocks that begin within this many addresses of the cursor's are tried before all are listed: a node may have thousands of small ones. */
+const nearAddresses = 32n;
 
 /** Some addresses of one block, in the order in which to try them. */
 export interface Batch {
@@ -34,52 +36,50 @@ export interface Batch {
 export function* search(area: SearchArea): Generator<Batch, FileErrorCode | undefined> {
   const { files, place, pool } = area;
   let cursor = readCursor(files, place, pool);
-  for (let tries = 0; cursor !== undefined && tries < blindTries; tries++) {
+  for (let tries = 0; cursor && tries < blindTries; tries++) {
     const block = blockOf(pool, cursor);
     const taken = takenIn(area, block);
     // Where nlink does not tell that the block is full, trying unseen names would be for nothing too often.
     if (typeof taken === 'number') yield blindBatch(area, block, cursor);
     // In a burst, other ADDs move on while this one waits for the CPU.
     const latest = readCursor(files, place, pool);
-    if (latest === undefined || latest.value === cursor.value) break;
+    if (!latest || latest.value === cursor.value) break;
     cursor = latest;
   }
   const home = cursor && blockOf(pool, cursor);
-  if (home !== undefined) yield* searchBlock(area, home, cursor);
+  for (let ahead = 0n; home && ahead < nearAddresses; ahead += sizeOf(home))
+    yield* searchBlock(area, { ...home, value: home.value + ahead }, cursor);
   const names = files.readdir(areaPath(place, pool.name, 'blocks'));
   if (typeof names === 'string') return names;
   const blocks = names.map(parseBlockName).filter((block) => block !== undefined);
-  for (const block of searchOrder(blocks, cursor)) {
-    if (block.value !== home?.value) yield* searchBlock(area, block, undefined);
-  }
+  for (const block of searchOrder(blocks, cursor)) yield* searchBlock(area, block);
   return undefined;
 }
 
 /** How many addresses of an open block are taken; `unknown` where the file system does not count. Undefined: it has no free one. */
 function takenIn(area: SearchArea, block: Prefix): number | 'unknown' | undefined {
   const { files, place, pool } = area;
+  if (!contains(pool.prefix, block)) return undefined;
   const stat = files.lstat(blockPath(place, pool.name, 'blocks', block));
   // A symbolic link would lead elsewhere.
   if (typeof stat === 'string' || stat.kind !== 'directory') return undefined;
-  if (!contains(pool.prefix, block)) return undefined;
   if (stat.nlink < 2) return 'unknown';
   return isFull(area, block, stat.nlink - 2) ? undefined : stat.nlink - 2;
 }
 
 function blindBatch({ pool, excluded }: SearchArea, block: Prefix, cursor?: Address): Batch {
-  return { block, candidates: take(candidates(pool, block, excluded, cursor), blindCandidates) };
+  const first: Address[] = [];
+  for (const address of candidates(pool, block, excluded, cursor))
+    if (first.push(address) === blindCandidates) break;
+  return { block, candidates: first };
 }
 
 /** The addresses that a listing of the block shows free. An empty block needs no listing at first. */
-function* searchBlock(
-  area: SearchArea,
-  block: Prefix,
-  cursor: Address | undefined,
-): Generator<Batch, void> {
+function* searchBlock(area: SearchArea, block: Prefix, cursor?: Address): Generator<Batch, void> {
   const { files, place, pool, excluded } = area;
   const count = takenIn(area, block);
   if (count === undefined) return;
-  if (count === 0 && cursor === undefined) yield blindBatch(area, block);
+  if (count === 0 && !cursor) yield blindBatch(area, block);
   const names = files.readdir(blockPath(place, pool.name, 'blocks', block));
   if (typeof names === 'string') return;
   const taken = new Set(names);
@@ -91,16 +91,6 @@ function* searchBlock(
     batch = [];
   }
   if (batch.length > 0) yield { block, candidates: batch };
-}
-
-function take(addresses: Iterator<Address>, count: number): readonly Address[] {
-  const taken: Address[] = [];
-  while (taken.length < count) {
-    const next = addresses.next();
-    if (next.done === true) break;
-    taken.push(next.value);
-  }
-  return taken;
 }
 
 /** Where the last search ended; undefined when nobody left a hint or it is none. */

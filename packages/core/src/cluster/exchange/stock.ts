@@ -100,7 +100,8 @@ export function blocksFor(
 ): readonly Cidr[] {
   const book = bookPool(pool);
   const blocks: Cidr[] = [];
-  for (let left = estate; blocks.length < most; ) {
+  let left = { ...estate, holdings: ofUse(estate.holdings, pool.name, 'reserve') };
+  while (blocks.length < most) {
     const block = pickOutside(left, pool, excluded, (at) => usableCount(book, at, excluded) > 0);
     if (block === undefined) break;
     blocks.push(block);

@@ -41,6 +41,11 @@ describe('the supply plan', () => {
     expect(plan([fourBlocks], { ...waiting, backlogs }).open).toHaveLength(3);
   });
 
+  it('2: one write opens all blocks up to the low mark, but at most 64', () => {
+    expect(plan([half], { said: { lowFree: 200 } }).open).toHaveLength(3);
+    expect(plan([half], { said: { lowFree: 10_000 } }).open).toHaveLength(64);
+  });
+
   it('2: a node that keeps no reserve still requests space for offline blocks', () => {
     const said = { reserveBlocks: 0 };
     const offline = { count: 2, stored: undefined, withdrawn: new Map() };

@@ -24,7 +24,7 @@ import { fencedIn, idlePace, type State, watermarksOf } from '../state/index.ts'
 import { lacksOffline } from './offlineMarks.ts';
 import { lowMark } from './pace.ts';
 import { isSearching } from './search.ts';
-import { batchOf, hasPlenty, isConfined, pickFor } from './wishes.ts';
+import { batchOf, blocksWith, hasPlenty, isConfined, maxBlocksAtOnce, pickFor } from './wishes.ts';
 
 /** What a plan is based on. */
 export interface Supply {
@@ -54,6 +54,8 @@ interface Need {
   readonly isShort: boolean;
   /** A block should be opened if the reserve has one. */
   readonly isDue: boolean;
+  /** Free addresses that the node lacks up to its low mark. */
+  readonly lacking: number;
   readonly hasFewFree: boolean;
   readonly needsOffline: boolean;
 }
@@ -63,7 +65,7 @@ export function planSupply(supply: Supply): Plan {
   const { state, pool, spare, excluded } = supply;
   const need = needOf(supply);
   const first = nextBlock(supply, need);
-  const open = first === undefined ? [] : batchFrom(supply, first);
+  const open = first === undefined ? [] : batchFrom(supply, need, first);
   if (state.quarantined) return { open, request: 'wait' };
 
   const reserve = reserveBlocks(spare.holdings, pool.name, pool.blockLength);
@@ -90,9 +92,16 @@ function needOf({ state, pool, nowMs }: Supply): Need {
   const hasFewFree = free < marks.lowFree;
   const isNeeded = state.wanted.has(pool.name) || !hasOpen(state, pool);
   const isShort = isNeeded || (mayStockUp && hasFewFree);
-  const isBusy = mayStockUp && free < lowMark(state.paces.get(pool.name) ?? idlePace, marks, nowMs);
+  const mark = lowMark(state.paces.get(pool.name) ?? idlePace, marks, nowMs);
+  const lacking = mayStockUp ? mark - free : 0;
   const needsOffline = mayStockUp && lacksOffline(state, pool);
-  return { isShort, isDue: isShort || isBusy || needsOffline, hasFewFree, needsOffline };
+  return {
+    isShort,
+    isDue: isShort || lacking > 0 || needsOffline,
+    lacking,
+    hasFewFree,
+    needsOffline,
+  };
 }
 
 /** The block to open next, if any. */
@@ -107,10 +116,16 @@ function nextBlock({ state, pool, spare, excluded }: Supply, need: Need): Cidr |
   return pickFor(spare, pool, othersOwn) ?? pickCommit(spare, pool);
 }
 
-/** The first block, and if no address is free as many more as `batchOf` says. */
-function batchFrom({ state, pool, nowMs, spare, excluded }: Supply, first: Cidr): readonly Cidr[] {
+/** The blocks of one write: as many as `batchOf` says if no address is free, and otherwise enough to reach the low mark. */
+function batchFrom(
+  { state, pool, nowMs, spare, excluded }: Supply,
+  need: Need,
+  first: Cidr,
+): readonly Cidr[] {
   const isExhausted = state.wanted.has(pool.name) || freeCommitted(state, pool) === 0;
-  const count = isExhausted ? batchOf(state, pool, nowMs) : 1;
+  const count = isExhausted
+    ? batchOf(state, pool, nowMs)
+    : Math.min(maxBlocksAtOnce, blocksWith(pool, need.lacking));
   if (count <= 1) return [first];
   const unusable = [...excluded, ...fencedIn(state, pool.name)];
   return [...new Set([first, ...blocksFor(spare, pool, unusable, count)])];

@@ -105,14 +105,19 @@ export function noteBacklog(
 ): void {
   const { backlogs } = sliceOf(state, 'supply');
   const lacking = count > 1 ? count - freeFor(state, pool, excluded) : 0;
-  const { blocks, addresses } = capacityOf(pool);
-  const needed = Math.ceil(lacking / Math.max(1, Math.round(addresses / blocks)));
+  const needed = blocksWith(pool, lacking);
   if (needed > 1) backlogs.set(pool.name, { blocks: needed, atMs: env.nowMs });
   else backlogs.delete(pool.name);
 }
 
+/** How many blocks of average size have this many addresses. */
+export function blocksWith(pool: Pool, count: number): number {
+  const { blocks, addresses } = capacityOf(pool);
+  return Math.ceil(count / Math.max(1, Math.round(addresses / blocks)));
+}
+
 /** One write opens at most this many blocks, which bounds the time of a step. */
-const maxBlocksAtOnce = 64;
+export const maxBlocksAtOnce = 64;
 /** Without a count of the waiting ADDs, blocks are opened or requested together only up to this many addresses. */
 const maxBatch = 16;
 /** Blocks that were opened this recently and are in use show how many containers are starting. Milliseconds. */
