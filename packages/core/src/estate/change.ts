@@ -17,7 +17,7 @@ import type { Change, Changed, Pooling } from './changes.ts';
 import { applyCoalesce } from './coalesce.ts';
 import { applyDurable } from './durable.ts';
 import { applyDropCounter, counted, isBelowFloor, stamp } from './floor.ts';
-import { containing, normalise, overlapping, without } from './holdings.ts';
+import { containing, normalise, ofUse, overlapping, without, withPart } from './holdings.ts';
 import { applyPromise, isSameTarget, promiseOf, withPromiseKept } from './promises.ts';
 import { applyPrune, applyReclaim, applyTakeBack } from './recovery.ts';
 import { withRecord } from './taking.ts';
@@ -81,8 +81,8 @@ function isForSealed({ kind }: Change): boolean {
 
 function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use): Changed {
   const prefix = prefixOf(block);
-  const holding = containing(estate.holdings, pool, prefix);
-  if (holding === undefined || holding.use !== from) {
+  const holding = containing(ofUse(estate.holdings, pool, from), pool, prefix);
+  if (holding === undefined) {
     const code = from === 'committed' ? 'not-committed' : 'not-reserve';
     return refuse(code, `${block} of pool ${pool} is not ${from} here; nothing was changed`);
   }
@@ -90,9 +90,8 @@ function applyUse(estate: Estate, pool: string, block: Cidr, from: Use, to: Use)
     return refuse('not-committed', `${block} of pool ${pool} is promised to another node`);
   if (holding.durableKeys !== undefined)
     return refuse('not-committed', `${block} of pool ${pool} has durable addresses`);
-  const holdings = [...without(estate.holdings, pool, prefix)];
-  holdings.push(withPromiseKept(estate, { ...holding, prefix: block, use: to }));
-  return ok({ ...estate, holdings: normalise(holdings) });
+  const part = withPromiseKept(estate, { ...holding, prefix: block, use: to });
+  return ok({ ...estate, holdings: withPart(estate.holdings, holding, part) });
 }
 
 function applyYield(estate: Estate, pool: string, prefix: Cidr): Changed {

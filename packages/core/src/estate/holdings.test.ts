@@ -1,6 +1,7 @@
 // Arithmetic on holdings: what merges, what is found, what is left, in several pools and both families.
 import { describe, expect, it } from 'vitest';
 import { prefixOf } from '../address/index.ts';
+import { withPart } from './holdings.ts';
 import type { Holding } from './index.ts';
 import { containing, normalise, ofUse, overlapping, reserveBlocks, without } from './index.ts';
 
@@ -99,4 +100,20 @@ describe('counting reserve', () => {
     expect(reserveBlocks(holdings, 'p', 28)).toBe(5);
     expect(reserveBlocks(holdings, 'none', 28)).toBe(0);
   });
+});
+
+it('a series of commits and releases equals one that sorts all holdings each time', () => {
+  let holdings: readonly Holding[] = [held('10.0.0.0/27'), held('10.0.0.0/27', { pool: 'q' })];
+  for (let step = 0; step < 200; step += 1) {
+    const prefix = `10.0.0.${(step * 7 + (step >> 4)) % 32}/32`;
+    const whole = containing(holdings, 'q', prefixOf(prefix)) as Holding;
+    const part: Holding = {
+      ...whole,
+      prefix,
+      use: whole.use === 'reserve' ? 'committed' : 'reserve',
+    };
+    const expected = normalise([...without(holdings, 'q', prefixOf(prefix)), part]);
+    holdings = withPart(holdings, whole, part);
+    expect(holdings).toEqual(expected);
+  }
 });

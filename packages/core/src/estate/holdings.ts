@@ -56,6 +56,25 @@ export function normalise(holdings: readonly Holding[]): readonly Holding[] {
   return result;
 }
 
+/** Results of `withPart`, which are known to be sorted and merged. */
+const normalised = new WeakSet<readonly Holding[]>();
+
+/** The holdings with `part` cut out of `whole`, which is one of them. A committed part merges with nothing, so a series of commits sorts once. */
+export function withPart(
+  holdings: readonly Holding[],
+  whole: Holding,
+  part: Holding,
+): readonly Holding[] {
+  const cut = (from: readonly Holding[]): readonly Holding[] =>
+    normalise([...without(from, part.pool, prefixOf(part.prefix)), part]);
+  const isLocal = part.use === 'committed' && normalised.has(holdings);
+  const result = isLocal
+    ? holdings.toSpliced(holdings.indexOf(whole), 1, ...cut([whole]))
+    : cut(holdings);
+  normalised.add(result);
+  return result;
+}
+
 /** Holdings whose prefix lies inside `prefix`, or contains it. */
 export function overlapping(
   holdings: readonly Holding[],
