@@ -59,8 +59,12 @@ export async function form(
 }
 
 /** Three cells of a table, after so many seconds with nothing to do: resident memory, CPU, and bytes written a second. */
-export async function atRest(all: readonly Started[], seconds: number): Promise<readonly string[]> {
-  await sleep(settleMs);
+export async function atRest(
+  all: readonly Started[],
+  seconds: number,
+  afterMs: number = settleMs,
+): Promise<readonly string[]> {
+  await sleep(afterMs);
   const used = await Promise.all(
     all.map(async ({ agent: { pid } }) => {
       const [cpuMs, bytes] = [usageOf(pid).cpuMs, writtenBy(pid)];

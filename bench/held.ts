@@ -1,5 +1,6 @@
-// What held addresses cost the agent: CPU time and the longest turn of its event loop, beside release 0.1.1. Run with
+// What held addresses cost the agent: CPU time and the longest turn of its event loop, beside release 0.1.2. Run with
 //   npm run bench -- --only held [--held 1000,10000] [--idle 60] [--write]
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -17,7 +18,7 @@ const { values } = parseArgs({
     write: { type: 'boolean', default: false },
   },
 });
-const release = '0.1.1';
+const release = '0.1.2';
 const rounds = 3;
 const sizes = values.held.split(',').map(Number);
 
@@ -73,6 +74,14 @@ async function measure(start: () => Promise<Subject>): Promise<ReadonlyMap<strin
   return rows;
 }
 
+/** No program has a shorter first turn than this: the CPU time of Node's main thread until a script runs, in milliseconds. */
+function nodeStartMs(): number {
+  const script =
+    'const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage(); String(user + system)';
+  const once = (): number => Number(execFileSync(process.execPath, ['-p', script])) / 1000;
+  return median(Array.from({ length: 5 }, once));
+}
+
 const builds: Readonly<Record<string, Programs>> = {
   'this build': thisBuild,
   [release]: await buildOfVersion(release),
@@ -112,6 +121,12 @@ Machine: ${conditions}.
     const cells = readings.map(({ cpuMs, turnMs }) => `${cpuMs.toFixed(0)} (${turnMs.toFixed(0)})`);
     section.print(`| ${row} | ${cells.join(' | ')} |`);
   }
+  const [now = 0, before = 0] = [columns[sizes.length - 1], columns.at(-1)].map((column) =>
+    Math.max(...[...(column?.values() ?? [])].map(({ turnMs }) => turnMs)),
+  );
+  section.print(`
+With ${sizes.at(-1)?.toLocaleString('en')} held, the longest turn of all is ${(now / before).toFixed(2)} of ${release}'s. Two turns of a start cannot be divided:
+Node's own start, which takes ${nodeStartMs().toFixed(0)} ms, and V8's reading of the code cache.`);
 } finally {
   await cleanup.run();
   rmSync(home, { recursive: true, force: true });

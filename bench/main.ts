@@ -21,7 +21,7 @@ const parts: Readonly<Record<string, Part>> = {
   },
   members: {
     file: 'members.ts',
-    what: 'agents that know of 50, 1,000 and 5,000 members: a quarter of an hour',
+    what: 'agents that know of 50, 1,000 and 5,000 members: ten minutes',
   },
   crowd: {
     file: 'crowd.ts',
@@ -70,7 +70,7 @@ const parts: Readonly<Record<string, Part>> = {
   page: { file: 'liveMap.ts', what: 'the agent with its live map open in Chromium: four minutes' },
   weight: {
     file: 'weight.ts',
-    what: 'start-up CPU and idle memory beside 0.1.1: three minutes',
+    what: 'start-up CPU and idle cost beside 0.1.2: four minutes',
   },
   bytes: { file: 'bytes.ts', what: 'bytes of a register: seconds' },
 };
@@ -95,7 +95,7 @@ Options of checkpoints: --nodes 100, --days 120, --entries 1024
 Options of unattended: --days 7, --seed 1
 Options of simulator: --seeds 15
 Options of docker: --runs 300
-Options of weight: --runs 9, --nodes 15, --idle 120
+Options of weight: --runs 9, --nodes 20, --idle 120
 Options of page: --nodes 5, --seconds 20`;
 
 const args = process.argv.slice(2);

@@ -28,6 +28,8 @@ import { circumstances, createSection, machine, median, progress } from './page.
 const running = 4;
 /** So many more join while they run, one in so many milliseconds. */
 const [later, gapMs] = [100, 300];
+/** After three heartbeats, and within two more, the agents replace the stopped founder as their guardian. Until then they are not idle. */
+const settleMs = 330_000;
 
 const { values } = parseArgs({
   options: {
@@ -158,7 +160,7 @@ async function measure(count: number): Promise<string> {
     const all = await startAll();
     const cells = [
       medianSeconds(all.map(({ cpuMs }) => cpuMs)),
-      ...(await atRest(all, Number(values.idle))),
+      ...(await atRest(all, Number(values.idle), settleMs)),
     ];
     const joinMs = median(await tellOf(founder, all, logs.slice(-later)));
     const { peers } = await (all[0] as Started).agent.status();
@@ -171,11 +173,14 @@ async function measure(count: number): Promise<string> {
 const section = createSection('An agent that knows thousands of members');
 section.print(`${running} real agents restart on databases that hold the signed entries of a cluster of each size. The other members do not run, so this shows the cost of
 the replicated set, not of connections. The agents then learn of ${later} more members, one at a time. All figures are medians over the agents.
+All sizes run at the same time. The idle figures are taken after ${settleMs / 1000} s: before that, the agents replace a guardian that does not run, which
+writes to their databases. Idle writes are \`agent.json\`, keep-alives, and log lines about the members that do not run.
 
 Machine: ${machine(tmpdir())};
 ${circumstances()}.
 
 | members | CPU to start, s | resident MB | idle CPU, one core | idle bytes written per second | CPU per new member, ms |
 | ---: | ---: | ---: | ---: | ---: | ---: |`);
-for (const count of values.nodes.split(',')) section.print(await measure(Number(count)));
+for (const row of await Promise.all(values.nodes.split(',').map(Number).map(measure)))
+  section.print(row);
 if (values.write) section.write();

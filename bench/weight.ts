@@ -1,27 +1,31 @@
-// What the agent and the command line cost beside release 0.1.1. Both builds are measured in turns, so that load affects them alike.
-//   npm run bench -- --only weight [--runs 9] [--nodes 15] [--idle 120] [--write]
+// What the agent and the command line cost beside release 0.1.2. Both builds are measured in turns, so that load affects them alike.
+//   npm run bench -- --only weight [--runs 9] [--nodes 20] [--idle 120] [--write]
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { askSocket } from '../tests/support/agentProcess.ts';
 import { createCleanup } from '../tests/support/cleanup.ts';
 import { usageOf } from '../tests/support/processUsage.ts';
 import { createHome, createNode, hedgerow, type TestNode } from '../tests/support/testNode.ts';
+import { start } from './agents.ts';
 import { circumstances, createSection, machine, median, progress } from './page.ts';
 import { buildOfVersion } from './releases.ts';
 
 const { values } = parseArgs({
   options: {
     runs: { type: 'string', default: '9' },
-    nodes: { type: 'string', default: '15' },
+    nodes: { type: 'string', default: '20' },
     idle: { type: 'string', default: '120' },
     write: { type: 'boolean', default: false },
   },
 });
-const release = '0.1.1';
+const release = '0.1.2';
 const patienceMs = 120_000;
+/** Idle CPU is measured at the end of the wait, after the agents have collected their garbage. */
+const idleSeconds = Number(values.idle) / 4;
 const cleanup = createCleanup();
 
 /** A program, the founder of its cluster, and the samples of each row. */
@@ -29,14 +33,28 @@ interface Build {
   readonly program: string;
   readonly founder: TestNode;
   readonly token: string;
-  readonly samples: Record<'start' | 'version' | 'status' | 'resident', number[]>;
+  /** The agents of its cluster. */
+  readonly pids: number[];
+  readonly samples: Record<
+    'answer' | 'start' | 'version' | 'status' | 'cluster' | 'idle' | 'resident',
+    number[]
+  >;
 }
 
 async function prepare(name: string, program: string, home: string): Promise<Build> {
   const founder = await createNode(cleanup, home, name);
   founder.install({ hedgerow: program });
   const token = await founder.init('default=10.0.0.0/8');
-  return { program, founder, token, samples: { start: [], version: [], status: [], resident: [] } };
+  const samples = {
+    answer: [],
+    start: [],
+    version: [],
+    status: [],
+    cluster: [],
+    idle: [],
+    resident: [],
+  };
+  return { program, founder, token, pids: [], samples };
 }
 
 function placesOf({ place }: TestNode): readonly string[] {
@@ -69,6 +87,10 @@ async function measureOnce({ program, founder, samples }: Build): Promise<void> 
     // One line says that the agent is ready, and one that its API listens. Their order varies.
     let missing = 2;
     for await (const line of createInterface(agent.stderr)) {
+      if (line.includes('"msg":"running"')) {
+        await askSocket(founder.place, '/v1/status', undefined);
+        samples.answer.push(cpuOfProcess(agent.pid ?? 0));
+      }
       if (/"afterMs":|"msg":"running"/.test(line)) missing -= 1;
       if (missing === 0) break;
     }
@@ -82,19 +104,23 @@ async function measureOnce({ program, founder, samples }: Build): Promise<void> 
   }
 }
 
-/** Grows the founder's cluster, and returns the process ids of its agents. */
-async function formCluster({ program, founder, token }: Build, home: string): Promise<number[]> {
-  const pids: number[] = [];
-  for (let index = 0; index < Number(values.nodes); index += 1) {
-    const name = `${founder.place.name}${index}`;
-    const node = index === 0 ? founder : await createNode(cleanup, home, name);
-    node.install({ hedgerow: program });
-    if (index > 0) await node.join(token);
-    const agent = node.start();
-    await agent.untilReady(patienceMs);
-    pids.push(agent.pid);
-  }
-  return pids;
+/** Adds one agent to the build's cluster, and waits until it is ready. */
+async function addAgent({ program, founder, token, pids }: Build, home: string): Promise<void> {
+  const name = `${founder.place.name}${pids.length}`;
+  const node = pids.length === 0 ? founder : await createNode(cleanup, home, name);
+  node.install({ hedgerow: program });
+  if (node !== founder) await node.join(token);
+  pids.push((await start(node)).agent.pid);
+}
+
+/** Measures an agent whose cluster has just become ready. */
+async function measureMember({ samples }: Build, pid: number): Promise<void> {
+  samples.cluster.push(cpuOfProcess(pid));
+  await sleep((Number(values.idle) - idleSeconds) * 1000);
+  const beforeMs = cpuOfProcess(pid);
+  await sleep(idleSeconds * 1000);
+  samples.idle.push(((cpuOfProcess(pid) - beforeMs) * 60) / idleSeconds);
+  samples.resident.push(usageOf(pid).residentMb);
 }
 
 const section = createSection('Start-up and memory');
@@ -114,26 +140,29 @@ try {
       for (const { samples } of builds) for (const each of Object.values(samples)) each.length = 0;
   }
   progress(`two clusters of ${values.nodes}, then ${values.idle} s without work`);
-  const clusters = await Promise.all(builds.map((build) => formCluster(build, home)));
-  await sleep(Number(values.idle) * 1000);
-  for (const [index, pids] of clusters.entries())
-    builds[index]?.samples.resident.push(...pids.map((pid) => usageOf(pid).residentMb));
+  while (today.pids.length < Number(values.nodes))
+    await Promise.all(builds.map((build) => addAgent(build, home)));
+  await Promise.all(builds.flatMap((build) => build.pids.map((pid) => measureMember(build, pid))));
   const row = (label: string, key: keyof Build['samples']): string => {
     const [before, now] = [median(old.samples[key]), median(today.samples[key])];
     return `| ${label} | ${now.toFixed(0)} | ${before.toFixed(0)} | ${(now / before).toFixed(2)} |`;
   };
   section.print(`\`npm run bench -- --only weight\` runs this build and ${release} in turns. CPU is user and system time, as the median of ${values.runs} runs
 after one that fills the [code cache](../docs/explanation/decisions/startUp.md). An empty Node script takes ${median(empty).toFixed(0)} ms.
-A start lasts until the agent of a one-node cluster is ready. Memory is the median of all agents, ${values.idle} s after the last one joined.
+A start is that of a one-node cluster. The two larger clusters grow side by side, one agent at a time, and their
+figures are medians over the agents. Memory is read ${values.idle} s after the last agent joined, and idle CPU in the ${idleSeconds} s before that.
 
 Machine: ${machine(home)};
 ${conditions}.
 
 | | this build | ${release} | ratio |
 | --- | ---: | ---: | ---: |
-${row('agent start, CPU in ms', 'start')}
+${row('agent start until the first answered `status`, CPU in ms', 'answer')}
+${row('agent start until ready, CPU in ms', 'start')}
 ${row('`hedgerow --version`, CPU in ms', 'version')}
 ${row('`hedgerow status`, CPU in ms', 'status')}
+${row(`until a cluster of ${values.nodes} is ready, CPU per agent in ms`, 'cluster')}
+${row(`idle agent in a cluster of ${values.nodes}, CPU in ms per minute`, 'idle')}
 ${row(`idle agent in a cluster of ${values.nodes}, resident MB`, 'resident')}`);
 } finally {
   await cleanup.run();

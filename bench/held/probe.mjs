@@ -1,6 +1,8 @@
 // Loaded into an agent with --import. It measures in CPU time, so other programs on the machine do not lengthen a turn.
 // SIGUSR2 appends a reading to the file HELD_PROBE and starts the next one. SIGWINCH advances the monotonic clock by a minute.
-import { appendFileSync } from 'node:fs';
+
+// An import would load all of Node's streams in the first turn.
+const { appendFileSync } = process.getBuiltinModule('node:fs');
 
 const ms = ({ user, system }) => (user + system) / 1000;
 const threadMs = () => ms(process.threadCpuUsage?.() ?? process.cpuUsage());

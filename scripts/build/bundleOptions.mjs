@@ -1,5 +1,6 @@
 // The esbuild options that the bundles of the agent and of its library share.
 
+import { readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { root } from '../setup/paths.mjs';
@@ -51,6 +52,65 @@ const withNativeCrypto = {
   },
 };
 
+/** Modules that take long to load and that most runs never use, with the exports that the bundle imports: objects, functions or classes. */
+const rarelyUsed = {
+  '@noble/ciphers/chacha.js': ['chacha20poly1305'],
+  '@noble/curves/ed25519.js': ['ed25519', 'x25519'],
+  '@noble/curves/secp256k1.js': ['secp256k1'],
+  yaml: ['CST', 'isScalar', 'Lexer', 'parse', 'parseAllDocuments', 'stringify', 'YAMLParseError'],
+};
+
+/** Stands in for an export. A bound function can be called and constructed, and has no `prototype` that a proxy would have to report. */
+function deferred(load) {
+  return new Proxy(Object.bind(), {
+    get: (_, key) => load()[key],
+    apply: (_, self, args) => Reflect.apply(load(), self, args),
+    construct: (_, args) => Reflect.construct(load(), args),
+  });
+}
+
+const loadedAtFirstUse = {
+  name: 'loaded at first use',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^(@noble\/c|yaml$)/ }, ({ kind, path, resolveDir }) =>
+      kind === 'import-statement' && path in rarelyUsed
+        ? { path, namespace: 'deferred', pluginData: resolveDir }
+        : undefined,
+    );
+    onLoad({ filter: /.*/, namespace: 'deferred' }, ({ path, pluginData }) => {
+      const named = rarelyUsed[path].map(
+        (name) => `export const ${name} = /* @__PURE__ */ deferred(() => require('${path}').${name});`,
+      );
+      return { contents: [deferred, ...named].join('\n'), resolveDir: pluginData };
+    });
+  },
+};
+
+/** Each has a file of a dependency, a text in it, and the replacement. */
+const patches = [
+  // The peer store sorts only to compare records. The first `localeCompare` of a process loads ICU's collation tables.
+  [/peer-store.dist.src.utils.to-peer-pb\.js$/, 'a.localeCompare(b)', '(a > b) - (a < b)'],
+  [
+    /peer-store.dist.src.utils.dedupe-addresses\.js$/,
+    'a.multiaddr.toString().localeCompare(b.multiaddr.toString())',
+    'String(a.multiaddr) < String(b.multiaddr) ? -1 : 1',
+  ],
+  // The decoder would find the end of every chunk by an exception, with its stack trace.
+  [/utils.dist.src.length-prefixed-decoder\.js$/, 'while (true)', 'while (this.buffer.byteLength > 0)'],
+];
+
+const withPatches = {
+  name: 'with patches',
+  setup({ onLoad }) {
+    for (const [filter, text, replacement] of patches)
+      onLoad({ filter }, ({ path }) => {
+        const source = readFileSync(path, 'utf8');
+        if (!source.includes(text)) throw new Error(`${path} lacks "${text}": update its patch.`);
+        return { contents: source.replaceAll(text, replacement) };
+      });
+  },
+};
+
 export const common = {
   bundle: true,
   platform: 'node',
@@ -65,5 +125,5 @@ export const common = {
   minifySyntax: true,
   lineLimit: 160,
   logLevel: 'warning',
-  plugins: [oneLanguage, withNativeCrypto, builtinsWhenUsed],
+  plugins: [oneLanguage, withNativeCrypto, loadedAtFirstUse, withPatches, builtinsWhenUsed],
 };

@@ -58,13 +58,14 @@ export MALLOC_ARENA_MAX="\${MALLOC_ARENA_MAX:-1}"
 export MALLOC_MMAP_THRESHOLD_="\${MALLOC_MMAP_THRESHOLD_:-65536}"
 # The program keeps its compiled code there, if the directory belongs to the user who runs it.
 export NODE_HEDGEROW_CACHE="$cache"
-# Without TurboFan an agent is about 5 MB smaller. The flag adds 25 ms to a start, so other commands do not get it.
-compiler=
-[ "\${1-}" != agent ] || compiler=--no-turbofan
 `;
 
-/** Follows `LAUNCHER_ENVIRONMENT`. An agent makes few young objects that last, and a small semi-space makes it smaller by a tenth. */
-export const NODE_FLAGS = '--max-semi-space-size=2 $compiler --disable-warning=ExperimentalWarning';
+/**
+ * An agent makes few young objects that last, and a small semi-space makes it smaller by a tenth. One thread collects so small a heap with less
+ * CPU than several. Most other V8 flags would make V8 reject the code cache of Node's own modules: start.mjs sets those.
+ */
+export const NODE_FLAGS =
+  '--min-semi-space-size=2 --max-semi-space-size=2 --no-parallel-scavenge --no-concurrent-marking --disable-warning=ExperimentalWarning';
 
 /** The text of the launcher. `node` is a word of sh, in which `$here` is the launcher's real directory. */
 export function launcherText(node) {

@@ -21,7 +21,9 @@ const command = /^[a-z][a-z-]*$/.test(word) && !isHelp ? word : 'other';
 const filename = `${import.meta.dirname}/hedgerow.bundle.js`;
 let origin;
 let isCached;
-const script = compile();
+if (command === 'agent') await tuneCompilers();
+const script = await compile();
+await nextTurn();
 
 // A daemon reports when it has started: it may be killed, and V8 discards code that has not run for a while.
 process.once('hedgerow:started', writeCache);
@@ -29,15 +31,37 @@ await script.runInThisContext()(createRequire(filename), import.meta);
 // A mistyped command leaves no file.
 if (!process.exitCode) writeCache();
 
+function nextTurn() {
+  return new Promise((resolve) => setImmediate(resolve));
+}
+
+/**
+ * Without TurboFan an agent is about 5 MB smaller. By default, V8 would also make machine code for many functions and regular
+ * expressions that are hot only while a node starts and joins.
+ * Once a flag has changed, V8 rejects the code cache of Node's own modules, so those that an agent needs are loaded first.
+ */
+async function tuneCompilers() {
+  const needed = `assert child_process cluster crypto dns dns/promises fs/promises http os perf_hooks
+    readline readline/promises timers/promises tty worker_threads`;
+  await nextTurn();
+  for (const name of needed.split(/\s+/)) process.getBuiltinModule(name);
+  void globalThis.crypto.subtle;
+  const { setFlagsFromString } = process.getBuiltinModule('node:v8');
+  setFlagsFromString('--no-turbofan --invocation-count-for-maglev=5000 --regexp-tier-up-ticks=100');
+  await nextTurn();
+}
+
 /** In a function, so that the bytes of both files become garbage. */
-function compile() {
+async function compile() {
   const source = fs.readFileSync(filename);
   // V8 itself checks only its version, its flags and the length of the source.
   origin = crc32(source, crc32(`${process.version} ${process.arch}`));
   const own = readCache(command);
   // Any cache of this bundle saves a command's first run the parsing of the whole file.
   const cachedData = own ?? readCache('other');
-  const compiled = new Script(source.toString('latin1'), { filename, cachedData });
+  const text = source.toString('latin1');
+  await nextTurn();
+  const compiled = new Script(text, { filename, cachedData });
   isCached = own !== undefined && !compiled.cachedDataRejected;
   return compiled;
 }

@@ -162,7 +162,8 @@ export function logOf(place: AgentPlace): string {
   }
 }
 
-function askSocket<T>({ runDir }: AgentPlace, path: string, body: unknown): Promise<T> {
+/** One request to the local API: a GET, or a POST if it has a body. */
+export function askSocket<T>({ runDir }: AgentPlace, path: string, body: unknown): Promise<T> {
   return new Promise((resolve, reject) => {
     const method = body === undefined ? 'GET' : 'POST';
     const headers = { 'content-type': 'application/json' };

@@ -8,6 +8,7 @@ import type { BlockUsage } from '@hedgerow/core/cluster';
 import type { Agent, AgentOptions } from '../contract/agent.ts';
 import { endAddNotes } from '../rundir/index.ts';
 import { openState } from '../store/index.ts';
+import { nextTurn } from '../support/turns.ts';
 import { agentHandle } from './operations/handle.ts';
 import { assemble, placeOf } from './runtime/assemble.ts';
 import type { HostFindings } from './runtime/findings.ts';
@@ -41,6 +42,7 @@ export async function createAgent(options: AgentOptions): Promise<Result<Agent>>
   if (!checked.ok) return checked;
   const state = openState(options.stateDir);
   if (!state.ok) return state;
+  await nextTurn();
   const assembled = await assemble(options, state.value, createTasks);
   if (!assembled.ok) {
     state.value.store.close();

@@ -4,6 +4,7 @@ import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { ok, type Result } from '@hedgerow/core';
 import type { Agent, Log } from '../agent/index.ts';
+import { nextTurn } from '../support/turns.ts';
 import { version } from '../support/version.ts';
 import type { Config } from './config/index.ts';
 
@@ -18,6 +19,7 @@ export async function serve(
   running: Agent,
   log: Log,
 ): Promise<Result<readonly Closable[]>> {
+  await nextTurn();
   const { startApi } = await import('../api/server.ts');
   const starts: (() => Promise<Result<Closable>>)[] = [() => startApi(config.run, running)];
   const { http, ui, preserveSource } = config;
@@ -26,6 +28,7 @@ export async function serve(
   if (preserveSource !== undefined) starts.push(() => serveFirewall(preserveSource, running, log));
   const servers: Closable[] = [tidyMemory()];
   for (const start of starts) {
+    await nextTurn();
     const started = await start();
     if (!started.ok) {
       await Promise.all(servers.map((server) => server.close()));
@@ -110,10 +113,7 @@ const thoroughly = { type: 'major', execution: 'sync', flavor: 'last-resort' } a
 
 /** Looks three times a minute, until it is closed. `cpuMs`: what this process has used so far. */
 export function tidyMemory(cpuMs: () => number = usedCpuMs): { close(): Promise<void> } {
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as (how: typeof thoroughly) => void;
-  // V8 accepts a code cache only under the flags with which it was written.
-  setFlagsFromString('--no-expose-gc');
+  let collect: Collect | undefined;
   // A start leaves garbage as well, the more the larger the set is.
   let leftBytes = 0;
   let [lastMs, busyLooks] = [cpuMs(), 0];
@@ -121,12 +121,23 @@ export function tidyMemory(cpuMs: () => number = usedCpuMs): { close(): Promise<
     const isBusy = cpuMs() - lastMs > busyShare * lookMs;
     busyLooks = isBusy ? (busyLooks + 1) % mostLooks : 0;
     if (busyLooks === 0 && usedBytes() >= growth * leftBytes) {
+      collect ??= exposeCollector();
       collect(thoroughly);
       leftBytes = usedBytes();
     }
     lastMs = cpuMs();
   }, lookMs).unref();
   return { close: async () => clearInterval(timer) };
+}
+
+type Collect = (how: typeof thoroughly) => void;
+
+function exposeCollector(): Collect {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as Collect;
+  // V8 accepts a code cache only under the flags with which it was written.
+  setFlagsFromString('--no-expose-gc');
+  return collect;
 }
 
 function usedBytes(): number {

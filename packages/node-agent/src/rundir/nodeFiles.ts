@@ -1,5 +1,5 @@
 /** Files on Node, as the run directory needs them. */
-import * as fs from 'node:fs';
+import fs from 'node:fs';
 import { type Files, filesOver } from '@hedgerow/core/claims';
 import { appendOver } from '@hedgerow/core/internal/addNotes';
 

@@ -2,6 +2,7 @@
 import { ok, type Result, refuse } from '@hedgerow/core';
 import type { Agent, Log } from '../../agent/index.ts';
 import { apiSocketPath } from '../../api/index.ts';
+import { nextTurn } from '../../support/turns.ts';
 import { daemonOptions, nodeOptions } from '../config/index.ts';
 import { agentOptions } from '../inFlags.ts';
 import { forgottenEnd, joinAgain, untilFree } from '../joining.ts';
@@ -32,6 +33,10 @@ export const agent: CommandSpec = {
   },
   async run(context) {
     const { config, command, io } = context;
+    // Loading takes two turns of the event loop, so that neither is long.
+    await nextTurn();
+    await import('../../store/index.ts');
+    await nextTurn();
     const [{ createAgent }, { clearSocket }, { createLog }] = await Promise.all([
       import('../../agent/index.ts'),
       import('../../api/socket.ts'),
@@ -44,6 +49,7 @@ export const agent: CommandSpec = {
     if (!member.ok) return member;
     const log = createLog(config.logLevel);
     const { adopt = false, alone = false } = command.opts<Words>();
+    await nextTurn();
     const created = await createAgent({ ...agentOptions(config, log), adopt, alone });
     return created.ok ? runUntilEnd(context, created.value, log) : created;
   },

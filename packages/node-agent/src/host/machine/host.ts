@@ -1,6 +1,5 @@
 /** The addresses of this machine, and which of them others are told. */
 
-import { isIP } from 'node:net';
 import { type NetworkInterfaceInfo, networkInterfaces } from 'node:os';
 import { must } from '@hedgerow/core';
 import { type Address, contains, formatAddress, parseAddress } from '@hedgerow/core/address';
@@ -31,7 +30,8 @@ export function hostAddresses(
       const parsed = must(parseAddress(address.replace(/%.*$/, '')));
       const text = formatAddress(parsed);
       const pool = books.find(({ prefix }) => contains(prefix, parsed));
-      const hasOthers = outside.filter((each) => isIP(each.address) === parsed.family).length > 1;
+      const hasOthers =
+        outside.filter((each) => each.address.includes(':') === text.includes(':')).length > 1;
       const leadsOut = isUplink || interfaces.hasHardware(name);
       const isDoubtful =
         pool !== undefined && (!leadsOut || (hasOthers && isGateway(pool, parsed)));

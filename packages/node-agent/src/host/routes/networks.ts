@@ -1,5 +1,4 @@
 /** The networks that this host is on, and the routes that others gave it, as iproute2 tells them. */
-import { isIP } from 'node:net';
 import {
   type Address,
   bitsOf,
@@ -112,7 +111,7 @@ function parseRouters(json: string): readonly Address[] {
 function parseHostRoutes(json: string): readonly HostRoute[] {
   return rowsOf<RouteRow>(json).flatMap(({ dst, gateway, dev, protocol }) => {
     const isOthers = protocol !== 'kernel' && String(protocol) !== String(routeProtocol);
-    if (!isOthers || typeof dst !== 'string' || isIP(dst) !== 0) return [];
+    if (!isOthers || typeof dst !== 'string' || !dst.includes('/')) return [];
     const prefix = parsePrefix(dst);
     if (!prefix.ok || prefix.value.length === 0) return [];
     const via = gateway === undefined ? '' : `via ${gateway} `;
