@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { NODE_FLAGS } from '../../scripts/build/launcher.mjs';
 import { root } from '../../scripts/setup/paths.mjs';
 import { requires } from '../support/requires.ts';
 
@@ -38,8 +39,12 @@ function install(code: string): void {
   writeFileSync(bundle(), `(async function () { ${code} })`);
 }
 
-function run(flags: readonly string[] = [], words: readonly string[] = []): string {
-  const args = [...flags, join(lib, 'hedgerow.mjs'), 'status', ...words];
+function run(
+  flags: readonly string[] = [],
+  words: readonly string[] = [],
+  command = 'status',
+): string {
+  const args = [...flags, join(lib, 'hedgerow.mjs'), command, ...words];
   const env = { NODE_HEDGEROW_CACHE: cache };
   const { stdout, stderr } = spawnSync(process.execPath, args, { env, encoding: 'utf8' });
   return `${stdout}${stderr}`.trim();
@@ -130,4 +135,21 @@ it('writes nothing after a failure, and writes before a daemon is killed', () =>
   install('process.emit("hedgerow:started"); process.kill(process.pid, "SIGKILL")');
   run();
   expect(readdirSync(cache)).toEqual(['status.v8']);
+});
+
+it("changes V8's flags only for the agent, whose next start still accepts its cache", () => {
+  install('console.log(String(process.getBuiltinModule("v8").cachedDataVersionTag()))');
+  const tag = run([], [], 'agent');
+  expect(tag).toMatch(/^\d+$/);
+  expect(tag).not.toBe(run());
+  const { ino } = statSync(join(cache, 'agent.v8'));
+  expect(run([], [], 'agent')).toBe(tag);
+  expect(statSync(join(cache, 'agent.v8')).ino).toBe(ino);
+});
+
+it("starts Node with flags under which V8 accepts the code cache of Node's own modules", () => {
+  install('console.log(process.getBuiltinModule("v8").cachedDataVersionTag())');
+  const accepts = (flags: string): boolean => run(flags.split(' ')) === run();
+  // The V8 of Node 24 ignores the size of the semi-space. An older one may not.
+  expect(accepts(NODE_FLAGS)).toBe(accepts('--max-semi-space-size=2'));
 });
